@@ -12,25 +12,29 @@ import java.util.concurrent.ConcurrentHashMap;
 final class AbortedSpans {
   private static final int INITIAL_CAPACITY = 4;
 
-  private final ConcurrentHashMap<Long, OfProducer> byProducer = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Long, ProducerSpans> byProducer = new ConcurrentHashMap<>();
 
   /**
-   * One producer's transactions in offset order, from the first record to the marker. Elements from
-   * {@code count} on may belong to a newer instance.
+   * One producer's aborted transactions in offset order, each from its first record to its marker.
+   * Array elements at {@code count} and above may belong to a newer instance that shares the
+   * arrays.
    */
   @SuppressWarnings("ArrayRecordComponent")
-  private record OfProducer(long[] starts, long[] markers, int count) {
-    OfProducer plus(long startOffset, long markerOffset) {
+  private record ProducerSpans(long[] starts, long[] markers, int count) {
+    ProducerSpans plus(long startOffset, long markerOffset) {
       boolean full = count == starts.length;
       int capacity = Math.max(INITIAL_CAPACITY, 2 * count);
       long[] newStarts = full ? Arrays.copyOf(starts, capacity) : starts;
       long[] newMarkers = full ? Arrays.copyOf(markers, capacity) : markers;
       newStarts[count] = startOffset;
       newMarkers[count] = markerOffset;
-      return new OfProducer(newStarts, newMarkers, count + 1);
+      return new ProducerSpans(newStarts, newMarkers, count + 1);
     }
 
-    /** Returns the first transaction whose marker is after an offset, or else the count. */
+    /**
+     * Returns the index of the first transaction whose marker is after an offset, or {@code count}
+     * if there is none.
+     */
     int firstEndingAfter(long offset) {
       int low = 0;
       int high = count;
@@ -45,7 +49,10 @@ final class AbortedSpans {
       return low;
     }
 
-    /** Relies on a producer's transactions never overlapping. */
+    /**
+     * Returns whether a transaction overlaps an offset range. Checking one candidate suffices,
+     * because a producer's transactions never overlap each other.
+     */
     boolean intersects(long startOffset, long endOffset) {
       int first = firstEndingAfter(startOffset);
       return first < count && starts[first] < endOffset;
@@ -54,9 +61,9 @@ final class AbortedSpans {
 
   /** Adds a transaction, whose marker must follow the producer's earlier ones. */
   void add(long producerId, long startOffset, long markerOffset) {
-    OfProducer before =
-        byProducer.getOrDefault(producerId, new OfProducer(new long[0], new long[0], 0));
-    byProducer.put(producerId, before.plus(startOffset, markerOffset));
+    ProducerSpans previous =
+        byProducer.getOrDefault(producerId, new ProducerSpans(new long[0], new long[0], 0));
+    byProducer.put(producerId, previous.plus(startOffset, markerOffset));
   }
 
   boolean isEmpty() {
@@ -65,7 +72,7 @@ final class AbortedSpans {
 
   /** Returns whether an aborted transaction overlaps an offset range. */
   boolean intersect(long startOffset, long endOffset) {
-    for (OfProducer spans : byProducer.values()) {
+    for (ProducerSpans spans : byProducer.values()) {
       if (spans.intersects(startOffset, endOffset)) {
         return true;
       }
@@ -76,13 +83,13 @@ final class AbortedSpans {
   /** Returns a hash of the aborted transactions within an offset range. */
   long fingerprint(long startOffset, long endOffset) {
     long sum = 0;
-    for (Map.Entry<Long, OfProducer> each : byProducer.entrySet()) {
-      OfProducer spans = each.getValue();
+    for (Map.Entry<Long, ProducerSpans> entry : byProducer.entrySet()) {
+      ProducerSpans spans = entry.getValue();
       int i = spans.firstEndingAfter(startOffset);
       while (i < spans.count && spans.starts[i] < endOffset) {
         long start = Math.max(startOffset, spans.starts[i]);
         long end = Math.min(endOffset, spans.markers[i]);
-        sum += mixed(mixed(mixed(each.getKey()) + start) + end);
+        sum += mix(mix(mix(entry.getKey()) + start) + end);
         i++;
       }
     }
@@ -90,7 +97,7 @@ final class AbortedSpans {
   }
 
   /** The finalizer of MurmurHash3. */
-  private static long mixed(long value) {
+  private static long mix(long value) {
     long mixed = (value ^ (value >>> 33)) * 0xff51afd7ed558ccdL;
     mixed = (mixed ^ (mixed >>> 33)) * 0xc4ceb9fe1a85ec53L;
     return mixed ^ (mixed >>> 33);
@@ -98,7 +105,7 @@ final class AbortedSpans {
 
   /** Returns whether a producer's batch belongs to an aborted transaction. */
   boolean contains(long producerId, long baseOffset) {
-    OfProducer spans = byProducer.get(producerId);
+    ProducerSpans spans = byProducer.get(producerId);
     return spans != null && spans.intersects(baseOffset, baseOffset + 1);
   }
 }

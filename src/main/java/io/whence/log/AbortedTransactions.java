@@ -12,7 +12,7 @@ import java.util.OptionalLong;
  * {@link AbortedSpans} describes.
  */
 public final class AbortedTransactions {
-  /** A log without transactions. */
+  /** The state of a log without transactions. */
   public static final AbortedTransactions NONE =
       new AbortedTransactions(new AbortedSpans(), Map.of(), OptionalLong.empty(), List.of());
 
@@ -67,8 +67,8 @@ public final class AbortedTransactions {
 
   /** Returns the outcome of a transactional batch, ignoring corruption. */
   TransactionOutcome transactionOutcome(long producerId, long baseOffset) {
-    Long openFrom = open.get(producerId);
-    if (openFrom != null && openFrom <= baseOffset) {
+    Long openStartOffset = open.get(producerId);
+    if (openStartOffset != null && openStartOffset <= baseOffset) {
       return TransactionOutcome.OPEN;
     }
     return isAborted(producerId, baseOffset)

@@ -9,7 +9,7 @@ import io.whence.record.RecordCursor;
 final class AllRecords implements RecordVisitor {
   private final long fromOffset;
   private final RecordVisitor visitor;
-  private boolean enough;
+  private boolean stopped;
 
   AllRecords(long fromOffset, RecordVisitor visitor) {
     this.fromOffset = fromOffset;
@@ -18,10 +18,10 @@ final class AllRecords implements RecordVisitor {
 
   void readFrom(LogSnapshot log, Cancellation cancellation) {
     BlockCursor blocks = log.blocks(IsolationLevel.READ_UNCOMMITTED, cancellation);
-    boolean more = blocks.moveToOffset(fromOffset);
-    while (more && !enough) {
+    boolean hasBlock = blocks.moveToOffset(fromOffset);
+    while (hasBlock && !stopped) {
       blocks.readRecords(this);
-      more = blocks.moveToNext();
+      hasBlock = blocks.moveToNext();
     }
   }
 
@@ -30,7 +30,7 @@ final class AllRecords implements RecordVisitor {
     if (record.offset() < fromOffset) {
       return true;
     }
-    enough = !visitor.visit(batch, record);
-    return !enough;
+    stopped = !visitor.visit(batch, record);
+    return !stopped;
   }
 }

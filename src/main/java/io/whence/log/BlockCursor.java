@@ -24,10 +24,10 @@ public final class BlockCursor {
   private int block = BlockIndex.NO_BLOCK;
   private boolean hasReadFiles;
 
-  /** The block index of segment {@link #blocksOf}, kept so that it is loaded only once. */
+  /** The block index of segment {@link #loadedSegment}, cached so that it is loaded only once. */
   private BlockIndex blocks = BlockIndex.NONE;
 
-  private int blocksOf = -1;
+  private int loadedSegment = -1;
 
   BlockCursor(
       LogSnapshot log, LogBounds bounds, IsolationLevel isolation, Cancellation cancellation) {
@@ -95,9 +95,9 @@ public final class BlockCursor {
   }
 
   /** The timestamp condition of a seek. */
-  private interface Wanted {
+  private interface SeekCondition {
     /** Returns whether a segment with these timestamps may match. */
-    boolean mayBeIn(TimestampHealth times);
+    boolean mayMatch(TimestampHealth times);
 
     /** Returns the nearest matching block, starting with {@code from}. */
     int nearest(BlockIndex blocks, int from);
@@ -106,9 +106,9 @@ public final class BlockCursor {
   /** Seeks the first block, from the current one, with a record at or after a time. */
   public boolean seekForward(long timestampMs) {
     return seekForward(
-        new Wanted() {
+        new SeekCondition() {
           @Override
-          public boolean mayBeIn(TimestampHealth times) {
+          public boolean mayMatch(TimestampHealth times) {
             return times.maxMs() >= timestampMs;
           }
 
@@ -122,9 +122,9 @@ public final class BlockCursor {
   /** Seeks the last block, up to the current one, with a record at or before a time. */
   public boolean seekBackward(long timestampMs) {
     return seekBackward(
-        new Wanted() {
+        new SeekCondition() {
           @Override
-          public boolean mayBeIn(TimestampHealth times) {
+          public boolean mayMatch(TimestampHealth times) {
             return times.minMs() <= timestampMs;
           }
 
@@ -138,9 +138,9 @@ public final class BlockCursor {
   /** Seeks the first block, from the current one, that overlaps a window. */
   public boolean seekForward(TimeWindow window) {
     return seekForward(
-        new Wanted() {
+        new SeekCondition() {
           @Override
-          public boolean mayBeIn(TimestampHealth times) {
+          public boolean mayMatch(TimestampHealth times) {
             return overlaps(times, window);
           }
 
@@ -154,9 +154,9 @@ public final class BlockCursor {
   /** Seeks the last block, up to the current one, that overlaps a window. */
   public boolean seekBackward(TimeWindow window) {
     return seekBackward(
-        new Wanted() {
+        new SeekCondition() {
           @Override
-          public boolean mayBeIn(TimestampHealth times) {
+          public boolean mayMatch(TimestampHealth times) {
             return overlaps(times, window);
           }
 
@@ -167,10 +167,10 @@ public final class BlockCursor {
         });
   }
 
-  /** Loads the block index only for segments that may match. */
-  private boolean seekForward(Wanted wanted) {
+  /** Seeks the next matching block. Loads the block index only for segments that may match. */
+  private boolean seekForward(SeekCondition condition) {
     while (isInSegment() && index().baseOffset() < bounds.endOffset()) {
-      if (moveTo(wanted)) {
+      if (moveTo(condition)) {
         return isVisible();
       }
       block = index().blocks().blockCount() - 1;
@@ -179,9 +179,9 @@ public final class BlockCursor {
     return false;
   }
 
-  private boolean seekBackward(Wanted wanted) {
+  private boolean seekBackward(SeekCondition condition) {
     while (isInSegment() && index().nextOffset() > bounds.logStartOffset()) {
-      if (moveTo(wanted)) {
+      if (moveTo(condition)) {
         return isVisible();
       }
       block = 0;
@@ -191,10 +191,10 @@ public final class BlockCursor {
   }
 
   /** Moves to the nearest matching block of this segment, if any. */
-  private boolean moveTo(Wanted wanted) {
+  private boolean moveTo(SeekCondition condition) {
     int hit =
-        wanted.mayBeIn(index().timestamps())
-            ? wanted.nearest(blocks(), block)
+        condition.mayMatch(index().timestamps())
+            ? condition.nearest(blocks(), block)
             : BlockIndex.NO_BLOCK;
     block = hit == BlockIndex.NO_BLOCK ? block : hit;
     return hit != BlockIndex.NO_BLOCK;
@@ -222,12 +222,15 @@ public final class BlockCursor {
     return blocks().recordCount(block);
   }
 
-  /** Returns how many of its data records have a timestamp. */
+  /** Returns the number of the block's data records that have a timestamp. */
   public int timedCount() {
     return blocks().timedCount(block);
   }
 
-  /** Returns the smallest timestamp of its data records; above the largest when none has one. */
+  /**
+   * Returns the smallest timestamp in the block. It exceeds {@link #maxMs} if no record has a
+   * timestamp.
+   */
   public long minMs() {
     return blocks().minMs(block);
   }
@@ -241,7 +244,7 @@ public final class BlockCursor {
     return index().timestamps().maxDisorderMs() == 0;
   }
 
-  /** Reads the visible records of the block, by offset. */
+  /** Reads the visible records of the block in offset order. */
   public void readRecords(RecordVisitor visitor) {
     cancellation.check();
     if (recordCount() == 0) {
@@ -268,9 +271,9 @@ public final class BlockCursor {
   }
 
   BlockIndex blocks() {
-    if (blocksOf != segment) {
+    if (loadedSegment != segment) {
       blocks = index().blocks().load();
-      blocksOf = segment;
+      loadedSegment = segment;
     }
     return blocks;
   }

@@ -18,18 +18,21 @@ import java.util.Optional;
  */
 final class BlockReader {
 
-  private static final int USUAL_BLOCK_BYTES = 64 << 10;
-  private static final int LARGEST_KEPT_BYTES = 4 << 20;
-  private static final ThreadLocal<BlockReader> OF_THREAD =
+  private static final int INITIAL_BUFFER_BYTES = 64 << 10;
+  private static final int MAX_RETAINED_BUFFER_BYTES = 4 << 20;
+  private static final ThreadLocal<BlockReader> THREAD_READER =
       ThreadLocal.withInitial(BlockReader::new);
 
   private final RecordBatch batch = new RecordBatch();
   private final RecordCursor records = new RecordCursor(RecordCursor.MAX_DECOMPRESSED_BYTES);
-  private ByteBuffer buffer = ByteBuffer.allocate(USUAL_BLOCK_BYTES);
+  private ByteBuffer buffer = ByteBuffer.allocate(INITIAL_BUFFER_BYTES);
 
-  /** Returns the reader of this thread. Visitors must not read another block meanwhile. */
+  /**
+   * Returns the current thread's reader. A visitor must not read another block during its callback,
+   * because the buffers are shared.
+   */
   static BlockReader current() {
-    return OF_THREAD.get();
+    return THREAD_READER.get();
   }
 
   void read(BlockCursor cursor, RecordVisitor visitor) {
@@ -40,15 +43,19 @@ final class BlockReader {
     reserve(length);
     cursor.view().file().read(start, length, buffer);
     long previousLastOffset = index.startOffset(blocks, cursor.block()) - 1;
-    boolean more = true;
-    for (int at = 0; more && at < length; at += (int) batch.sizeInBytes()) {
-      batch.wrap(buffer, at);
-      Optional<BatchFault> fault = BatchValidator.fault(batch, length - at, previousLastOffset);
+    boolean shouldContinue = true;
+    for (int batchStart = 0;
+        shouldContinue && batchStart < length;
+        batchStart += (int) batch.sizeInBytes()) {
+      batch.wrap(buffer, batchStart);
+      Optional<BatchFault> fault =
+          BatchValidator.fault(batch, length - batchStart, previousLastOffset);
       if (fault.isPresent()) {
-        throw damaged(cursor, start + at, fault.get().expected(), fault.get().found());
+        throw reportCorruption(
+            cursor, start + batchStart, fault.get().expected(), fault.get().found());
       }
       previousLastOffset = batch.lastOffset();
-      more = visitBatch(cursor, visitor, start + at);
+      shouldContinue = visitBatch(cursor, visitor, start + batchStart);
     }
   }
 
@@ -65,7 +72,7 @@ final class BlockReader {
       }
       return true;
     } catch (InvalidBatchException e) {
-      throw damaged(
+      throw reportCorruption(
           cursor, position, "records matching the header", String.valueOf(e.getMessage()));
     } finally {
       records.release();
@@ -73,12 +80,12 @@ final class BlockReader {
   }
 
   private void reserve(int length) {
-    if (buffer.capacity() < length || buffer.capacity() > LARGEST_KEPT_BYTES) {
-      buffer = ByteBuffer.allocate(Math.max(length, USUAL_BLOCK_BYTES));
+    if (buffer.capacity() < length || buffer.capacity() > MAX_RETAINED_BUFFER_BYTES) {
+      buffer = ByteBuffer.allocate(Math.max(length, INITIAL_BUFFER_BYTES));
     }
   }
 
-  private static WhenceException damaged(
+  private static WhenceException reportCorruption(
       BlockCursor cursor, long position, String expected, String found) {
     cursor.view().file().reportCorruption(position, expected, found);
     String path = cursor.view().file().path().toString();

@@ -17,8 +17,8 @@ final class CommittedTimelines {
   private CommittedTimelines() {}
 
   /**
-   * Returns empty if a segment is unreadable. Segments that exceed the budget are served from the
-   * log.
+   * Returns a search over the read committed timelines, or empty if a segment is unreadable. A
+   * segment whose timeline exceeds the memory budget is served from its log file instead.
    */
   static Optional<TimelineSearch> of(LogSnapshot log, TimelineBudget budget) {
     long logStartOffset = log.logStartOffset();

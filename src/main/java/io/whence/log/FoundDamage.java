@@ -13,7 +13,7 @@ public final class FoundDamage {
   /** Returns the base offset of the first segment in which a read has found corruption. */
   public static OptionalLong firstOffset(LogSnapshot log) {
     for (SegmentView segment : log.views()) {
-      if (segment.file().isFoundDamaged()) {
+      if (segment.file().isCorruptionReported()) {
         return OptionalLong.of(segment.index().baseOffset());
       }
     }
@@ -32,7 +32,7 @@ public final class FoundDamage {
     }
     for (SegmentView segment : log.views()) {
       boolean visible = segment.index().nextOffset() > start;
-      count += visible && segment.file().isFoundDamaged() ? 1 : 0;
+      count += visible && segment.file().isCorruptionReported() ? 1 : 0;
     }
     return count;
   }

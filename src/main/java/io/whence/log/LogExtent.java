@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The offset bounds and leader epochs of a log. Thread safety: immutable.
  *
- * @param head the leader's offsets that precede a partial replica; null for a complete log
+ * @param head the leader's older offsets that a partial replica does not contain; null for a
+ *     complete log
  */
 public record LogExtent(
     long logStartOffset, long highWatermark, @Nullable UnfollowedHead head, LeaderEpochs epochs) {

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * end (I3). Thread safety: immutable.
  */
 public final class LogSnapshot {
-  // A batch lookup in the active segment reads only the bounds and these copies from the timelines,
-  // which saves it the cache misses on the search and slot objects.
+  // These fields are copied from the timelines. A batch lookup in the active segment reads only
+  // them and the bounds, which avoids cache misses on TimelineSearch and TimelineSlot.
   private final @Nullable SegmentTimeline active;
   private final long maxMs;
   private final long activeAfterMs;
@@ -84,7 +84,7 @@ public final class LogSnapshot {
     this.highWatermark = extent.highWatermark();
     this.head = extent.head();
     this.epochs = extent.epochs();
-    // An open transaction that began below the log start leaves nothing stable above it.
+    // If an open transaction began below the log start, no offset in the log is stable.
     long firstOpen = transactions.firstOpenOffset().orElse(highWatermark);
     this.lastStableOffset = Math.max(logStartOffset, Math.min(firstOpen, highWatermark));
     this.timelines = timelines(sealed, last, firstOffset(), highWatermark);
@@ -100,7 +100,10 @@ public final class LogSnapshot {
             head == null ? Long.MIN_VALUE : head.belowMs());
   }
 
-  /** Describes a Kafka partition that has no local records: all offsets are an unfollowed head. */
+  /**
+   * Creates a snapshot of a Kafka partition that has no local records. Its whole offset range is an
+   * {@link UnfollowedHead}.
+   */
   public static LogSnapshot unindexed(String source, long start, long lastStable, long end) {
     UnfollowedHead head =
         start < end ? new UnfollowedHead(source, start, end, Long.MAX_VALUE) : null;
@@ -138,7 +141,10 @@ public final class LogSnapshot {
     return epochs;
   }
 
-  /** Returns the offsets that precede a partial replica, or null for a complete log. */
+  /**
+   * Returns the leader's older offsets that a partial replica does not contain, or null for a
+   * complete log.
+   */
   public @Nullable UnfollowedHead head() {
     return head;
   }
@@ -147,7 +153,7 @@ public final class LogSnapshot {
     return highWatermark;
   }
 
-  /** Never exceeds the high watermark. */
+  /** Returns the last stable offset, which never exceeds the high watermark. */
   public long lastStableOffset() {
     return lastStableOffset;
   }
@@ -167,11 +173,11 @@ public final class LogSnapshot {
     return views().stream().mapToLong(segment -> segment.index().sizeBytes()).sum();
   }
 
-  /** Returns the segments, by base offset. */
+  /** Describes the segments, ordered by base offset. */
   public List<SegmentInfo> segments() {
     List<SegmentInfo> infos = new ArrayList<>(segmentCount());
-    // A timeline with deleted records counts as not loaded until it is trimmed.
-    Optional<SegmentView> uncut = LogStartTrim.due(this);
+    // A timeline that still contains deleted records is reported as not loaded.
+    Optional<SegmentView> untrimmed = LogStartTrim.due(this);
     for (int i = 0; i < segmentCount(); i++) {
       SegmentView view = segment(i);
       SegmentIndex index = view.index();
@@ -182,13 +188,16 @@ public final class LogSnapshot {
               index.sizeBytes(),
               index.timestamps(),
               i == segmentCount() - 1,
-              view.timeline().isPresent() && !uncut.equals(Optional.of(view)),
+              view.timeline().isPresent() && !untrimmed.equals(Optional.of(view)),
               view.timelineBytes()));
     }
     return infos;
   }
 
-  /** Trims the first timeline to the log start in place. Only for logs whose start never moves. */
+  /**
+   * Trims the first segment's timeline to the log start offset, in place. Use this only for logs
+   * whose start offset never changes.
+   */
   public void trimLoadedTimeline() {
     LogStartTrim.apply(views(), logStartOffset());
   }
@@ -222,9 +231,9 @@ public final class LogSnapshot {
   }
 
   /**
-   * Returns a timeline whose first record at or after a time of 0 or above, if it has one, is also
-   * the log's. Returns null if that timeline is not loaded, or if deleted, corrupt or unindexed
-   * records could change the result.
+   * Returns the timeline to search for the first record at or after a non-negative time. A record
+   * found in it is the result for the whole log. Returns null if that timeline is not loaded, or if
+   * deleted, corrupt or unindexed records could change the result.
    */
   public @Nullable SegmentTimeline firstTimeline(
       long timestampMs, IsolationLevel isolation, TimelineHit scratch) {
@@ -260,7 +269,8 @@ public final class LogSnapshot {
    * Fails if part of an offset range is corrupt or not replicated. Under read committed, it also
    * fails if corruption hides a transaction outcome in or next to the range.
    *
-   * @param fromMs records before this time are irrelevant
+   * @param fromMs unreplicated offsets are ignored if all their records are known to be older than
+   *     this
    * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} or {@code NOT_FOLLOWED}
    */
   public void requireReadable(
@@ -269,12 +279,12 @@ public final class LogSnapshot {
     if (damage.isPresent()) {
       throw damage.get().asFailure();
     }
-    UnfollowedHead unknown = head;
-    if (unknown != null
-        && unknown.mayHave(fromMs)
-        && startOffset < unknown.endOffset()
-        && endOffset > unknown.startOffset()) {
-      throw unknown.asFailure();
+    UnfollowedHead unreplicated = head;
+    if (unreplicated != null
+        && unreplicated.mayHave(fromMs)
+        && startOffset < unreplicated.endOffset()
+        && endOffset > unreplicated.startOffset()) {
+      throw unreplicated.asFailure();
     }
   }
 
@@ -284,12 +294,12 @@ public final class LogSnapshot {
         && (head == null || startOffset >= head.endOffset() || endOffset <= head.startOffset());
   }
 
-  /** Requires the records of any time in a range. */
+  /** Fails unless every record in an offset range is readable, regardless of its timestamp. */
   public void requireReadable(long startOffset, long endOffset, IsolationLevel isolation) {
     requireReadable(startOffset, endOffset, Long.MIN_VALUE, isolation);
   }
 
-  /** Returns the first corrupt range that fails {@link #requireReadable}. */
+  /** Returns the first corrupt range that would make {@link #requireReadable} fail. */
   public Optional<Damage> firstDamage(long startOffset, long endOffset, IsolationLevel isolation) {
     for (Damage damage : damages) {
       if (damage.range().intersects(startOffset, endOffset)) {
@@ -297,10 +307,11 @@ public final class LogSnapshot {
       }
     }
     if (isolation == IsolationLevel.READ_COMMITTED) {
-      for (Damage unknown : transactions.unknownOutcomes()) {
-        // A result's record is directly before or after the range.
-        if (unknown.range().intersects(startOffset - 1, endOffset + 1)) {
-          return Optional.of(unknown);
+      for (Damage unknownOutcome : transactions.unknownOutcomes()) {
+        // Widen the range by one offset, because the record that a lookup returns is directly
+        // before or after the range.
+        if (unknownOutcome.range().intersects(startOffset - 1, endOffset + 1)) {
+          return Optional.of(unknownOutcome);
         }
       }
     }
@@ -332,10 +343,10 @@ public final class LogSnapshot {
       Cancellation cancellation) {
     BlockCursor blocks = blocks(isolation, cancellation);
     RecordCollector collector = new RecordCollector(offset, maxRecords, maxBytes);
-    boolean more = blocks.moveToOffset(offset);
-    while (more && !collector.isFull()) {
+    boolean hasBlock = blocks.moveToOffset(offset);
+    while (hasBlock && !collector.isFull()) {
       blocks.readRecords(collector);
-      more = blocks.moveToNext();
+      hasBlock = blocks.moveToNext();
     }
     requireReadable(offset, collector.nextOffset(endOffset(isolation)), isolation);
     return collector.records();
@@ -343,7 +354,7 @@ public final class LogSnapshot {
 
   /**
    * Reads all data records in offset order, including those of aborted and open transactions. The
-   * visitor may call {@link #unknown}, but must not read other records.
+   * visitor may call {@link #transactionOutcome}, but must not read other records.
    *
    * @param fromOffset the first offset; clamped to the log start
    * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if a record is unreadable; known
@@ -375,17 +386,23 @@ public final class LogSnapshot {
     return sealed.count() + (last == null ? 0 : 1);
   }
 
-  /** Returns a segment, by base offset from 0. */
+  /** Returns the segment at an index. Segments are ordered by base offset. */
   public SegmentView segment(int i) {
     return last != null && i == sealed.count() ? last : sealed.segment(i);
   }
 
-  /** Returns the in-memory search, or null if the timelines cannot isolate the visible records. */
+  /**
+   * Returns the in-memory search, or null if the timelines would also return records that are not
+   * visible at this isolation level.
+   */
   public @Nullable TimelineSearch timelines(IsolationLevel isolation) {
     return isolation == IsolationLevel.READ_COMMITTED ? committedTimelines : timelines;
   }
 
-  /** Returns this snapshot with read committed timelines, as far as the budget allows. */
+  /**
+   * Returns a copy of this snapshot with read committed timelines for the segments that fit into
+   * the memory budget.
+   */
   public LogSnapshot withCommittedTimelines(TimelineBudget budget) {
     return transactions == AbortedTransactions.NONE
         ? this
@@ -402,7 +419,7 @@ public final class LogSnapshot {
     return transactions;
   }
 
-  /** Returns whether it has, or may have, transactions. */
+  /** Returns whether the log contains, or may contain, transactions. */
   public boolean hasTransactions() {
     return transactions != AbortedTransactions.NONE;
   }
@@ -423,7 +440,10 @@ public final class LogSnapshot {
     return head == null && isIntact(isolation);
   }
 
-  /** Returns whether corruption hides no record or transaction outcome. */
+  /**
+   * Returns whether all records are readable and, under read committed, all transaction outcomes
+   * are known.
+   */
   private boolean isIntact(IsolationLevel isolation) {
     return damages.isEmpty()
         && (isolation == IsolationLevel.READ_UNCOMMITTED
@@ -436,7 +456,7 @@ public final class LogSnapshot {
   }
 
   /**
-   * Returns the outcome of a batch's transaction. Markers belong to none.
+   * Returns the outcome of a batch's transaction. A control batch has the outcome {@code NONE}.
    *
    * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if corruption hides the outcome
    */
@@ -444,9 +464,9 @@ public final class LogSnapshot {
     if (!batch.isTransactional() || batch.isControl()) {
       return TransactionOutcome.NONE;
     }
-    for (Damage unknown : transactions.unknownOutcomes()) {
-      if (unknown.range().intersects(batch.baseOffset(), batch.nextOffset())) {
-        throw unknown.asFailure();
+    for (Damage unknownOutcome : transactions.unknownOutcomes()) {
+      if (unknownOutcome.range().intersects(batch.baseOffset(), batch.nextOffset())) {
+        throw unknownOutcome.asFailure();
       }
     }
     return transactions.transactionOutcome(batch.producerId(), batch.baseOffset());

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Trims the first segment's timeline to the log start. Deleted records may have kept later ones out
- * of the staircases, so those are read again. Thread safety: stateless.
+ * Trims the first segment's timeline to the log start offset. A timeline may omit a record because
+ * an earlier record has a larger timestamp. If that earlier record was deleted, the omitted records
+ * are reread from the log. Thread safety: stateless.
  */
 public final class LogStartTrim {
   private LogStartTrim() {}
@@ -24,7 +25,10 @@ public final class LogStartTrim {
                     .ifPresent(timeline -> head.slot().set(Optional.of(timeline))));
   }
 
-  /** Returns the first segment if its timeline is loaded and still has deleted records. */
+  /**
+   * Returns the first segment if its timeline is loaded and still contains records below the log
+   * start offset.
+   */
   public static Optional<SegmentView> due(LogSnapshot log) {
     return due(log.views(), log.logStartOffset());
   }
@@ -32,10 +36,10 @@ public final class LogStartTrim {
   private static Optional<SegmentView> due(List<SegmentView> segments, long logStartOffset) {
     for (SegmentView view : segments) {
       if (view.index().nextOffset() > logStartOffset) {
-        boolean isDue =
+        boolean needsTrim =
             view.timeline().filter(timeline -> beginsBelow(timeline, logStartOffset)).isPresent()
                 && !view.slot().isUncuttable(logStartOffset);
-        return isDue ? Optional.of(view) : Optional.empty();
+        return needsTrim ? Optional.of(view) : Optional.empty();
       }
     }
     return Optional.empty();
@@ -48,7 +52,7 @@ public final class LogStartTrim {
 
   /**
    * Returns the trimmed timeline, or empty if it is not loaded, the log is unreadable, or more than
-   * {@code maxOffsets} would have to be read.
+   * {@code maxOffsets} offsets would have to be reread.
    */
   public static Optional<SegmentTimeline> of(
       SegmentView view, long logStartOffset, long maxOffsets) {
@@ -64,7 +68,7 @@ public final class LogStartTrim {
     if (knownFrom - logStartOffset > maxOffsets) {
       return Optional.empty();
     }
-    return hidden(view, logStartOffset, knownFrom)
+    return rereadRecords(view, logStartOffset, knownFrom)
         .map(head -> timeline.startingAt(logStartOffset, knownFrom, head));
   }
 
@@ -72,7 +76,7 @@ public final class LogStartTrim {
    * Scans the records from the log start to {@link SegmentTimeline#knownFrom}. Returns empty if
    * they are unreadable.
    */
-  public static Optional<SegmentTimeline> hidden(
+  public static Optional<SegmentTimeline> rereadRecords(
       SegmentView view, long logStartOffset, long knownFrom) {
     try {
       return Optional.of(read(view, logStartOffset, knownFrom));
@@ -85,9 +89,9 @@ public final class LogStartTrim {
   }
 
   private static SegmentTimeline read(SegmentView view, long startOffset, long endOffset) {
-    LogSnapshot part =
+    LogSnapshot segmentLog =
         new LogSnapshot(List.of(view), startOffset, endOffset, AbortedTransactions.NONE, List.of());
-    return TimelineScan.of(part, IsolationLevel.READ_UNCOMMITTED, startOffset, endOffset)
+    return TimelineScan.of(segmentLog, IsolationLevel.READ_UNCOMMITTED, startOffset, endOffset)
         .timeline();
   }
 }

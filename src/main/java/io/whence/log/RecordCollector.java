@@ -12,7 +12,7 @@ final class RecordCollector implements RecordVisitor {
   private final long offset;
   private final int maxRecords;
   private final long maxBytes;
-  private final long largestBytes;
+  private final long maxRecordBytes;
   private final List<StoredRecord> records = new ArrayList<>();
   private long bytes;
   private boolean full;
@@ -21,12 +21,15 @@ final class RecordCollector implements RecordVisitor {
     this(offset, maxRecords, maxBytes, StoredRecord.LARGEST_BYTES);
   }
 
-  /** A record above {@code largestBytes} ends the read, or fails it if it is the first. */
-  RecordCollector(long offset, int maxRecords, long maxBytes, long largestBytes) {
+  /**
+   * Creates a collector. A record larger than {@code maxRecordBytes} ends the read, or fails the
+   * read if it is the first record.
+   */
+  RecordCollector(long offset, int maxRecords, long maxBytes, long maxRecordBytes) {
     this.offset = offset;
     this.maxRecords = maxRecords;
     this.maxBytes = maxBytes;
-    this.largestBytes = largestBytes;
+    this.maxRecordBytes = maxRecordBytes;
   }
 
   @Override
@@ -34,9 +37,9 @@ final class RecordCollector implements RecordVisitor {
     if (record.offset() < offset) {
       return true;
     }
-    if (record.sizeInBytes() > largestBytes) {
+    if (record.sizeInBytes() > maxRecordBytes) {
       if (records.isEmpty()) {
-        throw StoredRecord.tooLarge(record.offset(), record.sizeInBytes(), largestBytes);
+        throw StoredRecord.tooLarge(record.offset(), record.sizeInBytes(), maxRecordBytes);
       }
       full = true;
       return false;

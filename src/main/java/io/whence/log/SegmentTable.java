@@ -12,14 +12,16 @@ public final class SegmentTable {
 
   private final SegmentView[] segments;
 
-  /** The running maximum timestamp, excluding the first segment. */
+  /**
+   * For each segment, the maximum timestamp up to and including it. The first segment is excluded.
+   */
   private final long[] maxMsUpTo;
 
   /** The minimum timestamp of each segment and all later ones. */
   private final long[] minMsFrom;
 
-  /** The last segment with timestamps; -1 if none has any. */
-  private final int lastTimed;
+  /** The index of the last segment that has timestamps, or -1 if there is none. */
+  private final int lastWithTimestamps;
 
   public SegmentTable(List<SegmentView> segments) {
     this.segments = segments.toArray(SegmentView[]::new);
@@ -28,31 +30,33 @@ public final class SegmentTable {
     long maxMs = Long.MIN_VALUE;
     for (int i = 0; i < this.segments.length; i++) {
       // The first segment's summary may include deleted records.
-      maxMs = i == 0 ? maxMs : Math.max(maxMs, times(i).maxMs());
+      maxMs = i == 0 ? maxMs : Math.max(maxMs, timestamps(i).maxMs());
       maxMsUpTo[i] = maxMs;
     }
-    int timed = this.segments.length - 1;
-    while (timed >= 0 && times(timed).maxTimestampMs().isEmpty()) {
-      timed--;
+    int candidate = this.segments.length - 1;
+    while (candidate >= 0 && timestamps(candidate).maxTimestampMs().isEmpty()) {
+      candidate--;
     }
-    lastTimed = timed;
+    lastWithTimestamps = candidate;
     long minMs = Long.MAX_VALUE;
     for (int i = this.segments.length - 1; i >= 0; i--) {
-      minMs = Math.min(minMs, times(i).minMs());
+      minMs = Math.min(minMs, timestamps(i).minMs());
       minMsFrom[i] = minMs;
     }
   }
 
-  private TimestampHealth times(int segment) {
+  private TimestampHealth timestamps(int segment) {
     return segments[segment].index().timestamps();
   }
 
   SegmentTable from(long offset) {
-    int below = 0;
-    while (below < segments.length && segments[below].index().nextOffset() <= offset) {
-      below++;
+    int skipped = 0;
+    while (skipped < segments.length && segments[skipped].index().nextOffset() <= offset) {
+      skipped++;
     }
-    return below == 0 ? this : new SegmentTable(List.of(segments).subList(below, segments.length));
+    return skipped == 0
+        ? this
+        : new SegmentTable(List.of(segments).subList(skipped, segments.length));
   }
 
   int count() {
@@ -63,14 +67,17 @@ public final class SegmentTable {
     return segments[i];
   }
 
-  /** Returns the largest timestamp after the first segment, or the smallest long for none. */
+  /**
+   * Returns the largest timestamp in all segments but the first, or {@link Long#MIN_VALUE} if there
+   * is none.
+   */
   long maxMsAfterFirst() {
     return segments.length == 0 ? Long.MIN_VALUE : maxMsUpTo[segments.length - 1];
   }
 
   /**
-   * Returns the earliest segment with a record at or after a time, ignoring the first one; the
-   * count for none.
+   * Returns the index of the earliest segment with a record at or after a time, or the segment
+   * count if there is none. The first segment is not considered.
    */
   int firstReaching(long timestampMs) {
     int low = Math.min(1, segments.length);
@@ -87,10 +94,13 @@ public final class SegmentTable {
     return low;
   }
 
-  /** Returns the last segment with a record at or before a time; -1 if none. */
+  /**
+   * Returns the index of the last segment with a record at or before a time, or -1 if there is
+   * none.
+   */
   int lastReaching(long timestampMs) {
     int low = -1;
-    int high = lastTimed;
+    int high = lastWithTimestamps;
     while (low < high) {
       int middle = (low + high + 1) >>> 1;
       if (minMsFrom[middle] <= timestampMs) {

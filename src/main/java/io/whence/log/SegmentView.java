@@ -11,7 +11,8 @@ import java.util.Optional;
  * A segment within a snapshot. Thread safety: immutable, except for the slot's contents.
  *
  * @param file the .log file, which may have grown since the snapshot
- * @param slot holds the timeline while it is loaded; it may omit records below the log start
+ * @param slot holds the timeline while it is loaded; the timeline may omit records below the log
+ *     start
  */
 public record SegmentView(SegmentFile file, SegmentIndex index, TimelineSlot slot) {
   public SegmentView(SegmentFile file, SegmentIndex index, Optional<SegmentTimeline> timeline) {

@@ -14,7 +14,10 @@ public record StoredRecord(
     byte @Nullable [] key,
     byte @Nullable [] value,
     List<SourceRecord.Header> headers) {
-  /** The size limit of a read record. A few larger ones at once could exhaust the heap. */
+  /**
+   * The maximum size of a record that can be read. A few concurrent reads of larger records could
+   * exhaust the heap.
+   */
   public static final long LARGEST_BYTES = Math.max(1 << 20, Runtime.getRuntime().maxMemory() / 32);
 
   public StoredRecord {

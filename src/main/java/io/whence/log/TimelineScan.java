@@ -17,7 +17,7 @@ public final class TimelineScan implements RecordVisitor {
   private long timedCount;
   private long minMs = Long.MAX_VALUE;
   private long maxMs = Long.MIN_VALUE;
-  private boolean ended;
+  private boolean reachedEnd;
 
   private TimelineScan(long startOffset, long endOffset, SegmentTimelineBuilder timeline) {
     this.startOffset = startOffset;
@@ -59,23 +59,23 @@ public final class TimelineScan implements RecordVisitor {
       Cancellation cancellation) {
     TimelineScan scan = new TimelineScan(startOffset, endOffset, timeline);
     BlockCursor blocks = log.blocks(isolation, cancellation);
-    boolean more = startOffset < endOffset && blocks.moveToOffset(startOffset);
-    while (more && !scan.ended && blocks.startOffset() < endOffset) {
+    boolean hasBlock = startOffset < endOffset && blocks.moveToOffset(startOffset);
+    while (hasBlock && !scan.reachedEnd && blocks.startOffset() < endOffset) {
       blocks.readRecords(scan);
-      more = blocks.moveToNext();
+      hasBlock = blocks.moveToNext();
     }
     return scan;
   }
 
   @Override
   public boolean visit(RecordBatch batch, RecordCursor record) {
-    ended = record.offset() >= endOffset;
-    if (!ended && record.offset() >= startOffset) {
+    reachedEnd = record.offset() >= endOffset;
+    if (!reachedEnd && record.offset() >= startOffset) {
       timeline.beginBatch(record.offset(), batch.timestampType(), batch.partitionLeaderEpoch());
       timeline.addRecord(record.offset(), record.timestampMs());
       count(record.timestampMs());
     }
-    return !ended;
+    return !reachedEnd;
   }
 
   private void count(long timestampMs) {

@@ -26,33 +26,33 @@ public final class TimelineSearch {
   private final SegmentTable sealed;
   private final @Nullable SegmentView lastSegment;
   private final @Nullable TimelineSlot lastSlot;
-  private final int last;
+  private final int lastIndex;
   private final long logStartOffset;
 
-  /** Copied from the segments to save a search cache misses. */
+  /** Copied from the segments to avoid cache misses during a search. */
   private final long firstMaxMs;
 
   private final long lastMaxMs;
   private final long lastMinMs;
 
   /** Whether the first segment begins below the log start. */
-  private final boolean isHeadCut;
+  private final boolean startsBelowLogStart;
 
-  /** Only the first segment may start below the log start. */
+  /** Creates a search. Only the first segment may start below the log start offset. */
   TimelineSearch(SegmentTable sealed, @Nullable SegmentView lastSegment, long logStartOffset) {
     this.sealed = sealed;
     this.lastSegment = lastSegment;
     this.lastSlot = lastSegment == null ? null : lastSegment.slot();
-    this.last = sealed.count() - (lastSegment == null ? 1 : 0);
+    this.lastIndex = sealed.count() - (lastSegment == null ? 1 : 0);
     this.logStartOffset = logStartOffset;
-    boolean any = last >= 0;
-    this.firstMaxMs = any ? timestamps(0).maxMs() : Long.MIN_VALUE;
-    this.lastMaxMs = any ? timestamps(last).maxMs() : Long.MIN_VALUE;
-    this.lastMinMs = any ? timestamps(last).minMs() : Long.MAX_VALUE;
-    this.isHeadCut = any && segment(0).index().baseOffset() < logStartOffset;
+    boolean hasSegments = lastIndex >= 0;
+    this.firstMaxMs = hasSegments ? timestamps(0).maxMs() : Long.MIN_VALUE;
+    this.lastMaxMs = hasSegments ? timestamps(lastIndex).maxMs() : Long.MIN_VALUE;
+    this.lastMinMs = hasSegments ? timestamps(lastIndex).minMs() : Long.MAX_VALUE;
+    this.startsBelowLogStart = hasSegments && segment(0).index().baseOffset() < logStartOffset;
   }
 
-  /** Searches all records of segments from the log start on. */
+  /** Creates a search over the given segments that ignores records below the log start offset. */
   public static TimelineSearch of(List<SegmentView> views, long logStartOffset) {
     int sealedCount = Math.max(0, views.size() - 1);
     return new TimelineSearch(
@@ -62,28 +62,28 @@ public final class TimelineSearch {
   }
 
   public int segmentCount() {
-    return last + 1;
+    return lastIndex + 1;
   }
 
-  public long baseOffset(int at) {
-    return segment(at).index().baseOffset();
+  public long baseOffset(int segmentIndex) {
+    return segment(segmentIndex).index().baseOffset();
   }
 
-  public long nextOffset(int at) {
-    return segment(at).index().nextOffset();
+  public long nextOffset(int segmentIndex) {
+    return segment(segmentIndex).index().nextOffset();
   }
 
   /** Returns a segment's timeline if it is in memory and complete, and otherwise null. */
-  public @Nullable SegmentTimeline complete(int at) {
-    SegmentTimeline timeline = loaded(at);
+  public @Nullable SegmentTimeline complete(int segmentIndex) {
+    SegmentTimeline timeline = loadedTimeline(segmentIndex);
     return timeline != null && timeline.isComplete() ? timeline : null;
   }
 
   /** Applies {@link SegmentTimeline#isCheapWindow} to every segment that a window may touch. */
   public boolean isCheapWindow(long fromMs, long toMs) {
     int end = lastSegmentReaching(toMs - 1);
-    for (int at = firstSegmentReaching(fromMs); at <= end; at++) {
-      SegmentTimeline timeline = slot(at).timeline();
+    for (int segmentIndex = firstSegmentReaching(fromMs); segmentIndex <= end; segmentIndex++) {
+      SegmentTimeline timeline = slot(segmentIndex).timeline();
       if (timeline == null || !timeline.isCheapWindow(fromMs, toMs)) {
         return false;
       }
@@ -96,28 +96,32 @@ public final class TimelineSearch {
     return firstMaxMs >= timestampMs ? 0 : sealed.firstReaching(timestampMs);
   }
 
-  /** Returns the last segment that may have a record at or before a time; -1 for none. */
+  /**
+   * Returns the last segment that may have a record at or before a time, or -1 if there is none.
+   */
   public int lastSegmentReaching(long timestampMs) {
-    return lastMinMs <= timestampMs ? last : sealed.lastReaching(timestampMs);
+    return lastMinMs <= timestampMs ? lastIndex : sealed.lastReaching(timestampMs);
   }
 
   private SegmentView segment(int i) {
-    if (lastSegment != null && i == last) {
+    if (lastSegment != null && i == lastIndex) {
       return lastSegment;
     }
     return sealed.segment(i);
   }
 
   private TimelineSlot slot(int i) {
-    return lastSlot != null && i == last ? lastSlot : sealed.segment(i).slot();
+    return lastSlot != null && i == lastIndex ? lastSlot : sealed.segment(i).slot();
   }
 
-  /** Summarizes a segment's visible records and any below the log start. */
+  /**
+   * Returns a segment's timestamp summary, which may include records below the log start offset.
+   */
   public TimestampHealth timestamps(int i) {
     return segment(i).index().timestamps();
   }
 
-  /** Finds the first record at or after a time of 0 or above. */
+  /** Finds the first record at or after a non-negative time. */
   public Result firstAtOrAfter(long timestampMs, TimelineHit hit) {
     if (firstMaxMs >= timestampMs) {
       Result result = firstAtOrAfter(0, timestampMs, hit);
@@ -129,27 +133,28 @@ public final class TimelineSearch {
     if (segment < sealed.count()) {
       return firstAtOrAfter(segment, timestampMs, hit);
     }
-    return last > 0 && lastMaxMs >= timestampMs
-        ? firstAtOrAfter(last, timestampMs, hit)
+    return lastIndex > 0 && lastMaxMs >= timestampMs
+        ? firstAtOrAfter(lastIndex, timestampMs, hit)
         : Result.NONE;
   }
 
-  private Result firstAtOrAfter(int at, long timestampMs, TimelineHit hit) {
-    SegmentTimeline timeline = loaded(at);
-    if (timeline == null || (at == 0 && isHeadCut && !beginsAtStart(timeline, hit))) {
+  private Result firstAtOrAfter(int segmentIndex, long timestampMs, TimelineHit hit) {
+    SegmentTimeline timeline = loadedTimeline(segmentIndex);
+    if (timeline == null
+        || (segmentIndex == 0 && startsBelowLogStart && !isTrimmed(timeline, hit))) {
       return Result.NOT_LOADED;
     }
     return timeline.firstAtOrAfter(timestampMs, hit) ? Result.FOUND : Result.NONE;
   }
 
-  /** Returns a time that no record exceeds. */
+  /** Returns an upper bound of all timestamps. */
   long maxMs() {
     return Math.max(lastMaxMs, maxMsBeforeLast());
   }
 
-  /** Returns a time that no record before the last segment exceeds. */
+  /** Returns an upper bound of the timestamps in all segments but the last. */
   long maxMsBeforeLast() {
-    return last > 0 ? Math.max(firstMaxMs, sealed.maxMsAfterFirst()) : Long.MIN_VALUE;
+    return lastIndex > 0 ? Math.max(firstMaxMs, sealed.maxMsAfterFirst()) : Long.MIN_VALUE;
   }
 
   long lastMinMs() {
@@ -157,63 +162,77 @@ public final class TimelineSearch {
   }
 
   /**
-   * Returns the last segment's timeline if the memory budget never evicts it and it has no deleted
-   * records, and otherwise null.
+   * Returns the last segment's timeline, or null if that timeline can be evicted from memory or
+   * contains deleted records.
    */
   @Nullable SegmentTimeline activeTimeline() {
     return lastSegment == null
             || lastSegment.index().blocks() instanceof StoredBlocks
-            || (last == 0 && isHeadCut)
+            || (lastIndex == 0 && startsBelowLogStart)
         ? null
         : lastSegment.slot().timeline();
   }
 
   /**
-   * Returns the timeline that {@link #firstAtOrAfter} searches first, so that a record found in it
-   * is the result. Returns null if that timeline is not loaded or has deleted records.
+   * Returns the timeline that {@link #firstAtOrAfter} would search first. A record found in it is
+   * the result for the whole log. Returns null if that timeline is not loaded or contains deleted
+   * records.
    */
   @Nullable SegmentTimeline firstTimeline(long timestampMs, TimelineHit scratch) {
-    if (last < 0) {
+    if (lastIndex < 0) {
       return null;
     }
-    int at = firstMaxMs >= timestampMs ? 0 : Math.min(sealed.firstReaching(timestampMs), last);
-    SegmentTimeline timeline = slot(at).timeline();
-    return timeline == null || (at == 0 && isHeadCut && !beginsAtStart(timeline, scratch))
+    int segmentIndex =
+        firstMaxMs >= timestampMs ? 0 : Math.min(sealed.firstReaching(timestampMs), lastIndex);
+    SegmentTimeline timeline = slot(segmentIndex).timeline();
+    return timeline == null
+            || (segmentIndex == 0 && startsBelowLogStart && !isTrimmed(timeline, scratch))
         ? null
         : timeline;
   }
 
   /** Like {@link #firstTimeline}, for {@link #lastAtOrBefore}. */
   @Nullable SegmentTimeline lastTimeline(long timestampMs, TimelineHit scratch) {
-    int at = lastSegmentReaching(timestampMs);
-    SegmentTimeline timeline = at < 0 ? null : slot(at).timeline();
-    return timeline == null || (at == 0 && isHeadCut && !beginsAtStart(timeline, scratch))
+    int segmentIndex = lastSegmentReaching(timestampMs);
+    SegmentTimeline timeline = segmentIndex < 0 ? null : slot(segmentIndex).timeline();
+    return timeline == null
+            || (segmentIndex == 0 && startsBelowLogStart && !isTrimmed(timeline, scratch))
         ? null
         : timeline;
   }
 
-  /** Returns a loaded timeline, or else asks the preload for it and returns null. */
-  private @Nullable SegmentTimeline loaded(int at) {
-    TimelineSlot slot = slot(at);
+  /**
+   * Returns a segment's timeline. If it is not in memory, requests that it be loaded and returns
+   * null.
+   */
+  private @Nullable SegmentTimeline loadedTimeline(int segmentIndex) {
+    TimelineSlot slot = slot(segmentIndex);
     SegmentTimeline timeline = slot.timeline();
     if (timeline == null) {
-      slot.want();
+      slot.requestLoad();
     }
     return timeline;
   }
 
-  /** A record below the log start may hide others from the staircase. */
-  private boolean beginsAtStart(SegmentTimeline timeline, TimelineHit scratch) {
+  /**
+   * Returns whether a timeline has no records below the log start offset. Such a record could cause
+   * the timeline to omit later records with smaller timestamps.
+   */
+  private boolean isTrimmed(SegmentTimeline timeline, TimelineHit scratch) {
     return !timeline.first(scratch) || scratch.offset() >= logStartOffset;
   }
 
-  /** Finds the last record at or before a time. Pass {@code next} on to {@link #next}. */
+  /**
+   * Finds the last record at or before a time.
+   *
+   * @param next receives the following record if it is in the same segment; see {@link #next}
+   */
   public Result lastAtOrBefore(long timestampMs, TimelineHit hit, TimelineHit next) {
-    if (last < 0 || timestampMs < 0) {
+    if (lastIndex < 0 || timestampMs < 0) {
       return Result.NONE;
     }
     if (lastMinMs <= timestampMs) {
-      Result result = lastAtOrBefore(last, timestampMs, hit, next);
+      Result result = lastAtOrBefore(lastIndex, timestampMs, hit, next);
       if (result != Result.NONE) {
         return result;
       }
@@ -222,8 +241,9 @@ public final class TimelineSearch {
     return segment < 0 ? Result.NONE : lastAtOrBefore(segment, timestampMs, hit, next);
   }
 
-  private Result lastAtOrBefore(int at, long timestampMs, TimelineHit hit, TimelineHit next) {
-    SegmentTimeline timeline = loaded(at);
+  private Result lastAtOrBefore(
+      int segmentIndex, long timestampMs, TimelineHit hit, TimelineHit next) {
+    SegmentTimeline timeline = loadedTimeline(segmentIndex);
     if (timeline == null) {
       return Result.NOT_LOADED;
     }
@@ -232,7 +252,7 @@ public final class TimelineSearch {
     return found ? Result.FOUND : Result.NONE;
   }
 
-  /** Finds the first record, with a timestamp or without. */
+  /** Finds the first record, whether or not it has a timestamp. */
   public Result first(TimelineHit hit) {
     return firstFrom(0, hit);
   }
@@ -240,18 +260,18 @@ public final class TimelineSearch {
   /**
    * Finds the record after the one that {@link #lastAtOrBefore} has just found.
    *
-   * @param next as that call left it; receives the record
+   * @param next the same object that was passed to that call; receives the record
    */
   public Result next(TimelineHit hit, TimelineHit next) {
     return next.isFound() ? Result.FOUND : firstFrom(segmentOf(hit.offset()) + 1, next);
   }
 
-  private Result firstFrom(int at, TimelineHit hit) {
-    for (int i = at; i <= last; i++) {
+  private Result firstFrom(int segmentIndex, TimelineHit hit) {
+    for (int i = segmentIndex; i <= lastIndex; i++) {
       if (timestamps(i).recordCount() == 0) {
         continue;
       }
-      SegmentTimeline timeline = loaded(i);
+      SegmentTimeline timeline = loadedTimeline(i);
       if (timeline == null) {
         return Result.NOT_LOADED;
       }
@@ -262,10 +282,10 @@ public final class TimelineSearch {
     return Result.NONE;
   }
 
-  /** Returns the first segment that ends above an offset, or else the last one. */
+  /** Returns the first segment that ends above an offset, or the last segment if there is none. */
   public int segmentOf(long offset) {
     int low = 0;
-    int high = last;
+    int high = lastIndex;
     while (low < high) {
       int middle = (low + high) >>> 1;
       if (segment(middle).index().nextOffset() <= offset) {
@@ -277,14 +297,14 @@ public final class TimelineSearch {
     return low;
   }
 
-  /** Finds the first of the records with the largest timestamp. */
+  /** Finds the first record that has the largest timestamp. */
   public Result firstOfLargest(TimelineHit hit) {
-    if (last < 0) {
+    if (lastIndex < 0) {
       return Result.NONE;
     }
     long firstMs = firstMaxMs;
     long sealedMs = sealed.maxMsAfterFirst();
-    long lastMs = last == 0 ? Long.MIN_VALUE : lastMaxMs;
+    long lastMs = lastIndex == 0 ? Long.MIN_VALUE : lastMaxMs;
     if (firstMs >= 0 && firstMs >= sealedMs && firstMs >= lastMs) {
       Result result = firstOfLargest(0, hit);
       if (result == Result.FOUND && hit.offset() < logStartOffset) {
@@ -298,29 +318,32 @@ public final class TimelineSearch {
     if (sealedMs >= 0 && sealedMs >= lastMs) {
       return firstOfLargest(sealed.firstReaching(sealedMs), hit);
     }
-    return lastMs >= 0 ? firstOfLargest(last, hit) : Result.NONE;
+    return lastMs >= 0 ? firstOfLargest(lastIndex, hit) : Result.NONE;
   }
 
-  private Result firstOfLargest(int at, TimelineHit hit) {
-    SegmentTimeline timeline = loaded(at);
+  private Result firstOfLargest(int segmentIndex, TimelineHit hit) {
+    SegmentTimeline timeline = loadedTimeline(segmentIndex);
     if (timeline == null) {
       return Result.NOT_LOADED;
     }
     return timeline.firstOfLargest(hit) ? Result.FOUND : Result.NONE;
   }
 
-  /** Returns whether any record exists, optionally only one with a timestamp. */
-  public Result anyRecord(boolean timedOnly, TimelineHit scratch) {
-    for (int i = 1; i <= last; i++) {
+  /**
+   * Returns whether the log has any record. If {@code requireTimestamp} is set, only records with a
+   * timestamp count.
+   */
+  public Result anyRecord(boolean requireTimestamp, TimelineHit scratch) {
+    for (int i = 1; i <= lastIndex; i++) {
       TimestampHealth times = timestamps(i);
-      if (times.recordCount() > (timedOnly ? times.withoutTimestampCount() : 0)) {
+      if (times.recordCount() > (requireTimestamp ? times.withoutTimestampCount() : 0)) {
         return Result.FOUND;
       }
     }
-    if (last < 0) {
+    if (lastIndex < 0) {
       return Result.NONE;
     }
-    if (!timedOnly) {
+    if (!requireTimestamp) {
       return first(scratch);
     }
     return firstMaxMs >= 0 ? firstAtOrAfter(0, 0, scratch) : Result.NONE;

@@ -11,8 +11,9 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the transactions of a growing log. {@link #transactions} is free if nothing changed, and
- * otherwise proportional to the open transactions, not to the log. Thread safety: single-writer.
+ * Tracks the transactions of a growing log. {@link #transactions} returns a cached result if
+ * nothing has changed. Otherwise its cost is proportional to the number of open transactions, not
+ * to the size of the log. Thread safety: single-writer.
  */
 public final class TransactionTracker {
   private final AbortedSpans aborted = new AbortedSpans();
@@ -22,13 +23,13 @@ public final class TransactionTracker {
 
   private final List<Damage> damages = new ArrayList<>();
   private final UnknownOutcomes outcomes = new UnknownOutcomes(damages);
-  private final List<Damage> orphans = new ArrayList<>();
+  private final List<Damage> missingMarkers = new ArrayList<>();
 
   /** The cached state; null after a change. */
-  private @Nullable AbortedTransactions current;
+  private @Nullable AbortedTransactions cachedState;
 
   /**
-   * Starts at the beginning of a log.
+   * Creates a tracker positioned at the beginning of a log.
    *
    * @param openBefore the first offset of each producer's transaction that was already open
    * @param damages the corrupt ranges, by offset
@@ -47,12 +48,12 @@ public final class TransactionTracker {
 
   /** Applies an event. Events must arrive in offset order. */
   public void add(TransactionEvent event) {
-    outcomes.passTo(event, open);
+    outcomes.advanceTo(event, open);
     switch (event.kind()) {
       case NONE -> {}
       case DATA -> {
         if (open.putIfAbsent(event.producerId(), event.offset()) == null) {
-          current = null;
+          cachedState = null;
         }
       }
       case COMMIT -> end(event);
@@ -66,7 +67,7 @@ public final class TransactionTracker {
   }
 
   private @Nullable Long end(TransactionEvent event) {
-    current = null;
+    cachedState = null;
     return open.remove(event.producerId());
   }
 
@@ -79,15 +80,15 @@ public final class TransactionTracker {
    * Ends the transactions that have completed without a readable marker, because it was compacted
    * away or is corrupt.
    *
-   * @param decidedOffset transactions that began below this have completed
+   * @param completedBelowOffset transactions that began below this offset have completed
    * @param endOffset the end of the fetched offsets, exclusive
    * @return the ranges whose outcome is therefore unknown
    */
-  public List<Damage> endOrphans(long decidedOffset, long endOffset, String log) {
+  public List<Damage> endOrphans(long completedBelowOffset, long endOffset, String log) {
     List<Damage> found = new ArrayList<>();
     while (!open.isEmpty()) {
       Map.Entry<Long, Long> first = open.entrySet().iterator().next();
-      if (first.getValue() >= decidedOffset) {
+      if (first.getValue() >= completedBelowOffset) {
         break;
       }
       OffsetRange range = new OffsetRange(first.getValue(), endOffset);
@@ -101,24 +102,24 @@ public final class TransactionTracker {
 
   public void addUnknown(List<Damage> unknown) {
     if (!unknown.isEmpty()) {
-      orphans.addAll(unknown);
-      current = null;
+      missingMarkers.addAll(unknown);
+      cachedState = null;
     }
   }
 
   public AbortedTransactions transactions() {
-    AbortedTransactions state = current;
+    AbortedTransactions state = cachedState;
     if (state == null) {
       state = transactions(firstOpenOffset());
-      current = state;
+      cachedState = state;
     }
     return state;
   }
 
-  /** Returns the state with an explicit first unstable offset. */
+  /** Returns the transaction state, using the given offset as the first unstable offset. */
   public AbortedTransactions transactions(OptionalLong firstOpenOffset) {
     List<Damage> unknown = new ArrayList<>(outcomes.found());
-    unknown.addAll(orphans);
+    unknown.addAll(missingMarkers);
     return open.isEmpty() && aborted.isEmpty() && unknown.isEmpty() && firstOpenOffset.isEmpty()
         ? AbortedTransactions.NONE
         : new AbortedTransactions(aborted, open, firstOpenOffset, unknown);

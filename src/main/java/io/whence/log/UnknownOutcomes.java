@@ -15,10 +15,10 @@ import java.util.Map;
  */
 final class UnknownOutcomes {
   private final List<Damage> damages;
-  private int passed;
+  private int nextDamageIndex;
 
   /** The last corrupt range that each producer's open transaction spans. */
-  private final Map<Long, Damage> spanned = new HashMap<>();
+  private final Map<Long, Damage> spannedDamage = new HashMap<>();
 
   private final List<Damage> found = new ArrayList<>();
 
@@ -31,19 +31,20 @@ final class UnknownOutcomes {
    *
    * @param open the first offset of each producer's transaction that is open before the event
    */
-  void passTo(TransactionEvent event, Map<Long, Long> open) {
-    while (passed < damages.size() && damages.get(passed).range().startOffset() <= event.offset()) {
-      Damage damage = damages.get(passed);
-      open.keySet().forEach(producerId -> spanned.put(producerId, damage));
-      passed++;
+  void advanceTo(TransactionEvent event, Map<Long, Long> open) {
+    while (nextDamageIndex < damages.size()
+        && damages.get(nextDamageIndex).range().startOffset() <= event.offset()) {
+      Damage damage = damages.get(nextDamageIndex);
+      open.keySet().forEach(producerId -> spannedDamage.put(producerId, damage));
+      nextDamageIndex++;
     }
-    boolean ends =
+    boolean isMarker =
         event.kind() == TransactionEvent.Kind.COMMIT || event.kind() == TransactionEvent.Kind.ABORT;
-    Damage damage = ends ? spanned.remove(event.producerId()) : null;
+    Damage damage = isMarker ? spannedDamage.remove(event.producerId()) : null;
     Long startOffset = open.get(event.producerId());
     if (damage != null && startOffset != null) {
       long end = Math.max(startOffset, damage.range().startOffset());
-      found.add(damage.over(new OffsetRange(startOffset, end)));
+      found.add(damage.withRange(new OffsetRange(startOffset, end)));
     }
   }
 

@@ -35,7 +35,10 @@ public final class TextInput {
     return text.replaceAll("(?<![^\r\n])(?:\uFEFF+|ï»¿)|\\x1A\\z", "");
   }
 
-  /** Recognizes a byte order mark, or the zero bytes of a leading ASCII character. */
+  /**
+   * Detects the encoding from a byte order mark, or from the zero byte of a leading ASCII character
+   * in UTF-16.
+   */
   private static Charset charset(byte[] bytes) {
     String start = HexFormat.of().formatHex(bytes, 0, Math.min(4, bytes.length));
     if (start.matches("fffe0000|0000feff")) {

@@ -21,7 +21,10 @@ record CalendarParser(Optional<ZoneId> defaultZone, Instant now) {
   private static final Pattern NAMED_DAY =
       Pattern.compile("(?i)(?:(.+) )?(" + String.join("|", DAYS) + ")\\b(.*)");
 
-  /** Java, JavaScript and Go append a zone name to the offset, and Go also its monotonic clock. */
+  /**
+   * Matches a UTC offset with an optional suffix. Java, JavaScript and Go print a zone name after
+   * the offset, and Go also prints its monotonic clock reading.
+   */
   private static final Pattern OFFSET =
       Pattern.compile(
           "(?i)\\(?("

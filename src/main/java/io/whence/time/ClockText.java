@@ -23,7 +23,8 @@ record ClockText(Optional<LocalTime> time, String zone) {
                   + FRACTION
                   + ")?|(?= ?[ap]\\.?m\\b))"
                   + SUFFIX),
-          // ISO 8601 basic format and file names. A hyphen with four digits could be a UTC offset.
+          // The ISO 8601 basic format, and times in file names. A hyphen must be followed by six
+          // digits, because a hyphen with four digits could be a UTC offset.
           Pattern.compile(
               "(?i)(?:[T_ ]|-(?=\\d{6}))(?<hour>\\d{2})(?<minute>\\d{2})(?:(?<second>\\d{2})"
                   + FRACTION
@@ -58,14 +59,14 @@ record ClockText(Optional<LocalTime> time, String zone) {
 
   private static int hour(Matcher fields) {
     int hour = number(fields, "hour");
-    String half = fields.group("half");
-    if (half == null) {
+    String amPm = fields.group("half");
+    if (amPm == null) {
       return hour;
     }
     if (hour < 1 || hour > 12) {
       throw new TimeFormatException("combines AM or PM with an hour outside 1 to 12");
     }
-    return hour % 12 + (half.equalsIgnoreCase("p") ? 12 : 0);
+    return hour % 12 + (amPm.equalsIgnoreCase("p") ? 12 : 0);
   }
 
   private static int number(Matcher fields, String name) {

@@ -20,7 +20,10 @@ record DateText(LocalDate date, String rest) {
   private static final Pattern WEEKDAY =
       Pattern.compile("(?i)(mon|tue|wed|thu|fri|sat|sun)[a-z]*\\.?,? ");
 
-  /** The output of date, git log and java.util.Date has the year after the time. */
+  /**
+   * Matches the output of the date command, git log and java.util.Date, which print the year after
+   * the time.
+   */
   private static final Pattern YEAR_AFTER_TIME =
       Pattern.compile("(?i)^([a-z]+ \\d{1,2}|\\d{1,2} [a-z]+) (\\d{1,2}:.*?) (\\d{4})\\b");
 
@@ -59,7 +62,7 @@ record DateText(LocalDate date, String rest) {
     }
     Matcher fields = YEAR_LAST.matcher(text);
     if (!fields.matches()) {
-      throw incomplete(text);
+      throw incompleteDateError(text);
     }
     int first = Integer.parseInt(fields.group(1));
     int second = Integer.parseInt(fields.group(2));
@@ -75,7 +78,7 @@ record DateText(LocalDate date, String rest) {
         LocalDate.of(Integer.parseInt(fields.group("year")), month, day), fields.group("rest"));
   }
 
-  private static TimeFormatException incomplete(String text) {
+  private static TimeFormatException incompleteDateError(String text) {
     if (text.matches("(?i)\\d{1,2}(:\\d{2}| ?[ap]m).*")) {
       return new TimeFormatException("has no date; start it with a date, 'today' or 'yesterday'");
     }

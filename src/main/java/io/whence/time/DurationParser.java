@@ -17,7 +17,10 @@ public final class DurationParser {
   private static final Pattern PART =
       Pattern.compile("(?i)\\G(\\d*\\.\\d+|\\d+(?:,\\d{1,2})?|an?(?= )) ?([a-z]+),? ?(?:and )?");
 
-  /** Grafana and Elasticsearch use M for months. After hours, it can only mean minutes. */
+  /**
+   * Matches an uppercase M that could mean minutes or months. Grafana and Elasticsearch use it for
+   * months. An M that follows hours or precedes seconds can only mean minutes.
+   */
   private static final Pattern AMBIGUOUS_M =
       Pattern.compile("[^hH]*\\d ?M(?![a-zA-Z]| ?\\d+ ?[sS]).*");
 

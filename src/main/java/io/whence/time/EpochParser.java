@@ -18,7 +18,10 @@ record EpochParser(Optional<EpochUnit> unit, boolean allowUnusual) {
   private static final String DAY = "(0[1-9]|[12]\\d|3[01])";
   private static final String MINUTE = "([01]\\d|2[0-4])[0-5]\\d";
 
-  /** Never matches 13 digits, the length of epoch milliseconds from 2001 to 2286. */
+  /**
+   * Matches digit strings that look like a calendar date, such as 20240309. It never matches 13
+   * digits, which is the length of epoch milliseconds from 2001 to 2286.
+   */
   private static final Pattern CALENDAR =
       Pattern.compile(
           String.join(
@@ -40,9 +43,11 @@ record EpochParser(Optional<EpochUnit> unit, boolean allowUnusual) {
     String fraction = number.group("fraction");
     BigDecimal count = new BigDecimal(fraction == null ? whole : whole + "." + fraction);
     // GNU date and systemd write epoch seconds as @1709949600.
-    Optional<EpochUnit> known = text.startsWith("@") ? Optional.of(unit.orElse(EpochUnit.s)) : unit;
-    if (known.isPresent()) {
-      return Optional.of(new ParsedTime.Epoch(known.get().instant(count), known.get()));
+    Optional<EpochUnit> explicitUnit =
+        text.startsWith("@") ? Optional.of(unit.orElse(EpochUnit.s)) : unit;
+    if (explicitUnit.isPresent()) {
+      return Optional.of(
+          new ParsedTime.Epoch(explicitUnit.get().instant(count), explicitUnit.get()));
     }
     if (!allowUnusual && CALENDAR.matcher(whole).matches()) {
       throw new TimeFormatException(

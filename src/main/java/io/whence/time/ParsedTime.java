@@ -8,7 +8,10 @@ import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.util.Optional;
 
-/** A parsed time. The service layer resolves relative times and clock changes. Immutable. */
+/**
+ * A parsed time. The service layer later resolves relative times and daylight saving transitions.
+ * Immutable.
+ */
 public sealed interface ParsedTime {
   /** A whole number without a unit. The caller must check that it is plausible as milliseconds. */
   record EpochMillis(long value) implements ParsedTime {}
@@ -19,7 +22,10 @@ public sealed interface ParsedTime {
   /** A date and time with a UTC offset. */
   record Absolute(OffsetDateTime dateTime) implements ParsedTime {}
 
-  /** A wall-clock time, or the start of a day. A clock change can repeat or skip it. */
+  /**
+   * A wall-clock time, or the start of a day. A daylight saving transition can make it ambiguous or
+   * nonexistent.
+   */
   record Local(LocalDate date, Optional<LocalTime> time, ZoneId zone) implements ParsedTime {}
 
   /** A non-negative duration before the current time. */

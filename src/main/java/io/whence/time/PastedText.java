@@ -4,14 +4,20 @@ import java.text.Normalizer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Removes what copying adds to a time: quotes, brackets, typography and URL encoding. */
+/**
+ * Cleans up a pasted time by removing surrounding quotes and brackets, typographic characters and
+ * URL encoding.
+ */
 final class PastedText {
   private static final int MAX_CHARACTERS = 200;
   private static final String QUOTES = "[\"'`‘’“”„«»]";
   private static final Pattern WRAPPED =
       Pattern.compile("(?:" + QUOTES + "|[ \\[(<])*(.*?)(?:" + QUOTES + "|[ \\])>,;.])*");
 
-  /** Logs have seconds or a space before a UTC offset, so they do not match. */
+  /**
+   * Matches a time range such as {@code 14:00-15:00}. Timestamps in logs do not match, because they
+   * have seconds or a space before the UTC offset.
+   */
   private static final Pattern RANGE =
       Pattern.compile(
           "(?i)(?<![\\d:.])\\d{1,2}(?::\\d{2}|(?::\\d{2})? ?[ap]\\.?m\\.?)(?:- ?| - )\\d{1,2}(?!\\d)");
@@ -23,7 +29,10 @@ final class PastedText {
 
   private PastedText() {}
 
-  /** Also removes the closing bracket of a trailing {@code [Asia/Shanghai]} or {@code (CET)}. */
+  /**
+   * Returns the cleaned text. This also removes the closing bracket of a trailing {@code
+   * [Asia/Shanghai]} or {@code (CET)}.
+   */
   static String clean(String text) {
     if (text.length() > MAX_CHARACTERS) {
       throw new TimeFormatException("exceeds the limit of " + MAX_CHARACTERS + " characters");

@@ -1,11 +1,15 @@
 package io.whence.time;
 
-/** Rejects time input. The message continues a sentence whose subject is the input. Immutable. */
+/**
+ * Thrown when time input is invalid or ambiguous. The message is written to follow the input, as in
+ * "'14:00' has no date". Immutable.
+ */
 public final class TimeFormatException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * A parser setting that could resolve the problem. Each user interface has its own name for it.
+   * A parser setting that could resolve the problem. Each user interface maps it to its own option
+   * name.
    */
   public enum Setting {
     NONE,

@@ -13,9 +13,10 @@ import java.util.regex.Pattern;
  * Parses times from logs, dashboards, databases and shells. Rejects input with more than one
  * plausible meaning. Immutable.
  *
- * @param zone the zone of times that do not name one
+ * @param zone the zone for times that do not specify one
  * @param unit the unit of epoch times
- * @param allowUnusual reads digits as epoch milliseconds even if they look like a calendar date
+ * @param allowUnusual whether to read digits as epoch milliseconds even if they look like a
+ *     calendar date
  * @param now the reference for {@code yesterday}, {@code today} and future times
  */
 public record TimeParser(
@@ -24,7 +25,11 @@ public record TimeParser(
   private static final Pattern PAST_MARKER =
       Pattern.compile("(?i)^(?:(?:now(?:\\(\\))? ?)?-|last |past )|ago$");
 
-  /** Throws {@link TimeFormatException} if the text is invalid or ambiguous. */
+  /**
+   * Parses a time.
+   *
+   * @throws TimeFormatException if the text is invalid or ambiguous
+   */
   public ParsedTime parse(String text) {
     String plain = PastedText.clean(text);
     PastedText.rejectRange(text, plain);
@@ -47,7 +52,7 @@ public record TimeParser(
   }
 
   private Optional<ParsedTime> relative(String text) {
-    // Cleaning has removed the closing parenthesis of now().
+    // PastedText.clean has already removed the closing parenthesis of now().
     if (text.matches("(?i)now\\(?")) {
       return Optional.of(new ParsedTime.Ago(Duration.ZERO));
     }

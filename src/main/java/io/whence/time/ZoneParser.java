@@ -11,7 +11,11 @@ public final class ZoneParser {
 
   private ZoneParser() {}
 
-  /** Throws {@link TimeFormatException} for unknown names and abbreviations such as CST. */
+  /**
+   * Parses a zone name or UTC offset.
+   *
+   * @throws TimeFormatException for an unknown name or an abbreviation such as CST
+   */
   public static ZoneId parse(String text) {
     String name = PastedText.clean(text);
     try {

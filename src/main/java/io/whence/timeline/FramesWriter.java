@@ -1,12 +1,15 @@
 package io.whence.timeline;
 
-import io.whence.timeline.Timeline.Figures;
+import io.whence.timeline.Timeline.PartSummary;
 import java.nio.LongBuffer;
 import java.util.Arrays;
 
 /** Packs records, in offset order, into {@link RecordFrames}. Thread safety: single-writer. */
 final class FramesWriter {
-  /** Expanding the runs less than doubles the rows. */
+  /**
+   * The maximum number of runs per frame. It is half of the row limit, because {@link #expandRuns}
+   * can almost double the number of rows.
+   */
   private static final int FRAME_RUNS = (Frame.MAX_ROWS + 1) / 2;
 
   private static final int COLUMNS = 3;
@@ -22,7 +25,7 @@ final class FramesWriter {
   private long[] words = new long[INITIAL_WORDS];
   private int wordCount;
 
-  /** Sizes its buffers for at most this many records. */
+  /** Creates a writer whose buffers are sized for at most {@code maxRecords} records. */
   FramesWriter(long maxRecords) {
     int capacity = (int) Math.min(maxRecords, Frame.MAX_ROWS);
     timestampMs = new long[capacity];
@@ -48,17 +51,18 @@ final class FramesWriter {
     records += (int) length;
   }
 
-  /** Requires at least one record. */
-  RecordFrames toFrames(Figures figures, RecordMarks marks) {
+  /** Returns the packed frames. At least one record must have been added. */
+  RecordFrames toFrames(PartSummary summary, RecordAttributes attributes) {
     writeFrame();
-    Figures framed =
-        new Figures(figures.firstOffset(), figures.firstMs(), figures.lastOffset(), false);
-    return new RecordFrames(framed, marks, LongBuffer.wrap(words, 0, wordCount))
+    PartSummary disorderedSummary =
+        new PartSummary(summary.firstOffset(), summary.firstMs(), summary.lastOffset(), false);
+    return new RecordFrames(disorderedSummary, attributes, LongBuffer.wrap(words, 0, wordCount))
         .withSparseStaircases();
   }
 
   private void writeFrame() {
-    // Short runs save less than their lengths and irregular offsets cost.
+    // If the runs are short, storing their lengths and irregular offsets takes more space than
+    // storing one row per record.
     if (records > rows && records < 2 * rows) {
       expandRuns();
     }
@@ -73,12 +77,12 @@ final class FramesWriter {
     for (int column = 0; column < COLUMNS; column++) {
       header |= (long) StepsWriter.widthOf(columns[column], rows) << (column * Byte.SIZE);
     }
-    int at = reserve(Frame.sizeInWords(header));
-    words[at] = header;
-    words[at + 1] = (long) offsetSlope << Integer.SIZE | msSlope;
-    words[at + 2] = startMs;
-    words[at + 3] = startOffset;
-    StepsWriter.writeDistances(columns, rows, header, words, at + Frame.HEADER_WORDS);
+    int start = reserve(Frame.sizeInWords(header));
+    words[start] = header;
+    words[start + 1] = (long) offsetSlope << Integer.SIZE | msSlope;
+    words[start + 2] = startMs;
+    words[start + 3] = startOffset;
+    StepsWriter.writeDistances(columns, rows, header, words, start + Frame.HEADER_WORDS);
     rows = 0;
     records = 0;
   }
@@ -111,21 +115,24 @@ final class FramesWriter {
   private void writeSummary() {
     long minMs = Long.MAX_VALUE;
     long maxMs = Long.MIN_VALUE;
-    long timed = 0;
+    long timestampedCount = 0;
     for (int row = 0; row < rows; row++) {
       if (timestampMs[row] >= 0) {
         minMs = Math.min(minMs, timestampMs[row]);
         maxMs = Math.max(maxMs, timestampMs[row]);
-        timed += lengths[row];
+        timestampedCount += lengths[row];
       }
     }
-    int at = reserve(RecordFrames.SUMMARY_WORDS);
-    words[at + RecordFrames.MAX_MS] = maxMs;
-    words[at + RecordFrames.MIN_MS] = minMs;
-    words[at + RecordFrames.COUNTS] = (long) records << Integer.SIZE | timed;
+    int start = reserve(RecordFrames.SUMMARY_WORDS);
+    words[start + RecordFrames.MAX_MS] = maxMs;
+    words[start + RecordFrames.MIN_MS] = minMs;
+    words[start + RecordFrames.COUNTS] = (long) records << Integer.SIZE | timestampedCount;
   }
 
-  /** Compares the means of both halves, because jitter distorts the first and last rows. */
+  /**
+   * Estimates a column's slope from the means of its two halves. Using only the first and last rows
+   * would be sensitive to jitter.
+   */
   private int slopeOf(long[] column) {
     int half = rows / 2;
     int distance = rows - half;
@@ -137,7 +144,10 @@ final class FramesWriter {
     return slope > 0 && slope < Integer.MAX_VALUE ? (int) Math.round(slope) : 0;
   }
 
-  /** A band has no missing timestamps, and adding its height to the line cannot overflow. */
+  /**
+   * Returns the height of the frame's timestamp band. Returns {@link Frame#NO_BAND} if a timestamp
+   * is missing, or if adding the height to the line could overflow.
+   */
   private long band(long startMs) {
     long height = 0;
     for (int row = 0; row < rows; row++) {
@@ -146,12 +156,12 @@ final class FramesWriter {
     return startMs < 0 || startMs > MAX_BANDED_MS ? Frame.NO_BAND : Math.min(height, Frame.NO_BAND);
   }
 
-  private int reserve(int more) {
-    int at = wordCount;
-    wordCount += more;
+  private int reserve(int extraWords) {
+    int start = wordCount;
+    wordCount += extraWords;
     if (wordCount > words.length) {
       words = Arrays.copyOf(words, Math.max(wordCount, words.length + (words.length >> 1)));
     }
-    return at;
+    return start;
   }
 }

@@ -4,9 +4,10 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unused offsets between records with equal timestamps, which the runs of an ordered timeline
- * do not show. Compaction, transaction markers and aborted records leave them. Each row holds the
- * end of a hole, exclusive, and the total size of the holes up to there. Thread safety: immutable.
+ * The ranges of unused offsets (holes) inside runs of records with equal timestamps. An ordered
+ * timeline stores only the bounds of each run, so it needs this list to count records exactly.
+ * Holes result from compaction, transaction markers and aborted records. Each row stores the
+ * exclusive end of a hole and the total size of all holes up to that end. Thread safety: immutable.
  */
 final class Holes {
   private static final int END = 0;
@@ -34,7 +35,10 @@ final class Holes {
     return row < rows.rowCount() && start(row) <= offset ? end(row) : offset;
   }
 
-  /** Returns the start of the first hole after a used offset, or the largest long for none. */
+  /**
+   * Returns the start of the first hole after a record's offset, or {@link Long#MAX_VALUE} if there
+   * is none.
+   */
   long nextStart(long offset) {
     int row = rows.firstAtOrAfter(offset + 1);
     return row < rows.rowCount() ? start(row) : Long.MAX_VALUE;
@@ -54,9 +58,9 @@ final class Holes {
 
   /** Returns the holes that follow the record at an offset. */
   Holes after(long offset) {
-    Writer rest = new Writer();
-    rest.addFrom(this, rows.firstAtOrAfter(offset + 1));
-    return rest.build();
+    Writer remainingHoles = new Writer();
+    remainingHoles.addFrom(this, rows.firstAtOrAfter(offset + 1));
+    return remainingHoles.build();
   }
 
   int sizeInBytes() {

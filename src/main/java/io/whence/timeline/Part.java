@@ -1,32 +1,35 @@
 package io.whence.timeline;
 
-import io.whence.timeline.Timeline.Figures;
+import io.whence.timeline.Timeline.PartSummary;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The packed index of consecutive data records of a segment. Every part serves timestamp lookups. A
- * <em>complete</em> part describes each record, so it also serves counts, windows and offset
- * lookups. Implementations are immutable.
+ * The packed index of a range of consecutive data records in a segment. Every part can serve
+ * timestamp lookups. A <em>complete</em> part describes each record, so it can also serve counts,
+ * time windows and offset lookups.
+ *
+ * <p>A part's <em>staircases</em> are the running maxima and minima of its timestamps, as described
+ * in {@link Timeline}. Implementations are immutable.
  */
 sealed interface Part permits Timeline, RecordFrames {
-  Figures figures();
+  PartSummary summary();
 
-  RecordMarks marks();
+  RecordAttributes attributes();
 
   default boolean isEmpty() {
-    return figures().lastOffset() < figures().firstOffset();
+    return summary().lastOffset() < summary().firstOffset();
   }
 
-  /** Returns the smallest timestamp, or the largest long if no record has one. */
+  /** Returns the smallest timestamp, or {@link Long#MAX_VALUE} if no record has one. */
   long minMs();
 
-  /** Returns the largest timestamp, or the smallest long if no record has one. */
+  /** Returns the largest timestamp, or {@link Long#MIN_VALUE} if no record has one. */
   long maxMs();
 
   boolean isComplete();
 
-  /** Returns the staircases if they are in memory. */
+  /** Returns the staircases, or null if this part does not keep them in memory. */
   @Nullable Timeline staircases();
 
   /** Returns the staircases, and computes them if necessary. */
@@ -35,10 +38,15 @@ sealed interface Part permits Timeline, RecordFrames {
   /** Returns the number of packed rows, which is proportional to the cost of a merge. */
   int rowCount();
 
-  /** See {@link SegmentTimeline#knownFrom}. The offset falls within this part. */
+  /**
+   * Implements {@link SegmentTimeline#knownFrom} for a start offset that falls within this part.
+   */
   long knownFrom(long startOffset);
 
-  /** Returns the records from an offset that {@link #knownFrom} returned. */
+  /**
+   * Returns a part without the records below an offset, which must be a result of {@link
+   * #knownFrom}.
+   */
   Part from(long offset);
 
   int sizeInBytes();
@@ -57,15 +65,21 @@ sealed interface Part permits Timeline, RecordFrames {
   /** Counts the records that have a timestamp. */
   long timedCount();
 
-  /** Finds the first record from an offset that is at most the last one. */
+  /**
+   * Finds the first record at or above an offset. The offset must not exceed this part's last
+   * offset.
+   */
   boolean firstFrom(long offset, TimelineHit hit);
 
-  /** Finds the first record in a time range, from an offset that is at most the last one. */
+  /**
+   * Finds the first record in a time range, at or above {@code startOffset}. That offset must not
+   * exceed this part's last offset.
+   */
   boolean firstIn(long startOffset, long fromMs, long lastMs, TimelineHit hit);
 
   boolean lastIn(long fromMs, long lastMs, TimelineHit hit);
 
-  /** Adds the records of an offset range that overlaps this part. */
+  /** Adds the records in an offset range to a tally. The range must overlap this part. */
   void tally(long startOffset, long endOffset, RecordTally tally);
 
   /** Passes all records to a writer. */

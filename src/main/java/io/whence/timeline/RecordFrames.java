@@ -1,22 +1,31 @@
 package io.whence.timeline;
 
-import io.whence.timeline.Timeline.Figures;
+import io.whence.timeline.Timeline.PartSummary;
 import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The offset and timestamp of every record of a disordered part, packed in {@link Frame frames}. A
- * tree summarizes the frames, 16 to a node, so a query decodes only frames that span one of its
- * boundaries, and an outlier affects only its own frame. Thread safety: immutable.
+ * The offset and timestamp of every record of a part whose timestamps are out of order, packed in
+ * {@link Frame frames}. A tree summarizes the frames, with 16 children per node. A query decodes
+ * only the frames that contain one of its boundaries, and an outlier affects only its own frame.
+ * Thread safety: immutable.
  *
- * <p>Heavy disorder makes the scan within a frame long, but it also makes the staircases small.
- * They are then kept too, and serve timestamp lookups.
+ * <p>Heavy disorder makes the scan within a frame slow, but it also leaves few running maxima and
+ * minima (the staircases of {@link Timeline}). In that case the staircases are stored as well and
+ * serve timestamp lookups.
  *
  * <pre>
- * file   = figures with kind 2, marks, int32 size of the staircases in memory,
- *          int32 word count, (summary, frame)*, int8 whether the staircases follow
- * summary = int64 largest timestamp, int64 smallest, int32 records, int32 records with a timestamp
+ * File layout:
+ *   {@link Timeline.PartSummary} with kind 2, then {@link RecordAttributes}
+ *   int32  memory size of the staircases
+ *   int32  word count, then for each frame its summary and its words
+ *   int8   1 if the staircases follow
+ * Frame summary:
+ *   int64  largest timestamp
+ *   int64  smallest timestamp
+ *   int32  record count
+ *   int32  count of records with a timestamp
  * </pre>
  */
 final class RecordFrames implements Part {
@@ -30,16 +39,17 @@ final class RecordFrames implements Part {
   private static final int FAN_OUT_LOG2 = 4;
   private static final int OVERHEAD_BYTES = 128;
 
-  /** Staircases are kept if the frames have this many times their rows. */
+  /** The staircases are stored only if the frames have at least this many times as many rows. */
   private static final int SPARSE_RATIO = 10;
 
-  private final Figures figures;
-  private final RecordMarks marks;
+  private final PartSummary summary;
+  private final RecordAttributes attributes;
   private final @Nullable Timeline staircases;
 
   /**
-   * Each summary field of all nodes, level by level from the top; each frame's position; then the
-   * frames. One array saves a search several cache misses.
+   * Holds three sections: the summaries of all tree nodes (grouped by field, top level first), the
+   * position of each frame, and the frames. Using a single array avoids several cache misses per
+   * search.
    */
   private final long[] words;
 
@@ -48,23 +58,26 @@ final class RecordFrames implements Part {
   private final int topLevel;
   private final int rowCount;
 
-  /** Computed on demand; 0 until then. Racing threads store the same value. */
+  /**
+   * The memory size of the staircases, or 0 until it is first computed. Racing threads store the
+   * same value.
+   */
   private int staircaseBytes;
 
   /**
-   * Copies summaries and frames in the file layout.
+   * Copies the summaries and frames from a buffer that has the file layout.
    *
-   * @throws IllegalArgumentException if they are malformed
+   * @throws IllegalArgumentException if the buffer's contents are malformed
    */
-  RecordFrames(Figures figures, RecordMarks marks, LongBuffer packed) {
-    this.figures = figures;
-    this.marks = marks;
+  RecordFrames(PartSummary summary, RecordAttributes attributes, LongBuffer packed) {
+    this.summary = summary;
+    this.attributes = attributes;
     this.staircases = null;
     frameCount = countFrames(packed);
     int level = 0;
     int nodes = frameCount;
-    while (sizeOf(level) > 1 << FAN_OUT_LOG2) {
-      nodes += sizeOf(++level);
+    while (nodesOnLevel(level) > 1 << FAN_OUT_LOG2) {
+      nodes += nodesOnLevel(++level);
     }
     topLevel = level;
     nodeCount = nodes;
@@ -74,8 +87,8 @@ final class RecordFrames implements Part {
   }
 
   private RecordFrames(RecordFrames frames, Timeline staircases) {
-    this.figures = frames.figures;
-    this.marks = frames.marks;
+    this.summary = frames.summary;
+    this.attributes = frames.attributes;
     this.staircases = staircases;
     this.words = frames.words;
     this.frameCount = frames.frameCount;
@@ -87,16 +100,16 @@ final class RecordFrames implements Part {
 
   private static int countFrames(LongBuffer packed) {
     int count = 0;
-    int at = 0;
-    while (at + SUMMARY_WORDS < packed.limit()) {
-      long header = packed.get(at + SUMMARY_WORDS);
+    int frameStart = 0;
+    while (frameStart + SUMMARY_WORDS < packed.limit()) {
+      long header = packed.get(frameStart + SUMMARY_WORDS);
       if (Frame.rows(header) == 0) {
         throw new IllegalArgumentException("frame " + count + " has no rows");
       }
-      at += SUMMARY_WORDS + Frame.sizeInWords(header);
+      frameStart += SUMMARY_WORDS + Frame.sizeInWords(header);
       count++;
     }
-    if (count == 0 || at != packed.limit()) {
+    if (count == 0 || frameStart != packed.limit()) {
       throw new IllegalArgumentException(count + " frames in " + packed.limit() + " words");
     }
     return count;
@@ -104,16 +117,16 @@ final class RecordFrames implements Part {
 
   private int copyFrames(LongBuffer packed) {
     int rows = 0;
-    int at = SUMMARY_WORDS * nodeCount + frameCount;
+    int frameStart = SUMMARY_WORDS * nodeCount + frameCount;
     for (int frame = 0; frame < frameCount; frame++) {
       for (int field = 0; field < SUMMARY_WORDS; field++) {
         words[field * nodeCount + nodeCount - frameCount + frame] = packed.get();
       }
       int size = Frame.sizeInWords(packed.get(packed.position()));
-      packed.get(words, at, size);
-      words[SUMMARY_WORDS * nodeCount + frame] = at;
-      rows += Frame.rows(words, at);
-      at += size;
+      packed.get(words, frameStart, size);
+      words[SUMMARY_WORDS * nodeCount + frame] = frameStart;
+      rows += Frame.rows(words, frameStart);
+      frameStart += size;
     }
     return rows;
   }
@@ -121,12 +134,14 @@ final class RecordFrames implements Part {
   private void summarizeLevels() {
     int children = nodeCount - frameCount;
     for (int level = 1; level <= topLevel; level++) {
-      int parents = children - sizeOf(level);
-      for (int parent = 0; parent < sizeOf(level); parent++) {
+      int parents = children - nodesOnLevel(level);
+      for (int parent = 0; parent < nodesOnLevel(level); parent++) {
         for (int field = 0; field < SUMMARY_WORDS; field++) {
           words[field * nodeCount + parents + parent] =
               combine(
-                  field, children + (parent << FAN_OUT_LOG2), children + endOf(level - 1, parent));
+                  field,
+                  children + (parent << FAN_OUT_LOG2),
+                  children + childrenEnd(level - 1, parent));
         }
       }
       children = parents;
@@ -148,13 +163,13 @@ final class RecordFrames implements Part {
   }
 
   /** Returns the number of nodes on a level. The nodes of level 0 are the frames. */
-  private int sizeOf(int level) {
+  private int nodesOnLevel(int level) {
     return ((frameCount - 1) >>> (level * FAN_OUT_LOG2)) + 1;
   }
 
-  /** Returns the end of a parent's children, which are on the given level. */
-  private int endOf(int level, int parent) {
-    return Math.min(sizeOf(level), (parent + 1) << FAN_OUT_LOG2);
+  /** Returns the exclusive end index of a parent node's children, which are on the given level. */
+  private int childrenEnd(int level, int parent) {
+    return Math.min(nodesOnLevel(level), (parent + 1) << FAN_OUT_LOG2);
   }
 
   private boolean overlaps(int node, long fromMs, long lastMs) {
@@ -169,7 +184,10 @@ final class RecordFrames implements Part {
     return words;
   }
 
-  /** Reads the top of the tree and the first positions. Returns no useful value. */
+  /**
+   * Loads the top of the tree and the first frame positions into the CPU cache. The return value
+   * only keeps the JIT compiler from removing the reads.
+   */
   long prefetchSummaries() {
     return words[0] + words[nodeCount] + words[SUMMARY_WORDS * nodeCount];
   }
@@ -179,7 +197,10 @@ final class RecordFrames implements Part {
     return (int) words[SUMMARY_WORDS * nodeCount + frame];
   }
 
-  /** Returns the position of the first frame with a record at or after a time. It must exist. */
+  /**
+   * Returns the position of the first frame with a record at or after a time. Such a frame must
+   * exist.
+   */
   int firstPositionReaching(long timestampMs) {
     int node = 0;
     int start = 0;
@@ -188,7 +209,7 @@ final class RecordFrames implements Part {
       while (words[start + node] < timestampMs) {
         node++;
       }
-      start += sizeOf(level);
+      start += nodesOnLevel(level);
     }
     return position(node);
   }
@@ -199,11 +220,13 @@ final class RecordFrames implements Part {
   }
 
   private int firstFrame(int level, int start, int parent, int from, long fromMs, long lastMs) {
-    int end = endOf(level, parent);
+    int end = childrenEnd(level, parent);
     for (int i = Math.max(parent << FAN_OUT_LOG2, from >>> (level * FAN_OUT_LOG2)); i < end; i++) {
       if (overlaps(start + i, fromMs, lastMs)) {
         int frame =
-            level == 0 ? i : firstFrame(level - 1, start + sizeOf(level), i, from, fromMs, lastMs);
+            level == 0
+                ? i
+                : firstFrame(level - 1, start + nodesOnLevel(level), i, from, fromMs, lastMs);
         if (frame >= 0) {
           return frame;
         }
@@ -218,11 +241,13 @@ final class RecordFrames implements Part {
   }
 
   private int lastFrame(int level, int start, int parent, int last, long fromMs, long lastMs) {
-    int i = Math.min(endOf(level, parent) - 1, last >> (level * FAN_OUT_LOG2));
+    int i = Math.min(childrenEnd(level, parent) - 1, last >> (level * FAN_OUT_LOG2));
     for (; i >= parent << FAN_OUT_LOG2; i--) {
       if (words[nodeCount + start + i] <= lastMs && words[start + i] >= fromMs) {
         int frame =
-            level == 0 ? i : lastFrame(level - 1, start + sizeOf(level), i, last, fromMs, lastMs);
+            level == 0
+                ? i
+                : lastFrame(level - 1, start + nodesOnLevel(level), i, last, fromMs, lastMs);
         if (frame >= 0) {
           return frame;
         }
@@ -231,10 +256,10 @@ final class RecordFrames implements Part {
     return -1;
   }
 
-  /** Returns the last frame that starts at or below an offset, or else the first one. */
+  /** Returns the last frame that starts at or below an offset, or frame 0 if there is none. */
   private int frameOf(long offset) {
-    int low = offset > figures.lastOffset() ? frameCount - 1 : 0;
-    int high = offset <= figures.firstOffset() ? 0 : frameCount - 1;
+    int low = offset > summary.lastOffset() ? frameCount - 1 : 0;
+    int high = offset <= summary.firstOffset() ? 0 : frameCount - 1;
     while (low < high) {
       int middle = (low + high + 1) >>> 1;
       if (Frame.firstOffset(words, position(middle), 0) <= offset) {
@@ -247,23 +272,25 @@ final class RecordFrames implements Part {
   }
 
   /**
-   * Reads the first record at or after a time from a frame that has one. Sets no marks.
+   * Reads the first record at or after a time from a frame that contains such a record. Does not
+   * set the hit's timestamp type or leader epoch.
    *
    * @param fromRow the result of {@link Frame#rowsBefore}
    */
-  void readFirstAtOrAfter(int at, int fromRow, long timestampMs, TimelineHit hit) {
-    int row = Frame.firstAtOrAfter(words, at, fromRow, timestampMs);
-    hit.set(Frame.firstOffset(words, at, row), Frame.timestampMs(words, at, row));
+  void readFirstAtOrAfter(int frameStart, int fromRow, long timestampMs, TimelineHit hit) {
+    int row = Frame.firstAtOrAfter(words, frameStart, fromRow, timestampMs);
+    hit.set(Frame.firstOffset(words, frameStart, row), Frame.timestampMs(words, frameStart, row));
   }
 
   /**
-   * Reads the last record at or before a time from a frame that has one. Sets no marks.
+   * Reads the last record at or before a time from a frame that contains such a record. Does not
+   * set the hit's timestamp type or leader epoch.
    *
    * @param endRow the result of {@link Frame#rowsUpTo}
    */
-  void readLastAtOrBefore(int at, int endRow, long timestampMs, TimelineHit hit) {
-    int row = Frame.lastIn(words, at, endRow, 0, timestampMs);
-    hit.set(Frame.lastOffset(words, at, row), Frame.timestampMs(words, at, row));
+  void readLastAtOrBefore(int frameStart, int endRow, long timestampMs, TimelineHit hit) {
+    int row = Frame.lastIn(words, frameStart, endRow, 0, timestampMs);
+    hit.set(Frame.lastOffset(words, frameStart, row), Frame.timestampMs(words, frameStart, row));
   }
 
   @Override
@@ -275,21 +302,23 @@ final class RecordFrames implements Part {
         : readFrom(position(frame + 1), 0, offset, hit);
   }
 
-  private boolean readFrom(int at, int row, long offset, TimelineHit hit) {
+  private boolean readFrom(int frameStart, int row, long offset, TimelineHit hit) {
     return hit.set(
-        Math.max(offset, Frame.firstOffset(words, at, row)),
-        Frame.timestampMs(words, at, row),
-        marks);
+        Math.max(offset, Frame.firstOffset(words, frameStart, row)),
+        Frame.timestampMs(words, frameStart, row),
+        attributes);
   }
 
   @Override
   public boolean firstIn(long startOffset, long fromMs, long lastMs, TimelineHit hit) {
     int frame = firstFrame(frameOf(startOffset), fromMs, lastMs);
     while (frame >= 0) {
-      int at = position(frame);
-      int row = Frame.firstIn(words, at, Frame.rowFrom(words, at, startOffset), fromMs, lastMs);
+      int frameStart = position(frame);
+      int row =
+          Frame.firstIn(
+              words, frameStart, Frame.rowFrom(words, frameStart, startOffset), fromMs, lastMs);
       if (row >= 0) {
-        return readFrom(at, row, startOffset, hit);
+        return readFrom(frameStart, row, startOffset, hit);
       }
       frame = firstFrame(frame + 1, fromMs, lastMs);
     }
@@ -300,10 +329,15 @@ final class RecordFrames implements Part {
   public boolean lastIn(long fromMs, long lastMs, TimelineHit hit) {
     int frame = lastFrame(frameCount - 1, fromMs, lastMs);
     while (frame >= 0) {
-      int at = position(frame);
-      int row = Frame.lastIn(words, at, Frame.rowsUpTo(words, at, lastMs), fromMs, lastMs);
+      int frameStart = position(frame);
+      int row =
+          Frame.lastIn(
+              words, frameStart, Frame.rowsUpTo(words, frameStart, lastMs), fromMs, lastMs);
       if (row >= 0) {
-        return hit.set(Frame.lastOffset(words, at, row), Frame.timestampMs(words, at, row), marks);
+        return hit.set(
+            Frame.lastOffset(words, frameStart, row),
+            Frame.timestampMs(words, frameStart, row),
+            attributes);
       }
       frame = lastFrame(frame - 1, fromMs, lastMs);
     }
@@ -325,11 +359,11 @@ final class RecordFrames implements Part {
   public void tally(long startOffset, long endOffset, RecordTally tally) {
     int from = 0;
     int to = frameCount;
-    if (startOffset > figures.firstOffset()) {
+    if (startOffset > summary.firstOffset()) {
       from = frameOf(startOffset);
       Frame.tally(words, position(from++), startOffset, endOffset, tally);
     }
-    if (endOffset <= figures.lastOffset()) {
+    if (endOffset <= summary.lastOffset()) {
       to = frameOf(endOffset);
       if (to >= from) {
         Frame.tally(words, position(to), startOffset, endOffset, tally);
@@ -340,58 +374,59 @@ final class RecordFrames implements Part {
     }
   }
 
-  /** Adds those of the whole frames {@code [from, to)} that are below a parent. */
+  /** Tallies the frames in {@code [from, to)} that are descendants of a parent node. */
   private void tallyFrames(int level, int start, int parent, int from, int to, RecordTally tally) {
     int shift = level * FAN_OUT_LOG2;
-    int end = Math.min(endOf(level, parent), ((to - 1) >>> shift) + 1);
+    int end = Math.min(childrenEnd(level, parent), ((to - 1) >>> shift) + 1);
     for (int i = Math.max(parent << FAN_OUT_LOG2, from >>> shift); i < end; i++) {
       boolean covered = i << shift >= from && Math.min((i + 1) << shift, frameCount) <= to;
       long counts = words[COUNTS * nodeCount + start + i];
       long minMs = words[nodeCount + start + i];
       if (covered
-          && tally.addSummary(counts >>> Integer.SIZE, timed(counts), minMs, words[start + i])) {
+          && tally.addSummary(
+              counts >>> Integer.SIZE, timestampedCountOf(counts), minMs, words[start + i])) {
         continue;
       }
       if (level == 0) {
         Frame.tally(words, position(i), 0, Long.MAX_VALUE, tally);
       } else {
-        tallyFrames(level - 1, start + sizeOf(level), i, from, to, tally);
+        tallyFrames(level - 1, start + nodesOnLevel(level), i, from, to, tally);
       }
     }
   }
 
-  private static long timed(long counts) {
+  private static long timestampedCountOf(long counts) {
     return counts & 0xffffffffL;
   }
 
   @Override
-  public Figures figures() {
-    return figures;
+  public PartSummary summary() {
+    return summary;
   }
 
   @Override
-  public RecordMarks marks() {
-    return marks;
+  public RecordAttributes attributes() {
+    return attributes;
   }
 
   @Override
   public long minMs() {
-    return combine(MIN_MS, 0, sizeOf(topLevel));
+    return combine(MIN_MS, 0, nodesOnLevel(topLevel));
   }
 
   @Override
   public long maxMs() {
-    return combine(MAX_MS, 0, sizeOf(topLevel));
+    return combine(MAX_MS, 0, nodesOnLevel(topLevel));
   }
 
   @Override
   public long recordCount() {
-    return combine(COUNTS, 0, sizeOf(topLevel)) >>> Integer.SIZE;
+    return combine(COUNTS, 0, nodesOnLevel(topLevel)) >>> Integer.SIZE;
   }
 
   @Override
   public long timedCount() {
-    return timed(combine(COUNTS, 0, sizeOf(topLevel)));
+    return timestampedCountOf(combine(COUNTS, 0, nodesOnLevel(topLevel)));
   }
 
   @Override
@@ -431,7 +466,8 @@ final class RecordFrames implements Part {
     FramesWriter writer = new FramesWriter(recordCount());
     copyTo(writer, offset);
     return writer.toFrames(
-        new Figures(first.offset(), first.timestampMs(), figures.lastOffset(), false), marks);
+        new PartSummary(first.offset(), first.timestampMs(), summary.lastOffset(), false),
+        attributes);
   }
 
   @Override
@@ -441,12 +477,14 @@ final class RecordFrames implements Part {
 
   private void copyTo(FramesWriter writer, long startOffset) {
     for (int frame = frameOf(startOffset); frame < frameCount; frame++) {
-      int at = position(frame);
-      for (int row = Frame.rowFrom(words, at, startOffset); row < Frame.rows(words, at); row++) {
-        long first = Frame.firstOffset(words, at, row);
+      int frameStart = position(frame);
+      for (int row = Frame.rowFrom(words, frameStart, startOffset);
+          row < Frame.rows(words, frameStart);
+          row++) {
+        long first = Frame.firstOffset(words, frameStart, row);
         long skipped = Math.max(0, startOffset - first);
-        long length = Frame.length(words, at, row) - skipped;
-        writer.add(Frame.timestampMs(words, at, row), first + skipped, length);
+        long length = Frame.length(words, frameStart, row) - skipped;
+        writer.add(Frame.timestampMs(words, frameStart, row), first + skipped, length);
       }
     }
   }
@@ -455,7 +493,7 @@ final class RecordFrames implements Part {
   public int sizeInBytes() {
     return OVERHEAD_BYTES
         + words.length * Long.BYTES
-        + (staircases == null ? marks.sizeInBytes() : staircases.sizeInBytes());
+        + (staircases == null ? attributes.sizeInBytes() : staircases.sizeInBytes());
   }
 
   @Override
@@ -478,8 +516,8 @@ final class RecordFrames implements Part {
 
   @Override
   public int writtenBytes() {
-    return Figures.BYTES
-        + marks.writtenBytes()
+    return PartSummary.BYTES
+        + attributes.writtenBytes()
         + 2 * Integer.BYTES
         + writtenWords() * Long.BYTES
         + 1
@@ -488,8 +526,8 @@ final class RecordFrames implements Part {
 
   @Override
   public void writeTo(ByteBuffer out) {
-    figures.writeTo(out, KIND);
-    marks.writeTo(out);
+    summary.writeTo(out, KIND);
+    attributes.writeTo(out);
     out.putInt(staircaseBytes()).putInt(writtenWords());
     LongBuffer packed = out.asLongBuffer();
     for (int frame = 0; frame < frameCount; frame++) {
@@ -506,10 +544,10 @@ final class RecordFrames implements Part {
   }
 
   static RecordFrames readFrom(ByteBuffer in) {
-    Figures figures = Figures.readFrom(in);
-    RecordMarks marks = RecordMarks.readFrom(in);
+    PartSummary summary = PartSummary.readFrom(in);
+    RecordAttributes attributes = RecordAttributes.readFrom(in);
     int staircaseBytes = in.getInt();
-    RecordFrames frames = new RecordFrames(figures, marks, Steps.readWords(in));
+    RecordFrames frames = new RecordFrames(summary, attributes, Steps.readWords(in));
     frames.staircaseBytes = Math.max(0, staircaseBytes);
     return in.get() == 0 ? frames : new RecordFrames(frames, Timeline.readFrom(in));
   }

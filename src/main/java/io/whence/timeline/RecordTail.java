@@ -1,25 +1,33 @@
 package io.whence.timeline;
 
-import io.whence.timeline.Timeline.Figures;
+import io.whence.timeline.Timeline.PartSummary;
 import java.util.Arrays;
 
 /**
- * The newest records of an active segment, which are too few to pack. Later tails may share the
- * arrays and append after {@code count}. Thread safety: immutable.
+ * The newest records of an active segment, kept in plain arrays until there are enough to pack. A
+ * later instance may share the arrays and append beyond {@code count}. Searches return an index
+ * into the arrays. Thread safety: immutable.
  *
  * @param timestampMs negative for a record without a timestamp
- * @param marks may also cover earlier records
- * @param ordered whether all records have timestamps and these never decrease
+ * @param attributes the timestamp types and leader epochs, which may also cover earlier records
+ * @param ordered whether all records have timestamps and the timestamps never decrease
  * @param minMs a lower bound of the timestamps
  */
 @SuppressWarnings("ArrayRecordComponent")
 record RecordTail(
-    long[] offsets, long[] timestampMs, int count, RecordMarks marks, boolean ordered, long minMs)
+    long[] offsets,
+    long[] timestampMs,
+    int count,
+    RecordAttributes attributes,
+    boolean ordered,
+    long minMs)
     implements OrderedRecords {
   static final RecordTail EMPTY =
-      new RecordTail(new long[0], new long[0], 0, RecordMarks.NONE, true, Long.MAX_VALUE);
+      new RecordTail(new long[0], new long[0], 0, RecordAttributes.NONE, true, Long.MAX_VALUE);
 
-  /** Returns the first record at or after a time; the count if there is none. */
+  /**
+   * Returns the index of the first record at or after a time, or {@code count} if there is none.
+   */
   int firstAtOrAfter(long ms) {
     if (ordered) {
       return rank(timestampMs, ms);
@@ -31,7 +39,7 @@ record RecordTail(
     return record;
   }
 
-  /** Returns the last record at or before a time; -1 if there is none. */
+  /** Returns the index of the last record at or before a time, or -1 if there is none. */
   int lastAtOrBefore(long ms) {
     if (ms < minMs) {
       return -1;
@@ -46,7 +54,10 @@ record RecordTail(
     return record;
   }
 
-  /** Returns the first of the records with the largest timestamp; -1 if none has one. */
+  /**
+   * Returns the index of the first record with the largest timestamp, or -1 if no record has a
+   * timestamp.
+   */
   int firstOfLargest() {
     if (ordered && count > 0) {
       return rank(timestampMs, timestampMs[count - 1]);
@@ -62,12 +73,17 @@ record RecordTail(
     return largest;
   }
 
-  /** Returns the first record at or above an offset; the count if there is none. */
+  /**
+   * Returns the index of the first record at or above an offset, or {@code count} if there is none.
+   */
   int firstFrom(long offset) {
     return rank(offsets, offset);
   }
 
-  /** Returns the first record from an offset in an inclusive time range; the count for none. */
+  /**
+   * Returns the index of the first record at or above an offset that is in an inclusive time range,
+   * or {@code count} if there is none.
+   */
   int firstIn(long startOffset, long fromMs, long lastMs) {
     if (lastMs < minMs) {
       return count;
@@ -79,7 +95,7 @@ record RecordTail(
     return record;
   }
 
-  /** Returns the last record in an inclusive time range; -1 if there is none. */
+  /** Returns the index of the last record in an inclusive time range, or -1 if there is none. */
   int lastIn(long fromMs, long lastMs) {
     int record = lastAtOrBefore(lastMs);
     while (record >= 0 && (timestampMs[record] < fromMs || timestampMs[record] > lastMs)) {
@@ -145,7 +161,7 @@ record RecordTail(
             Arrays.copyOfRange(offsets, deleted, count),
             Arrays.copyOfRange(timestampMs, deleted, count),
             count - deleted,
-            marks,
+            attributes,
             isOrderedFrom(deleted),
             minMs);
   }
@@ -154,15 +170,15 @@ record RecordTail(
     if (count == 0) {
       return Timeline.EMPTY;
     }
-    Figures figures = new Figures(offsets[0], timestampMs[0], offsets[count - 1], ordered);
+    PartSummary summary = new PartSummary(offsets[0], timestampMs[0], offsets[count - 1], ordered);
     if (ordered) {
-      return runs().toTimeline(figures, marks);
+      return runs().toTimeline(summary, attributes);
     }
     FramesWriter frames = new FramesWriter(count);
     for (int record = 0; record < count; record++) {
       frames.add(timestampMs[record], offsets[record], 1);
     }
-    return frames.toFrames(figures, marks);
+    return frames.toFrames(summary, attributes);
   }
 
   private boolean isOrderedFrom(int first) {

@@ -23,7 +23,10 @@ public final class RecordTally {
     this(0, 0, 1, NO_BUCKETS);
   }
 
-  /** Creates a tally that divides {@code [fromMs, toMs)} into buckets and increments the array. */
+  /**
+   * Creates a tally that divides {@code [fromMs, toMs)} into buckets and adds each record to its
+   * bucket in {@code counts}.
+   */
   public RecordTally(long fromMs, long toMs, long widthMs, long[] counts) {
     this.fromMs = fromMs;
     this.toMs = toMs;
@@ -41,33 +44,40 @@ public final class RecordTally {
     return timedCount;
   }
 
-  /** Returns the smallest timestamp, or the largest long for none. Undefined with buckets. */
+  /**
+   * Returns the smallest timestamp, or {@link Long#MAX_VALUE} if there is none. The result is
+   * undefined for a tally with buckets.
+   */
   public long minMs() {
     return minMs;
   }
 
   /**
-   * Returns the largest timestamp, or -1 for none. Undefined with buckets, and only an upper bound
-   * if an offset range ended before the last record of its timeline.
+   * Returns the largest timestamp, or -1 if there is none. The result is undefined for a tally with
+   * buckets. It is only an upper bound if a tallied offset range ended before the last record of
+   * its timeline.
    */
   public long maxMs() {
     return maxMs;
   }
 
   /**
-   * Adds a group of records unless it spans a bucket boundary, and returns whether it did. The
-   * timestamps are ignored if {@code timed} is 0.
+   * Adds a group of records from its summary, unless the group spans a bucket boundary.
+   *
+   * @param timestampedCount the number of records with a timestamp; if it is 0, both time bounds
+   *     are ignored
+   * @return whether the group was added
    */
-  public boolean addSummary(long records, long timed, long groupMinMs, long groupMaxMs) {
-    if (timed > 0 && groupMaxMs >= fromMs && groupMinMs < toMs) {
+  public boolean addSummary(long records, long timestampedCount, long groupMinMs, long groupMaxMs) {
+    if (timestampedCount > 0 && groupMaxMs >= fromMs && groupMinMs < toMs) {
       if (groupMaxMs >= boundaryAfter(groupMinMs)) {
         return false;
       }
-      counts[bucketOf(groupMinMs)] += timed;
+      counts[bucketOf(groupMinMs)] += timestampedCount;
     }
     recordCount += records;
-    if (timed > 0) {
-      timedCount += timed;
+    if (timestampedCount > 0) {
+      timedCount += timestampedCount;
       minMs = Math.min(minMs, groupMinMs);
       maxMs = Math.max(maxMs, groupMaxMs);
     }
@@ -117,7 +127,7 @@ public final class RecordTally {
     return counts.length > 0;
   }
 
-  /** Returns the first bucket boundary after a time, or the largest long if there is none. */
+  /** Returns the first bucket boundary after a time, or {@link Long#MAX_VALUE} if there is none. */
   long boundaryAfter(long timestampMs) {
     if (timestampMs < fromMs) {
       return fromMs;
@@ -130,7 +140,10 @@ public final class RecordTally {
     return startMs + Math.min(widthMs, toMs - startMs);
   }
 
-  /** Avoids a division per record. Rounding can make the product wrong by one bucket. */
+  /**
+   * Returns the bucket of a timestamp. It multiplies to avoid a division per record, and then
+   * corrects the result, because rounding can put it off by one.
+   */
   private int bucketOf(long timestampMs) {
     long elapsedMs = timestampMs - fromMs;
     int bucket = (int) (elapsedMs * bucketsPerMs);

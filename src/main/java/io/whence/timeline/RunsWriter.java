@@ -30,18 +30,19 @@ final class RunsWriter {
     for (int row = 0; row < part.ascendingCount(); row++) {
       add(part.ascendingMs(row), part.ascendingOffset(row), part.descendingOffset(row));
     }
-    Holes inner = part.holes();
-    if (inner == null) {
+    Holes partHoles = part.holes();
+    if (partHoles == null) {
       holesKnown = false;
     } else {
-      holes.addFrom(inner, 0);
+      holes.addFrom(partHoles, 0);
     }
   }
 
-  Timeline toTimeline(Timeline.Figures figures, RecordMarks marks) {
+  Timeline toTimeline(Timeline.PartSummary summary, RecordAttributes attributes) {
     if (runMs >= 0) {
       steps.add(runMs, firstOffset, 0);
     }
-    return new Timeline(figures, steps.toSteps(), null, holesKnown ? holes.build() : null, marks);
+    return new Timeline(
+        summary, steps.toSteps(), null, holesKnown ? holes.build() : null, attributes);
   }
 }

@@ -1,7 +1,7 @@
 package io.whence.timeline;
 
 import io.whence.model.TimestampType;
-import io.whence.timeline.Timeline.Figures;
+import io.whence.timeline.Timeline.PartSummary;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,18 +11,24 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The exact in-memory time index of a segment's data records. Its results equal those of a scan,
- * and a search takes no lock, reads no file and allocates nothing. An active segment has several
- * packed parts and a tail of unpacked records; a sealed one has a single part. Thread safety:
- * immutable.
+ * The exact in-memory time index of a segment's data records. Its results equal those of a full
+ * scan, and a search takes no lock, reads no file and allocates nothing.
+ *
+ * <p>The timeline of an active segment has several packed {@link Part parts} and a tail of unpacked
+ * records. That of a sealed segment has a single part. Each part is searched either through its
+ * staircases (the running timestamp maxima and minima, see {@link Timeline}) or through its {@link
+ * RecordFrames frames}. Thread safety: immutable.
  */
 public final class SegmentTimeline {
-  /** A timeline of no records. */
+  /** An empty timeline. */
   public static final SegmentTimeline EMPTY = new SegmentTimeline(List.of(), RecordTail.EMPTY);
 
   private static final int OVERHEAD_BYTES = 80;
 
-  /** Decoding this many frames takes about as long as a few lookups. */
+  /**
+   * The most frames that a cheap window query may decode. That takes about as long as a few
+   * lookups.
+   */
   private static final int CHEAP_FRAMES = 32;
 
   private static final int FIRST_OFFSET = 0;
@@ -34,14 +40,18 @@ public final class SegmentTimeline {
   private final Part[] parts;
   private final RecordTail tail;
 
-  // The remaining fields repeat values of the parts and the tail, to save a search cache misses.
+  // The remaining fields duplicate values from the parts and the tail, to avoid cache misses during
+  // a search.
   private final long[] minMs;
   private final long[] maxMs;
 
-  /** Each part's ascending staircase; null if lookups search its frames. */
+  /** Each part's ascending staircase, or null for a part that is searched through its frames. */
   private final @Nullable Steps[] ascending;
 
-  /** The marks of all packed records; the type is null if they differ. */
+  /**
+   * The timestamp type and leader epoch that all packed records share. The type is null if they
+   * differ between records.
+   */
   private final @Nullable TimestampType commonType;
 
   private final int commonEpoch;
@@ -49,7 +59,7 @@ public final class SegmentTimeline {
   /** Each part's offsets and record counts; null unless all parts are complete. */
   private final long @Nullable [] extents;
 
-  /** Whether each part is ordered within itself. */
+  /** Whether the timestamps within each part are in order. */
   private final boolean ordered;
 
   private final int frameCount;
@@ -69,29 +79,30 @@ public final class SegmentTimeline {
       ascending[i] = staircases == null ? null : staircases.ascending();
       frames += this.parts[i] instanceof RecordFrames framed ? framed.frameCount() : 0;
     }
-    RecordMarks first = this.parts.length == 0 ? RecordMarks.NONE : this.parts[0].marks();
+    RecordAttributes first =
+        this.parts.length == 0 ? RecordAttributes.NONE : this.parts[0].attributes();
     boolean uniform =
         this.parts.length > 0
-            && Arrays.stream(this.parts).allMatch(part -> part.marks().isUniformWith(first));
+            && Arrays.stream(this.parts).allMatch(part -> part.attributes().isUniformWith(first));
     this.commonType = uniform ? first.timestampType(0) : null;
     this.commonEpoch = uniform ? first.leaderEpoch(0) : -1;
     this.extents = extentsOf(this.parts);
-    this.ordered = Arrays.stream(this.parts).allMatch(part -> part.figures().ordered());
+    this.ordered = Arrays.stream(this.parts).allMatch(part -> part.summary().ordered());
     this.frameCount = frames;
     this.tailFromMs = tail.minMs();
   }
 
-  private SegmentTimeline(SegmentTimeline grown, RecordTail tail) {
-    this.parts = grown.parts;
-    this.minMs = grown.minMs;
-    this.maxMs = grown.maxMs;
+  private SegmentTimeline(SegmentTimeline previous, RecordTail tail) {
+    this.parts = previous.parts;
+    this.minMs = previous.minMs;
+    this.maxMs = previous.maxMs;
     this.tail = tail;
-    this.ascending = grown.ascending;
-    this.commonType = grown.commonType;
-    this.commonEpoch = grown.commonEpoch;
-    this.extents = grown.extents;
-    this.ordered = grown.ordered;
-    this.frameCount = grown.frameCount;
+    this.ascending = previous.ascending;
+    this.commonType = previous.commonType;
+    this.commonEpoch = previous.commonEpoch;
+    this.extents = previous.extents;
+    this.ordered = previous.ordered;
+    this.frameCount = previous.frameCount;
     this.tailFromMs = tail.minMs();
   }
 
@@ -101,8 +112,8 @@ public final class SegmentTimeline {
       if (!parts[i].isComplete()) {
         return null;
       }
-      extents[i * EXTENT_FIELDS + FIRST_OFFSET] = parts[i].figures().firstOffset();
-      extents[i * EXTENT_FIELDS + LAST_OFFSET] = parts[i].figures().lastOffset();
+      extents[i * EXTENT_FIELDS + FIRST_OFFSET] = parts[i].summary().firstOffset();
+      extents[i * EXTENT_FIELDS + LAST_OFFSET] = parts[i].summary().lastOffset();
       extents[i * EXTENT_FIELDS + RECORDS] = parts[i].recordCount();
       extents[i * EXTENT_FIELDS + TIMED] = parts[i].timedCount();
     }
@@ -199,7 +210,8 @@ public final class SegmentTimeline {
 
   /**
    * Returns whether a non-negative window can be resolved by decoding a few frames. If timestamps
-   * are shuffled widely, it can take every frame, which is too slow for an event loop.
+   * are shuffled widely, a window can require decoding every frame, which is too slow for an event
+   * loop.
    */
   public boolean isCheapWindow(long fromMs, long toMs) {
     int remaining = CHEAP_FRAMES + 1;
@@ -222,13 +234,14 @@ public final class SegmentTimeline {
   }
 
   /**
-   * Fills in what older files lack, by assuming that records with equal timestamps have consecutive
-   * offsets. The result counts too many records exactly if that is false.
+   * Completes a timeline from an older file that does not list unused offsets, by assuming that
+   * records with equal timestamps have consecutive offsets. The result overcounts the records if
+   * and only if that assumption is false.
    */
   public SegmentTimeline assumingNoHoles() {
     return withParts(
         part ->
-            part.figures().ordered() && !part.isComplete()
+            part.summary().ordered() && !part.isComplete()
                 ? part.toStaircases().withHoles(Holes.NONE)
                 : part);
   }
@@ -257,7 +270,10 @@ public final class SegmentTimeline {
     return i;
   }
 
-  /** Returns null if lookups in the part search its {@link #frames}. */
+  /**
+   * Returns a part's ascending staircase, or null if the part is searched through its {@link
+   * #frames}.
+   */
   @Nullable Steps ascending(int part) {
     return ascending[part];
   }
@@ -277,7 +293,7 @@ public final class SegmentTimeline {
   /** Reads a row of a part's ascending staircase. */
   boolean readAscending(int part, Steps steps, int row, TimelineHit hit) {
     steps.read(row, hit);
-    return setMarks(part, hit);
+    return setAttributes(part, hit);
   }
 
   boolean readDescending(int part, Steps steps, int row, TimelineHit hit) {
@@ -285,16 +301,16 @@ public final class SegmentTimeline {
     hit.set(
         isInnerRun ? Timeline.lastOffsetOfRun(steps, row) : staircases(part).descendingOffset(row),
         steps.value(row, Steps.TIMESTAMP));
-    return setMarks(part, hit);
+    return setAttributes(part, hit);
   }
 
-  boolean setMarks(int part, TimelineHit hit) {
+  boolean setAttributes(int part, TimelineHit hit) {
     return commonType == null
-        ? hit.setMarks(parts[part].marks())
-        : hit.setMarks(commonType, commonEpoch);
+        ? hit.setAttributes(parts[part].attributes())
+        : hit.setAttributes(commonType, commonEpoch);
   }
 
-  /** Finds the first record at or after a time of 0 or above. */
+  /** Finds the first record at or after a non-negative time. */
   public boolean firstAtOrAfter(long timestampMs, TimelineHit hit) {
     int part = firstPartReaching(timestampMs);
     return part < 0 ? firstInTail(timestampMs, hit) : firstInPart(part, timestampMs, hit);
@@ -306,10 +322,10 @@ public final class SegmentTimeline {
       return readAscending(part, steps, steps.firstAtOrAfter(timestampMs), hit);
     }
     RecordFrames frames = frames(part);
-    int at = frames.firstPositionReaching(timestampMs);
+    int frameStart = frames.firstPositionReaching(timestampMs);
     frames.readFirstAtOrAfter(
-        at, Frame.rowsBefore(frames.words(), at, timestampMs), timestampMs, hit);
-    return setMarks(part, hit);
+        frameStart, Frame.rowsBefore(frames.words(), frameStart, timestampMs), timestampMs, hit);
+    return setAttributes(part, hit);
   }
 
   boolean firstInTail(long timestampMs, TimelineHit hit) {
@@ -346,7 +362,7 @@ public final class SegmentTimeline {
     Timeline part = parts[i].staircases();
     if (part == null) {
       parts[i].lastIn(0, timestampMs, hit);
-      if (hit.offset() < parts[i].figures().lastOffset()) {
+      if (hit.offset() < parts[i].summary().lastOffset()) {
         parts[i].firstFrom(hit.offset() + 1, next);
         return;
       }
@@ -354,7 +370,7 @@ public final class SegmentTimeline {
       int row = part.lastAtOrBefore(timestampMs);
       readDescending(i, part.descending(), row, hit);
       if (part.hasNext(row)) {
-        next.set(part.nextOffset(row), part.nextMs(row), part.marks());
+        next.set(part.nextOffset(row), part.nextMs(row), part.attributes());
         return;
       }
     }
@@ -365,12 +381,12 @@ public final class SegmentTimeline {
     }
   }
 
-  /** Finds the first record, with a timestamp or without. */
+  /** Finds the first record, whether or not it has a timestamp. */
   public boolean first(TimelineHit hit) {
     return parts.length > 0 ? setFirst(parts[0], hit) : setTail(0, hit);
   }
 
-  /** Finds the first of the records with the largest timestamp. */
+  /** Finds the first record that has the largest timestamp. */
   public boolean firstOfLargest(TimelineHit hit) {
     int record = tail.firstOfLargest();
     long largestMs = record < 0 ? -1 : tail.timestampMs()[record];
@@ -387,12 +403,12 @@ public final class SegmentTimeline {
   }
 
   private static boolean setFirst(Part part, TimelineHit hit) {
-    return hit.set(part.figures().firstOffset(), part.figures().firstMs(), part.marks());
+    return hit.set(part.summary().firstOffset(), part.summary().firstMs(), part.attributes());
   }
 
   private boolean setTail(int record, TimelineHit hit) {
     return record < tail.count()
-        ? hit.set(tail.offsets()[record], tail.timestampMs()[record], tail.marks())
+        ? hit.set(tail.offsets()[record], tail.timestampMs()[record], tail.attributes())
         : hit.clear();
   }
 
@@ -411,19 +427,23 @@ public final class SegmentTimeline {
     if (parts.length == 1 && tail.count() == 0) {
       return this;
     }
-    SegmentTimelineBuilder all = new SegmentTimelineBuilder(this);
-    return new SegmentTimeline(List.of(TimelineMerger.merge(all.packedParts())), RecordTail.EMPTY);
+    SegmentTimelineBuilder builder = new SegmentTimelineBuilder(this);
+    return new SegmentTimeline(
+        List.of(TimelineMerger.merge(builder.packedParts())), RecordTail.EMPTY);
   }
 
   /**
-   * Returns the offset from which this timeline stays exact if the log starts at {@code
-   * startOffset}. Deleted records may have kept the records in between out of a staircase, so those
-   * must be read again. The result is at least {@code startOffset}.
+   * Returns the lowest offset from which this timeline remains exact if the log start moves to
+   * {@code startOffset}. The result is at least {@code startOffset}.
+   *
+   * <p>A staircase omits records whose timestamps do not exceed an earlier one. If that earlier
+   * record is deleted, the omitted records can become lookup results. The caller must therefore
+   * reread the records between {@code startOffset} and the returned offset.
    */
   public long knownFrom(long startOffset) {
     for (Part part : parts) {
-      if (part.figures().lastOffset() >= startOffset) {
-        return part.figures().firstOffset() >= startOffset
+      if (part.summary().lastOffset() >= startOffset) {
+        return part.summary().firstOffset() >= startOffset
             ? startOffset
             : part.knownFrom(startOffset);
       }
@@ -435,21 +455,22 @@ public final class SegmentTimeline {
    * Trims the timeline to a new log start.
    *
    * @param knownFrom the result of {@link #knownFrom} for that offset
-   * @param head the records between both offsets
+   * @param head a timeline of the records in {@code [startOffset, knownFrom)}
    */
   public SegmentTimeline startingAt(long startOffset, long knownFrom, SegmentTimeline head) {
-    List<Part> rest = new ArrayList<>();
-    List<Part> first = new ArrayList<>(new SegmentTimelineBuilder(head).packedParts());
+    List<Part> remainingParts = new ArrayList<>();
+    List<Part> partsToMerge = new ArrayList<>(new SegmentTimelineBuilder(head).packedParts());
     for (Part part : parts) {
-      if (part.figures().firstOffset() >= knownFrom) {
-        rest.add(part);
-      } else if (part.figures().lastOffset() >= knownFrom) {
-        first.add(part.from(knownFrom));
+      if (part.summary().firstOffset() >= knownFrom) {
+        remainingParts.add(part);
+      } else if (part.summary().lastOffset() >= knownFrom) {
+        partsToMerge.add(part.from(knownFrom));
       }
     }
-    // The trimmed part yields one part, so repeated trims do not add any.
-    rest.add(0, TimelineMerger.merge(first));
-    return new SegmentTimeline(rest, tail.startingAt(startOffset));
+    // Merge the reread records with the rest of the trimmed part, so that repeated trims do not
+    // increase the number of parts.
+    remainingParts.add(0, TimelineMerger.merge(partsToMerge));
+    return new SegmentTimeline(remainingParts, tail.startingAt(startOffset));
   }
 
   public long sizeInBytes() {
@@ -484,15 +505,15 @@ public final class SegmentTimeline {
   }
 
   /**
-   * Writes the number of parts and the parts. The int32 index and the holes of each part that knows
-   * them follow; the first release did not write those.
+   * Writes the part count and the parts. Then, for each part whose {@link Holes} are known, writes
+   * the part's int32 index and its holes. Files of the first release lack that last section.
    */
   public void writeTo(ByteBuffer out) {
-    List<Part> all = writtenParts();
-    out.putInt(all.size());
-    all.forEach(part -> part.writeTo(out));
-    for (int i = 0; i < all.size(); i++) {
-      Holes holes = holesOf(all.get(i));
+    List<Part> writtenParts = writtenParts();
+    out.putInt(writtenParts.size());
+    writtenParts.forEach(part -> part.writeTo(out));
+    for (int i = 0; i < writtenParts.size(); i++) {
+      Holes holes = holesOf(writtenParts.get(i));
       if (holes != null) {
         holes.writeTo(out.putInt(i));
       }
@@ -504,7 +525,7 @@ public final class SegmentTimeline {
   }
 
   /**
-   * Reads what {@link #writeTo} wrote, which must end at the buffer's limit.
+   * Reads the output of {@link #writeTo}, which must end at the buffer's limit.
    *
    * @throws RuntimeException if the bytes are malformed
    */
@@ -513,18 +534,18 @@ public final class SegmentTimeline {
     if (count < 0 || count > in.remaining()) {
       throw new IllegalArgumentException("part count " + count);
     }
-    Part[] read = new Part[count];
+    Part[] parts = new Part[count];
     for (int i = 0; i < count; i++) {
-      boolean framed = in.get(in.position() + Figures.BYTES - 1) == RecordFrames.KIND;
-      read[i] = framed ? RecordFrames.readFrom(in) : Timeline.readFrom(in);
+      boolean hasFrames = in.get(in.position() + PartSummary.BYTES - 1) == RecordFrames.KIND;
+      parts[i] = hasFrames ? RecordFrames.readFrom(in) : Timeline.readFrom(in);
     }
     while (in.hasRemaining()) {
       int i = in.getInt();
-      if (!read[i].figures().ordered()) {
+      if (!parts[i].summary().ordered()) {
         throw new IllegalArgumentException("holes in disordered part " + i);
       }
-      read[i] = read[i].toStaircases().withHoles(Holes.readFrom(in));
+      parts[i] = parts[i].toStaircases().withHoles(Holes.readFrom(in));
     }
-    return new SegmentTimeline(List.of(read), RecordTail.EMPTY);
+    return new SegmentTimeline(List.of(parts), RecordTail.EMPTY);
   }
 }

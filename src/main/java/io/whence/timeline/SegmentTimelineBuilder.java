@@ -12,12 +12,12 @@ import java.util.List;
  * single-writer; built timelines are immutable.
  */
 public final class SegmentTimelineBuilder {
-  /** The most records that stay unpacked. It is small because a search may scan all of it. */
+  /** The maximum number of unpacked records. It is small because a search may scan all of them. */
   private static final int TAIL_RECORDS = 256;
 
   private static final int INITIAL_RECORDS = 8;
 
-  /** How many parts of one level become one of the next. */
+  /** The number of parts on one level that are merged into one part on the next level. */
   private static final int MERGE_FACTOR = 8;
 
   private final List<Part> parts = new ArrayList<>();
@@ -30,13 +30,13 @@ public final class SegmentTimelineBuilder {
   private int count;
   private boolean tailOrdered = true;
   private long tailMinMs = Long.MAX_VALUE;
-  private RecordMarks marks = RecordMarks.NONE;
+  private RecordAttributes attributes = RecordAttributes.NONE;
   private SegmentTimeline packedTimeline = SegmentTimeline.EMPTY;
   private boolean partsChanged;
 
   public SegmentTimelineBuilder() {}
 
-  /** Continues after the records of a timeline. */
+  /** Creates a builder that appends to the records of an existing timeline. */
   public SegmentTimelineBuilder(SegmentTimeline timeline) {
     for (Part part : timeline.parts()) {
       parts.add(part);
@@ -44,7 +44,7 @@ public final class SegmentTimelineBuilder {
     }
     partsChanged = !parts.isEmpty();
     RecordTail tail = timeline.tail();
-    marks = tail.marks();
+    attributes = tail.attributes();
     for (int record = 0; record < tail.count(); record++) {
       addRecord(tail.offsets()[record], tail.timestampMs()[record]);
     }
@@ -52,7 +52,7 @@ public final class SegmentTimelineBuilder {
 
   /** Sets the timestamp type and leader epoch of the records that follow. */
   public void beginBatch(long baseOffset, TimestampType type, int leaderEpoch) {
-    marks = marks.plus(baseOffset, type, leaderEpoch);
+    attributes = attributes.plus(baseOffset, type, leaderEpoch);
   }
 
   /** Appends a record. A negative timestamp means that it has none. */
@@ -72,7 +72,7 @@ public final class SegmentTimelineBuilder {
   }
 
   private RecordTail tail() {
-    return new RecordTail(offsets, timestampMs, count, marks, tailOrdered, tailMinMs);
+    return new RecordTail(offsets, timestampMs, count, attributes, tailOrdered, tailMinMs);
   }
 
   private void packTail() {
@@ -81,7 +81,7 @@ public final class SegmentTimelineBuilder {
     timestampMs = new long[TAIL_RECORDS];
     count = 0;
     tailMinMs = Long.MAX_VALUE;
-    marks = marks.last();
+    attributes = attributes.last();
   }
 
   /** Derives the level of an existing part from its size. */

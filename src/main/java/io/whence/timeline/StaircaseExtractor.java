@@ -5,7 +5,10 @@ import java.util.BitSet;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Selects the staircases of a {@link Timeline} from record frames. Thread safety: stateless. */
+/**
+ * Extracts the running timestamp maxima and minima (the staircases of a {@link Timeline}) from
+ * record frames. Thread safety: stateless.
+ */
 final class StaircaseExtractor {
   private StaircaseExtractor() {}
 
@@ -20,7 +23,7 @@ final class StaircaseExtractor {
     return (minima == null || ascending == null)
         ? null
         : new Timeline(
-            frames.figures(), ascending, descending(frames, minima), null, frames.marks());
+            frames.summary(), ascending, descending(frames, minima), null, frames.attributes());
   }
 
   private static @Nullable Steps ascending(RecordFrames frames, int maxRows) {
@@ -29,12 +32,12 @@ final class StaircaseExtractor {
     long maxMs = -1;
     int count = 0;
     for (int frame = 0; frame < frames.frameCount() && count <= maxRows; frame++) {
-      int at = frames.position(frame);
-      for (int row = 0; row < Frame.rows(words, at); row++) {
-        long ms = Frame.timestampMs(words, at, row);
+      int frameStart = frames.position(frame);
+      for (int row = 0; row < Frame.rows(words, frameStart); row++) {
+        long ms = Frame.timestampMs(words, frameStart, row);
         if (ms > maxMs) {
           maxMs = ms;
-          steps.add(ms, Frame.firstOffset(words, at, row));
+          steps.add(ms, Frame.firstOffset(words, frameStart, row));
           count++;
         }
       }
@@ -42,7 +45,10 @@ final class StaircaseExtractor {
     return count > maxRows ? null : steps.toSteps();
   }
 
-  /** Marks the rows that are earlier than all rows after them. */
+  /**
+   * Returns the rows whose timestamp is smaller than that of every later row, or null if there are
+   * more than {@code maxRows}.
+   */
   private static @Nullable BitSet runningMinima(RecordFrames frames, int maxRows) {
     long[] words = frames.words();
     BitSet minima = new BitSet();
@@ -50,9 +56,9 @@ final class StaircaseExtractor {
     int count = 0;
     int index = frames.rowCount();
     for (int frame = frames.frameCount() - 1; frame >= 0 && count <= maxRows; frame--) {
-      int at = frames.position(frame);
-      for (int row = Frame.rows(words, at) - 1; row >= 0; row--) {
-        long ms = Frame.timestampMs(words, at, row);
+      int frameStart = frames.position(frame);
+      for (int row = Frame.rows(words, frameStart) - 1; row >= 0; row--) {
+        long ms = Frame.timestampMs(words, frameStart, row);
         index--;
         if (ms >= 0 && (ms < minMs || count == 0)) {
           minMs = ms;
@@ -73,18 +79,18 @@ final class StaircaseExtractor {
       while (index - rowsBefore >= Frame.rows(words, frames.position(frame))) {
         rowsBefore += Frame.rows(words, frames.position(frame++));
       }
-      int at = frames.position(frame);
+      int frameStart = frames.position(frame);
       int row = index - rowsBefore;
-      long ms = Frame.timestampMs(words, at, row);
-      long offset = Frame.lastOffset(words, at, row);
+      long ms = Frame.timestampMs(words, frameStart, row);
+      long offset = Frame.lastOffset(words, frameStart, row);
       if (index + 1 == frames.rowCount()) {
         steps.add(ms, offset, 0, 0);
       } else {
-        boolean endsFrame = row + 1 == Frame.rows(words, at);
-        int nextAt = endsFrame ? frames.position(frame + 1) : at;
+        boolean endsFrame = row + 1 == Frame.rows(words, frameStart);
+        int nextFrameStart = endsFrame ? frames.position(frame + 1) : frameStart;
         int nextRow = endsFrame ? 0 : row + 1;
-        long gap = Frame.firstOffset(words, nextAt, nextRow) - offset - 1;
-        steps.add(ms, offset, gap, Frame.timestampMs(words, nextAt, nextRow) - ms);
+        long gap = Frame.firstOffset(words, nextFrameStart, nextRow) - offset - 1;
+        steps.add(ms, offset, gap, Frame.timestampMs(words, nextFrameStart, nextRow) - ms);
       }
     }
     return steps.toSteps();

@@ -4,13 +4,16 @@ import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 
 /**
- * Packed rows whose first two columns, timestamps and offsets, strictly ascend. For each column, a
- * frame stores a straight line and each row's distance above it, using as many bits as the largest
- * distance needs. Thread safety: immutable.
+ * A bit-packed table whose first two columns, timestamps and offsets, are strictly increasing. The
+ * rows are grouped into frames. For each column, a frame stores a fitted line and each row's
+ * distance above it, using as many bits as the largest distance needs. Thread safety: immutable.
  *
  * <pre>
- * frame = int8 x columns  bits of a distance        int32 x 2  slopes of the first two columns
- *         int64 x columns start of the line         then the distances, column by column
+ * Frame layout:
+ *   word 0               one int8 per column: the bit width of its distances
+ *   word 1               int32 slopes of the timestamp and offset lines; other lines are flat
+ *   one word per column  the value of its line at the frame's first row
+ *   remaining words      the distances, column by column
  * </pre>
  */
 final class Steps {
@@ -30,10 +33,10 @@ final class Steps {
   private static final int FRAME_ROWS_LOG2 = Integer.numberOfTrailingZeros(FRAME_ROWS);
   private static final int MAX_COLUMNS = 4;
 
-  /** Up to this rise, the line bounds the candidate rows without overflow. */
-  private static final long MAX_GUESSED_RISE = 1L << 50;
+  /** The largest rise for which {@link #candidates} can use the fitted line without overflow. */
+  private static final long MAX_ESTIMATED_RISE = 1L << 50;
 
-  private static final int MAX_GUESSED_WIDTH = 50;
+  private static final int MAX_ESTIMATED_WIDTH = 50;
   private static final int OVERHEAD_BYTES = 96;
   private static final int WORD_BITS_LOG2 = 6;
   private static final int FEW_FRAMES = 4;
@@ -45,14 +48,14 @@ final class Steps {
   private final int columnCount;
 
   /**
-   * A directory with each frame's first timestamp and position, then the frames. One array saves a
-   * search two cache misses.
+   * A directory with each frame's first timestamp and position, followed by the frames. Using a
+   * single array avoids two cache misses per search.
    */
   private final long[] words;
 
   private final int frameCount;
 
-  /** The average density, for an interpolation search. */
+  /** The average number of frames per millisecond, used for interpolation search. */
   private final double framesPerMs;
 
   /**
@@ -72,20 +75,20 @@ final class Steps {
     }
     words = new long[directoryWords() + packed.remaining()];
     packed.get(words, directoryWords(), packed.remaining());
-    long at = directoryWords();
+    long frameStart = directoryWords();
     for (int frame = 0; frame < frameCount; frame++) {
-      if (at + headerWords(columnCount) > words.length) {
+      if (frameStart + headerWords(columnCount) > words.length) {
         throw new IllegalArgumentException("frame " + frame + " of " + frameCount + " is missing");
       }
-      words[2 * frame + 1] = at;
-      at += frameWords(words[(int) at], columnCount, rowsOf(frame));
-      if (at > words.length) {
+      words[2 * frame + 1] = frameStart;
+      frameStart += frameWords(words[(int) frameStart], columnCount, rowsOf(frame));
+      if (frameStart > words.length) {
         throw new IllegalArgumentException("frame " + frame + " of " + frameCount + " is cut off");
       }
       words[2 * frame] = value(frame * FRAME_ROWS, TIMESTAMP);
     }
-    if (at != words.length) {
-      throw new IllegalArgumentException(words.length - at + " words too many");
+    if (frameStart != words.length) {
+      throw new IllegalArgumentException(words.length - frameStart + " words too many");
     }
     framesPerMs =
         frameCount < 2 ? 0 : (frameCount - 1) / ((double) frameMs(frameCount - 1) - frameMs(0));
@@ -99,7 +102,7 @@ final class Steps {
     return 2 * frameCount;
   }
 
-  private int frameAt(int frame) {
+  private int frameStart(int frame) {
     return (int) words[2 * frame + 1];
   }
 
@@ -127,52 +130,54 @@ final class Steps {
     return OVERHEAD_BYTES + words.length * Long.BYTES;
   }
 
-  /** Returns the first row at or after a time; the row count if there is none. */
+  /** Returns the first row at or after a time, or the row count if there is none. */
   int firstAtOrAfter(long timestampMs) {
     int frame = lastFrameBefore(timestampMs);
     return frame < 0 ? 0 : search(frame, candidates(frame, timestampMs), timestampMs);
   }
 
   /**
-   * Bounds the result of a search within a frame that begins before the time. The range is packed
-   * as {@code length << LENGTH_SHIFT | firstRow}, and the result may also be the row after it.
+   * Returns the range of rows that {@link #search} must examine in a frame that starts before the
+   * given time. The range is packed as {@code length << LENGTH_SHIFT | firstRow}. The matching row
+   * is in that range or directly after it.
    */
   int candidates(int frame, long timestampMs) {
-    int at = frameAt(frame);
-    int width = (int) words[at] & 0xff;
-    int slope = (int) words[at + 1];
+    int frameStart = frameStart(frame);
+    int width = (int) words[frameStart] & 0xff;
+    int slope = (int) words[frameStart + 1];
     int low = 1; // The first row of the frame is before the time.
     int high = rowsOf(frame);
-    long rise = timestampMs - words[at + 2];
-    if (slope > 0 && width < MAX_GUESSED_WIDTH && rise > 0 && rise < MAX_GUESSED_RISE) {
-      // A row whose line has reached the time cannot precede it. A row whose line is a full
-      // distance range below the time must precede it.
+    long rise = timestampMs - words[frameStart + 2];
+    if (slope > 0 && width < MAX_ESTIMATED_WIDTH && rise > 0 && rise < MAX_ESTIMATED_RISE) {
+      // A row is at or after the time once the fitted line reaches the time. A row is before the
+      // time if the line plus the largest possible distance is still below the time.
       high = (int) Math.min(high, ((rise << SLOPE_BITS) + slope - 1) / slope);
-      long surelyBefore = Math.max(0, rise - (1L << width));
-      low = (int) Math.min(high, (surelyBefore << SLOPE_BITS) / slope + 1);
+      long safeRise = Math.max(0, rise - (1L << width));
+      low = (int) Math.min(high, (safeRise << SLOPE_BITS) / slope + 1);
     }
     return (high - low) << LENGTH_SHIFT | low;
   }
 
   /**
-   * Reads the first cache lines of a frame, which usually are all of it. Returns no useful value.
+   * Loads the first cache lines of a frame, which usually hold the whole frame. The return value
+   * only keeps the JIT compiler from removing the reads.
    */
   long prefetch(int frame) {
-    int at = frameAt(frame);
+    int frameStart = frameStart(frame);
     int last = words.length - 1;
-    return words[at]
-        + words[Math.min(at + LINE_WORDS, last)]
-        + words[Math.min(at + 2 * LINE_WORDS, last)]
-        + words[Math.min(at + 3 * LINE_WORDS - 1, last)];
+    return words[frameStart]
+        + words[Math.min(frameStart + LINE_WORDS, last)]
+        + words[Math.min(frameStart + 2 * LINE_WORDS, last)]
+        + words[Math.min(frameStart + 3 * LINE_WORDS - 1, last)];
   }
 
   /** Completes a search among a frame's {@link #candidates}, without branching on a timestamp. */
   int search(int frame, int candidates, long timestampMs) {
-    int at = frameAt(frame);
-    int width = (int) words[at] & 0xff;
-    int slope = (int) words[at + 1];
-    long rise = timestampMs - words[at + 2];
-    long firstBit = (long) (at + headerWords(columnCount)) << WORD_BITS_LOG2;
+    int frameStart = frameStart(frame);
+    int width = (int) words[frameStart] & 0xff;
+    int slope = (int) words[frameStart + 1];
+    long rise = timestampMs - words[frameStart + 2];
+    long firstBit = (long) (frameStart + headerWords(columnCount)) << WORD_BITS_LOG2;
     int low = candidates & ROW_MASK;
     int length = candidates >>> LENGTH_SHIFT;
     while (length * width >= Long.SIZE) {
@@ -195,18 +200,21 @@ final class Steps {
     return frame * FRAME_ROWS + low + skipped;
   }
 
-  /** Returns all ones or 0. The difference is that of two timestamps, so it cannot overflow. */
+  /**
+   * Returns -1 (all bits set) if {@code rise < wantedRise}, and otherwise 0. The subtraction cannot
+   * overflow, because it equals the difference of two timestamps.
+   */
   private static int isBelow(long rise, long wantedRise) {
     return (int) ((rise - wantedRise) >> (Long.SIZE - 1));
   }
 
-  /** Interpolates the frame of a time. */
-  private int evenFrame(long timestampMs) {
+  /** Estimates the frame that contains a time by linear interpolation. */
+  private int interpolateFrame(long timestampMs) {
     return Math.min((int) ((timestampMs - frameMs(0)) * framesPerMs), frameCount - 1);
   }
 
   /**
-   * Returns the last frame that starts before a time, or -1. It gallops outward from the
+   * Returns the last frame that starts before a time, or -1. It runs an exponential search from the
    * interpolated frame, so a good estimate touches little memory.
    */
   int lastFrameBefore(long timestampMs) {
@@ -216,7 +224,7 @@ final class Steps {
     if (frameMs(0) >= timestampMs) {
       return -1;
     }
-    int low = evenFrame(timestampMs);
+    int low = interpolateFrame(timestampMs);
     int high;
     int step = 1;
     if (frameMs(low) < timestampMs) {
@@ -232,7 +240,7 @@ final class Steps {
       low = high - 1;
       while (frameMs(low) >= timestampMs) {
         high = low;
-        low = Math.max(0, low - step); // The first one is before the time.
+        low = Math.max(0, low - step); // Frame 0 starts before the time.
         step <<= 1;
       }
     }
@@ -247,7 +255,7 @@ final class Steps {
     return low;
   }
 
-  /** Scans the directory without branching on a timestamp. */
+  /** Counts the frames that start before a time, without branching on a timestamp. */
   private int countFramesBefore(long timestampMs) {
     int count = 0;
     for (int frame = 0; frame < frameCount; frame++) {
@@ -259,49 +267,49 @@ final class Steps {
   long value(int row, int column) {
     int frame = row >>> FRAME_ROWS_LOG2;
     int inFrame = row & (FRAME_ROWS - 1);
-    int at = frameAt(frame);
-    long widths = words[at];
+    int frameStart = frameStart(frame);
+    long widths = words[frameStart];
     int rows = rowsOf(frame);
-    long bit = (long) (at + headerWords(columnCount)) << WORD_BITS_LOG2;
-    for (int before = 0; before < column; before++) {
-      bit += (long) rows * width(widths, before);
+    long bit = (long) (frameStart + headerWords(columnCount)) << WORD_BITS_LOG2;
+    for (int earlierColumn = 0; earlierColumn < column; earlierColumn++) {
+      bit += (long) rows * width(widths, earlierColumn);
     }
     int width = width(widths, column);
-    int slope = column > OFFSET ? 0 : (int) (words[at + 1] >>> (column * Integer.SIZE));
-    return words[at + 2 + column]
+    int slope = column > OFFSET ? 0 : (int) (words[frameStart + 1] >>> (column * Integer.SIZE));
+    return words[frameStart + 2 + column]
         + line(slope, inFrame)
         + bits(bit + (long) inFrame * width, width);
   }
 
-  /** Reads a row's timestamp and offset at once. */
+  /** Reads a row's timestamp and offset into a hit. */
   void read(int row, TimelineHit hit) {
     int frame = row >>> FRAME_ROWS_LOG2;
     int inFrame = row & (FRAME_ROWS - 1);
-    int at = frameAt(frame);
-    int msWidth = width(words[at], TIMESTAMP);
-    int offsetWidth = width(words[at], OFFSET);
-    long slopes = words[at + 1];
-    long msBit = (long) (at + headerWords(columnCount)) << WORD_BITS_LOG2;
+    int frameStart = frameStart(frame);
+    int msWidth = width(words[frameStart], TIMESTAMP);
+    int offsetWidth = width(words[frameStart], OFFSET);
+    long slopes = words[frameStart + 1];
+    long msBit = (long) (frameStart + headerWords(columnCount)) << WORD_BITS_LOG2;
     long offsetBit = msBit + (long) rowsOf(frame) * msWidth;
     hit.set(
-        words[at + 2 + OFFSET]
+        words[frameStart + 2 + OFFSET]
             + line((int) (slopes >>> Integer.SIZE), inFrame)
             + bits(offsetBit + (long) inFrame * offsetWidth, offsetWidth),
-        words[at + 2]
+        words[frameStart + 2]
             + line((int) slopes, inFrame)
             + bits(msBit + (long) inFrame * msWidth, msWidth));
   }
 
   /** Sums a column other than the first two over the leading rows of a frame. */
   long sum(int frame, int leadingRows, int column) {
-    int at = frameAt(frame);
-    long widths = words[at];
-    long bit = (long) (at + headerWords(columnCount)) << WORD_BITS_LOG2;
-    for (int before = 0; before < column; before++) {
-      bit += (long) rowsOf(frame) * width(widths, before);
+    int frameStart = frameStart(frame);
+    long widths = words[frameStart];
+    long bit = (long) (frameStart + headerWords(columnCount)) << WORD_BITS_LOG2;
+    for (int earlierColumn = 0; earlierColumn < column; earlierColumn++) {
+      bit += (long) rowsOf(frame) * width(widths, earlierColumn);
     }
     int width = width(widths, column);
-    long sum = words[at + 2 + column] * leadingRows;
+    long sum = words[frameStart + 2 + column] * leadingRows;
     for (int row = 0; width > 0 && row < leadingRows; row++) {
       sum += bits(bit + (long) row * width, width);
     }
@@ -320,14 +328,14 @@ final class Steps {
   }
 
   Steps from(int firstRow) {
-    StepsWriter rest = new StepsWriter(columnCount);
+    StepsWriter remainingRows = new StepsWriter(columnCount);
     for (int row = firstRow; row < rowCount; row++) {
-      rest.addRow(this, row);
+      remainingRows.addRow(this, row);
     }
-    return rest.toSteps();
+    return remainingRows.toSteps();
   }
 
-  /** Returns the rise of a line at a row. */
+  /** Returns how far a line with the given fixed-point slope has risen at a row. */
   static long line(int slope, int row) {
     return ((long) slope * row) >> SLOPE_BITS;
   }
@@ -364,7 +372,7 @@ final class Steps {
     out.position(out.position() + wordCount * Long.BYTES);
   }
 
-  /** Reads what {@link #writeTo} wrote. */
+  /** Reads the output of {@link #writeTo}. */
   static Steps readFrom(ByteBuffer in) {
     int rowCount = in.getInt();
     int columnCount = in.getInt();

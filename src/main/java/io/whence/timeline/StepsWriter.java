@@ -3,13 +3,15 @@ package io.whence.timeline;
 import java.nio.LongBuffer;
 import java.util.Arrays;
 
-/** Packs rows into {@link Steps}, in their order. Thread safety: single-writer. */
+/**
+ * Packs rows into {@link Steps} in the order in which they are added. Thread safety: single-writer.
+ */
 final class StepsWriter {
   private static final int INITIAL_WORDS = 64;
 
   private final int columnCount;
   private final long[][] rows;
-  private int pending;
+  private int pendingRows;
   private int rowCount;
   private long[] words = new long[INITIAL_WORDS];
   private int wordCount;
@@ -20,35 +22,35 @@ final class StepsWriter {
   }
 
   void add(long timestampMs, long offset) {
-    rows[Steps.TIMESTAMP][pending] = timestampMs;
-    rows[Steps.OFFSET][pending] = offset;
-    pending++;
+    rows[Steps.TIMESTAMP][pendingRows] = timestampMs;
+    rows[Steps.OFFSET][pendingRows] = offset;
+    pendingRows++;
     rowCount++;
-    if (pending == Steps.FRAME_ROWS) {
+    if (pendingRows == Steps.FRAME_ROWS) {
       writeFrame();
     }
   }
 
   void add(long timestampMs, long offset, long third) {
-    rows[2][pending] = third;
+    rows[2][pendingRows] = third;
     add(timestampMs, offset);
   }
 
   void add(long timestampMs, long offset, long third, long fourth) {
-    rows[3][pending] = fourth;
+    rows[3][pendingRows] = fourth;
     add(timestampMs, offset, third);
   }
 
-  /** Adds a row of others with as many columns. */
-  void addRow(Steps from, int row) {
+  /** Copies a row from another table that has the same number of columns. */
+  void addRow(Steps source, int row) {
     for (int column = Steps.OFFSET + 1; column < columnCount; column++) {
-      rows[column][pending] = from.value(row, column);
+      rows[column][pendingRows] = source.value(row, column);
     }
-    add(from.value(row, Steps.TIMESTAMP), from.value(row, Steps.OFFSET));
+    add(source.value(row, Steps.TIMESTAMP), source.value(row, Steps.OFFSET));
   }
 
   Steps toSteps() {
-    if (pending > 0) {
+    if (pendingRows > 0) {
       writeFrame();
     }
     return new Steps(rowCount, columnCount, LongBuffer.wrap(words, 0, wordCount));
@@ -57,31 +59,31 @@ final class StepsWriter {
   private void writeFrame() {
     long widths = 0;
     long slopes = 0;
-    long[] begins = new long[columnCount];
+    long[] lineStarts = new long[columnCount];
     for (int column = 0; column < columnCount; column++) {
       int slope = column > Steps.OFFSET ? 0 : slopeOf(rows[column]);
-      begins[column] = subtractLine(rows[column], pending, slope);
-      widths |= (long) widthOf(rows[column], pending) << (column * Byte.SIZE);
+      lineStarts[column] = subtractLine(rows[column], pendingRows, slope);
+      widths |= (long) widthOf(rows[column], pendingRows) << (column * Byte.SIZE);
       slopes |= column > Steps.OFFSET ? 0 : (slope & 0xffffffffL) << (column * Integer.SIZE);
     }
-    int at = wordCount;
-    reserve((int) Steps.frameWords(widths, columnCount, pending));
-    words[at] = widths;
-    words[at + 1] = slopes;
-    System.arraycopy(begins, 0, words, at + 2, columnCount);
-    writeDistances(rows, pending, widths, words, at + Steps.headerWords(columnCount));
-    pending = 0;
+    int start = wordCount;
+    reserve((int) Steps.frameWords(widths, columnCount, pendingRows));
+    words[start] = widths;
+    words[start + 1] = slopes;
+    System.arraycopy(lineStarts, 0, words, start + 2, columnCount);
+    writeDistances(rows, pendingRows, widths, words, start + Steps.headerWords(columnCount));
+    pendingRows = 0;
   }
 
   /** Fits a line from the column's first row to its last. */
   private int slopeOf(long[] column) {
-    if (pending < 2) {
+    if (pendingRows < 2) {
       return 0;
     }
-    long rise = column[pending - 1] - column[0];
-    long perRow = rise / (pending - 1);
+    long rise = column[pendingRows - 1] - column[0];
+    long perRow = rise / (pendingRows - 1);
     boolean tooSteep = perRow > Integer.MAX_VALUE >> (Steps.SLOPE_BITS + 1);
-    return tooSteep || rise < 0 ? 0 : (int) ((rise << Steps.SLOPE_BITS) / (pending - 1));
+    return tooSteep || rise < 0 ? 0 : (int) ((rise << Steps.SLOPE_BITS) / (pendingRows - 1));
   }
 
   /** Replaces the values with their distances above the line, and returns the line's start. */
@@ -97,17 +99,20 @@ final class StepsWriter {
     return lowest;
   }
 
-  /** Distances are unsigned, because the difference of two longs can overflow. */
+  /**
+   * Returns the number of bits that the largest distance needs. Distances are treated as unsigned,
+   * because the difference of two longs can overflow.
+   */
   static int widthOf(long[] distances, int rowCount) {
-    long all = 0;
+    long combinedBits = 0;
     for (int row = 0; row < rowCount; row++) {
-      all |= distances[row];
+      combinedBits |= distances[row];
     }
-    return Long.SIZE - Long.numberOfLeadingZeros(all);
+    return Long.SIZE - Long.numberOfLeadingZeros(combinedBits);
   }
 
-  private void reserve(int more) {
-    int needed = wordCount + more;
+  private void reserve(int extraWords) {
+    int needed = wordCount + extraWords;
     if (needed > words.length) {
       words = Arrays.copyOf(words, Math.max(needed, words.length + (words.length >> 1)));
     }
@@ -116,8 +121,8 @@ final class StepsWriter {
   }
 
   /** Packs columns into zeroed words. Each byte of {@code widths} is a column's bits per row. */
-  static void writeDistances(long[][] rows, int rowCount, long widths, long[] words, int at) {
-    long bit = (long) at * Long.SIZE;
+  static void writeDistances(long[][] rows, int rowCount, long widths, long[] words, int start) {
+    long bit = (long) start * Long.SIZE;
     for (int column = 0; column < rows.length; column++) {
       int width = (int) (widths >>> (column * Byte.SIZE)) & 0xff;
       for (int row = 0; row < rowCount && width > 0; row++) {

@@ -5,51 +5,55 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Indexes consecutive data records by the only ones that a timestamp lookup can return. Thread
- * safety: immutable.
+ * Indexes a range of consecutive data records by storing only the records that a timestamp lookup
+ * can return. Thread safety: immutable.
  *
- * <p>The first record at or after a time is later than all records before it. These running maxima
- * form the ascending staircase. The last record at or before a time is earlier than all records
- * after it. These form the descending staircase, which is also stored in offset order.
+ * <p>The first record at or after any time has a larger timestamp than all records before it. These
+ * running maxima form a sorted sequence, called the <em>ascending staircase</em>. Likewise, the
+ * last record at or before any time has a smaller timestamp than all records after it. These
+ * running minima form the <em>descending staircase</em>, which is also stored in offset order.
  *
- * <p>If no timestamp decreases or is missing, one staircase suffices, and its rows are the runs of
- * equal timestamps. Together with the {@link Holes}, the runs describe every record, so the part is
- * complete.
+ * <p>If no timestamp decreases or is missing, one staircase suffices, and each of its rows is a run
+ * of equal timestamps. Together with the {@link Holes}, the runs describe every record, so the part
+ * is complete.
  */
 final class Timeline implements Part, OrderedRecords {
-  /** A timeline of no records. */
+  /** An empty timeline. */
   static final Timeline EMPTY =
       new Timeline(
-          new Figures(0, 0, -1, true),
+          new PartSummary(0, 0, -1, true),
           new StepsWriter(Columns.RUNS).toSteps(),
           null,
           Holes.NONE,
-          RecordMarks.NONE);
+          RecordAttributes.NONE);
 
   private static final int OVERHEAD_BYTES = 112;
 
-  private final Figures figures;
+  private final PartSummary summary;
   private final Steps ascending;
   private final @Nullable Steps descending;
-  private final RecordMarks marks;
+  private final RecordAttributes attributes;
 
   /** Null if the records are not ordered, or come from a file that does not list the holes. */
   private final @Nullable Holes holes;
 
-  /** The unused offsets between the runs before each frame; empty if there are none at all. */
+  /**
+   * For each frame, the number of unused offsets between the runs that precede it. Empty if there
+   * are no such offsets.
+   */
   private final long[] gapsBeforeFrames;
 
-  /** How many columns the staircases have. */
+  /** The column counts and column indexes of the staircases. */
   static final class Columns {
     /** A run's timestamp and first offset, and the unused offsets before the next run. */
     static final int RUNS = 3;
 
-    /** Time and offset of a record. */
+    /** A record's timestamp and offset. */
     static final int ASCENDING = 2;
 
     /**
-     * A record's timestamp and offset, the unused offsets after it, and the next record's timestamp
-     * difference.
+     * A record's timestamp and offset, the number of unused offsets after it, and the difference to
+     * the next record's timestamp.
      */
     static final int DESCENDING = 4;
 
@@ -60,39 +64,39 @@ final class Timeline implements Part, OrderedRecords {
   }
 
   /**
-   * Describes all records of a part.
+   * The offset range, first timestamp and ordering of a part.
    *
-   * @param firstMs the first record's timestamp; negative for none
+   * @param firstMs the first record's timestamp; negative if it has none
    * @param lastOffset inclusive; below {@code firstOffset} if the part is empty
    * @param ordered whether the part is stored as runs of non-decreasing timestamps
    */
-  record Figures(long firstOffset, long firstMs, long lastOffset, boolean ordered) {
-    /** Three int64 and an int8 kind: 0 for two staircases, 1 for runs and 2 for frames. */
+  record PartSummary(long firstOffset, long firstMs, long lastOffset, boolean ordered) {
+    /** Three int64 values and an int8 kind: 0 for two staircases, 1 for runs and 2 for frames. */
     static final int BYTES = 3 * Long.BYTES + 1;
 
     void writeTo(ByteBuffer out, byte kind) {
       out.putLong(firstOffset).putLong(firstMs).putLong(lastOffset).put(kind);
     }
 
-    static Figures readFrom(ByteBuffer in) {
-      return new Figures(in.getLong(), in.getLong(), in.getLong(), in.get() == 1);
+    static PartSummary readFrom(ByteBuffer in) {
+      return new PartSummary(in.getLong(), in.getLong(), in.getLong(), in.get() == 1);
     }
   }
 
-  /** {@code descending} is null if the records are ordered. */
+  /** Creates a timeline. {@code descending} must be null if and only if the records are ordered. */
   Timeline(
-      Figures figures,
+      PartSummary summary,
       Steps ascending,
       @Nullable Steps descending,
       @Nullable Holes holes,
-      RecordMarks marks) {
-    if (figures.ordered() != (descending == null)) {
+      RecordAttributes attributes) {
+    if (summary.ordered() != (descending == null)) {
       throw new IllegalArgumentException("ordered records have one staircase, others have two");
     }
-    this.figures = figures;
+    this.summary = summary;
     this.ascending = ascending;
     this.descending = descending;
-    this.marks = marks;
+    this.attributes = attributes;
     this.holes = holes;
     this.gapsBeforeFrames = holes == null ? Steps.NO_SUMS : ascending.sumsBeforeFrames(Columns.GAP);
   }
@@ -101,8 +105,8 @@ final class Timeline implements Part, OrderedRecords {
     return holes;
   }
 
-  Timeline withHoles(Holes known) {
-    return new Timeline(figures, ascending, descending, known, marks);
+  Timeline withHoles(Holes knownHoles) {
+    return new Timeline(summary, ascending, descending, knownHoles, attributes);
   }
 
   @Override
@@ -138,10 +142,10 @@ final class Timeline implements Part, OrderedRecords {
 
   @Override
   public long countBelow(long offset) {
-    if (offset <= figures.firstOffset()) {
+    if (offset <= summary.firstOffset()) {
       return 0;
     }
-    long end = Math.min(offset, figures.lastOffset() + 1);
+    long end = Math.min(offset, summary.lastOffset() + 1);
     if (gapsBeforeFrames.length == 0) {
       return countBelow(end, 0);
     }
@@ -155,15 +159,15 @@ final class Timeline implements Part, OrderedRecords {
       int frame = row / Steps.FRAME_ROWS;
       unused += gapsBeforeFrames[frame] + ascending.sum(frame, row % Steps.FRAME_ROWS, Columns.GAP);
     }
-    return offset - figures.firstOffset() - unused;
+    return offset - summary.firstOffset() - unused;
   }
 
   @Override
   public boolean firstFrom(long offset, TimelineHit hit) {
     int row = firstAscendingFrom(offset);
     return (row > 0 && offset <= descendingOffset(row - 1))
-        ? hit.set(Objects.requireNonNull(holes).skip(offset), ascendingMs(row - 1), marks)
-        : hit.set(ascendingOffset(row), ascendingMs(row), marks);
+        ? hit.set(Objects.requireNonNull(holes).skip(offset), ascendingMs(row - 1), attributes)
+        : hit.set(ascendingOffset(row), ascendingMs(row), attributes);
   }
 
   @Override
@@ -179,7 +183,8 @@ final class Timeline implements Part, OrderedRecords {
       return hit.clear();
     }
     ascending.read(row, hit);
-    boolean found = hit.offset() < startOffset ? firstFrom(startOffset, hit) : hit.setMarks(marks);
+    boolean found =
+        hit.offset() < startOffset ? firstFrom(startOffset, hit) : hit.setAttributes(attributes);
     return (found && hit.timestampMs() <= lastMs) || hit.clear();
   }
 
@@ -187,7 +192,7 @@ final class Timeline implements Part, OrderedRecords {
   public boolean lastIn(long fromMs, long lastMs, TimelineHit hit) {
     int row = lastAtOrBefore(lastMs);
     return (row >= 0 && descendingMs(row) >= fromMs)
-        ? hit.set(descendingOffset(row), descendingMs(row), marks)
+        ? hit.set(descendingOffset(row), descendingMs(row), attributes)
         : hit.clear();
   }
 
@@ -213,7 +218,7 @@ final class Timeline implements Part, OrderedRecords {
   @Override
   public long knownFrom(long startOffset) {
     int row = firstAscendingFrom(startOffset);
-    return row < ascendingCount() ? ascendingOffset(row) : figures.lastOffset() + 1;
+    return row < ascendingCount() ? ascendingOffset(row) : summary.lastOffset() + 1;
   }
 
   @Override
@@ -222,13 +227,14 @@ final class Timeline implements Part, OrderedRecords {
     if (row == ascendingCount()) {
       return EMPTY;
     }
-    Figures rest = new Figures(offset, ascendingMs(row), figures.lastOffset(), figures.ordered());
+    PartSummary trimmedSummary =
+        new PartSummary(offset, ascendingMs(row), summary.lastOffset(), summary.ordered());
     return new Timeline(
-        rest,
+        trimmedSummary,
         ascending.from(row),
         descendingFrom(offset),
         holes == null ? null : holes.after(offset),
-        marks);
+        attributes);
   }
 
   private @Nullable Steps descendingFrom(long offset) {
@@ -237,7 +243,7 @@ final class Timeline implements Part, OrderedRecords {
     }
     int row = 0;
     while (descending.value(row, Steps.OFFSET) < offset) {
-      row++; // It ends: the last record with a time is at the offset or behind it.
+      row++; // Terminates, because the last record with a timestamp is at or after the offset.
     }
     return descending.from(row);
   }
@@ -252,13 +258,13 @@ final class Timeline implements Part, OrderedRecords {
   }
 
   @Override
-  public Figures figures() {
-    return figures;
+  public PartSummary summary() {
+    return summary;
   }
 
   @Override
-  public RecordMarks marks() {
-    return marks;
+  public RecordAttributes attributes() {
+    return attributes;
   }
 
   @Override
@@ -277,17 +283,23 @@ final class Timeline implements Part, OrderedRecords {
     return descendingCount() == 0 ? Long.MAX_VALUE : descendingMs(0);
   }
 
-  /** Returns how many rows the ascending staircase has: records that are later than all before. */
+  /** Returns the number of rows in the ascending staircase (the running maxima). */
   int ascendingCount() {
     return ascending.rowCount();
   }
 
-  /** Returns the first row of the ascending staircase at or after a time; the count for none. */
+  /**
+   * Returns the first row of the ascending staircase at or after a time, or the row count if there
+   * is none.
+   */
   int firstAtOrAfter(long timestampMs) {
     return ascending.firstAtOrAfter(timestampMs);
   }
 
-  /** Returns the first row of the ascending staircase from an offset on; the count for none. */
+  /**
+   * Returns the first row of the ascending staircase at or above an offset, or the row count if
+   * there is none.
+   */
   int firstAscendingFrom(long offset) {
     int low = 0;
     int high = ascendingCount();
@@ -310,17 +322,17 @@ final class Timeline implements Part, OrderedRecords {
     return ascending.value(row, Steps.OFFSET);
   }
 
-  /**
-   * Returns how many rows the descending staircase has: records that are earlier than all after.
-   */
+  /** Returns the number of rows in the descending staircase (the running minima). */
   int descendingCount() {
     return descending().rowCount();
   }
 
-  /** Returns the last row of the descending staircase at or before a time; -1 for none. */
+  /**
+   * Returns the last row of the descending staircase at or before a time, or -1 if there is none.
+   */
   int lastAtOrBefore(long timestampMs) {
     Steps steps = descending();
-    // One more than the largest long would be the smallest.
+    // Adding 1 to Long.MAX_VALUE would overflow.
     int after =
         timestampMs == Long.MAX_VALUE ? steps.rowCount() : steps.firstAtOrAfter(timestampMs + 1);
     return after - 1;
@@ -334,20 +346,22 @@ final class Timeline implements Part, OrderedRecords {
     if (descending != null) {
       return descending.value(row, Steps.OFFSET);
     }
-    return row == ascending.rowCount() - 1 ? figures.lastOffset() : lastOffsetOfRun(ascending, row);
+    return row == ascending.rowCount() - 1 ? summary.lastOffset() : lastOffsetOfRun(ascending, row);
   }
 
-  /** Applies to every run of an ordered timeline but the last. */
+  /**
+   * Returns the last offset of a run in an ordered timeline. Must not be called for the last run.
+   */
   static long lastOffsetOfRun(Steps runs, int row) {
     return runs.value(row + 1, Steps.OFFSET) - 1 - runs.value(row, Columns.GAP);
   }
 
-  /** Returns whether a record of this timeline follows the one of a row of the descending one. */
+  /** Returns whether another record follows the record at a row of the descending staircase. */
   boolean hasNext(int descendingRow) {
-    return descendingOffset(descendingRow) < figures.lastOffset();
+    return descendingOffset(descendingRow) < summary.lastOffset();
   }
 
-  /** Returns the offset of the record that follows, if one does. */
+  /** Returns the offset of the next record. Requires {@link #hasNext}. */
   long nextOffset(int descendingRow) {
     return descending == null
         ? ascending.value(descendingRow + 1, Steps.OFFSET)
@@ -356,7 +370,10 @@ final class Timeline implements Part, OrderedRecords {
             + descending.value(descendingRow, Columns.GAP);
   }
 
-  /** Returns the timestamp of the record that follows, if one does; negative when it has none. */
+  /**
+   * Returns the timestamp of the next record, which is negative if it has none. Requires {@link
+   * #hasNext}.
+   */
   long nextMs(int descendingRow) {
     return descending == null
         ? ascending.value(descendingRow + 1, Steps.TIMESTAMP)
@@ -376,33 +393,33 @@ final class Timeline implements Part, OrderedRecords {
         + (descending == null ? 0 : descending.sizeInBytes())
         + (holes == null ? 0 : holes.sizeInBytes())
         + gapsBeforeFrames.length * Long.BYTES
-        + marks.sizeInBytes();
+        + attributes.sizeInBytes();
   }
 
   @Override
   public int writtenBytes() {
-    return Figures.BYTES
+    return PartSummary.BYTES
         + ascending.writtenBytes()
         + (descending == null ? 0 : descending.writtenBytes())
-        + marks.writtenBytes();
+        + attributes.writtenBytes();
   }
 
-  /** Writes the figures, the staircases and the marks. */
+  /** Writes the summary, the staircases and the record attributes. */
   @Override
   public void writeTo(ByteBuffer out) {
-    figures.writeTo(out, (byte) (figures.ordered() ? 1 : 0));
+    summary.writeTo(out, (byte) (summary.ordered() ? 1 : 0));
     ascending.writeTo(out);
     if (descending != null) {
       descending.writeTo(out);
     }
-    marks.writeTo(out);
+    attributes.writeTo(out);
   }
 
-  /** Reads what {@link #writeTo} wrote. */
+  /** Reads the output of {@link #writeTo}. */
   static Timeline readFrom(ByteBuffer in) {
-    Figures figures = Figures.readFrom(in);
+    PartSummary summary = PartSummary.readFrom(in);
     Steps ascending = Steps.readFrom(in);
-    Steps descending = figures.ordered() ? null : Steps.readFrom(in);
-    return new Timeline(figures, ascending, descending, null, RecordMarks.readFrom(in));
+    Steps descending = summary.ordered() ? null : Steps.readFrom(in);
+    return new Timeline(summary, ascending, descending, null, RecordAttributes.readFrom(in));
   }
 }

@@ -5,9 +5,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches many timelines for the same time. A single search is a chain of dependent cache misses
- * and comparisons. Here each loop performs one link of that chain for all timelines, so the
- * processor overlaps them. Sets of indexes are bit masks. Thread safety: single-writer.
+ * Searches many timelines for the same time. A single search is a chain of dependent memory reads,
+ * each of which may miss the CPU cache. Each loop in this class performs one step of that chain for
+ * all timelines, so that the processor can overlap the cache misses. Sets of timeline indexes are
+ * represented as bit masks. Thread safety: single-writer.
  */
 public final class TimelineBatch {
   public static final int CAPACITY = Long.SIZE;
@@ -18,7 +19,10 @@ public final class TimelineBatch {
   private final int[] frames = new int[CAPACITY];
   private final int[] rows = new int[CAPACITY];
 
-  /** For parts without staircases: the frame's position, and the row at which its scan starts. */
+  /**
+   * For parts that are searched through their frames: the position of the frame, and the row at
+   * which the scan starts.
+   */
   private final int[] positions = new int[CAPACITY];
 
   private final int[] scanRows = new int[CAPACITY];
@@ -38,8 +42,8 @@ public final class TimelineBatch {
   }
 
   /**
-   * Releases the timelines. It replaces the arrays, because G1 adds a memory fence to reference
-   * stores into old objects.
+   * Releases the timelines. It allocates new arrays instead of reusing them, because G1 adds a
+   * memory fence to each reference store into an old object.
    */
   public void clear() {
     timelines = new SegmentTimeline[CAPACITY];
@@ -47,7 +51,9 @@ public final class TimelineBatch {
   }
 
   /**
-   * Searches for the first record at or after a time of 0 or above, and returns where it found one.
+   * Searches each timeline for the first record at or after a non-negative time.
+   *
+   * @return a bit mask of the indexes for which a record was found
    */
   public long firstAtOrAfter(int count, long timestampMs) {
     long withoutStaircase = 0;
@@ -64,7 +70,10 @@ public final class TimelineBatch {
     return readResults(count, timestampMs, true);
   }
 
-  /** Like {@link #firstAtOrAfter}, for the last record at or before a time below the maximum. */
+  /**
+   * Like {@link #firstAtOrAfter}, but finds the last record at or before a time, which must be less
+   * than {@link Long#MAX_VALUE}.
+   */
   public long lastAtOrBefore(int count, long timestampMs) {
     long withoutStaircase = 0;
     for (int i = 0; i < count; i++) {
@@ -80,26 +89,27 @@ public final class TimelineBatch {
     return readResults(count, timestampMs, false);
   }
 
-  /** Performs {@link Steps#firstAtOrAfter} on every staircase. */
+  /** Performs {@link Steps#firstAtOrAfter} on every staircase (see {@link Timeline}). */
   private void search(int count, long timestampMs) {
     for (int i = 0; i < count; i++) {
-      Steps searched = steps[i];
-      frames[i] = searched == null ? -1 : searched.lastFrameBefore(timestampMs);
+      Steps staircase = steps[i];
+      frames[i] = staircase == null ? -1 : staircase.lastFrameBefore(timestampMs);
     }
     long sum = 0;
     for (int i = 0; i < count; i++) {
-      Steps searched = steps[i];
-      sum += searched == null || frames[i] < 0 ? 0 : searched.prefetch(frames[i]);
+      Steps staircase = steps[i];
+      sum += staircase == null || frames[i] < 0 ? 0 : staircase.prefetch(frames[i]);
     }
     prefetched = sum;
     for (int i = 0; i < count; i++) {
-      Steps searched = steps[i];
-      rows[i] = searched == null || frames[i] < 0 ? 0 : searched.candidates(frames[i], timestampMs);
+      Steps staircase = steps[i];
+      rows[i] =
+          staircase == null || frames[i] < 0 ? 0 : staircase.candidates(frames[i], timestampMs);
     }
     for (int i = 0; i < count; i++) {
-      Steps searched = steps[i];
-      if (searched != null && frames[i] >= 0) {
-        rows[i] = searched.search(frames[i], rows[i], timestampMs);
+      Steps staircase = steps[i];
+      if (staircase != null && frames[i] >= 0) {
+        rows[i] = staircase.search(frames[i], rows[i], timestampMs);
       }
     }
   }
@@ -107,24 +117,24 @@ public final class TimelineBatch {
   /** Finds and prefetches the frame that holds the result, in the parts without staircases. */
   private void locateFrames(long indexes, long timestampMs, boolean ascending) {
     long sum = 0;
-    for (long rest = indexes; rest != 0; rest &= rest - 1) {
-      sum += framesAt(Long.numberOfTrailingZeros(rest)).prefetchSummaries();
+    for (long remaining = indexes; remaining != 0; remaining &= remaining - 1) {
+      sum += framesAt(Long.numberOfTrailingZeros(remaining)).prefetchSummaries();
     }
-    for (long rest = indexes; rest != 0; rest &= rest - 1) {
-      int i = Long.numberOfTrailingZeros(rest);
+    for (long remaining = indexes; remaining != 0; remaining &= remaining - 1) {
+      int i = Long.numberOfTrailingZeros(remaining);
       RecordFrames part = framesAt(i);
       positions[i] =
           ascending
               ? part.firstPositionReaching(timestampMs)
               : part.position(part.lastFrame(Integer.MAX_VALUE, 0, timestampMs));
     }
-    for (long rest = indexes; rest != 0; rest &= rest - 1) {
-      int i = Long.numberOfTrailingZeros(rest);
+    for (long remaining = indexes; remaining != 0; remaining &= remaining - 1) {
+      int i = Long.numberOfTrailingZeros(remaining);
       long[] words = framesAt(i).words();
       sum += words[positions[i]] + words[positions[i] + Frame.HEADER_WORDS - 1];
     }
-    for (long rest = indexes; rest != 0; rest &= rest - 1) {
-      int i = Long.numberOfTrailingZeros(rest);
+    for (long remaining = indexes; remaining != 0; remaining &= remaining - 1) {
+      int i = Long.numberOfTrailingZeros(remaining);
       long[] words = framesAt(i).words();
       scanRows[i] =
           ascending
@@ -179,7 +189,7 @@ public final class TimelineBatch {
     } else {
       timeline.frames(part).readLastAtOrBefore(positions[index], scanRows[index], timestampMs, hit);
     }
-    return timeline.setMarks(part, hit);
+    return timeline.setAttributes(part, hit);
   }
 
   /** Returns whether an earlier record precedes the one that {@link #firstAtOrAfter} found. */
@@ -199,12 +209,12 @@ public final class TimelineBatch {
     return timestampsMs;
   }
 
-  /** An unknown epoch is -1. */
+  /** Returns the leader epochs of the records found. An unknown epoch is -1. */
   public int[] leaderEpochs() {
     return leaderEpochs;
   }
 
-  /** Returns where the record found has a log append time instead of a create time. */
+  /** Returns a bit mask of the indexes whose record has the timestamp type LogAppendTime. */
   public long appendTimes() {
     return appendTimes;
   }

@@ -10,29 +10,29 @@ public final class TimelineHit {
   private boolean logAppendTime;
   private int leaderEpoch;
 
-  boolean set(long newOffset, long newMs, RecordMarks marks) {
+  boolean set(long newOffset, long newMs, RecordAttributes attributes) {
     set(newOffset, newMs);
-    return setMarks(marks);
+    return setAttributes(attributes);
   }
 
-  /** Must be followed by a {@code setMarks}. */
+  /** Sets the offset and timestamp. The caller must then call {@code setAttributes}. */
   void set(long newOffset, long newMs) {
     found = true;
     offset = newOffset;
     timestampMs = newMs;
   }
 
-  boolean setMarks(RecordMarks marks) {
-    return setMarks(marks.timestampType(offset), marks.leaderEpoch(offset));
+  boolean setAttributes(RecordAttributes attributes) {
+    return setAttributes(attributes.timestampType(offset), attributes.leaderEpoch(offset));
   }
 
-  boolean setMarks(TimestampType type, int epoch) {
+  boolean setAttributes(TimestampType type, int epoch) {
     logAppendTime = type == TimestampType.LOG_APPEND_TIME;
     leaderEpoch = epoch;
     return true;
   }
 
-  /** Forgets the record. Returns false. */
+  /** Marks the result as not found. Always returns false, so that a search can return this call. */
   boolean clear() {
     found = false;
     return false;

@@ -1,7 +1,7 @@
 package io.whence.timeline;
 
 import io.whence.timeline.Timeline.Columns;
-import io.whence.timeline.Timeline.Figures;
+import io.whence.timeline.Timeline.PartSummary;
 import java.util.List;
 
 /** Merges consecutive parts into one. Thread safety: single-writer. */
@@ -12,35 +12,39 @@ final class TimelineMerger {
     this.parts = parts.stream().map(Part::toStaircases).toList();
   }
 
-  /** The result is complete if all parts are. */
-  static Part merge(List<Part> all) {
-    List<Part> parts = all.stream().filter(part -> !part.isEmpty()).toList();
+  /**
+   * Merges the parts. The result is {@linkplain Part#isComplete complete} if all parts are
+   * complete.
+   */
+  static Part merge(List<Part> inputParts) {
+    List<Part> parts = inputParts.stream().filter(part -> !part.isEmpty()).toList();
     if (parts.size() < 2) {
       return parts.isEmpty() ? Timeline.EMPTY : parts.get(0);
     }
-    RecordMarks marks = parts.stream().map(Part::marks).reduce(RecordMarks.NONE, RecordMarks::plus);
-    Figures first = parts.get(0).figures();
-    long lastOffset = parts.get(parts.size() - 1).figures().lastOffset();
-    Figures figures =
-        new Figures(first.firstOffset(), first.firstMs(), lastOffset, isOrdered(parts));
-    if (figures.ordered()) {
+    RecordAttributes attributes =
+        parts.stream().map(Part::attributes).reduce(RecordAttributes.NONE, RecordAttributes::plus);
+    PartSummary first = parts.get(0).summary();
+    long lastOffset = parts.get(parts.size() - 1).summary().lastOffset();
+    PartSummary summary =
+        new PartSummary(first.firstOffset(), first.firstMs(), lastOffset, isOrdered(parts));
+    if (summary.ordered()) {
       RunsWriter runs = new RunsWriter();
       parts.forEach(part -> runs.add(part.toStaircases()));
-      return runs.toTimeline(figures, marks);
+      return runs.toTimeline(summary, attributes);
     }
     if (parts.stream().allMatch(Part::isComplete)) {
       FramesWriter frames = new FramesWriter(Frame.MAX_ROWS);
       parts.forEach(part -> part.copyTo(frames));
-      return frames.toFrames(figures, marks);
+      return frames.toFrames(summary, attributes);
     }
     TimelineMerger merger = new TimelineMerger(parts);
-    return new Timeline(figures, merger.ascending(), merger.descending(), null, marks);
+    return new Timeline(summary, merger.ascending(), merger.descending(), null, attributes);
   }
 
   private static boolean isOrdered(List<Part> parts) {
     long lastMs = 0;
     for (Part part : parts) {
-      if (!part.figures().ordered() || part.minMs() < lastMs) {
+      if (!part.summary().ordered() || part.minMs() < lastMs) {
         return false;
       }
       lastMs = part.maxMs();
@@ -48,7 +52,10 @@ final class TimelineMerger {
     return true;
   }
 
-  /** Keeps each part's rows that are later than all preceding parts. */
+  /**
+   * Merges the running maxima: keeps each row whose timestamp exceeds all timestamps of the
+   * preceding parts.
+   */
   private Steps ascending() {
     StepsWriter steps = new StepsWriter(Columns.ASCENDING);
     long maxMs = -1;
@@ -62,16 +69,19 @@ final class TimelineMerger {
     return steps.toSteps();
   }
 
-  /** Keeps each part's rows that are earlier than all following parts. */
+  /**
+   * Merges the running minima: keeps each row whose timestamp is below all timestamps of the
+   * following parts.
+   */
   private Steps descending() {
     int[] ends = new int[parts.size()];
     long minMs = Long.MAX_VALUE;
-    boolean timedAfter = false;
+    boolean laterPartHasTimestamp = false;
     for (int i = parts.size() - 1; i >= 0; i--) {
       Timeline part = parts.get(i);
-      ends[i] = timedAfter ? part.lastAtOrBefore(minMs - 1) + 1 : part.descendingCount();
+      ends[i] = laterPartHasTimestamp ? part.lastAtOrBefore(minMs - 1) + 1 : part.descendingCount();
       minMs = Math.min(minMs, part.minMs());
-      timedAfter |= part.descendingCount() > 0;
+      laterPartHasTimestamp |= part.descendingCount() > 0;
     }
     StepsWriter steps = new StepsWriter(Columns.DESCENDING);
     for (int i = 0; i < parts.size(); i++) {
@@ -89,7 +99,7 @@ final class TimelineMerger {
     if (part.hasNext(row)) {
       steps.add(ms, offset, part.nextOffset(row) - offset - 1, part.nextMs(row) - ms);
     } else if (i + 1 < parts.size()) {
-      Figures next = parts.get(i + 1).figures();
+      PartSummary next = parts.get(i + 1).summary();
       steps.add(ms, offset, next.firstOffset() - offset - 1, next.firstMs() - ms);
     } else {
       steps.add(ms, offset, 0, 0);

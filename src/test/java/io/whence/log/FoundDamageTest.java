@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whence.log.file.SegmentNames;
 import io.whence.log.index.BlockIndexCache;
-import io.whence.log.leader.OwnedLog;
+import io.whence.log.leader.LeaderLogFixture;
 import io.whence.log.segment.LogSegment;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
@@ -23,18 +23,19 @@ import org.junit.jupiter.api.io.TempDir;
 class FoundDamageTest {
   @TempDir private Path directory;
 
-  /** Creates an intact log of several segments. */
-  private OwnedLog segments() {
-    OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024);
-    for (int i = 0; owned.baseOffsets().size() < 4; i++) {
-      owned.append(1000 + i, 1000 + i);
+  /** Creates an intact log with several segments. */
+  private LeaderLogFixture createLog() {
+    LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024);
+    for (int i = 0; testLog.baseOffsets().size() < 4; i++) {
+      testLog.append(1000 + i, 1000 + i);
     }
-    return owned;
+    return testLog;
   }
 
   /** Corrupts a segment's last batch and returns its position. */
-  private static long damage(OwnedLog owned, long baseOffset) throws IOException {
-    Path log = owned.file(baseOffset, SegmentNames.LOG);
+  private static long corruptLastBatch(LeaderLogFixture testLog, long baseOffset)
+      throws IOException {
+    Path log = testLog.file(baseOffset, SegmentNames.LOG);
     byte[] bytes = Files.readAllBytes(log);
     int last = 0;
     for (int next = 0; next < bytes.length; next += ByteBuffer.wrap(bytes).getInt(next + 8) + 12) {
@@ -45,10 +46,10 @@ class FoundDamageTest {
     return last;
   }
 
-  private static void failToRead(OwnedLog owned, long offset) {
+  private static void assertReadFails(LeaderLogFixture testLog, long offset) {
     assertThatThrownBy(
             () ->
-                owned
+                testLog
                     .snapshot()
                     .read(offset, 1000, Long.MAX_VALUE, READ_UNCOMMITTED, Cancellation.NONE))
         .isInstanceOfSatisfying(
@@ -56,18 +57,18 @@ class FoundDamageTest {
   }
 
   @Test
-  void flippedByte_isReportedOnceWithFileAndPosition() throws IOException {
-    try (OwnedLog owned = segments()) {
-      assertThat(FoundDamage.count(owned.snapshot())).isZero();
-      long second = owned.baseOffsets().get(1);
-      long position = damage(owned, second);
+  void readOfCorruptBatch_reportsCorruptionOnceWithFileAndPosition() throws IOException {
+    try (LeaderLogFixture testLog = createLog()) {
+      assertThat(FoundDamage.count(testLog.snapshot())).isZero();
+      long second = testLog.baseOffsets().get(1);
+      long position = corruptLastBatch(testLog, second);
 
       for (int i = 0; i < 5; i++) {
-        failToRead(owned, second);
+        assertReadFails(testLog, second);
       }
 
-      Path log = owned.file(second, SegmentNames.LOG);
-      assertThat(owned.damages)
+      Path log = testLog.file(second, SegmentNames.LOG);
+      assertThat(testLog.damages)
           .singleElement()
           .asString()
           .matches(
@@ -76,77 +77,77 @@ class FoundDamageTest {
                   + " at byte "
                   + position
                   + "\\E: expected CRC-32C 0x[0-9a-f]{8}, found .*0x[0-9a-f]{8}.*");
-      assertThat(owned.warnings).isEmpty();
-      assertThat(FoundDamage.count(owned.snapshot())).isEqualTo(1);
-      assertThat(FoundDamage.firstOffset(owned.snapshot())).hasValue(second);
+      assertThat(testLog.warnings).isEmpty();
+      assertThat(FoundDamage.count(testLog.snapshot())).isEqualTo(1);
+      assertThat(FoundDamage.firstOffset(testLog.snapshot())).hasValue(second);
     }
   }
 
   @Test
-  void corruptSegments_areReportedAndCountedUntilTrimmed() throws IOException {
-    try (OwnedLog owned = segments()) {
-      List<Long> bases = owned.baseOffsets();
-      damage(owned, bases.get(0));
-      damage(owned, bases.get(1));
-      failToRead(owned, bases.get(0));
-      failToRead(owned, bases.get(1));
+  void readOfCorruptSegments_countsEachAsCorruptUntilItIsTrimmed() throws IOException {
+    try (LeaderLogFixture testLog = createLog()) {
+      List<Long> bases = testLog.baseOffsets();
+      corruptLastBatch(testLog, bases.get(0));
+      corruptLastBatch(testLog, bases.get(1));
+      assertReadFails(testLog, bases.get(0));
+      assertReadFails(testLog, bases.get(1));
 
-      assertThat(owned.damages).hasSize(2).doesNotHaveDuplicates();
-      assertThat(FoundDamage.count(owned.snapshot())).isEqualTo(2);
-      owned.trim(bases.get(1));
-      assertThat(FoundDamage.count(owned.snapshot())).isEqualTo(1);
-      owned.trim(bases.get(2));
-      assertThat(FoundDamage.count(owned.snapshot())).isZero();
+      assertThat(testLog.damages).hasSize(2).doesNotHaveDuplicates();
+      assertThat(FoundDamage.count(testLog.snapshot())).isEqualTo(2);
+      testLog.trim(bases.get(1));
+      assertThat(FoundDamage.count(testLog.snapshot())).isEqualTo(1);
+      testLog.trim(bases.get(2));
+      assertThat(FoundDamage.count(testLog.snapshot())).isZero();
     }
   }
 
   @Test
-  void corruptionFoundAtStartup_isCountedUntilTrimmed() throws IOException {
-    try (OwnedLog owned = segments()) {
-      long second = owned.baseOffsets().get(1);
-      damage(owned, second);
+  void corruptionFoundAtStartup_isCountedUntilLogStartPassesIt() throws IOException {
+    try (LeaderLogFixture testLog = createLog()) {
+      long second = testLog.baseOffsets().get(1);
+      corruptLastBatch(testLog, second);
       LogSegment.deleteIndexes(directory, second);
 
-      owned.load();
+      testLog.load();
 
-      assertThat(owned.snapshot().damages()).hasSize(1);
-      assertThat(owned.damages).as("told as a warning").isEmpty();
-      assertThat(FoundDamage.count(owned.snapshot())).isEqualTo(1);
-      owned.trim(owned.snapshot().damages().get(0).range().endOffset());
-      assertThat(FoundDamage.count(owned.snapshot())).isZero();
+      assertThat(testLog.snapshot().damages()).hasSize(1);
+      assertThat(testLog.damages).as("startup reports corruption as a warning instead").isEmpty();
+      assertThat(FoundDamage.count(testLog.snapshot())).isEqualTo(1);
+      testLog.trim(testLog.snapshot().damages().get(0).range().endOffset());
+      assertThat(FoundDamage.count(testLog.snapshot())).isZero();
     }
   }
 
-  /** Rebuilding the index scans the log, which has changed. */
+  /** The read has to rebuild the deleted index, and that scan finds the corruption. */
   @Test
-  void failedIndexRebuild_countsAsCorruption() throws IOException {
-    OwnedLog owned = segments();
-    owned.close();
-    owned.recoveryPoint = owned.records.size();
-    owned.memory = OwnedLog.memoryOf(new BlockIndexCache(0));
-    try (OwnedLog again = owned.load()) {
-      damage(again, 0);
+  void indexRebuildOfCorruptSegment_reportsCorruptionOnce() throws IOException {
+    LeaderLogFixture testLog = createLog();
+    testLog.close();
+    testLog.recoveryPoint = testLog.records.size();
+    testLog.memory = LeaderLogFixture.memoryOf(new BlockIndexCache(0));
+    try (LeaderLogFixture reloaded = testLog.load()) {
+      corruptLastBatch(reloaded, 0);
       LogSegment.deleteIndexes(directory, 0);
 
-      failToRead(again, 0);
-      failToRead(again, 0);
+      assertReadFails(reloaded, 0);
+      assertReadFails(reloaded, 0);
 
-      assertThat(again.damages).hasSize(1);
-      assertThat(FoundDamage.count(again.snapshot())).isEqualTo(1);
+      assertThat(reloaded.damages).hasSize(1);
+      assertThat(FoundDamage.count(reloaded.snapshot())).isEqualTo(1);
     }
   }
 
   @Test
-  void truncatedFile_isReportedOnce() throws IOException {
-    try (OwnedLog owned = segments()) {
-      Path log = owned.file(0, SegmentNames.LOG);
+  void readOfTruncatedLogFile_reportsCorruptionOnce() throws IOException {
+    try (LeaderLogFixture testLog = createLog()) {
+      Path log = testLog.file(0, SegmentNames.LOG);
       byte[] bytes = Files.readAllBytes(log);
       Files.write(log, List.<String>of());
 
-      failToRead(owned, 0);
-      failToRead(owned, 0);
+      assertReadFails(testLog, 0);
+      assertReadFails(testLog, 0);
 
-      assertThat(owned.damages)
+      assertThat(testLog.damages)
           .containsExactly(
               log
                   + " at byte 0: expected at least "

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whence.log.file.SegmentNames;
 import io.whence.log.follower.Follower;
-import io.whence.log.leader.OwnedLog;
+import io.whence.log.leader.LeaderLogFixture;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.record.CompressionCodec;
@@ -22,13 +22,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A reader of a large batch releases its permit, however the read ends. */
+/**
+ * Decompressing a large batch requires a process-wide permit. Every kind of reader must release
+ * that permit, whether it succeeds or fails.
+ */
 class LargeBatchReadersTest {
   private static final byte[] LARGE = large().build();
   private static final byte[] SMALL = BatchBuilder.batch(2).records(7, 8).build();
 
   @TempDir private Path directory;
-  private TestLogs.Loaded other;
+  private TestLogs.Loaded archive;
 
   private static BatchBuilder large() {
     return BatchBuilder.batch(0)
@@ -39,30 +42,30 @@ class LargeBatchReadersTest {
 
   @BeforeEach
   void load() throws IOException {
-    other = TestLogs.loadArchive(directory("other"), 0);
+    archive = TestLogs.loadArchive(directory("other"), 0);
   }
 
   @AfterEach
   void close() {
-    other.close();
+    archive.close();
   }
 
   private Path directory(String name) throws IOException {
-    Path made = Files.createDirectories(directory.resolve(name));
-    Path file = SegmentNames.path(made, 0, SegmentNames.LOG);
+    Path created = Files.createDirectories(directory.resolve(name));
+    Path file = SegmentNames.path(created, 0, SegmentNames.LOG);
     Files.write(file, Follower.joined(LARGE, SMALL).array());
-    return made;
+    return created;
   }
 
-  /** Another thread can read a large batch. */
+  /** Asserts that another thread can read a large batch. */
   private void assertPermitIsFree() throws Exception {
     CompletableFuture<List<Long>> read =
-        CompletableFuture.supplyAsync(() -> TestLogs.offsets(other.log()));
+        CompletableFuture.supplyAsync(() -> TestLogs.offsets(archive.log()));
     assertThat(read.get(50, SECONDS)).containsExactly(0L, 1L, 2L, 3L);
   }
 
   @Test
-  void loading_releasesTheLargeBatchPermit() throws Exception {
+  void loadingLogWithLargeBatch_releasesDecompressionPermit() throws Exception {
     try (TestLogs.Loaded loaded = TestLogs.load(directory("log"), 1, 0)) {
       assertThat(loaded.log().highWatermark()).isEqualTo(4);
       assertPermitIsFree();
@@ -70,25 +73,25 @@ class LargeBatchReadersTest {
   }
 
   @Test
-  void partialRead_releasesTheLargeBatchPermit() throws Exception {
-    assertThat(other.log().read(0, 1, 100, IsolationLevel.READ_UNCOMMITTED, Cancellation.NONE))
+  void readStoppingInsideLargeBatch_releasesDecompressionPermit() throws Exception {
+    assertThat(archive.log().read(0, 1, 100, IsolationLevel.READ_UNCOMMITTED, Cancellation.NONE))
         .hasSize(1);
     assertPermitIsFree();
   }
 
   @Test
-  void failingReader_releasesTheLargeBatchPermit() throws Exception {
+  void visitorThrowingInsideLargeBatch_releasesDecompressionPermit() throws Exception {
     RecordVisitor throwing =
         (batch, record) -> {
           throw new IllegalStateException("a test");
         };
-    assertThatThrownBy(() -> other.log().readAll(0, throwing, Cancellation.NONE))
+    assertThatThrownBy(() -> archive.log().readAll(0, throwing, Cancellation.NONE))
         .hasMessage("a test");
     assertPermitIsFree();
   }
 
   @Test
-  void replication_releasesTheLargeBatchPermit() throws Exception {
+  void replicatingLargeBatch_releasesDecompressionPermit() throws Exception {
     byte[] damaged = large().lastOffsetDelta(0).build();
     try (Follower follower = Follower.open(directory.resolve("log"), 0)) {
       follower.append(damaged);
@@ -101,14 +104,15 @@ class LargeBatchReadersTest {
   }
 
   @Test
-  void compaction_releasesTheLargeBatchPermit() throws Exception {
+  void compactingLargeBatch_releasesDecompressionPermit() throws Exception {
     directory("log");
-    try (OwnedLog owned = OwnedLog.open(directory.resolve("log"), "segment.bytes", 1024)) {
-      owned.appendValue(
+    try (LeaderLogFixture testLog =
+        LeaderLogFixture.open(directory.resolve("log"), "segment.bytes", 1024)) {
+      testLog.appendValue(
           new byte[600], 9); // The active segment is not compacted, so a later one must exist.
-      assertThat(owned.log().compact((batch, record) -> record.offset() != 1)).isEqualTo(1);
+      assertThat(testLog.log().compact((batch, record) -> record.offset() != 1)).isEqualTo(1);
       assertPermitIsFree();
-      assertThat(TestLogs.offsets(owned.snapshot())).containsExactly(0L, 2L, 3L, 4L);
+      assertThat(TestLogs.offsets(testLog.snapshot())).containsExactly(0L, 2L, 3L, 4L);
     }
   }
 }

@@ -3,7 +3,7 @@ package io.whence.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.whence.log.leader.OwnedLog;
+import io.whence.log.leader.LeaderLogFixture;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
@@ -20,46 +20,46 @@ class ReadAllTest {
   @TempDir private Path directory;
 
   @Test
-  void readAll_overSegments_visitsFromTheOffsetOn() {
-    try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
-      assertThat(visit(owned, 0, 100)).isEmpty();
+  void readAll_multipleSegments_visitsEveryRecordFromStartOffset() {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024)) {
+      assertThat(visit(testLog, 0, 100)).isEmpty();
       for (int i = 0; i < 40; i++) {
-        owned.append(i, i);
+        testLog.append(i, i);
       }
-      assertThat(owned.baseOffsets()).hasSizeGreaterThan(2);
+      assertThat(testLog.baseOffsets()).hasSizeGreaterThan(2);
 
-      assertThat(visit(owned, 0, 100)).isEqualTo(LongStream.range(0, 80).boxed().toList());
-      assertThat(visit(owned, 33, 100)).isEqualTo(LongStream.range(33, 80).boxed().toList());
-      assertThat(visit(owned, 80, 100)).isEmpty();
-      assertThat(visit(owned, Long.MAX_VALUE, 100)).isEmpty();
-      owned.trim(45);
-      assertThat(visit(owned, 0, 100)).isEqualTo(LongStream.range(45, 80).boxed().toList());
+      assertThat(visit(testLog, 0, 100)).isEqualTo(LongStream.range(0, 80).boxed().toList());
+      assertThat(visit(testLog, 33, 100)).isEqualTo(LongStream.range(33, 80).boxed().toList());
+      assertThat(visit(testLog, 80, 100)).isEmpty();
+      assertThat(visit(testLog, Long.MAX_VALUE, 100)).isEmpty();
+      testLog.trim(45);
+      assertThat(visit(testLog, 0, 100)).isEqualTo(LongStream.range(45, 80).boxed().toList());
     }
   }
 
   @Test
-  void readAll_visitorReturnsFalse_stops() {
-    try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
+  void readAll_visitorReturnsFalse_stopsReading() {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024)) {
       for (int i = 0; i < 40; i++) {
-        owned.append(i, i);
+        testLog.append(i, i);
       }
-      assertThat(visit(owned, 5, 7)).isEqualTo(LongStream.range(5, 12).boxed().toList());
+      assertThat(visit(testLog, 5, 7)).isEqualTo(LongStream.range(5, 12).boxed().toList());
     }
   }
 
   @Test
-  void readAll_acrossCorruption_visitsNothing() throws IOException {
-    OwnedLog owned = OwnedLog.open(directory);
+  void readAll_rangeWithCorruption_failsBeforeVisitingAnyRecord() throws IOException {
+    LeaderLogFixture testLog = LeaderLogFixture.open(directory);
     for (int i = 0; i < 10; i++) {
-      owned.append(i, i);
+      testLog.append(i, i);
     }
-    owned.close();
-    Files.delete(owned.file(0, ".blockindex"));
-    byte[] log = Files.readAllBytes(owned.file(0, ".log"));
+    testLog.close();
+    Files.delete(testLog.file(0, ".blockindex"));
+    byte[] log = Files.readAllBytes(testLog.file(0, ".log"));
     log[log.length / 2] ^= 1;
-    Files.write(owned.file(0, ".log"), log);
-    owned.recoveryPoint = 20;
-    try (OwnedLog damaged = owned.load()) {
+    Files.write(testLog.file(0, ".log"), log);
+    testLog.recoveryPoint = 20;
+    try (LeaderLogFixture damaged = testLog.load()) {
       List<Long> visited = new ArrayList<>();
 
       WhenceException failure =
@@ -77,9 +77,9 @@ class ReadAllTest {
     }
   }
 
-  private static List<Long> visit(OwnedLog owned, long fromOffset, int count) {
+  private static List<Long> visit(LeaderLogFixture testLog, long fromOffset, int count) {
     List<Long> visited = new ArrayList<>();
-    owned
+    testLog
         .snapshot()
         .readAll(
             fromOffset,

@@ -13,9 +13,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Records that are too large for the memory are not copied. */
+/** A read must not copy records that exceed the record size limit. */
 class RecordCollectorTest {
-  private static final int LARGEST = 1_000;
+  private static final int MAX_RECORD_BYTES = 1_000;
 
   /** The record at offset 11 is large; those at 10 and 12 are small. */
   private final RecordBatch batch =
@@ -24,13 +24,13 @@ class RecordCollectorTest {
               ByteBuffer.wrap(
                   BatchBuilder.batch(10)
                       .record(1)
-                      .record(new SourceRecord(2, null, new byte[LARGEST], List.of()))
+                      .record(new SourceRecord(2, null, new byte[MAX_RECORD_BYTES], List.of()))
                       .record(3)
                       .build()),
               0);
 
-  private RecordCollector collected(long offset) {
-    RecordCollector collector = new RecordCollector(offset, 10, 1 << 20, LARGEST);
+  private RecordCollector collectFrom(long offset) {
+    RecordCollector collector = new RecordCollector(offset, 10, 1 << 20, MAX_RECORD_BYTES);
     RecordCursor cursor = new RecordCursor(1 << 20);
     cursor.reset(batch);
     while (cursor.next() && collector.visit(batch, cursor)) {
@@ -40,16 +40,16 @@ class RecordCollectorTest {
   }
 
   @Test
-  void oversizedRecord_endsTheReadBeforeIt() {
-    RecordCollector collector = collected(10);
+  void oversizedRecordAfterFirst_endsReadAtPreviousRecord() {
+    RecordCollector collector = collectFrom(10);
     assertThat(collector.records()).hasSize(1);
     assertThat(collector.isFull()).isTrue();
     assertThat(collector.nextOffset(13)).isEqualTo(11);
   }
 
   @Test
-  void oversizedFirstRecord_failsWithARemedy() {
-    assertThatThrownBy(() -> collected(11))
+  void oversizedFirstRecord_failsWithUnsupportedAndSuggestsNextOffset() {
+    assertThatThrownBy(() -> collectFrom(11))
         .isInstanceOfSatisfying(
             WhenceException.class,
             e -> {
@@ -60,7 +60,7 @@ class RecordCollectorTest {
   }
 
   @Test
-  void recordsAfterAnOversizedOne_areReadable() {
-    assertThat(collected(12).records()).hasSize(1);
+  void readStartingAfterOversizedRecord_returnsFollowingRecord() {
+    assertThat(collectFrom(12).records()).hasSize(1);
   }
 }

@@ -22,8 +22,8 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * Loads partition directories for tests of other packages, with settings that no source offers.
- * Thread safety: thread-safe.
+ * Loads partition directories for tests of other packages, with settings that the production
+ * sources do not expose. Thread safety: thread-safe.
  */
 public final class TestLogs {
   private TestLogs() {}

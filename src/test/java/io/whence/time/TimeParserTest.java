@@ -20,10 +20,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TimeParserTest {
-  /** Still March 9 in UTC, but March 10 in Shanghai. */
+  /** At this instant it is March 9 in UTC, but already March 10 in Shanghai. */
   private static final Instant NOW = Instant.parse("2024-03-09T20:00:00Z");
 
-  private static final Instant T = Instant.parse("2024-03-09T02:00:00Z");
+  private static final Instant EXPECTED_INSTANT = Instant.parse("2024-03-09T02:00:00Z");
   private static final List<String> PATTERNS =
       List.of(
           "uuuu-MM-dd'T'HH:mm:ssXXX'['VV']'",
@@ -92,8 +92,8 @@ class TimeParserTest {
         "10:00 yesterday",
         "today 02:00 UTC"
       })
-  void pastedFormats_parseToTheSameInstant(String text) {
-    assertThat(instant(text, "Asia/Shanghai")).isEqualTo(T);
+  void timeFormatsFromLogsAndTools_allParseToTheSameInstant(String text) {
+    assertThat(instant(text, "Asia/Shanghai")).isEqualTo(EXPECTED_INSTANT);
   }
 
   @ParameterizedTest
@@ -117,7 +117,8 @@ class TimeParserTest {
           now+1.5h | | 2024-03-09T21:30:00Z
           tomorrow noon | UTC | 2024-03-10T12:00:00Z
           """)
-  void zonesAndFractions_areExact(String text, String zone, Instant expected) {
+  void timesWithZonesAndFractionalSeconds_parseToExpectedInstant(
+      String text, String zone, Instant expected) {
     assertThat(instant(text, zone)).isEqualTo(expected);
   }
 
@@ -157,14 +158,14 @@ class TimeParserTest {
           2024-02-30 | UTC | does not exist
           Fri, 09 Mar 2024 | UTC | weekday
           """)
-  void ambiguousInput_namesTheCause(String text, String zone, String cause) {
+  void ambiguousOrInvalidTime_errorExplainsTheCause(String text, String zone, String cause) {
     assertThatThrownBy(() -> instant(text, zone))
         .isInstanceOf(TimeFormatException.class)
         .hasMessageContaining(cause);
   }
 
   @Test
-  void calendarLikeDigits_areEpochTimeIfAllowedOrUnitIsGiven() {
+  void digitsThatLookLikeADate_parseAsEpochTimeIfAllowedOrUnitIsGiven() {
     assertThat(new TimeParser(Optional.empty(), Optional.empty(), true, NOW).parse("202403090200"))
         .isEqualTo(new ParsedTime.EpochMillis(202403090200L));
     assertThat(
@@ -174,13 +175,13 @@ class TimeParserTest {
   }
 
   @Test
-  void oversizedInput_namesTheLimit() {
+  void oversizedInput_errorIncludesLengthLimit() {
     assertThatThrownBy(() -> instant("1h".repeat(100_000), null))
         .hasMessageContaining("limit of 200");
   }
 
   @Test
-  void randomInstants_roundTripInEveryFormat() {
+  void randomInstants_formattedInEveryPattern_parseBackUnchanged() {
     Random random = Seeds.random(this);
     List<String> zones =
         List.of("UTC", "Europe/Berlin", "America/St_Johns", "Asia/Kolkata", "Australia/Sydney");
@@ -211,7 +212,7 @@ class TimeParserTest {
   }
 
   @Test
-  void randomFragments_neverCrash() {
+  void randomText_throwsNothingButTimeFormatException() {
     Random random = Seeds.random(this);
     String[] pieces =
         "2024-03-09|Mar|Sat| |T|02:00|:|-|+|.|,|9|99999999999999999999|h|w|P|now|today|pm|@|[|(|Z|a/b"

@@ -20,44 +20,44 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Timelines against a scan of the records, over many shapes of logs. */
+/** Compares timeline searches with a linear scan of the records, for many kinds of log. */
 class SegmentTimelineTest {
   private static final long SEED = Long.getLong("whence.seed", 20261130);
   private static final int LOGS = 400;
   private static final int RECORDS = 1_000_000;
   private static final long START_MS = 1_700_000_000_000L;
 
-  /** A record, as the oracle keeps it. */
-  record Rec(long offset, long ms, TimestampType type, int epoch) {}
+  /** A record as the reference scan sees it. */
+  record TestRecord(long offset, long ms, TimestampType type, int epoch) {}
 
   @Test
-  void randomRecords_resultsEqualAScan() {
+  void randomRecords_everySearchMatchesLinearScan() {
     System.out.println("SegmentTimelineTest seed " + SEED);
     Random random = new Random(SEED);
     for (int log = 0; log < LOGS; log++) {
-      List<Rec> records = records(random);
+      List<TestRecord> records = records(random);
       SegmentTimelineBuilder builder = new SegmentTimelineBuilder();
       int checkAt = records.isEmpty() ? 0 : random.nextInt(records.size());
-      SegmentTimeline half = builder.build();
+      SegmentTimeline partial = builder.build();
       for (int i = 0; i < records.size(); i++) {
         if (i == checkAt) {
-          half = builder.build();
+          partial = builder.build();
         }
         add(builder, records, i);
       }
       SegmentTimeline all = builder.build();
       check(all, records, random);
-      check(half, records.subList(0, checkAt), random);
+      check(partial, records.subList(0, checkAt), random);
       check(all.compacted(), records, random);
       check(copy(all), records, random);
       check(copy(all.compacted()), records, random);
-      SegmentTimelineBuilder resumed = new SegmentTimelineBuilder(half);
+      SegmentTimelineBuilder resumed = new SegmentTimelineBuilder(partial);
       for (int i = checkAt; i < records.size(); i++) {
         add(resumed, records, i);
       }
       check(resumed.build(), records, random);
-      checkCut(all, records, random);
-      checkCut(all.compacted(), records, random);
+      checkTrimmed(all, records, random);
+      checkTrimmed(all.compacted(), records, random);
       assertThat(List.of(all, all.compacted(), copy(all), resumed.build()))
           .allMatch(SegmentTimeline::isComplete);
       SegmentTimeline reduced = all.forLookups();
@@ -65,16 +65,16 @@ class SegmentTimelineTest {
       assertThat(copy(all.compacted()).lookupSizeInBytes())
           .isEqualTo(all.compacted().forLookups().sizeInBytes());
       check(reduced.compacted(), records, random);
-      checkCut(reduced, records, random);
+      checkTrimmed(reduced, records, random);
     }
   }
 
   @Test
-  void batchOfRandomTimelines_findsWhatAScanFinds() {
+  void batchSearchOfRandomTimelines_matchesLinearScan() {
     System.out.println("SegmentTimelineTest seed " + SEED);
     Random random = new Random(SEED);
     int count = TimelineBatch.CAPACITY;
-    List<List<Rec>> logs = Stream.generate(() -> records(random)).limit(count).toList();
+    List<List<TestRecord>> logs = Stream.generate(() -> records(random)).limit(count).toList();
     TimelineBatch batch = new TimelineBatch();
     for (int index = 0; index < count; index++) {
       SegmentTimelineBuilder builder = new SegmentTimelineBuilder();
@@ -99,23 +99,23 @@ class SegmentTimelineTest {
   private static void checkBatch(
       TimelineBatch batch,
       long found,
-      List<List<Rec>> logs,
-      Function<Stream<Rec>, Optional<Rec>> scan) {
+      List<List<TestRecord>> logs,
+      Function<Stream<TestRecord>, Optional<TestRecord>> scan) {
     for (int i = 0; i < logs.size(); i++) {
       boolean appendTime = (batch.appendTimes() >>> i & 1) == 1;
-      Rec actual =
-          new Rec(
+      TestRecord actual =
+          new TestRecord(
               batch.offsets()[i],
               batch.timestampsMs()[i],
               appendTime ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME,
               batch.leaderEpochs()[i]);
-      assertThat((found >>> i & 1) == 1 ? Optional.of(actual) : Optional.<Rec>empty())
+      assertThat((found >>> i & 1) == 1 ? Optional.of(actual) : Optional.<TestRecord>empty())
           .isEqualTo(scan.apply(logs.get(i).stream()));
     }
   }
 
-  private static void add(SegmentTimelineBuilder builder, List<Rec> records, int i) {
-    Rec record = records.get(i);
+  private static void add(SegmentTimelineBuilder builder, List<TestRecord> records, int i) {
+    TestRecord record = records.get(i);
     builder.beginBatch(record.offset(), record.type(), record.epoch());
     builder.addRecord(record.offset(), record.ms());
   }
@@ -127,17 +127,18 @@ class SegmentTimelineTest {
     return SegmentTimeline.readFrom(bytes.flip());
   }
 
-  private static void checkCut(SegmentTimeline timeline, List<Rec> records, Random random) {
+  private static void checkTrimmed(
+      SegmentTimeline timeline, List<TestRecord> records, Random random) {
     if (records.isEmpty()) {
       return;
     }
-    Rec at = records.get(random.nextInt(records.size()));
-    long start = at.offset() + random.nextInt(2);
+    TestRecord pivot = records.get(random.nextInt(records.size()));
+    long start = pivot.offset() + random.nextInt(2);
     long knownFrom = timeline.knownFrom(start);
     assertThat(knownFrom).isGreaterThanOrEqualTo(start);
     SegmentTimelineBuilder head = new SegmentTimelineBuilder();
-    List<Rec> rest = new ArrayList<>();
-    for (Rec record : records) {
+    List<TestRecord> rest = new ArrayList<>();
+    for (TestRecord record : records) {
       if (record.offset() >= start && record.offset() < knownFrom) {
         head.beginBatch(record.offset(), record.type(), record.epoch());
         head.addRecord(record.offset(), record.ms());
@@ -146,46 +147,46 @@ class SegmentTimelineTest {
         rest.add(record);
       }
     }
-    SegmentTimeline cut = timeline.startingAt(start, knownFrom, head.build());
-    check(cut, rest, random);
-    check(cut.compacted(), rest, random);
+    SegmentTimeline trimmed = timeline.startingAt(start, knownFrom, head.build());
+    check(trimmed, rest, random);
+    check(trimmed.compacted(), rest, random);
   }
 
-  private static List<Rec> records(Random random) {
+  private static List<TestRecord> records(Random random) {
     int count = random.nextInt(4) == 0 ? random.nextInt(8) : random.nextInt(6000);
     long disorder = random.nextInt(3) == 0 ? 0 : 1L << random.nextInt(14);
     int tick = random.nextInt(4);
-    int untimedOf = random.nextInt(3) == 0 ? 1 + random.nextInt(20) : 0;
+    int missingTimestampOneIn = random.nextInt(3) == 0 ? 1 + random.nextInt(20) : 0;
     boolean gaps = random.nextInt(3) == 0;
     long ms = random.nextInt(10) == 0 ? 0 : 1_700_000_000_000L;
     long offset = random.nextInt(3) == 0 ? 0 : random.nextLong(1L << 40);
     int epoch = random.nextInt(3) - 1;
-    List<Rec> records = new ArrayList<>();
+    List<TestRecord> records = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       ms += tick == 0 ? 1 : tick == 1 ? random.nextInt(20) : tick == 2 ? random.nextInt(10) / 9 : 0;
-      long shown = Math.max(0, ms - (disorder == 0 ? 0 : random.nextLong(disorder)));
+      long recordMs = Math.max(0, ms - (disorder == 0 ? 0 : random.nextLong(disorder)));
       if (random.nextInt(5000) == 0) {
-        shown = random.nextBoolean() ? Long.MAX_VALUE : 0;
+        recordMs = random.nextBoolean() ? Long.MAX_VALUE : 0;
       }
-      if (untimedOf > 0 && random.nextInt(untimedOf) == 0) {
-        shown = random.nextInt(10) == 0 ? Long.MIN_VALUE : -1;
+      if (missingTimestampOneIn > 0 && random.nextInt(missingTimestampOneIn) == 0) {
+        recordMs = random.nextInt(10) == 0 ? Long.MIN_VALUE : -1;
       }
       epoch += random.nextInt(1000) == 0 ? 1 : 0;
       TimestampType type =
           epoch % 4 == 3 ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME;
-      records.add(new Rec(offset, shown, type, epoch));
+      records.add(new TestRecord(offset, recordMs, type, epoch));
       offset += 1 + (gaps && random.nextInt(7) == 0 ? random.nextInt(50) : 0);
     }
     return records;
   }
 
-  private static void check(SegmentTimeline timeline, List<Rec> records, Random random) {
+  private static void check(SegmentTimeline timeline, List<TestRecord> records, Random random) {
     assertThat(timeline.isEmpty()).isEqualTo(records.isEmpty());
-    long largest = records.stream().mapToLong(Rec::ms).max().orElse(-1);
+    long largest = records.stream().mapToLong(TestRecord::ms).max().orElse(-1);
     assertThat(timeline.maxMs()).isEqualTo(Math.max(largest, -1));
     TimelineHit hit = new TimelineHit();
     assertHit(timeline.first(hit), hit, records.isEmpty() ? null : records.get(0));
-    Rec max =
+    TestRecord max =
         records.stream().filter(r -> r.ms() >= 0 && r.ms() == largest).findFirst().orElse(null);
     assertHit(timeline.firstOfLargest(hit), hit, max);
     for (int i = 0; i < 40; i++) {
@@ -196,7 +197,8 @@ class SegmentTimelineTest {
     checkCounts(timeline, records, random);
   }
 
-  private static void checkCounts(SegmentTimeline timeline, List<Rec> records, Random random) {
+  private static void checkCounts(
+      SegmentTimeline timeline, List<TestRecord> records, Random random) {
     if (!timeline.isComplete() || records.isEmpty()) {
       return;
     }
@@ -204,17 +206,18 @@ class SegmentTimelineTest {
     for (int i = 0; i < 20; i++) {
       long start = i % 4 == 0 ? 0 : offset(records, random);
       long end = i % 2 == 0 ? Long.MAX_VALUE : start + random.nextLong(1L << random.nextInt(14));
-      List<Rec> range = records.stream().filter(r -> r.offset() >= start).toList();
+      List<TestRecord> range = records.stream().filter(r -> r.offset() >= start).toList();
       assertHit(timeline.firstFrom(start, hit), hit, range.isEmpty() ? null : range.get(0));
       long fromMs = Math.min(time(records, random), Long.MAX_VALUE - 1);
       long toMs =
           fromMs + Math.min(Long.MAX_VALUE - fromMs, 1 + random.nextInt(1 << random.nextInt(17)));
-      Predicate<Rec> inWindow = r -> r.ms() >= fromMs && r.ms() < toMs;
-      Rec first = range.stream().filter(inWindow).findFirst().orElse(null);
+      Predicate<TestRecord> inWindow = r -> r.ms() >= fromMs && r.ms() < toMs;
+      TestRecord first = range.stream().filter(inWindow).findFirst().orElse(null);
       assertHit(timeline.firstIn(start, fromMs, toMs, hit), hit, first);
-      Rec last = records.stream().filter(inWindow).reduce((a, b) -> b).orElse(null);
+      TestRecord last = records.stream().filter(inWindow).reduce((a, b) -> b).orElse(null);
       assertHit(timeline.lastIn(fromMs, toMs, hit), hit, last);
-      long[] times = range.stream().filter(r -> r.offset() < end).mapToLong(Rec::ms).toArray();
+      long[] times =
+          range.stream().filter(r -> r.offset() < end).mapToLong(TestRecord::ms).toArray();
       long widthMs = 1 + (toMs - fromMs) / (1 + random.nextInt(200));
       checkTallies(timeline, start, end, times, new TimeBuckets(fromMs, toMs, widthMs));
     }
@@ -241,12 +244,12 @@ class SegmentTimelineTest {
     }
   }
 
-  private static long offset(List<Rec> records, Random random) {
+  private static long offset(List<TestRecord> records, Random random) {
     return Math.max(
         0, records.get(random.nextInt(records.size())).offset() + random.nextInt(-9, 9));
   }
 
-  private static long time(List<Rec> records, Random random) {
+  private static long time(List<TestRecord> records, Random random) {
     if (records.isEmpty() || random.nextInt(20) == 0) {
       return random.nextLong(Long.MAX_VALUE);
     }
@@ -254,14 +257,14 @@ class SegmentTimelineTest {
     return Math.max(0, near);
   }
 
-  private static void checkTime(SegmentTimeline timeline, List<Rec> records, long ms) {
+  private static void checkTime(SegmentTimeline timeline, List<TestRecord> records, long ms) {
     TimelineHit hit = new TimelineHit();
     TimelineHit next = new TimelineHit();
-    Rec first = null;
-    Rec last = null;
-    Rec afterLast = null;
+    TestRecord first = null;
+    TestRecord last = null;
+    TestRecord afterLast = null;
     for (int i = 0; i < records.size(); i++) {
-      Rec record = records.get(i);
+      TestRecord record = records.get(i);
       if (first == null && record.ms() >= ms) {
         first = record;
       }
@@ -275,17 +278,18 @@ class SegmentTimelineTest {
     assertHit(next.isFound(), next, afterLast);
   }
 
-  private static void assertHit(boolean found, TimelineHit hit, Rec expected) {
+  private static void assertHit(boolean found, TimelineHit hit, TestRecord expected) {
     assertThat(found).isEqualTo(expected != null);
     assertThat(hit.isFound()).isEqualTo(found);
     if (expected != null) {
-      Rec actual = new Rec(hit.offset(), hit.timestampMs(), hit.timestampType(), hit.leaderEpoch());
+      TestRecord actual =
+          new TestRecord(hit.offset(), hit.timestampMs(), hit.timestampType(), hit.leaderEpoch());
       assertThat(actual).isEqualTo(expected);
     }
   }
 
   @Test
-  void logThatIsTrimmedWhileItGrows_hasFewParts() {
+  void repeatedTrimsDuringAppends_keepPartCountBounded() {
     Random random = new Random(SEED);
     SegmentTimelineBuilder builder = new SegmentTimelineBuilder();
     long[] ms = new long[400_000];
@@ -296,26 +300,26 @@ class SegmentTimelineTest {
       builder.addRecord(i, ms[i]);
       if (i > 2000 && i % 400 == 0) {
         start += 390;
-        SegmentTimeline grown = builder.build();
-        long knownFrom = grown.knownFrom(start);
+        SegmentTimeline beforeTrim = builder.build();
+        long knownFrom = beforeTrim.knownFrom(start);
         SegmentTimelineBuilder head = new SegmentTimelineBuilder();
         for (int k = start; k < Math.min(knownFrom, i + 1); k++) {
           head.beginBatch(k, TimestampType.CREATE_TIME, 0);
           head.addRecord(k, ms[k]);
         }
-        builder = new SegmentTimelineBuilder(grown.startingAt(start, knownFrom, head.build()));
+        builder = new SegmentTimelineBuilder(beforeTrim.startingAt(start, knownFrom, head.build()));
         assertThat(builder.build().parts()).hasSizeLessThan(50);
       }
     }
-    List<Rec> left = new ArrayList<>();
+    List<TestRecord> remaining = new ArrayList<>();
     for (int i = start; i < ms.length; i++) {
-      left.add(new Rec(i, ms[i], TimestampType.CREATE_TIME, 0));
+      remaining.add(new TestRecord(i, ms[i], TimestampType.CREATE_TIME, 0));
     }
-    check(builder.build(), left, random);
+    check(builder.build(), remaining, random);
   }
 
   @Test
-  void truncatedBytes_areRejected() {
+  void readFrom_truncatedBytes_throws() {
     SegmentTimelineBuilder builder = new SegmentTimelineBuilder();
     builder.beginBatch(0, TimestampType.CREATE_TIME, 0);
     for (int i = 0; i < 1000; i++) {
@@ -331,7 +335,7 @@ class SegmentTimelineTest {
   }
 
   @Test
-  void memory_staysWithinTheLimitOfEachShape() {
+  void orderedOrLookupOnlyTimeline_staysWithinBytesPerRecordLimit() {
     Random random = new Random(SEED);
     assertThat(bytesPerRecord(i -> i)).isLessThan(1.1);
     long[] ms = new long[1];
@@ -343,7 +347,7 @@ class SegmentTimelineTest {
 
   @ParameterizedTest
   @ValueSource(doubles = {0.1, 1, 3, 10, 100})
-  void jitterUpToOneSecond_takesAtMostTwoBytesPerRecord(double spacingMs) {
+  void timestampJitterUpToOneSecond_usesAtMostTwoBytesPerRecord(double spacingMs) {
     Random random = new Random(SEED);
     for (int jitterMs : new int[] {2, 20, 100, 600, 1000}) {
       LongUnaryOperator time = i -> (long) (i * spacingMs) + random.nextInt(jitterMs + 1);
@@ -354,7 +358,7 @@ class SegmentTimelineTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 10, 100})
-  void rareOutliers_costOnlyTheirOwnFrames(int recordsPerTimestamp) {
+  void rareOutlierTimestamps_addOnlyAFewKilobytesEach(int recordsPerTimestamp) {
     long dayMs = 86_400_000;
     double ordered = bytesPerRecord(i -> i / recordsPerTimestamp * 10);
     for (long errorMs : new long[] {-dayMs, dayMs, -2 * START_MS}) {
@@ -365,13 +369,14 @@ class SegmentTimelineTest {
   }
 
   @Test
-  void deepFrameTree_equalsAScan() {
+  void largeSegmentWithOutOfOrderTimestamps_searchesMatchLinearScan() {
     Random random = new Random(SEED);
     SegmentTimelineBuilder builder = new SegmentTimelineBuilder();
-    List<Rec> records = new ArrayList<>();
+    List<TestRecord> records = new ArrayList<>();
     for (int i = 0; i < 150_000; i++) {
       long ms = random.nextInt(20_000) == 0 ? random.nextInt(-500_000, 2_000_000) : i * 10L;
-      records.add(new Rec(i + i / 900, ms + random.nextInt(100), TimestampType.CREATE_TIME, 0));
+      records.add(
+          new TestRecord(i + i / 900, ms + random.nextInt(100), TimestampType.CREATE_TIME, 0));
       add(builder, records, i);
     }
     check(builder.build(), records, random);
@@ -379,7 +384,7 @@ class SegmentTimelineTest {
   }
 
   @Test
-  void window_isCheapUnlessTimestampsAreShuffled() {
+  void isCheapWindow_trueForSmallJitterAndFalseForShuffledTimestamps() {
     Random random = new Random(SEED);
     long fromMs = START_MS + 400_000;
     assertThat(timeline(i -> i + random.nextInt(1000), i -> i).isCheapWindow(fromMs, fromMs + 9999))
@@ -389,7 +394,7 @@ class SegmentTimelineTest {
   }
 
   @Test
-  void unusedOffsets_memory_staysBelowTwoBytesPerRecord() {
+  void logWithOffsetGaps_usesLessThanTwoBytesPerRecord() {
     Random random = new Random(SEED);
     long[] offset = new long[1];
     LongUnaryOperator compacted = i -> offset[0] += 1 + random.nextInt(4);

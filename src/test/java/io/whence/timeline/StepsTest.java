@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** Compares packed rows with a plain array. */
+/** Compares searches in packed rows with a binary search in a plain array. */
 class StepsTest {
   private static final int ROWS = 3_000;
 
@@ -17,13 +17,13 @@ class StepsTest {
   private final Random random = new Random(seed);
 
   @Test
-  void evenlySpacedRows_areFound() {
+  void evenlySpacedTimestamps_searchMatchesBinarySearch() {
     check(ascending(step -> 1));
     check(ascending(step -> 1_000));
   }
 
   @Test
-  void unevenlySpacedRows_areFound() {
+  void unevenlySpacedTimestamps_searchMatchesBinarySearch() {
     for (int i = 0; i < 20; i++) {
       // Gaps range from a millisecond to thirty years, so interpolation is far off.
       check(ascending(step -> 1 + (random.nextInt(50) == 0 ? random.nextLong(1L << 40) : step)));
@@ -32,14 +32,14 @@ class StepsTest {
   }
 
   @Test
-  void rowsWithAnIdleStartOrEnd_areFound() {
+  void hugeTimestampGapAtStartMiddleOrEnd_searchMatchesBinarySearch() {
     check(ascending(row -> row < ROWS - 2 ? 1 : 1L << 41));
     check(ascending(row -> row > 2 ? 1 : 1L << 41));
     check(ascending(row -> row == ROWS / 2 ? 1L << 50 : 1));
   }
 
   @Test
-  void timestampsUpToTheLargestLong_areFound() {
+  void timestampsUpToLongMaxValue_searchMatchesBinarySearch() {
     long[] times = new long[ROWS];
     for (int row = 0; row < ROWS; row++) {
       times[row] = Long.MAX_VALUE - ROWS + 1 + row;
@@ -55,7 +55,7 @@ class StepsTest {
   }
 
   @Test
-  void smallRowCounts_areSearchedCorrectly() {
+  void everyRowCountUpToTwoFrames_searchMatchesBinarySearch() {
     for (int rows = 0; rows <= 2 * Steps.FRAME_ROWS + 1; rows++) {
       check(Arrays.copyOf(ascending(step -> 1 + random.nextInt(3)), rows));
     }
@@ -89,14 +89,14 @@ class StepsTest {
       targets.add(random.nextLong(Long.MAX_VALUE));
     }
     for (long target : targets) {
-      int place = Arrays.binarySearch(times, target);
+      int index = Arrays.binarySearch(times, target);
       assertThat(steps.firstAtOrAfter(target))
           .as("at or after %d, seed %d", target, seed)
-          .isEqualTo(place < 0 ? -place - 1 : place);
+          .isEqualTo(index < 0 ? -index - 1 : index);
     }
   }
 
-  /** Gaps of all sizes between offsets. */
+  /** Returns increasing offsets with both small and very large gaps. */
   private static long offset(int row) {
     return 3L * row + (row % 7 == 0 ? 1 : 0) + (row > ROWS / 2 ? 1L << 35 : 0);
   }

@@ -14,28 +14,28 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BytesReader {
   private final ByteBuffer bytes;
-  private final String what;
+  private final String description;
 
-  /** {@code what} names the data in error messages. */
-  public BytesReader(byte[] bytes, String what) {
+  /** Creates a reader. {@code description} names the data in error messages. */
+  public BytesReader(byte[] bytes, String description) {
     this.bytes = ByteBuffer.wrap(bytes);
-    this.what = what;
+    this.description = description;
   }
 
   public byte readByte() {
-    return need(1, "a byte").get();
+    return requireRemaining(1, "a byte").get();
   }
 
   public short readShort() {
-    return need(Short.BYTES, "an int16").getShort();
+    return requireRemaining(Short.BYTES, "an int16").getShort();
   }
 
   public int readInt() {
-    return need(Integer.BYTES, "an int32").getInt();
+    return requireRemaining(Integer.BYTES, "an int32").getInt();
   }
 
   public long readLong() {
-    return need(Long.BYTES, "an int64").getLong();
+    return requireRemaining(Long.BYTES, "an int64").getLong();
   }
 
   /** Reads a string with an int16 length prefix. */
@@ -50,7 +50,7 @@ public final class BytesReader {
   /** Reads a string with an int16 length prefix; a negative length means null. */
   @Nullable String readNullableString() {
     short length = readShort();
-    return length < 0 ? null : text(length);
+    return length < 0 ? null : readUtf8(length);
   }
 
   /** Reads a string prefixed with its length plus one, as an unsigned varint. */
@@ -59,7 +59,7 @@ public final class BytesReader {
     if (length < 0) {
       throw malformed("text", "null");
     }
-    return text(length);
+    return readUtf8(length);
   }
 
   int readUnsignedVarint() {
@@ -78,10 +78,10 @@ public final class BytesReader {
     if (length < 0) {
       throw malformed("a length", Integer.toString(length));
     }
-    need(length, length + " bytes");
-    byte[] read = new byte[length];
-    bytes.get(read);
-    return read;
+    requireRemaining(length, length + " bytes");
+    byte[] result = new byte[length];
+    bytes.get(result);
+    return result;
   }
 
   public boolean readBoolean() {
@@ -96,28 +96,34 @@ public final class BytesReader {
     return readBytes(bytes.remaining());
   }
 
-  public <T> List<T> readList(Function<BytesReader, T> element) {
+  public <T> List<T> readList(Function<BytesReader, T> elementReader) {
     List<T> values = new ArrayList<>();
     for (int count = readInt(); count > 0; count--) {
-      values.add(element.apply(this));
+      values.add(elementReader.apply(this));
     }
     return values;
   }
 
-  public <T> @Nullable T readNullable(Function<BytesReader, T> present) {
-    return readBoolean() ? present.apply(this) : null;
+  public <T> @Nullable T readNullable(Function<BytesReader, T> valueReader) {
+    return readBoolean() ? valueReader.apply(this) : null;
   }
 
   MalformedRecordException malformed(String expected, String found) {
     return new MalformedRecordException(
-        what + " at byte " + bytes.position() + ": expected " + expected + ", found " + found);
+        description
+            + " at byte "
+            + bytes.position()
+            + ": expected "
+            + expected
+            + ", found "
+            + found);
   }
 
-  private String text(int length) {
+  private String readUtf8(int length) {
     return length == 0 ? "" : new String(readBytes(length), StandardCharsets.UTF_8);
   }
 
-  private ByteBuffer need(int count, String expected) {
+  private ByteBuffer requireRemaining(int count, String expected) {
     if (bytes.remaining() < count) {
       throw malformed(expected, bytes.remaining() + " bytes");
     }

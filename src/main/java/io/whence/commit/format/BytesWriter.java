@@ -20,14 +20,16 @@ public final class BytesWriter {
   private byte[] bytes;
   private int size;
 
-  /** An exact capacity saves a copy in {@link #toBytes}. */
+  /**
+   * Creates a writer. If the capacity is exact, {@link #toBytes} does not need to copy the bytes.
+   */
   public BytesWriter(int capacity) {
     bytes = new byte[capacity];
   }
 
   public BytesWriter writeByte(int value) {
-    int at = reserve(1);
-    bytes[at] = (byte) value;
+    int position = reserve(1);
+    bytes[position] = (byte) value;
     return this;
   }
 
@@ -36,20 +38,20 @@ public final class BytesWriter {
   }
 
   public BytesWriter writeInt(int value) {
-    int at = reserve(Integer.BYTES);
-    INT.set(bytes, at, value);
+    int position = reserve(Integer.BYTES);
+    INT.set(bytes, position, value);
     return this;
   }
 
   public BytesWriter writeLong(long value) {
-    int at = reserve(Long.BYTES);
-    LONG.set(bytes, at, value);
+    int position = reserve(Long.BYTES);
+    LONG.set(bytes, position, value);
     return this;
   }
 
   public BytesWriter writeBytes(byte[] value) {
-    int at = reserve(value.length);
-    System.arraycopy(value, 0, bytes, at, value.length);
+    int position = reserve(value.length);
+    System.arraycopy(value, 0, bytes, position, value.length);
     return this;
   }
 
@@ -72,12 +74,12 @@ public final class BytesWriter {
   }
 
   BytesWriter writeUnsignedVarint(int value) {
-    int rest = value;
-    while ((rest & ~0x7f) != 0) {
-      writeByte((rest & 0x7f) | 0x80);
-      rest >>>= 7;
+    int remaining = value;
+    while ((remaining & ~0x7f) != 0) {
+      writeByte((remaining & 0x7f) | 0x80);
+      remaining >>>= 7;
     }
-    return writeByte(rest);
+    return writeByte(remaining);
   }
 
   public BytesWriter writeBoolean(boolean value) {
@@ -89,17 +91,17 @@ public final class BytesWriter {
   }
 
   /** Writes an int32 count and the elements. */
-  public <T> BytesWriter writeList(List<T> values, BiConsumer<T, BytesWriter> element) {
+  public <T> BytesWriter writeList(List<T> values, BiConsumer<T, BytesWriter> elementWriter) {
     writeInt(values.size());
-    values.forEach(value -> element.accept(value, this));
+    values.forEach(value -> elementWriter.accept(value, this));
     return this;
   }
 
   /** Writes a presence flag and the value, if any. */
-  public <T> BytesWriter writeNullable(@Nullable T value, BiConsumer<T, BytesWriter> present) {
+  public <T> BytesWriter writeNullable(@Nullable T value, BiConsumer<T, BytesWriter> valueWriter) {
     writeBoolean(value != null);
     if (value != null) {
-      present.accept(value, this);
+      valueWriter.accept(value, this);
     }
     return this;
   }
@@ -109,11 +111,11 @@ public final class BytesWriter {
   }
 
   private int reserve(int count) {
-    int at = size;
+    int position = size;
     size += count;
     if (size > bytes.length) {
       bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, size));
     }
-    return at;
+    return position;
   }
 }

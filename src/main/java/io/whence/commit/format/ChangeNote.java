@@ -11,18 +11,18 @@ import java.util.Optional;
  * chain. Immutable.
  *
  * <pre>
- *   int8 version 1, int8 cause, int8 1 for a renewal, int64 offset before, int64 previous position,
- *   int64 writer epoch (each -1 for none), compact string writer, compact string request id
+ *   int8 version 1, int8 cause, int8 renewal flag, int64 previous offset, int64 previous position,
+ *   int64 writer epoch (each -1 if absent), compact string writer, compact string request id
  * </pre>
  *
  * @param cause how the offset was changed
  * @param renewal whether only the commit time changed; {@code previousPosition} then points to the
  *     change that is still in effect
- * @param before the previously committed offset; negative for none
- * @param previousPosition the log offset of the previous change; negative for none
- * @param fence the highest writer epoch so far; negative for none
- * @param writer the identity that committed
- * @param requestId empty for none
+ * @param before the previously committed offset; negative if there is none
+ * @param previousPosition the log offset of the previous change; negative if there is none
+ * @param fence the highest writer epoch so far; negative if there is none
+ * @param writer the identity of the client that committed
+ * @param requestId the ID of the commit request; empty if it had none
  */
 public record ChangeNote(
     ChangeCause cause,

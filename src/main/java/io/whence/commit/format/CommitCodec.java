@@ -43,9 +43,9 @@ public final class CommitCodec {
       throw in.malformed("an outcome", Byte.toString(outcome));
     }
     long before = in.readLong();
-    long now = in.readLong();
+    long after = in.readLong();
     boolean failed = OUTCOMES[outcome] == CommitOutcome.FAILED;
-    return new CommitResult(OUTCOMES[outcome], before, now, failed ? readFailure(in) : null);
+    return new CommitResult(OUTCOMES[outcome], before, after, failed ? readFailure(in) : null);
   }
 
   private static ErrorReason reason(BytesReader in) {
@@ -60,13 +60,13 @@ public final class CommitCodec {
   public static WhenceException readFailure(BytesReader in) {
     ErrorReason reason = reason(in);
     String message = in.readCompactString();
-    List<Object> facts = new ArrayList<>();
+    List<Object> metadata = new ArrayList<>();
     int count = in.readUnsignedVarint();
     for (int i = 0; i < count; i++) {
-      facts.add(in.readCompactString());
-      facts.add(in.readCompactString());
+      metadata.add(in.readCompactString());
+      metadata.add(in.readCompactString());
     }
-    return WhenceException.of(reason, message, facts.toArray());
+    return WhenceException.of(reason, message, metadata.toArray());
   }
 
   public static void writePartition(TopicPartition partition, BytesWriter out) {

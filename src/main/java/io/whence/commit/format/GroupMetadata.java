@@ -26,18 +26,19 @@ final class GroupMetadata {
     if (version < 0 || version > LATEST_VERSION) {
       throw in.malformed("version 0 to " + LATEST_VERSION, Short.toString(version));
     }
-    String protocolType = text(in, version);
+    String protocolType = readString(in, version);
     in.readInt();
-    text(in, version);
-    text(in, version);
+    readString(in, version);
+    readString(in, version);
     long sinceMs = version >= 2 ? in.readLong() : -1;
     int members = version >= COMPACT_SINCE ? in.readUnsignedVarint() - 1 : in.readInt();
-    // Kafka also stores metadata for groups that only have admin commits.
+    // Kafka also writes this record for a group that has no members and only commits offsets, such
+    // as through the admin client.
     GroupKind kind = protocolType.isEmpty() && members == 0 ? GroupKind.SIMPLE : GroupKind.CLASSIC;
     return new GroupState(kind, members, sinceMs);
   }
 
-  private static String text(BytesReader in, short version) {
+  private static String readString(BytesReader in, short version) {
     if (version < COMPACT_SINCE) {
       String text = in.readNullableString();
       return text == null ? "" : text;

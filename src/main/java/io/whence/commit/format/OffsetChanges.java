@@ -21,7 +21,10 @@ public final class OffsetChanges {
   private final int limit;
   private final Map<TopicPartition, Deque<OffsetChange>> changes = new HashMap<>();
 
-  /** Keeps up to {@code limit} changes per partition, at least one. */
+  /**
+   * Creates a collector that keeps up to {@code limit} changes per partition. The limit must be
+   * positive.
+   */
   public OffsetChanges(String group, int limit) {
     if (limit < 1) {
       throw new IllegalArgumentException("limit: " + limit + " is not positive");
@@ -53,21 +56,21 @@ public final class OffsetChanges {
     }
   }
 
-  private void add(TopicPartition of, byte @Nullable [] value) {
+  private void add(TopicPartition partition, byte @Nullable [] value) {
     if (value == null) {
-      changes.remove(of);
+      changes.remove(partition);
       return;
     }
-    OffsetValue now = OffsetValue.parse(value);
-    Deque<OffsetChange> known = changes.computeIfAbsent(of, none -> new ArrayDeque<>());
-    OffsetChange last = known.peekLast();
+    OffsetValue committed = OffsetValue.parse(value);
+    Deque<OffsetChange> history = changes.computeIfAbsent(partition, key -> new ArrayDeque<>());
+    OffsetChange last = history.peekLast();
     long before = last == null ? -1 : last.after();
-    if (known.size() == limit) {
-      known.removeFirst();
+    if (history.size() == limit) {
+      history.removeFirst();
     }
-    known.addLast(
+    history.addLast(
         new OffsetChange(
-            now.commitTimeMs(), "", before, now.nextOffset(), "", ChangeCause.UNKNOWN));
+            committed.commitTimeMs(), "", before, committed.nextOffset(), "", ChangeCause.UNKNOWN));
   }
 
   /** Returns the changes of a partition, newest first. */

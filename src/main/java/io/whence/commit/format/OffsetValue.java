@@ -8,19 +8,19 @@ import org.jspecify.annotations.Nullable;
  * The value of an offset commit record. Immutable.
  *
  * <pre>
- *   int16 version, then
- *   0, 2  int64 offset, STRING metadata, int64 commit time
- *   1     int64 offset, STRING metadata, int64 commit time, int64 expiry
- *   3     int64 offset, int32 leader epoch, STRING metadata, int64 commit time
- *   4     int64 offset, int32 leader epoch, compact string metadata, int64 commit time,
- *         tagged fields: 0 is the topic id, 16 bytes, left out when there is none
+ * int16 version, followed by:
+ * v0, v2  int64 offset, STRING metadata, int64 commit time
+ * v1      int64 offset, STRING metadata, int64 commit time, int64 expiry time
+ * v3      int64 offset, int32 leader epoch, STRING metadata, int64 commit time
+ * v4      int64 offset, int32 leader epoch, compact string metadata, int64 commit time,
+ *         tagged fields (tag 0 is the 16-byte topic ID, omitted if there is none)
  * </pre>
  *
  * @param nextOffset the offset of the next record to consume
- * @param epoch the leader epoch; negative for none
+ * @param epoch the leader epoch; negative if there is none
  * @param commitTimeMs epoch milliseconds
- * @param expiryMs the explicit expiry time, in epoch milliseconds; negative for none
- * @param id the topic ID; null for none
+ * @param expiryMs the explicit expiry time, in epoch milliseconds; negative if there is none
+ * @param id the topic ID; null if there is none
  */
 public record OffsetValue(
     long nextOffset,

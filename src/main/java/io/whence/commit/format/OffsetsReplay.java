@@ -16,12 +16,12 @@ public final class OffsetsReplay {
   private final LogSnapshot log;
   private final String name;
   private final RequestListener requests;
-  private final OffsetsFold fold = new OffsetsFold();
+  private final GroupsBuilder builder = new GroupsBuilder();
 
   /** Receives the stored responses found in the log. */
   @FunctionalInterface
   public interface RequestListener {
-    void onRequest(OffsetsKey.Request request, long answeredMs, long position);
+    void onRequest(OffsetsKey.Request request, long respondedMs, long position);
   }
 
   private OffsetsReplay(LogSnapshot log, String name, RequestListener requests) {
@@ -40,7 +40,7 @@ public final class OffsetsReplay {
       LogSnapshot log, String name, RequestListener requests, Cancellation cancellation) {
     OffsetsReplay replay = new OffsetsReplay(log, name, requests);
     log.readAll(log.logStartOffset(), replay::visit, cancellation);
-    return replay.fold.groups();
+    return replay.builder.groups();
   }
 
   private boolean visit(RecordBatch batch, RecordCursor record) {
@@ -56,7 +56,7 @@ public final class OffsetsReplay {
       if (parsed instanceof OffsetsKey.Request request) {
         requests.onRequest(request, record.timestampMs(), record.offset());
       } else if (!(parsed instanceof OffsetsKey.Other)) {
-        fold.add(record.offset(), parsed, record.value(), record.headers());
+        builder.add(record.offset(), parsed, record.value(), record.headers());
       }
     } catch (MalformedRecordException e) {
       throw StoredCommits.malformed(name, record.offset(), e);

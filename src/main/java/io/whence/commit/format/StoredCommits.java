@@ -46,9 +46,10 @@ public final class StoredCommits {
       if (record.isEmpty() || value == null) {
         break;
       }
-      long at = position;
-      OffsetValue committed = parse(at, () -> OffsetValue.parse(value));
-      Optional<ChangeNote> note = parse(at, () -> ChangeNote.find(record.get().headers()));
+      long recordOffset = position;
+      OffsetValue committed = parse(recordOffset, () -> OffsetValue.parse(value));
+      Optional<ChangeNote> note =
+          parse(recordOffset, () -> ChangeNote.find(record.get().headers()));
       changes.add(change(committed, note));
       position = note.map(ChangeNote::previousPosition).orElse(-1L);
     }
@@ -89,9 +90,9 @@ public final class StoredCommits {
   }
 
   /** Runs a parser, and reports a malformed record with its offset. */
-  public static <T> T parse(long position, java.util.function.Supplier<T> reading) {
+  public static <T> T parse(long position, java.util.function.Supplier<T> parser) {
     try {
-      return reading.get();
+      return parser.get();
     } catch (MalformedRecordException e) {
       throw malformed(OffsetsTopic.NAME, position, e);
     }

@@ -13,11 +13,11 @@ import java.util.List;
  *
  * <pre>
  *   int16 version 0, int64 fingerprint, int32 count, per result: int8 outcome, int64 before,
- *   int64 now, and of a failed one: STRING reason, compact string message, unsigned varint facts,
- *   per fact: compact string name, compact string value
+ *   int64 after. A failed result adds: STRING reason, compact string message,
+ *   unsigned varint metadata count, per entry: compact string name, compact string value
  * </pre>
  *
- * @param fingerprint detects a different request that reuses the ID
+ * @param fingerprint a hash of the request, used to detect a different request that reuses the ID
  * @param results one per entry, in order
  */
 public record StoredResponse(long fingerprint, List<CommitResult> results) {

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ArchivedGroupOffsets implements GroupOffsets {
   private final LogSource source;
-  private final Map<Integer, Contents> read = new ConcurrentHashMap<>();
+  private final Map<Integer, Contents> contentsByPartition = new ConcurrentHashMap<>();
 
   /** Null until all archived partitions have been read. */
   private volatile @Nullable OffsetsCoverage coverage;
@@ -56,29 +56,29 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
    * @param damage why the partition is unreadable; null if it was read
    */
   private record Contents(Map<String, Group> groups, @Nullable WhenceException damage) {
-    private static final Contents NOTHING = new Contents(Map.of(), null);
+    private static final Contents EMPTY = new Contents(Map.of(), null);
   }
 
-  /** Reads nothing until the first request. */
+  /** Creates an instance. No log is read until the first request. */
   public ArchivedGroupOffsets(LogSource source) {
     this.source = source;
   }
 
   private Contents contents(int partition) {
-    return read.computeIfAbsent(partition, this::readPartition);
+    return contentsByPartition.computeIfAbsent(partition, this::readPartition);
   }
 
   private Contents readPartition(int partition) {
     Optional<LogSnapshot> log = log(partition);
     if (log.isEmpty()) {
-      return Contents.NOTHING;
+      return Contents.EMPTY;
     }
     try {
       return new Contents(
           OffsetsReplay.read(
               log.get(),
               StoredCommits.nameOf(partition),
-              (request, answeredMs, position) -> {},
+              (request, respondedMs, position) -> {},
               Cancellation.NONE),
           null);
     } catch (WhenceException e) {
@@ -96,7 +96,8 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
       if (e.reason() != ErrorReason.UNKNOWN_TOPIC) {
         throw e;
       }
-      // The archive reports a count if the cluster had the topic.
+      // If the cluster had the topic but it was not archived, the error includes its partition
+      // count.
       return Integer.parseInt(e.metadata().getOrDefault("partition_count", "0"));
     }
   }
@@ -105,13 +106,13 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
     try {
       return log(partition).isEmpty();
     } catch (WhenceException e) {
-      return false; // Present but unreadable, which fails the requests that need it.
+      return false; // The partition is present but unreadable. Requests that need it will fail.
     }
   }
 
   private OffsetsCoverage loadCoverage() {
-    OffsetsCoverage known = coverage;
-    if (known == null) {
+    OffsetsCoverage current = coverage;
+    if (current == null) {
       int count = partitionCount();
       Map<Integer, Set<String>> groups = new HashMap<>();
       for (int partition = 0; partition < count; partition++) {
@@ -119,19 +120,19 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
           groups.put(partition, contents(partition).groups().keySet());
         }
       }
-      known = new OffsetsCoverage(count, groups);
-      coverage = known;
+      current = new OffsetsCoverage(count, groups);
+      coverage = current;
     }
-    return known;
+    return current;
   }
 
   @Override
   public List<String> warnings() {
-    OffsetsCoverage known = coverage;
+    OffsetsCoverage current = coverage;
     boolean complete =
-        known == null
+        current == null
             ? IntStream.range(0, partitionCount()).noneMatch(this::isAbsent)
-            : known.isComplete();
+            : current.isComplete();
     return complete
         ? List.of()
         : List.of(OffsetsTopic.NAME + ": partitions are missing, so the group list is incomplete");
@@ -208,13 +209,15 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
       }
       groups.addAll(contents.groups().values());
     }
-    loadCoverage(); // The placement of the groups can reveal absent partitions to warnings().
+    loadCoverage(); // The partitions that hold the groups can reveal missing partitions, which
+    // warnings() reports.
     return groups;
   }
 
   @Override
   public OptionalLong expiresAtMs(Group group, CommittedOffset offset) {
-    // Other offsets expire by the broker's retention setting, which is not in its log directory.
+    // Only an explicit expiry time is known. Other offsets expire according to the broker's
+    // retention setting, which is not stored in its log directory.
     return offset.explicitExpiryMs();
   }
 
@@ -226,21 +229,21 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
       return List.of();
     }
     return log(number.getAsInt())
-        .map(log -> new Commits(log, group, partition, limit).find(cancellation))
+        .map(log -> new CommitHistory(log, group, partition, limit).find(cancellation))
         .orElse(List.of());
   }
 
   /** Collects the commits for one group and partition that remain in a log. Not thread-safe. */
-  private static final class Commits {
+  private static final class CommitHistory {
     private final LogSnapshot log;
-    private final OffsetsKey wanted;
+    private final OffsetsKey targetKey;
     private final int limit;
     private final Deque<OffsetChange> newestFirst = new ArrayDeque<>();
-    private long before = -1;
+    private long previousOffset = -1;
 
-    Commits(LogSnapshot log, String group, TopicPartition partition, int limit) {
+    CommitHistory(LogSnapshot log, String group, TopicPartition partition, int limit) {
       this.log = log;
-      this.wanted = new OffsetsKey.Offset(group, partition.topic(), partition.partition());
+      this.targetKey = new OffsetsKey.Offset(group, partition.topic(), partition.partition());
       this.limit = limit;
     }
 
@@ -252,12 +255,13 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
     private boolean visit(RecordBatch batch, RecordCursor record) {
       byte[] key = record.key();
       TransactionOutcome outcome = log.transactionOutcome(batch);
-      boolean counts = outcome != TransactionOutcome.ABORTED && outcome != TransactionOutcome.OPEN;
-      if (counts && key != null && isWanted(record, key)) {
+      boolean isVisible =
+          outcome != TransactionOutcome.ABORTED && outcome != TransactionOutcome.OPEN;
+      if (isVisible && key != null && hasTargetKey(record, key)) {
         byte[] value = record.value();
         if (value == null) {
           newestFirst.clear();
-          before = -1;
+          previousOffset = -1;
         } else {
           add(StoredCommits.parse(record.offset(), () -> OffsetValue.parse(value)));
         }
@@ -265,8 +269,8 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
       return true;
     }
 
-    private boolean isWanted(RecordCursor record, byte[] key) {
-      return StoredCommits.parse(record.offset(), () -> OffsetsKey.parse(key)).equals(wanted);
+    private boolean hasTargetKey(RecordCursor record, byte[] key) {
+      return StoredCommits.parse(record.offset(), () -> OffsetsKey.parse(key)).equals(targetKey);
     }
 
     private void add(OffsetValue committed) {
@@ -274,11 +278,11 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
           new OffsetChange(
               committed.commitTimeMs(),
               "",
-              before,
+              previousOffset,
               committed.nextOffset(),
               "",
               ChangeCause.UNKNOWN));
-      before = committed.nextOffset();
+      previousOffset = committed.nextOffset();
       if (newestFirst.size() > limit) {
         newestFirst.removeLast();
       }

@@ -47,7 +47,7 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
   private final ExpiryRule expiry;
   private final RequestTable.Capacity capacity;
 
-  /** By partition, the size of the sealed segments after the last compaction. */
+  /** The size of each partition's sealed segments after its last compaction. */
   private final Map<Integer, Long> compactedBytes = new ConcurrentHashMap<>();
 
   /** Empty until the topic is created. */
@@ -76,12 +76,12 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
   }
 
   private List<OffsetsPartition> read(InternalTopic topic, Executor reader) {
-    List<CompletableFuture<OffsetsPartition>> reading = new ArrayList<>();
+    List<CompletableFuture<OffsetsPartition>> loads = new ArrayList<>();
     for (int i = 0; i < topic.partitionCount(); i++) {
       int number = i;
-      reading.add(CompletableFuture.supplyAsync(() -> read(topic, number), reader));
+      loads.add(CompletableFuture.supplyAsync(() -> read(topic, number), reader));
     }
-    return reading.stream().map(CompletableFuture::join).toList();
+    return loads.stream().map(CompletableFuture::join).toList();
   }
 
   private OffsetsPartition read(InternalTopic topic, int number) {
@@ -91,12 +91,15 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
 
   @Override
   public Optional<Group> group(String group) {
-    List<OffsetsPartition> all = partitions;
-    return all.isEmpty() ? Optional.empty() : of(group, all).group(group);
+    List<OffsetsPartition> currentPartitions = partitions;
+    return currentPartitions.isEmpty()
+        ? Optional.empty()
+        : partitionOf(group, currentPartitions).group(group);
   }
 
-  private static OffsetsPartition of(String group, List<OffsetsPartition> all) {
-    return all.get(OffsetsTopic.partitionFor(group, all.size()));
+  private static OffsetsPartition partitionOf(
+      String group, List<OffsetsPartition> currentPartitions) {
+    return currentPartitions.get(OffsetsTopic.partitionFor(group, currentPartitions.size()));
   }
 
   @Override
@@ -114,17 +117,18 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
   @Override
   public List<OffsetChange> history(
       String group, TopicPartition partition, int limit, Cancellation cancellation) {
-    List<OffsetsPartition> all = partitions;
-    if (all.isEmpty()) {
+    List<OffsetsPartition> currentPartitions = partitions;
+    if (currentPartitions.isEmpty()) {
       return List.of();
     }
-    OffsetsPartition of = of(group, all);
+    OffsetsPartition groupPartition = partitionOf(group, currentPartitions);
     // Read the group before the log snapshot, so that the snapshot contains the group's records.
-    Optional<CommittedOffset> offset = of.group(group).flatMap(g -> g.offset(partition));
-    int kept = Math.min(limit, options.historyLimit());
+    Optional<CommittedOffset> offset =
+        groupPartition.group(group).flatMap(g -> g.offset(partition));
+    int effectiveLimit = Math.min(limit, options.historyLimit());
     return offset.isEmpty()
         ? List.of()
-        : StoredCommits.history(of.log(), offset.get(), kept, cancellation);
+        : StoredCommits.history(groupPartition.log(), offset.get(), effectiveLimit, cancellation);
   }
 
   @Override
@@ -138,11 +142,11 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
     if (request.dryRun() && partitions.isEmpty()) {
       return OffsetsPartition.dryRun(request, facts, nowMs); // A dry run must not create the topic.
     }
-    List<OffsetsPartition> all = ensureCreated();
+    List<OffsetsPartition> currentPartitions = ensureCreated();
     if (!request.requestId().isEmpty() && capacity.isFull()) {
-      all.forEach(partition -> partition.evictExpiredRequests(nowMs));
+      currentPartitions.forEach(partition -> partition.evictExpiredRequests(nowMs));
     }
-    return of(request.group(), all).commit(request, facts, nowMs);
+    return partitionOf(request.group(), currentPartitions).commit(request, facts, nowMs);
   }
 
   /** Returns the partitions, creating the topic if needed. */
@@ -165,20 +169,20 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
   @Override
   public CompletionStage<List<DeletedOffset>> deleteOffsets(
       String group, List<TopicPartition> toDelete, Cancellation cancellation) {
-    List<OffsetsPartition> all = partitions;
-    return all.isEmpty()
+    List<OffsetsPartition> currentPartitions = partitions;
+    return currentPartitions.isEmpty()
         ? CompletableFuture.completedFuture(
             toDelete.stream().map(partition -> new DeletedOffset(partition, -1)).toList())
-        : of(group, all).delete(group, toDelete, options.clock().millis());
+        : partitionOf(group, currentPartitions).delete(group, toDelete, options.clock().millis());
   }
 
   @Override
   public CompletionStage<Integer> deleteGroup(String group, Cancellation cancellation) {
-    List<OffsetsPartition> all = partitions;
-    if (all.isEmpty()) {
+    List<OffsetsPartition> currentPartitions = partitions;
+    if (currentPartitions.isEmpty()) {
       throw CommitFailures.unknownGroup(group);
     }
-    return of(group, all).deleteGroup(group, options.clock().millis());
+    return partitionOf(group, currentPartitions).deleteGroup(group, options.clock().millis());
   }
 
   /**
@@ -189,7 +193,7 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
   public CompletionStage<Integer> expire() {
     long nowMs = options.clock().millis();
     CompletionStage<Integer> removed = CompletableFuture.completedFuture(0);
-    for (OffsetsPartition partition : readable()) {
+    for (OffsetsPartition partition : readablePartitions()) {
       partition.evictExpiredRequests(nowMs);
       Deque<String> names = new ArrayDeque<>();
       for (Group group : partition.groups()) {
@@ -212,12 +216,12 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
    *
    * @return the number of removed records
    * @throws IOException if a partition could not be compacted. It is left unchanged and the others
-   *     are still compacted; later failures are suppressed by the first.
+   *     are still compacted; later failures are attached to the first as suppressed exceptions.
    */
   public long compact() throws IOException {
     long removed = 0;
     IOException failure = null;
-    for (OffsetsPartition partition : readable()) {
+    for (OffsetsPartition partition : readablePartitions()) {
       try {
         removed += compact(partition);
       } catch (IOException | WhenceException e) {
@@ -250,7 +254,7 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
     return first;
   }
 
-  private List<OffsetsPartition> readable() {
+  private List<OffsetsPartition> readablePartitions() {
     return partitions.stream().filter(OffsetsPartition::isReadable).toList();
   }
 
@@ -276,7 +280,7 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
     long nowMs = options.clock().millis();
     long[] counts = new long[2];
     int groups = 0;
-    for (OffsetsPartition partition : readable()) {
+    for (OffsetsPartition partition : readablePartitions()) {
       for (Group group : partition.groups()) {
         groups++;
         counts[0] += group.offsetCount();

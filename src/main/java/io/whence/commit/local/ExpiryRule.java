@@ -16,7 +16,10 @@ import java.util.OptionalLong;
  * Retention does not apply while a group has members. Immutable.
  */
 record ExpiryRule(Duration retention) {
-  /** Returns when an offset expires unless it is committed again; empty if never or unknown. */
+  /**
+   * Returns when an offset expires unless it is committed again. Returns empty if the offset never
+   * expires or its expiry time is unknown.
+   */
   OptionalLong expiresAtMs(Group group, CommittedOffset offset) {
     if (offset.explicitExpiryMs().isPresent()) {
       return offset.explicitExpiryMs();

@@ -9,6 +9,6 @@ package io.whence.commit.local;
  * @param requests request IDs retained for deduplication
  */
 public record GroupFigures(long groups, long offsets, long expiringSoon, long requests) {
-  /** The horizon of {@code expiringSoon}: one day. */
+  /** The time window for {@code expiringSoon}: one day. */
   static final long SOON_MS = 86_400_000;
 }

@@ -6,7 +6,8 @@ import java.time.InstantSource;
 /**
  * Settings for storing group offsets. Immutable.
  *
- * @param retention how long an offset is kept after its last commit, or after its group empties
+ * @param retention how long an offset is kept after its last commit, or after the last member
+ *     leaves its group
  * @param historyLimit the minimum number of changes kept per offset
  * @param requestWindow how long a request ID is retained for deduplication
  * @param maxRequests the maximum number of retained request IDs

@@ -24,14 +24,19 @@ final class OffsetsCompaction implements RecordKeeper {
 
   private static final int MIN_HISTORY = 1;
 
-  /** Keeps responses for twice the deduplication window, in case the clock steps back. */
-  private static final int SLACK = 2;
+  /**
+   * Responses are kept for this multiple of the deduplication window, in case the clock steps back.
+   */
+  private static final int RESPONSE_RETENTION_FACTOR = 2;
 
   private final int historyLimit;
   private final long requestsSinceMs;
   private final long tombstonesSinceMs;
 
-  /** The end of the scanned range. Later records are kept: each may be the latest of its key. */
+  /**
+   * The end of the scanned range. Later records are always kept, because each may be the latest
+   * record of its key.
+   */
   private final long endOffset;
 
   private final Map<OffsetsKey.Offset, KeyHistory> histories = new HashMap<>();
@@ -42,7 +47,7 @@ final class OffsetsCompaction implements RecordKeeper {
     private final long[] changes;
 
     private int changeCount;
-    private long last;
+    private long lastPosition;
     private boolean removed;
 
     KeyHistory(int limit) {
@@ -50,7 +55,7 @@ final class OffsetsCompaction implements RecordKeeper {
     }
 
     void add(long position, boolean tombstone, boolean renewal) {
-      last = position;
+      lastPosition = position;
       removed = tombstone;
       if (tombstone) {
         changeCount = 0;
@@ -61,9 +66,9 @@ final class OffsetsCompaction implements RecordKeeper {
 
     boolean keeps(long position, long timestampMs) {
       if (removed) {
-        return position == last && timestampMs >= tombstonesSinceMs;
+        return position == lastPosition && timestampMs >= tombstonesSinceMs;
       }
-      return position == last || isChange(position);
+      return position == lastPosition || isChange(position);
     }
 
     private boolean isChange(long position) {
@@ -95,7 +100,7 @@ final class OffsetsCompaction implements RecordKeeper {
     OffsetsCompaction compaction =
         new OffsetsCompaction(
             historyLimit,
-            nowMs - SLACK * requestWindowMs,
+            nowMs - RESPONSE_RETENTION_FACTOR * requestWindowMs,
             nowMs - TOMBSTONE_MS,
             log.highWatermark());
     log.readAll(

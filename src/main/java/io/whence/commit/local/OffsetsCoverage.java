@@ -10,9 +10,9 @@ import java.util.stream.IntStream;
 /**
  * Determines whether a group could be stored in an offsets partition that an archive lacks.
  *
- * <p>Kafka places a group by its hash modulo the partition count, but an archive only proves a
- * lower bound of that count. Every count that explains the placement of the archived groups is
- * therefore considered. Thread safety: immutable.
+ * <p>Kafka assigns a group to a partition by its hash modulo the partition count, but an archive
+ * only provides a lower bound of that count. This class therefore considers every count that is
+ * consistent with the partitions in which the archived groups were found. Thread safety: immutable.
  */
 final class OffsetsCoverage {
   private static final int MAX_UNSEEN_PARTITIONS = 1_000;
@@ -21,21 +21,26 @@ final class OffsetsCoverage {
   private final List<Integer> possibleCounts;
   private final OptionalInt firstGap;
 
-  /** Takes the lower bound of the count and the group IDs in each archived partition. */
+  /**
+   * Creates an instance.
+   *
+   * @param knownCount a lower bound of the partition count
+   * @param groups the group IDs in each archived partition
+   */
   OffsetsCoverage(int knownCount, Map<Integer, Set<String>> groups) {
     present = Set.copyOf(groups.keySet());
     firstGap =
         IntStream.range(0, knownCount).filter(number -> !groups.containsKey(number)).findFirst();
     possibleCounts =
-        firstGap.isEmpty() && explains(knownCount, groups)
+        firstGap.isEmpty() && isConsistent(knownCount, groups)
             ? List.of()
             : IntStream.rangeClosed(knownCount, knownCount + MAX_UNSEEN_PARTITIONS)
-                .filter(count -> explains(count, groups))
+                .filter(count -> isConsistent(count, groups))
                 .boxed()
                 .toList();
   }
 
-  private static boolean explains(int count, Map<Integer, Set<String>> groups) {
+  private static boolean isConsistent(int count, Map<Integer, Set<String>> groups) {
     for (Map.Entry<Integer, Set<String>> stored : groups.entrySet()) {
       for (String group : stored.getValue()) {
         if (OffsetsTopic.partitionFor(group, count) != stored.getKey()) {

@@ -36,9 +36,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups of one partition of the offsets topic. Changes are validated and written in order
- * under one lock, against all earlier writes. They are published and acknowledged in the same order
- * once they are durable (I9). Readers take no lock. Thread-safe.
+ * The groups of one partition of the offsets topic. Under one lock, each change is validated
+ * against all earlier writes and then written. Changes are published and acknowledged in the same
+ * order once they are durable (I9). Readers take no lock. Thread-safe.
  */
 final class OffsetsPartition {
   private final Object lock = new Object();
@@ -48,8 +48,8 @@ final class OffsetsPartition {
   /** The durable state. */
   private final Map<String, Group> groups;
 
-  /** Why the partition could not be loaded; null if it was. */
-  private final @Nullable WhenceException damage;
+  /** The error that prevented the partition from loading, or null if it loaded. */
+  private final @Nullable WhenceException loadFailure;
 
   @GuardedBy("lock")
   private final PendingCommits pending;
@@ -63,13 +63,13 @@ final class OffsetsPartition {
       Map<String, Group> groups,
       long nextOffset,
       RequestTable requests,
-      @Nullable WhenceException damage) {
+      @Nullable WhenceException loadFailure) {
     this.topic = topic;
     this.number = number;
     this.groups = new ConcurrentHashMap<>(groups);
     this.pending = new PendingCommits(nextOffset);
     this.requests = requests;
-    this.damage = damage;
+    this.loadFailure = loadFailure;
   }
 
   /**
@@ -83,10 +83,10 @@ final class OffsetsPartition {
           OffsetsReplay.read(
               log,
               StoredCommits.nameOf(number),
-              (request, answeredMs, position) ->
+              (request, respondedMs, position) ->
                   requests.addStored(
                       RequestKey.of(request.group(), request.requestId()),
-                      answeredMs,
+                      respondedMs,
                       position,
                       nowMs),
               Cancellation.NONE);
@@ -97,21 +97,21 @@ final class OffsetsPartition {
   }
 
   boolean isReadable() {
-    return damage == null;
+    return loadFailure == null;
   }
 
   Optional<String> warning() {
-    return Optional.ofNullable(damage)
+    return Optional.ofNullable(loadFailure)
         .map(
-            why ->
+            failure ->
                 StoredCommits.nameOf(number)
                     + ": could not load group offsets: "
-                    + why.getMessage());
+                    + failure.getMessage());
   }
 
   private void requireReadable() {
-    if (damage != null) {
-      throw damage;
+    if (loadFailure != null) {
+      throw loadFailure;
     }
   }
 
@@ -145,30 +145,30 @@ final class OffsetsPartition {
     requireReadable();
     if (request.requestId().isEmpty() || request.dryRun()) {
       synchronized (lock) {
-        return decide(request, facts, nowMs, null);
+        return validateAndWrite(request, facts, nowMs, null);
       }
     }
     RequestKey key = RequestKey.of(request.group(), request.requestId());
     long fingerprint = StoredResponse.fingerprintOf(request);
     long position;
     synchronized (lock) {
-      Optional<RequestTable.Entry> known = requests.find(key, nowMs);
-      if (known.isEmpty()) {
+      Optional<RequestTable.Entry> earlierRequest = requests.find(key, nowMs);
+      if (earlierRequest.isEmpty()) {
         requests.requireCapacity(nowMs);
-        return decide(request, facts, nowMs, key);
+        return validateAndWrite(request, facts, nowMs, key);
       }
-      Optional<CommitReply> reply = known.get().pending();
+      Optional<CommitReply> reply = earlierRequest.get().pending();
       if (reply.isPresent()) {
-        known.get().requireFingerprint(fingerprint, request.group(), request.requestId());
+        earlierRequest.get().requireFingerprint(fingerprint, request.group(), request.requestId());
         return new CommitReply(reply.get().results(), true, reply.get().durable());
       }
-      position = known.get().position();
+      position = earlierRequest.get().position();
     }
-    return stored(request, fingerprint, position);
+    return replayStoredResponse(request, fingerprint, position);
   }
 
   /** Reads the durable response to a retried request. */
-  private CommitReply stored(CommitRequest request, long fingerprint, long position) {
+  private CommitReply replayStoredResponse(CommitRequest request, long fingerprint, long position) {
     StoredResponse response = StoredCommits.responseAt(log(), position);
     if (response.fingerprint() != fingerprint) {
       throw CommitFailures.reused(request.group(), request.requestId());
@@ -177,14 +177,14 @@ final class OffsetsPartition {
   }
 
   @GuardedBy("lock")
-  private CommitReply decide(
+  private CommitReply validateAndWrite(
       CommitRequest request, List<EntryFacts> facts, long nowMs, @Nullable RequestKey key) {
     Group before = latest(request.group());
     CommitValidation validation =
         CommitValidation.of(request, facts, before, nowMs, pending.nextOffset());
     if (request.dryRun() || (validation.writes().isEmpty() && key == null)) {
       // The results reflect pending writes, which must be durable before the client sees them.
-      return new CommitReply(validation.results(), false, pending.tail());
+      return new CommitReply(validation.results(), false, pending.whenAllDurable());
     }
     pending.requireCapacity();
     CommitRecords.requireSize(request, validation);
@@ -220,12 +220,14 @@ final class OffsetsPartition {
     } catch (RuntimeException e) {
       written = CompletableFuture.failedFuture(e);
     } finally {
-      // Also after an Error such as OutOfMemoryError: an unwritten batch must not stay pending.
-      settle(batch, written);
+      // This also runs after an Error such as OutOfMemoryError, because an unwritten batch must not
+      // stay pending.
+      completeWhenWritten(batch, written);
     }
   }
 
-  private void settle(PendingCommits.Batch batch, CompletionStage<OffsetRange> written) {
+  private void completeWhenWritten(
+      PendingCommits.Batch batch, CompletionStage<OffsetRange> written) {
     CompletionStage<OffsetRange> unused =
         written.whenComplete(
             (range, failure) -> {
@@ -237,7 +239,10 @@ final class OffsetsPartition {
             });
   }
 
-  /** Publishes all batches up to an offset, since earlier ones are durable too. */
+  /**
+   * Publishes all pending batches up to an offset. Once one batch is durable, all earlier batches
+   * are too.
+   */
   private void publish(long endOffset) {
     List<PendingCommits.Batch> durable;
     synchronized (lock) {
@@ -246,7 +251,7 @@ final class OffsetsPartition {
         batch.after().forEach(this::publish);
         RequestKey request = batch.request();
         if (request != null) {
-          requests.store(request);
+          requests.markDurable(request);
         }
       }
     }
@@ -290,7 +295,7 @@ final class OffsetsPartition {
       List<TopicPartition> present =
           deleted.stream().filter(d -> d.before() >= 0).map(DeletedOffset::partition).toList();
       return remove(List.of(new Removal(before, present)), nowMs)
-          .thenApply(done -> List.copyOf(deleted));
+          .thenApply(ignored -> List.copyOf(deleted));
     }
   }
 
@@ -300,24 +305,26 @@ final class OffsetsPartition {
     synchronized (lock) {
       Group before = latest(group);
       if (before.isEmpty()) {
-        // A pending deletion may have emptied it, and must be durable before it is reported.
+        // A pending deletion may have emptied the group. That deletion must be durable before the
+        // group is reported as unknown.
         return pending
-            .tail()
+            .whenAllDurable()
             .thenApply(
-                done -> {
+                ignored -> {
                   throw CommitFailures.unknownGroup(group);
                 });
       }
       return remove(List.of(new Removal(before, before.partitions())), nowMs)
-          .thenApply(done -> before.offsetCount());
+          .thenApply(ignored -> before.offsetCount());
     }
   }
 
   /**
-   * Removes the offsets that are still expired under the lock, so a pending commit takes
+   * Removes expired offsets. Expiry is checked again under the lock, so a pending commit takes
    * precedence.
    *
-   * @param names the groups to check; finished ones are removed from the queue
+   * @param names the groups to check; each group is removed from the queue once it is fully
+   *     processed
    * @param limit the maximum number of offsets to remove
    * @return the number of removed offsets, once the removal is durable
    */
@@ -336,7 +343,7 @@ final class OffsetsPartition {
         }
       }
       int removed = count;
-      return remove(removals, nowMs).thenApply(done -> removed);
+      return remove(removals, nowMs).thenApply(ignored -> removed);
     }
   }
 
@@ -354,7 +361,7 @@ final class OffsetsPartition {
       }
     }
     if (records.isEmpty()) {
-      return pending.tail();
+      return pending.whenAllDurable();
     }
     pending.requireCapacity();
     PendingCommits.Batch batch = pending.add(records.size(), after, null);

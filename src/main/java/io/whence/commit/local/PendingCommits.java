@@ -16,9 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batches written to one offsets partition that are not yet known to be durable, in order.
- * Commit guards check this state first: a commit builds on the previous one, durable or not, and
- * fails if that one does. Guarded by the partition's lock.
+ * The batches that have been written to one offsets partition but are not yet known to be durable,
+ * in log order. A commit is validated against this pending state, so it depends on the earlier
+ * commits and fails if one of them fails. Guarded by the partition's lock.
  */
 final class PendingCommits {
   /** Bounds memory use when the disk stalls. */
@@ -34,9 +34,9 @@ final class PendingCommits {
   /**
    * A pending batch.
    *
-   * @param endOffset exclusive
+   * @param endOffset the offset after its last record
    * @param after the resulting state of the groups that it changes
-   * @param request the request whose response it stores; null for none
+   * @param request the request whose response it stores; null if there is none
    * @param durable completes when the batch is durable and published
    */
   record Batch(
@@ -46,7 +46,7 @@ final class PendingCommits {
       @Nullable RequestKey request,
       CompletableFuture<Void> durable) {}
 
-  /** Starts at the end of the durable log. */
+  /** Creates an empty queue. {@code nextOffset} is the end of the durable log. */
   PendingCommits(long nextOffset) {
     this.nextOffset = nextOffset;
   }
@@ -81,26 +81,27 @@ final class PendingCommits {
   }
 
   /** Returns a future that completes when all batches written so far are durable. */
-  CompletableFuture<Void> tail() {
+  CompletableFuture<Void> whenAllDurable() {
     Batch last = batches.peekLast();
     return last == null ? CompletableFuture.completedFuture(null) : last.durable();
   }
 
   /** Removes and returns the batches that are now durable, in order. */
   @SuppressWarnings(
-      "ReferenceEquality") // Another batch may have changed the group to equal values.
+      "ReferenceEquality") // Compare by identity, because a later batch may have changed the group
+  // to an equal state.
   List<Batch> takeDurable(long endOffset) {
-    List<Batch> taken = new ArrayList<>();
+    List<Batch> removed = new ArrayList<>();
     while (!batches.isEmpty() && batches.peekFirst().endOffset() <= endOffset) {
       Batch batch = batches.removeFirst();
-      taken.add(batch);
+      removed.add(batch);
       for (Group group : batch.after()) {
         if (latest.get(group.name()) == group) {
           latest.remove(group.name());
         }
       }
     }
-    return taken;
+    return removed;
   }
 
   /**
@@ -110,20 +111,20 @@ final class PendingCommits {
    * @param durableEnd the end of the durable log
    */
   List<Batch> takeFailed(Batch failed, long durableEnd) {
-    List<Batch> taken = new ArrayList<>();
+    List<Batch> removed = new ArrayList<>();
     if (!batches.contains(failed)) {
-      return taken;
+      return removed;
     }
-    for (Iterator<Batch> all = batches.iterator(); all.hasNext(); ) {
-      Batch batch = all.next();
+    for (Iterator<Batch> iterator = batches.iterator(); iterator.hasNext(); ) {
+      Batch batch = iterator.next();
       if (batch.baseOffset() >= failed.baseOffset()) {
-        all.remove();
-        taken.add(batch);
+        iterator.remove();
+        removed.add(batch);
       }
     }
     latest.clear();
     batches.forEach(batch -> batch.after().forEach(group -> latest.put(group.name(), group)));
     nextOffset = batches.isEmpty() ? durableEnd : batches.peekLast().endOffset();
-    return taken;
+    return removed;
   }
 }

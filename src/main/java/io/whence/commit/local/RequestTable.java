@@ -52,7 +52,7 @@ final class RequestTable {
       this.pending = pending;
     }
 
-    /** Returns the response while it is not yet durable. */
+    /** Returns the response if it is not yet durable. */
     Optional<CommitReply> pending() {
       return Optional.ofNullable(pending);
     }
@@ -63,8 +63,8 @@ final class RequestTable {
     }
 
     /** Fails if the ID was used for a different request. Valid only while the entry is pending. */
-    void requireFingerprint(long wanted, String group, String requestId) {
-      if (fingerprint != wanted) {
+    void requireFingerprint(long expected, String group, String requestId) {
+      if (fingerprint != expected) {
         throw CommitFailures.reused(group, requestId);
       }
     }
@@ -107,7 +107,7 @@ final class RequestTable {
   }
 
   /** Records that the response is durable. */
-  void store(RequestKey key) {
+  void markDurable(RequestKey key) {
     Entry entry = byAge.get(key);
     if (entry != null) {
       entry.pending = null;

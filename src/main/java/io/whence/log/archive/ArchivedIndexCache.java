@@ -18,13 +18,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where the indexes of archived segments outlive the process. Never a reason to fail: a file that
- * can't be read is none, and one that can't be written is a warning. Thread safety: single-writer.
+ * Caches the indexes of archived segments on disk, so that they survive a restart. The cache never
+ * causes a failure: an unreadable file is treated as missing, and a failed write only produces a
+ * warning. Thread safety: single-writer.
  */
 final class ArchivedIndexCache {
   private final ArchiveRules rules;
   private final int indexIntervalBytes;
-  private boolean broken;
+  private boolean writeFailed;
 
   ArchivedIndexCache(ArchiveRules rules, int indexIntervalBytes) {
     this.rules = rules;
@@ -32,8 +33,8 @@ final class ArchivedIndexCache {
   }
 
   /**
-   * Returns what tells the bytes of a file from others, as far as that can be told without reading
-   * them.
+   * Returns a hash of a file's attributes, which detects a changed file without reading its
+   * contents.
    */
   static long fingerprint(Path log) throws IOException {
     BasicFileAttributes attributes = Files.readAttributes(log, BasicFileAttributes.class);
@@ -43,12 +44,12 @@ final class ArchivedIndexCache {
     return mix(hash, changeTime(log).orElse(attributes.creationTime()));
   }
 
-  /** Unlike the modification time, nobody can set it back. */
+  /** Returns the inode change time. Unlike the modification time, it cannot be reset by a user. */
   private static Optional<FileTime> changeTime(Path log) throws IOException {
     try {
       return Optional.of((FileTime) Files.getAttribute(log, "unix:ctime"));
     } catch (UnsupportedOperationException | IllegalArgumentException e) {
-      return Optional.empty(); // Not a file system of Unix.
+      return Optional.empty(); // This is not a Unix file system.
     }
   }
 
@@ -56,7 +57,10 @@ final class ArchivedIndexCache {
     return (31 * hash + time.toInstant().getEpochSecond()) * 31 + time.toInstant().getNano();
   }
 
-  /** Returns a whole segment, if the cache has one about these bytes. */
+  /**
+   * Returns a segment from the cache, if the cached index matches the file's fingerprint, base
+   * offset and size.
+   */
   Optional<SegmentView> read(SegmentFile log, long baseOffset, long size, long fingerprint) {
     try {
       return file(log, fingerprint)
@@ -69,13 +73,13 @@ final class ArchivedIndexCache {
   }
 
   private Optional<SegmentView> read(SegmentFile log, BlockIndexFile file) {
-    Optional<TimelineFile.Contents> known =
-        timelineFile(file).read(summary -> takesAtStart(summary.memoryBytes()));
-    if (known.isEmpty()) {
+    Optional<TimelineFile.Contents> timelineContents =
+        timelineFile(file).read(summary -> tryReserveAtStartup(summary.memoryBytes()));
+    if (timelineContents.isEmpty()) {
       return file.read().map(contents -> withoutTimeline(log, contents, file));
     }
-    IndexFiles files = IndexFiles.of(log, known.get().summary(), file, rules.memory());
-    return Optional.of(view(log, files, known.get().timeline()));
+    IndexFiles files = IndexFiles.of(log, timelineContents.get().summary(), file, rules.memory());
+    return Optional.of(view(log, files, timelineContents.get().timeline()));
   }
 
   private SegmentView withoutTimeline(
@@ -85,8 +89,8 @@ final class ArchivedIndexCache {
     return view(log, files, Optional.empty());
   }
 
-  private boolean takesAtStart(long timelineBytes) {
-    return rules.memory().timelines().takesAtStart(timelineBytes);
+  private boolean tryReserveAtStartup(long timelineBytes) {
+    return rules.memory().timelines().tryReserveAtStartup(timelineBytes);
   }
 
   private SegmentView view(SegmentFile log, IndexFiles files, Optional<SegmentTimeline> timeline) {
@@ -103,22 +107,22 @@ final class ArchivedIndexCache {
   }
 
   /**
-   * Keeps the index of a whole segment.
+   * Writes the index of an intact segment to the cache.
    *
    * @param view the segment with its timeline
-   * @param warnings gets a warning, the first time that it fails
-   * @return the segment with its blocks in the cache, or as it was if they can't be there; then
-   *     without its timeline, if there is no room for that
+   * @param warnings receives a warning for the first failed write
+   * @return the segment, with its block index backed by the cache if the write succeeded. The
+   *     timeline is omitted if it does not fit into the memory budget.
    */
   SegmentView write(SegmentView view, long fingerprint, List<String> warnings) {
     BlockIndexFile file = file(view.file(), fingerprint).orElse(null);
-    if (file == null || broken) {
+    if (file == null || writeFailed) {
       return withinBudget(view);
     }
     try {
       return write(view, file);
     } catch (IOException e) {
-      broken = true;
+      writeFailed = true;
       warnings.add(
           file.path() + ": could not be written, so the next startup rescans the log: " + e);
       return withinBudget(view);
@@ -126,17 +130,18 @@ final class ArchivedIndexCache {
   }
 
   /**
-   * Returns a segment that can't be in the cache: its blocks stay in memory, but the timeline only
-   * if there is room for it. It can't come back later.
+   * Applies the memory budget to a segment that is not cached. Its block index stays in memory, but
+   * its timeline does so only if it fits. A dropped timeline cannot be loaded later, because it has
+   * no file.
    */
   SegmentView withinBudget(SegmentView view) {
-    return takesAtStart(view.slot().sizeInBytes())
+    return tryReserveAtStartup(view.slot().sizeInBytes())
         ? view
         : new SegmentView(
             view.file(),
             view.index(),
             view.timeline()
-                .filter(timeline -> takesAtStart(timeline.lookupSizeInBytes()))
+                .filter(timeline -> tryReserveAtStartup(timeline.lookupSizeInBytes()))
                 .map(SegmentTimeline::forLookups));
   }
 
@@ -153,7 +158,7 @@ final class ArchivedIndexCache {
     IndexFiles files =
         IndexFiles.withBlocks(view.file(), index, blocks, file, rules.memory())
             .withTimeline(timeline.sizeInBytes(), timeline.lookupSizeInBytes());
-    boolean kept = takesAtStart(timeline.sizeInBytes());
-    return view(view.file(), files, kept ? view.timeline() : Optional.empty());
+    boolean fitsInBudget = tryReserveAtStartup(timeline.sizeInBytes());
+    return view(view.file(), files, fitsInBudget ? view.timeline() : Optional.empty());
   }
 }

@@ -39,11 +39,14 @@ public final class ArchivedLog {
   private final List<SegmentView> segments = new ArrayList<>();
   private final List<Damage> damages = new ArrayList<>();
 
-  /** Truncation points. They are reported, but their ranges are empty and affect no lookup. */
+  /**
+   * The positions at which the log was cut short. They are reported as corruption, but their offset
+   * ranges are empty and affect no lookup.
+   */
   private final List<Damage> truncations = new ArrayList<>();
 
   private final List<String> warnings = new ArrayList<>();
-  private boolean ended;
+  private boolean truncatedByRecovery;
 
   private ArchivedLog(Path directory, ArchiveRules rules) throws IOException {
     this.directory = directory;
@@ -74,7 +77,7 @@ public final class ArchivedLog {
     TreeMap<Long, Path> files = ArchivedSegments.list(directory, ArchivedScan::nextOffset);
     long recoverFrom = files.isEmpty() ? 0 : recoverFrom(files);
     for (Map.Entry<Long, Path> file : files.entrySet()) {
-      if (ended) {
+      if (truncatedByRecovery) {
         warnings.add(file.getValue() + ": ignored because it is after the recovered log end");
       } else {
         Long nextBase = files.higherKey(file.getKey());
@@ -88,7 +91,10 @@ public final class ArchivedLog {
     return new Loaded(snapshot(), List.copyOf(warnings));
   }
 
-  /** Returns the base offset from which a broker would run recovery, or the maximum long. */
+  /**
+   * Returns the base offset from which a broker would run recovery, or {@link Long#MAX_VALUE} after
+   * a clean shutdown.
+   */
   private long recoverFrom(NavigableMap<Long, Path> files) {
     if (rules.cleanShutdown()) {
       return Long.MAX_VALUE;
@@ -97,7 +103,7 @@ public final class ArchivedLog {
     return floor == null ? files.firstKey() : floor;
   }
 
-  private void loadSegment(long baseOffset, Path path, OptionalLong nextBase, boolean recovers)
+  private void loadSegment(long baseOffset, Path path, OptionalLong nextBase, boolean inRecovery)
       throws IOException {
     requireNoOverlap(baseOffset, path);
     if (!segments.isEmpty()) {
@@ -116,13 +122,13 @@ public final class ArchivedLog {
         ArchivedScan.of(
             file,
             baseOffset,
-            recovers ? SegmentScanner.OnFault.STOP : SegmentScanner.OnFault.SKIP,
+            inRecovery ? SegmentScanner.OnFault.STOP : SegmentScanner.OnFault.SKIP,
             nextBase);
-    long endBefore = segments.isEmpty() ? baseOffset : lastIndex().nextOffset();
-    SegmentView view = new SegmentView(file, result.index(), packed(result));
+    long previousEnd = segments.isEmpty() ? baseOffset : lastIndex().nextOffset();
+    SegmentView view = new SegmentView(file, result.index(), compactedTimeline(result));
     segments.add(view);
     damages.addAll(result.damages());
-    result.tail().ifPresent(tail -> endSegment(tail, recovers, endBefore, nextBase));
+    result.tail().ifPresent(tail -> handleCorruptTail(tail, inRecovery, previousEnd, nextBase));
     boolean truncated = result.tail().isEmpty() && reportTruncation(path, nextBase);
     boolean isIntact = result.damages().isEmpty() && result.tail().isEmpty() && !truncated;
     segments.set(
@@ -135,11 +141,14 @@ public final class ArchivedLog {
     missing.unexplainedGap(knownEnd(), baseOffset).ifPresent(warnings::add);
   }
 
-  private static Optional<SegmentTimeline> packed(SegmentScanner.Result result) {
+  private static Optional<SegmentTimeline> compactedTimeline(SegmentScanner.Result result) {
     return result.timeline().map(SegmentTimeline::compacted);
   }
 
-  /** Lookups require offsets to ascend across segments. */
+  /**
+   * Fails if a segment overlaps the previous one, because lookups require offsets to increase
+   * across segments.
+   */
   private void requireNoOverlap(long baseOffset, Path path) {
     long end = segments.isEmpty() ? 0 : lastIndex().nextOffset();
     if (baseOffset < end) {
@@ -161,12 +170,12 @@ public final class ArchivedLog {
   /** Reports and returns whether the last segment's indexes refer to records missing from it. */
   private boolean reportTruncation(Path path, OptionalLong nextBase) {
     SegmentIndex last = lastIndex();
-    IndexWitness.OffsetGap gap =
-        new IndexWitness.OffsetGap(
+    BrokerIndexCheck.OffsetGap gap =
+        new BrokerIndexCheck.OffsetGap(
             last.baseOffset(), last.nextOffset(), nextBase.orElse(Long.MAX_VALUE));
     OptionalLong indexed =
         nextBase.isPresent() && gap.startOffset() < gap.endOffset()
-            ? IndexWitness.lastOffsetIn(gap, path)
+            ? BrokerIndexCheck.lastOffsetIn(gap, path)
             : OptionalLong.empty();
     indexed.ifPresent(
         offset ->
@@ -180,10 +189,11 @@ public final class ArchivedLog {
     return indexed.isPresent();
   }
 
-  private void endSegment(Damage tail, boolean recovers, long endBefore, OptionalLong nextBase) {
+  private void handleCorruptTail(
+      Damage tail, boolean inRecovery, long previousEnd, OptionalLong nextBase) {
     long nextOffset = tail.range().startOffset();
-    if (recovers) {
-      ended = true;
+    if (inRecovery) {
+      truncatedByRecovery = true;
       truncations.add(tail);
       warnings.add(tail + "; the log ends there, as it would after broker recovery");
       return;
@@ -191,12 +201,12 @@ public final class ArchivedLog {
     if (tail.position() == 0) {
       // No batch confirms the file's base offset, so the loss may start at the previous segment's
       // end.
-      nextOffset = Math.min(nextOffset, endBefore);
+      nextOffset = Math.min(nextOffset, previousEnd);
     }
-    // The data flushed before the last shutdown reached the recovery point.
+    // The last segment must reach the recovery point, because all data below it was flushed.
     long lostUpTo = nextBase.orElse(rules.recoveryPoint().orElse(0));
     if (lostUpTo > nextOffset) {
-      damages.add(tail.over(new OffsetRange(nextOffset, lostUpTo)));
+      damages.add(tail.withRange(new OffsetRange(nextOffset, lostUpTo)));
     } else if (nextBase.isPresent()) {
       warnings.add(tail + "; no offsets are missing");
     } else {
@@ -208,10 +218,11 @@ public final class ArchivedLog {
   private LogSnapshot snapshot() throws IOException {
     long firstOffset =
         segments.isEmpty() ? missing.startWithoutSegments() : segments.get(0).index().baseOffset();
-    Optional<Damage> head = missing.before(firstOffset);
-    head.ifPresent(absent -> warnings.add("missing data: " + absent));
+    Optional<Damage> missingStart = missing.before(firstOffset);
+    missingStart.ifPresent(missingRange -> warnings.add("missing data: " + missingRange));
     long logStartOffset =
-        head.map(absent -> absent.range().startOffset())
+        missingStart
+            .map(missingRange -> missingRange.range().startOffset())
             .orElse(Math.max(rules.logStartOffset().orElse(0), firstOffset));
     damages.forEach(
         damage ->
@@ -235,11 +246,11 @@ public final class ArchivedLog {
             segments.stream().map(SegmentView::index).toList(),
             ProducerSnapshots.openBefore(directory, firstOffset, logEndOffset),
             damages);
-    List<Damage> known = new ArrayList<>(damages);
-    known.addAll(truncations);
-    head.ifPresent(absent -> known.add(0, absent));
+    List<Damage> allDamages = new ArrayList<>(damages);
+    allDamages.addAll(truncations);
+    missingStart.ifPresent(missingRange -> allDamages.add(0, missingRange));
     LogStartTrim.apply(segments, logStartOffset);
-    return new LogSnapshot(segments, logStartOffset, logEndOffset, transactions, known)
+    return new LogSnapshot(segments, logStartOffset, logEndOffset, transactions, allDamages)
         .withCommittedTimelines(rules.memory().timelines());
   }
 
@@ -254,7 +265,7 @@ public final class ArchivedLog {
 
   private void reportMissingEnd() {
     long foundEnd = knownEnd();
-    long expectedEnd = missing.expectedEnd(foundEnd, ended);
+    long expectedEnd = missing.expectedEnd(foundEnd, truncatedByRecovery);
     if (expectedEnd <= foundEnd) {
       return;
     }

@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 
 /** Scans whole archived segments and closes their files afterwards. Stateless. */
 final class ArchivedScan {
-  /** Kafka's default. Our index need not match the density of the broker's. */
+  /** Kafka's default index interval. It does not need to match the broker's setting. */
   static final int INDEX_INTERVAL_BYTES = 4096;
 
   private ArchivedScan() {}

@@ -40,7 +40,7 @@ public final class ArchivedSegments {
     String name = String.valueOf(file.getFileName());
     putIfNamed(logs, file, name, SegmentNames.LOG);
     putIfNamed(swaps, file, name, SegmentNames.LOG + SegmentNames.SWAP);
-    for (String suffix : SegmentNames.OF_SEGMENT) {
+    for (String suffix : SegmentNames.SEGMENT_SUFFIXES) {
       putIfNamed(cleaned, file, name, suffix + SegmentNames.CLEANED);
     }
   }
@@ -54,7 +54,8 @@ public final class ArchivedSegments {
 
   private void swapIn(ToLongFunction<Path> nextOffset) {
     if (!cleaned.isEmpty()) {
-      // The cleaner was interrupted; swaps from there on belong to the same unfinished pass.
+      // The log cleaner was interrupted. The .swap files at or above the first .cleaned file belong
+      // to the same unfinished pass, so ignore them.
       swaps.tailMap(cleaned.firstKey(), true).clear();
     }
     if (swaps.isEmpty()) {

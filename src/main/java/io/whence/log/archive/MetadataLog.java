@@ -122,7 +122,7 @@ public final class MetadataLog {
         apply(ByteBuffer.wrap(value));
       }
     } catch (BufferUnderflowException e) {
-      // Too short to describe a topic or a partition.
+      // Ignore a record that is too short to describe a topic or a partition.
     }
     return true;
   }
@@ -144,7 +144,10 @@ public final class MetadataLog {
     }
   }
 
-  /** Topic names have at most 249 bytes, so the varint (length plus one) has at most two. */
+  /**
+   * Reads a compact string. A topic name has at most 249 bytes, so its varint (the length plus one)
+   * has at most two bytes.
+   */
   private static String topicName(ByteBuffer value) {
     int low = value.get();
     int varint = low >= 0 ? low : (low & 0x7f) | (value.get() << 7);

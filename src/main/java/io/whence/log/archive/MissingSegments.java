@@ -15,16 +15,17 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Finds offsets that the broker had but the archive lacks. A gap alone proves nothing, because
- * compaction and retention leave gaps too. The evidence is a checkpoint, or an index file without
- * its segment.
+ * Finds offsets that the broker had but that are missing from the archive. An offset gap alone does
+ * not prove that data is missing, because compaction and retention also leave gaps. This class
+ * therefore requires a checkpoint that covers the offsets, or an index file whose segment is
+ * absent.
  */
 final class MissingSegments {
   private final Path directory;
   private final ArchiveRules rules;
 
   /** Base offsets of index files that have no segment. */
-  private final TreeSet<Long> orphans = new TreeSet<>();
+  private final TreeSet<Long> orphanedIndexes = new TreeSet<>();
 
   MissingSegments(Path directory, ArchiveRules rules) throws IOException {
     this.directory = directory;
@@ -34,19 +35,21 @@ final class MissingSegments {
       names = files.map(file -> String.valueOf(file.getFileName())).toList();
     }
     for (String name : names) {
-      SegmentNames.baseOffset(name, SegmentNames.OFFSET_INDEX).ifPresent(orphans::add);
-      SegmentNames.baseOffset(name, SegmentNames.TIME_INDEX).ifPresent(orphans::add);
+      SegmentNames.baseOffset(name, SegmentNames.OFFSET_INDEX).ifPresent(orphanedIndexes::add);
+      SegmentNames.baseOffset(name, SegmentNames.TIME_INDEX).ifPresent(orphanedIndexes::add);
     }
     // A broker renames a segment's files one at a time and can crash in between.
     for (String state : List.of("", SegmentNames.DELETED, SegmentNames.SWAP)) {
       String suffix = SegmentNames.LOG + state;
-      names.forEach(name -> SegmentNames.baseOffset(name, suffix).ifPresent(orphans::remove));
+      names.forEach(
+          name -> SegmentNames.baseOffset(name, suffix).ifPresent(orphanedIndexes::remove));
     }
   }
 
-  /** Returns where a log without any segment starts. */
+  /** Returns the start offset of a log that has no segment files. */
   long startWithoutSegments() {
-    return Math.max(rules.logStartOffset().orElse(0), orphans.isEmpty() ? 0 : orphans.first());
+    return Math.max(
+        rules.logStartOffset().orElse(0), orphanedIndexes.isEmpty() ? 0 : orphanedIndexes.first());
   }
 
   /** Returns the offsets missing before the first segment. */
@@ -61,16 +64,17 @@ final class MissingSegments {
               "segments from log start offset " + logStart,
               "none below offset " + firstOffset + "; they may be in remote (tiered) storage"));
     }
-    if (orphans.lower(firstOffset) == null || startWithoutSegments() >= firstOffset) {
+    if (orphanedIndexes.lower(firstOffset) == null || startWithoutSegments() >= firstOffset) {
       return Optional.empty();
     }
-    return Optional.of(missingFile(orphans.first(), startWithoutSegments(), firstOffset));
+    return Optional.of(missingFile(orphanedIndexes.first(), startWithoutSegments(), firstOffset));
   }
 
   /**
-   * Returns the broker's log start, which is below the first local segment with tiered storage. A
-   * checkpoint that predates retention looks the same. Retention also truncates the leader epoch
-   * file, however, and deleting the local copy of a tiered segment does not.
+   * Returns the broker's log start offset, which with tiered storage is below the first local
+   * segment. A stale checkpoint from before a retention run also looks like that. The leader epoch
+   * checkpoint distinguishes the two cases: retention truncates it, but deleting the local copy of
+   * a tiered segment does not.
    */
   private long tieredLogStart(long firstOffset) {
     long checkpointed = rules.logStartOffset().orElse(firstOffset);
@@ -89,14 +93,15 @@ final class MissingSegments {
 
   /** Returns the offsets missing between the end of one segment and the base of the next. */
   Optional<Damage> between(long endOffset, long nextBase) {
-    return Optional.ofNullable(orphans.ceiling(endOffset))
+    return Optional.ofNullable(orphanedIndexes.ceiling(endOffset))
         .filter(base -> base < nextBase && rules.logStartOffset().orElse(0) < nextBase)
         .map(base -> missingFile(base, endOffset, nextBase));
   }
 
   /**
-   * Returns a warning about a gap between segments that this broker's cleaner did not cause. It is
-   * no proof, because a replica also inherits gaps from its leader.
+   * Returns a warning about a gap between segments that this broker's log cleaner did not cause.
+   * Such a gap does not prove that data is missing, because a follower also replicates the gaps in
+   * its leader's log.
    */
   Optional<String> unexplainedGap(long endOffset, long nextBase) {
     long explainedBelow = Math.max(rules.cleanedOffset(), rules.logStartOffset().orElse(0));
@@ -127,13 +132,14 @@ final class MissingSegments {
       return rules.highWatermarkOrZero();
     }
     long checkpointed = Math.max(rules.highWatermarkOrZero(), rules.recoveryPoint().orElse(0));
-    if (orphans.ceiling(foundEnd) == null) {
+    if (orphanedIndexes.ceiling(foundEnd) == null) {
       return checkpointed;
     }
     // Indexes are sparse, so even a segment with empty indexes may have held a record.
-    long base = orphans.last();
-    IndexWitness.OffsetGap tail = new IndexWitness.OffsetGap(base, base, Long.MAX_VALUE);
-    return Math.max(checkpointed, IndexWitness.lastOffsetIn(tail, logFile(base)).orElse(base) + 1);
+    long base = orphanedIndexes.last();
+    BrokerIndexCheck.OffsetGap tail = new BrokerIndexCheck.OffsetGap(base, base, Long.MAX_VALUE);
+    return Math.max(
+        checkpointed, BrokerIndexCheck.lastOffsetIn(tail, logFile(base)).orElse(base) + 1);
   }
 
   private Damage missingFile(long baseOffset, long startOffset, long endOffset) {

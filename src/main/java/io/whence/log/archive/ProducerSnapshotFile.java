@@ -50,7 +50,7 @@ final class ProducerSnapshotFile {
 
   private final AtomicFile file;
 
-  /** Does no I/O. */
+  /** Creates a handle without accessing the file. */
   ProducerSnapshotFile(Path path) {
     file = new AtomicFile(path);
   }
@@ -80,10 +80,10 @@ final class ProducerSnapshotFile {
 
   private static Map<Long, Long> openTransactions(ByteBuffer bytes) {
     Map<Long, Long> firstOffsets = new LinkedHashMap<>();
-    for (int at = ENTRIES; at < bytes.limit(); at += ENTRY_BYTES) {
-      long firstOffset = bytes.getLong(at + FIRST_OFFSET);
+    for (int entryStart = ENTRIES; entryStart < bytes.limit(); entryStart += ENTRY_BYTES) {
+      long firstOffset = bytes.getLong(entryStart + FIRST_OFFSET);
       if (firstOffset >= 0) {
-        firstOffsets.put(bytes.getLong(at + PRODUCER_ID), firstOffset);
+        firstOffsets.put(bytes.getLong(entryStart + PRODUCER_ID), firstOffset);
       }
     }
     return Collections.unmodifiableMap(firstOffsets);

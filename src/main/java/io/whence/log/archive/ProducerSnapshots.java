@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Reads the producer snapshots of a partition directory, the only record of transactions that began
- * in deleted segments. Read-only and stateless.
+ * Reads the producer state snapshots of a partition directory. They are the only source of
+ * information about transactions that began in deleted segments. Read-only and stateless.
  */
 final class ProducerSnapshots {
   private ProducerSnapshots() {}

@@ -77,7 +77,7 @@ public final class AtomicFile {
     }
   }
 
-  /** Frees the space, since the disk may be full. */
+  /** Deletes the temporary file to free its space, since the disk may be full. */
   private void discardTemporary(IOException cause) {
     try {
       Files.deleteIfExists(temporary);

@@ -11,12 +11,12 @@ import java.nio.file.Path;
 public final class CleanShutdownMarker {
   public static final String FILE_NAME = ".kafka_cleanshutdown";
 
-  // Broker epoch -1 indicates to a broker that no broker wrote the marker.
+  // Broker epoch -1 means "unknown", so a Kafka broker will not mistake this marker for its own.
   private static final String CONTENT = "{\"version\":0,\"brokerEpoch\":-1}";
 
   private final AtomicFile file;
 
-  /** Does no I/O. */
+  /** Creates a handle without accessing the file. */
   public CleanShutdownMarker(Path logDirectory) {
     file = new AtomicFile(logDirectory.resolve(FILE_NAME));
   }

@@ -24,8 +24,8 @@ public record Damage(
   }
 
   /** Returns a copy with a different range of affected offsets. */
-  public Damage over(OffsetRange lost) {
-    return new Damage(lost, path, position, expected, found, olderFormat);
+  public Damage withRange(OffsetRange affectedRange) {
+    return new Damage(affectedRange, path, position, expected, found, olderFormat);
   }
 
   public WhenceException asFailure() {

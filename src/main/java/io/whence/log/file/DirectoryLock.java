@@ -16,10 +16,11 @@ public final class DirectoryLock implements AutoCloseable {
   static final String FILE_NAME = ".lock";
 
   /**
-   * The directories locked by this process. The file lock alone is not enough: a process loses it
-   * on closing any descriptor of the file, including that of a second attempt to lock.
+   * The directories locked by this process. The file lock alone is not enough, because a process
+   * loses a POSIX lock when it closes any descriptor of the file. A failed second attempt to lock
+   * the directory would close such a descriptor.
    */
-  private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
+  private static final Set<Path> LOCKED_DIRECTORIES = ConcurrentHashMap.newKeySet();
 
   private final Path realPath;
   private final FileChannel file;
@@ -37,13 +38,13 @@ public final class DirectoryLock implements AutoCloseable {
    */
   public static DirectoryLock take(Path path) throws IOException {
     Path realPath = path.toRealPath();
-    if (!OPEN.add(realPath)) {
+    if (!LOCKED_DIRECTORIES.add(realPath)) {
       throw alreadyLocked(path, "this process");
     }
     try {
       return new DirectoryLock(realPath, lockedFile(path));
     } catch (IOException | RuntimeException e) {
-      OPEN.remove(realPath);
+      LOCKED_DIRECTORIES.remove(realPath);
       throw e;
     }
   }
@@ -95,7 +96,7 @@ public final class DirectoryLock implements AutoCloseable {
       try {
         file.close();
       } finally {
-        OPEN.remove(realPath);
+        LOCKED_DIRECTORIES.remove(realPath);
       }
     }
   }

@@ -16,7 +16,7 @@ public final class LeaderEpochCheckpoint {
 
   private final AtomicFile file;
 
-  /** Does no I/O. */
+  /** Creates a handle without accessing the file. */
   public LeaderEpochCheckpoint(Path path) {
     file = new AtomicFile(path);
   }

@@ -18,7 +18,7 @@ public interface LogEvents {
   /** A future timestamp prevents retention from deleting a segment. */
   default void retentionBlocked(TopicPartition partition, long baseOffset, long timestampMs) {}
 
-  /** Something was repaired or found to be corrupt. */
+  /** Reports a warning, such as a repair during recovery or detected corruption. */
   default void warned(TopicPartition partition, String warning) {}
 
   /**

@@ -30,7 +30,7 @@ public final class OffsetCheckpoint {
 
   private final AtomicFile file;
 
-  /** Does no I/O. */
+  /** Creates a handle without accessing the file. */
   public OffsetCheckpoint(Path path) {
     file = new AtomicFile(path);
   }

@@ -15,7 +15,10 @@ final class OpenFiles {
   private static final int MIN_LIMIT = 64;
   private static final int LIMIT_IF_UNKNOWN = 1024;
 
-  /** Uses half of the process's file descriptors, leaving the rest for connections. */
+  /**
+   * The process-wide instance. It uses at most half of the file descriptor limit, leaving the rest
+   * for connections.
+   */
   static final OpenFiles SHARED = new OpenFiles(processLimit());
 
   private final int limit;

@@ -22,7 +22,7 @@ public final class PartitionMetadataFile {
 
   private final AtomicFile file;
 
-  /** Does no I/O. */
+  /** Creates a handle without accessing the file. */
   public PartitionMetadataFile(Path path) {
     file = new AtomicFile(path);
   }

@@ -22,19 +22,22 @@ public final class Reserve {
   /** A write that leads to space being freed. */
   @FunctionalInterface
   public interface Write {
-    /** Runs a second time if the disk was full. */
+    /**
+     * Performs the write. Called a second time if the first attempt failed because the disk was
+     * full.
+     */
     void run() throws IOException;
   }
 
   /** Reserves the space, or as much as is available, unless it is already reserved. */
-  public synchronized void keep() {
-    boolean kept = Files.exists(path);
-    for (int bytes = BYTES; !kept && bytes >= MIN_BYTES; bytes /= 2) {
-      kept = tryKeep(bytes);
+  public synchronized void ensureReserved() {
+    boolean reserved = Files.exists(path);
+    for (int bytes = BYTES; !reserved && bytes >= MIN_BYTES; bytes /= 2) {
+      reserved = tryReserve(bytes);
     }
   }
 
-  private boolean tryKeep(int bytes) {
+  private boolean tryReserve(int bytes) {
     try {
       new AtomicFile(path).write(new byte[bytes]);
       return true;
@@ -54,7 +57,7 @@ public final class Reserve {
       try {
         write.run();
       } finally {
-        keep();
+        ensureReserved();
       }
     }
   }

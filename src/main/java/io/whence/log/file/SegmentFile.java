@@ -62,7 +62,7 @@ public final class SegmentFile {
 
   /** The number of writes, truncations and fsyncs in progress, which keep the channel open. */
   @GuardedBy("lock")
-  private int busy;
+  private int activeOperations;
 
   private volatile @Nullable FileChannel channel;
 
@@ -110,7 +110,7 @@ public final class SegmentFile {
     try {
       while (target.hasRemaining()) {
         if (readSome(target, position + target.position()) < 0) {
-          throw endedEarly(position + length, position + target.position());
+          throw reportTruncation(position + length, position + target.position());
         }
       }
     } catch (IOException e) {
@@ -143,8 +143,11 @@ public final class SegmentFile {
   /** Computes a checksum of a range without holding it in memory. */
   public long checksum(Checksum checksum, long position, long length) {
     ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(length, CRC_CHUNK_BYTES));
-    for (long done = 0; done < length; done += chunk.limit()) {
-      read(position + done, (int) Math.min(length - done, CRC_CHUNK_BYTES), chunk);
+    for (long processedBytes = 0; processedBytes < length; processedBytes += chunk.limit()) {
+      read(
+          position + processedBytes,
+          (int) Math.min(length - processedBytes, CRC_CHUNK_BYTES),
+          chunk);
       checksum.update(chunk);
     }
     return checksum.getValue();
@@ -152,12 +155,12 @@ public final class SegmentFile {
 
   /** Writes bytes at a position. After a failure, the file may hold some of them. */
   public void write(ByteBuffer bytes, long position) throws IOException {
-    begin();
+    beginOperation();
     try {
       FileChannel file = channel();
-      long at = position;
+      long nextPosition = position;
       while (bytes.hasRemaining()) {
-        at += disk.write(file, bytes, at);
+        nextPosition += disk.write(file, bytes, nextPosition);
       }
     } finally {
       endChange();
@@ -165,7 +168,7 @@ public final class SegmentFile {
   }
 
   public void truncate(long size) throws IOException {
-    begin();
+    beginOperation();
     try {
       disk.truncate(channel(), size);
     } finally {
@@ -186,15 +189,15 @@ public final class SegmentFile {
   }
 
   private void forceChannel() throws IOException {
-    long covered = begin();
+    long changesBeforeForce = beginOperation();
     boolean forced = false;
     try {
       disk.force(channel());
       forced = true;
     } finally {
       synchronized (lock) {
-        busy--;
-        forcedChanges = forced ? covered : forcedChanges;
+        activeOperations--;
+        forcedChanges = forced ? changesBeforeForce : forcedChanges;
       }
     }
   }
@@ -229,14 +232,14 @@ public final class SegmentFile {
   }
 
   /**
-   * Closes the file unless a write or fsync is in progress, it was used since the last call, or it
-   * has unflushed changes.
+   * Closes the file if it is idle. A file is not idle if a write or fsync is in progress, if it was
+   * used since the previous call, or if it has unflushed changes.
    *
    * @return whether the file is now closed
    */
   boolean closeIfIdle() throws IOException {
     synchronized (lock) {
-      if (channel != null && (used || busy > 0 || changes != forcedChanges)) {
+      if (channel != null && (used || activeOperations > 0 || changes != forcedChanges)) {
         used = false;
         return false;
       }
@@ -254,9 +257,9 @@ public final class SegmentFile {
   }
 
   /** Marks an operation as in progress and returns the number of completed changes. */
-  private long begin() {
+  private long beginOperation() {
     synchronized (lock) {
-      busy++;
+      activeOperations++;
       return changes;
     }
   }
@@ -264,7 +267,7 @@ public final class SegmentFile {
   /** Counts a change on completion, because an fsync that began earlier may not cover it. */
   private void endChange() {
     synchronized (lock) {
-      busy--;
+      activeOperations--;
       changes++;
     }
   }
@@ -286,18 +289,18 @@ public final class SegmentFile {
       if (retired) {
         throw new IOException("the log was closed or deleted");
       }
-      FileChannel again = channel;
-      if (again == null || !again.isOpen()) {
+      FileChannel current = channel;
+      if (current == null || !current.isOpen()) {
         RegularFiles.require(path);
-        again =
+        current =
             FileChannel.open(
                 path,
                 writable
                     ? Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE)
                     : Set.of(StandardOpenOption.READ));
-        channel = again;
+        channel = current;
       }
-      return again;
+      return current;
     }
   }
 
@@ -313,11 +316,11 @@ public final class SegmentFile {
     }
   }
 
-  public boolean isFoundDamaged() {
+  public boolean isCorruptionReported() {
     return damaged;
   }
 
-  private WhenceException endedEarly(long expectedSize, long size) {
+  private WhenceException reportTruncation(long expectedSize, long size) {
     String expected = "at least " + expectedSize + " bytes";
     String found = "the end of the file";
     reportCorruption(size, expected, found);

@@ -17,7 +17,7 @@ public final class SegmentNames {
   public static final String COMMITTED = ".committed";
 
   /** The suffixes of all files that Kafka renames together when it replaces a segment. */
-  public static final List<String> OF_SEGMENT =
+  public static final List<String> SEGMENT_SUFFIXES =
       List.of(LOG, OFFSET_INDEX, TIME_INDEX, TRANSACTION_INDEX, PRODUCER_SNAPSHOT);
 
   public static final String DELETED = ".deleted";
@@ -55,7 +55,7 @@ public final class SegmentNames {
    * Returns an unused path for a .log file that is about to be deleted. The usual name may still be
    * taken by a compacted segment that awaits deletion.
    */
-  public static Path freeDeletedPath(Path directory, long baseOffset) {
+  public static Path unusedDeletedPath(Path directory, long baseOffset) {
     Path path = path(directory, baseOffset, LOG + DELETED);
     for (int i = 2; Files.exists(path); i++) {
       path = path(directory, baseOffset, LOG + "." + i + DELETED);

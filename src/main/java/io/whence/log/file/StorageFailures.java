@@ -16,20 +16,23 @@ public final class StorageFailures {
     return of(cause, "write " + path + "; nothing was written", path);
   }
 
-  /** Returns {@code STORAGE_FULL} or {@code STORAGE_ERROR}; {@code what} names the action. */
-  public static WhenceException of(Exception cause, String what, Path path) {
+  /** Returns a {@code STORAGE_FULL} or {@code STORAGE_ERROR} error for a failed action. */
+  public static WhenceException of(Exception cause, String action, Path path) {
     return isFull(cause)
         ? WhenceException.causedBy(
             cause,
             ErrorReason.STORAGE_FULL,
-            "no space left to " + what + "; free disk space and retry",
+            "no space left to " + action + "; free disk space and retry",
             "path",
             path)
         : WhenceException.causedBy(
-            cause, ErrorReason.STORAGE_ERROR, "could not " + what + ": " + cause, "path", path);
+            cause, ErrorReason.STORAGE_ERROR, "could not " + action + ": " + cause, "path", path);
   }
 
-  /** Java exposes a full disk only through the operating system's error text. */
+  /**
+   * Returns whether a failure means that the disk is full. Java exposes this only through the
+   * operating system's error text.
+   */
   static boolean isFull(@Nullable Throwable cause) {
     String reason = cause instanceof FileSystemException failure ? failure.getReason() : null;
     String text = String.valueOf(reason != null || cause == null ? reason : cause.getMessage());
@@ -40,7 +43,8 @@ public final class StorageFailures {
   }
 
   /**
-   * Returns {@code DAMAGED_LOG} for corruption at a byte position; {@code summary} leads the text.
+   * Returns a {@code DAMAGED_LOG} error for corruption at a byte position. The message starts with
+   * {@code summary}.
    */
   public static WhenceException corruption(
       String summary, String path, long position, String expected, String found) {

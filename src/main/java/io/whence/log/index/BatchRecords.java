@@ -28,7 +28,7 @@ final class BatchRecords {
     this.timestampMs = new long[capacity];
   }
 
-  /** The offset is relative to the base offset of the batch. */
+  /** Adds a record whose offset is relative to the base offset of the batch. */
   void add(int relativeOffset, long recordMs) {
     if (count == timestampMs.length) {
       relativeOffsets = Arrays.copyOf(relativeOffsets, Math.max(INITIAL_CAPACITY, 2 * count));

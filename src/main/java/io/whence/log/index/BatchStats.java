@@ -3,20 +3,22 @@ package io.whence.log.index;
 import io.whence.model.TimestampType;
 
 /**
- * The indexed properties of a batch. Data records are those outside control batches; timed ones
- * have a timestamp of 0 or above. Thread safety: immutable.
+ * The properties of a batch that the indexes store. Only data records are counted, which excludes
+ * the records of control batches. A negative timestamp means that a record has none. Thread safety:
+ * immutable.
  *
- * @param baseOffset smallest offset that the batch may hold
- * @param lastOffset largest offset that the batch may hold, inclusive
- * @param sizeBytes size in the file
- * @param headerMaxMs the maximum timestamp of its header, which compaction may have outdated
- * @param transaction its part in a transaction
- * @param recordCount how many data records it holds
- * @param timedCount how many of them have a timestamp
- * @param minMs the smallest timestamp of the timed ones; above {@code maxMs} when there are none
- * @param maxMs the largest timestamp of the timed ones
- * @param disorderMs the most by which a timestamp trails an earlier record's in the batch
- * @param records the data records
+ * @param baseOffset the smallest offset that the batch may hold
+ * @param lastOffset the largest offset that the batch may hold, inclusive
+ * @param sizeBytes the size of the batch in the file
+ * @param headerMaxMs the maximum timestamp in the batch header, which may be stale after compaction
+ * @param transaction the batch's role in a transaction
+ * @param recordCount the number of data records
+ * @param timedCount the number of data records that have a timestamp
+ * @param minMs the smallest timestamp; greater than {@code maxMs} if no record has one
+ * @param maxMs the largest timestamp
+ * @param disorderMs the largest amount by which a timestamp is below that of an earlier record in
+ *     the batch
+ * @param records the offsets and timestamps of the data records
  */
 public record BatchStats(
     long baseOffset,

@@ -18,8 +18,9 @@ import java.util.zip.CRC32;
 public final class BatchWindow {
   private static final int WINDOW_BYTES = 1 << 20;
 
-  // Formats 0 and 1 have the offset, length and magic at the same positions as a batch, and the CRC
-  // in place of the leader epoch. At least the attributes and two lengths follow.
+  // Message formats v0 and v1 have the offset, length and magic byte at the same positions as a v2
+  // batch, and the CRC in place of the leader epoch. The attributes and the key and value lengths
+  // always follow.
   private static final int OLDER_CRC = BatchFormat.PARTITION_LEADER_EPOCH;
   private static final int OLDER_HEADER_BYTES =
       BatchFormat.MAGIC + 2 * Byte.BYTES + 2 * Integer.BYTES;
@@ -42,7 +43,7 @@ public final class BatchWindow {
     return size;
   }
 
-  /** Returns the batch of the last successful move. */
+  /** Returns the batch at the position of the last successful move. */
   public RecordBatch batch() {
     return batch;
   }
@@ -70,7 +71,10 @@ public final class BatchWindow {
     return BatchValidator.fault(batch, size - position, previousLastOffset);
   }
 
-  /** Moves to the next valid batch after corrupt bytes. Returns its position, or -1 for none. */
+  /**
+   * Moves to the next valid batch after corrupt bytes. Returns its position, or -1 if there is
+   * none.
+   */
   long findBatchAfter(long position, long previousLastOffset) {
     // Try the declared end first, because the payload may contain batches of another log.
     long declaredEnd = declaredEnd(position);
@@ -79,47 +83,50 @@ public final class BatchWindow {
         && moveTo(declaredEnd, previousLastOffset).isEmpty()) {
       return declaredEnd;
     }
-    for (long at = position + 1; at + BatchFormat.RECORDS <= size; at++) {
-      load(at, BatchFormat.RECORDS);
-      if (buffer.get((int) (at - start) + BatchFormat.MAGIC) == BatchFormat.MAGIC_V2
-          && moveTo(at, previousLastOffset).isEmpty()) {
-        return at;
+    for (long candidate = position + 1; candidate + BatchFormat.RECORDS <= size; candidate++) {
+      load(candidate, BatchFormat.RECORDS);
+      if (buffer.get((int) (candidate - start) + BatchFormat.MAGIC) == BatchFormat.MAGIC_V2
+          && moveTo(candidate, previousLastOffset).isEmpty()) {
+        return candidate;
       }
     }
     return -1;
   }
 
   /**
-   * Returns the magic of a format 0 or 1 message at a position. Its checksum distinguishes it from
-   * corruption.
+   * Returns the magic byte if a valid v0 or v1 message starts at a position. The message's checksum
+   * is verified to distinguish it from corrupt data.
    */
   OptionalInt olderMagic(long position) {
     if (size - position < OLDER_HEADER_BYTES) {
       return OptionalInt.empty();
     }
     load(position, OLDER_HEADER_BYTES);
-    int at = (int) (position - start);
-    int magic = buffer.get(at + BatchFormat.MAGIC);
-    int crc = buffer.getInt(at + OLDER_CRC);
-    long end = position + BatchFormat.UNCOUNTED_BYTES + buffer.getInt(at + BatchFormat.LENGTH);
+    int index = (int) (position - start);
+    int magic = buffer.get(index + BatchFormat.MAGIC);
+    int crc = buffer.getInt(index + OLDER_CRC);
+    long end = position + BatchFormat.UNCOUNTED_BYTES + buffer.getInt(index + BatchFormat.LENGTH);
     boolean plausible =
         (magic == 0 || magic == 1) && end >= position + OLDER_HEADER_BYTES && end <= size;
-    long checked = position + BatchFormat.MAGIC;
-    return plausible && crc == (int) file.checksum(new CRC32(), checked, end - checked)
+    long checksumStart = position + BatchFormat.MAGIC;
+    return plausible && crc == (int) file.checksum(new CRC32(), checksumStart, end - checksumStart)
         ? OptionalInt.of(magic)
         : OptionalInt.empty();
   }
 
-  /** A message of format 0 or 1. A compressed one carries the offset of its last inner message. */
+  /**
+   * A message in format v0 or v1. A compressed message carries the offset of its last inner
+   * message.
+   */
   record OlderMessage(long lastOffset, long endPosition) {}
 
   /** Reads the header of a message that {@link #olderMagic} has validated. */
   OlderMessage olderMessage(long position) {
     load(position, OLDER_HEADER_BYTES);
-    int at = (int) (position - start);
+    int index = (int) (position - start);
     return new OlderMessage(
-        buffer.getLong(at),
-        position + BatchFormat.UNCOUNTED_BYTES + buffer.getInt(at + BatchFormat.LENGTH));
+        buffer.getLong(index),
+        position + BatchFormat.UNCOUNTED_BYTES + buffer.getInt(index + BatchFormat.LENGTH));
   }
 
   /** Moves to a position and returns the base offset of the valid batch there, if any. */

@@ -1,38 +1,49 @@
 package io.whence.log.index;
 
 /**
- * The columns of a block index, with one entry per block. An entry never changes once a published
- * {@link BlockIndex} counts it as closed. Full columns are replaced by larger copies. Thread
- * safety: single-writer.
+ * The columns of a block index, with one entry per block. Once a published {@link BlockIndex}
+ * includes a closed block, that block's entries never change. When the arrays are full, they are
+ * replaced by larger copies. Thread safety: single-writer.
  */
 final class BlockArrays {
-  /** How many blocks share one entry of the group columns. */
+  /** The number of blocks that share one entry in the group columns. */
   static final int GROUP_SIZE = 64;
 
   /** The approximate overhead of the arrays. */
   private static final int OBJECT_BYTES = 512;
 
-  /** Byte position in the .log of the first batch of the block. */
+  /** The byte position of the block's first batch in the .log file. */
   final int[] positions;
 
-  /** Base offset of that batch, relative to the base offset of the segment. */
+  /** The base offset of the block's first batch, relative to the segment's base offset. */
   final int[] baseOffsets;
 
-  /** Last offset of that batch, relative: what Kafka's offset index stores. */
+  /**
+   * The relative last offset of the block's first batch. Kafka's offset index stores this value.
+   */
   final int[] firstLastOffsets;
 
-  /** Largest header timestamp of the segment up to and including that batch; negative for none. */
+  /**
+   * The largest batch header timestamp in the segment, up to and including the block's first batch.
+   * Negative if there is none.
+   */
   final long[] headerMaxMs;
 
-  /** Last offset of the first batch that reached it, relative: what Kafka's time index stores. */
+  /**
+   * The relative last offset of the first batch with the timestamp {@link #headerMaxMs}. Kafka's
+   * time index stores this value.
+   */
   final int[] headerMaxOffsets;
 
-  /** Smallest and largest timestamp of the timed records; min above max when there are none. */
+  /**
+   * The block's smallest and largest timestamps. The minimum exceeds the maximum if no record has a
+   * timestamp.
+   */
   final long[] minMs;
 
   final long[] maxMs;
 
-  /** How many data records, and how many of them are timed. */
+  /** The number of data records in the block, and the number of those that have a timestamp. */
   final int[] recordCounts;
 
   final int[] timedCounts;
@@ -40,7 +51,7 @@ final class BlockArrays {
   /** Whether a batch of the block belongs to a transaction. */
   final boolean[] transactional;
 
-  /** Smallest and largest timestamp of each whole group of closed blocks. */
+  /** The smallest and largest timestamps of each full group of closed blocks. */
   final long[] groupMinMs;
 
   final long[] groupMaxMs;
@@ -71,7 +82,7 @@ final class BlockArrays {
         + (long) groupMinMs.length * 2 * Long.BYTES;
   }
 
-  /** Returns a copy with a capacity that is at least the current one. */
+  /** Returns a copy with the given capacity, which must be at least the current capacity. */
   BlockArrays copyOf(int capacity) {
     BlockArrays copy = new BlockArrays(capacity);
     int count = capacity();

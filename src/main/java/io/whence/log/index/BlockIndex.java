@@ -14,7 +14,7 @@ public final class BlockIndex implements BlockSource {
   /** The index of an empty segment. */
   public static final BlockIndex NONE = new BlockIndex(new BlockArrays(0), 0, OpenBlock.NEW);
 
-  /** No block. Returned by searches, never stored. */
+  /** The result of a search that finds no block. It is never stored. */
   public static final int NO_BLOCK = -1;
 
   /** The {@link #relativeFirstLastOffset} of a block of unreadable bytes. */
@@ -82,24 +82,27 @@ public final class BlockIndex implements BlockSource {
     return columns.positions[block];
   }
 
-  /** Returns the base offset of the first batch, relative to that of the segment. */
+  /** Returns the base offset of the block's first batch, relative to the segment's base offset. */
   int relativeBaseOffset(int block) {
     return columns.baseOffsets[block];
   }
 
-  /** Returns the last offset of the first batch, relative to the base offset of the segment. */
+  /** Returns the last offset of the block's first batch, relative to the segment's base offset. */
   int relativeFirstLastOffset(int block) {
     return columns.firstLastOffsets[block];
   }
 
   /**
-   * Returns the largest header timestamp up to and including the first batch; negative for none.
+   * Returns the largest batch header timestamp up to and including the block's first batch, or a
+   * negative value if there is none.
    */
   long headerMaxMs(int block) {
     return columns.headerMaxMs[block];
   }
 
-  /** Returns the last offset, relative, of the first batch that reached {@link #headerMaxMs}. */
+  /**
+   * Returns the relative last offset of the first batch with the timestamp {@link #headerMaxMs}.
+   */
   int relativeHeaderMaxOffset(int block) {
     return columns.headerMaxOffsets[block];
   }
@@ -124,7 +127,9 @@ public final class BlockIndex implements BlockSource {
     return isOpen(block) ? open.transactional() : columns.transactional[block];
   }
 
-  /** Returns the last block that begins at or below an offset; the first one if none does. */
+  /**
+   * Returns the last block that begins at or below an offset, or the first block if there is none.
+   */
   public int floorBlock(long relativeOffset) {
     int low = 0;
     int high = blockCount - 1;
@@ -139,7 +144,7 @@ public final class BlockIndex implements BlockSource {
     return blockCount == 0 ? NO_BLOCK : low;
   }
 
-  /** Returns the first block from {@code from} on with a record at or after a time. */
+  /** Returns the first block, starting at {@code from}, that has a record at or after a time. */
   public int firstReaching(int from, long timestampMs) {
     for (int block = from; block < blockCount; block++) {
       if (startsClosedGroup(block)
@@ -165,7 +170,7 @@ public final class BlockIndex implements BlockSource {
     return NO_BLOCK;
   }
 
-  /** Returns the first block from {@code from} on whose times overlap a window. */
+  /** Returns the first block, starting at {@code from}, whose timestamp range overlaps a window. */
   public int firstOverlapping(int from, TimeWindow window) {
     for (int block = firstReaching(from, window.fromMs());
         block != NO_BLOCK;
@@ -177,7 +182,7 @@ public final class BlockIndex implements BlockSource {
     return NO_BLOCK;
   }
 
-  /** Returns the last block up to {@code from} whose times overlap a window. */
+  /** Returns the last block up to {@code from} whose timestamp range overlaps a window. */
   public int lastOverlapping(int from, TimeWindow window) {
     for (int block = from; block >= 0; block--) {
       if (hasTimes(block) && minMs(block) < window.toMs() && maxMs(block) >= window.fromMs()) {

@@ -6,8 +6,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process-wide LRU cache of block indexes. Invariant: its size never exceeds the limit, so a
- * larger index is read on every use. Thread safety: thread-safe; no file is read under its lock.
+ * A process-wide LRU cache of block indexes. Invariant: its size never exceeds the limit, so an
+ * index that is larger than the limit is read from its file on every use. Thread safety:
+ * thread-safe; no file is read under its lock.
  */
 public final class BlockIndexCache {
   private final Object lock = new Object();
@@ -15,12 +16,13 @@ public final class BlockIndexCache {
 
   /** In access order, least recent first. */
   @GuardedBy("lock")
-  private final LinkedHashMap<StoredBlocks, BlockIndex> held = new LinkedHashMap<>(16, 0.75f, true);
+  private final LinkedHashMap<StoredBlocks, BlockIndex> entries =
+      new LinkedHashMap<>(16, 0.75f, true);
 
   @GuardedBy("lock")
-  private long heldBytes;
+  private long cachedBytes;
 
-  /** A limit of 0 disables the cache. */
+  /** Creates a cache. A limit of 0 disables caching. */
   public BlockIndexCache(long maxBytes) {
     if (maxBytes < 0) {
       throw new IllegalArgumentException("maxBytes: expected 0 or more, found " + maxBytes);
@@ -29,52 +31,52 @@ public final class BlockIndexCache {
   }
 
   /** Returns the memory size of the cached indexes. */
-  public long heldBytes() {
+  public long cachedBytes() {
     synchronized (lock) {
-      return heldBytes;
+      return cachedBytes;
     }
   }
 
   /** Returns a block index, loading it on a miss. Concurrent misses share one load. */
   BlockIndex get(StoredBlocks stored) {
-    BlockIndex known = find(stored);
-    if (known != null) {
-      return known;
+    BlockIndex cached = find(stored);
+    if (cached != null) {
+      return cached;
     }
-    synchronized (stored.reading()) {
-      known = find(stored);
-      if (known != null) {
-        return known;
+    synchronized (stored.loadLock()) {
+      cached = find(stored);
+      if (cached != null) {
+        return cached;
       }
-      BlockIndex read = stored.read();
-      put(stored, read);
-      return read;
+      BlockIndex loaded = stored.read();
+      put(stored, loaded);
+      return loaded;
     }
   }
 
-  void forget(StoredBlocks stored) {
+  void remove(StoredBlocks stored) {
     synchronized (lock) {
-      BlockIndex gone = held.remove(stored);
-      heldBytes -= gone == null ? 0 : gone.sizeInBytes();
+      BlockIndex removed = entries.remove(stored);
+      cachedBytes -= removed == null ? 0 : removed.sizeInBytes();
     }
   }
 
   private @Nullable BlockIndex find(StoredBlocks stored) {
     synchronized (lock) {
-      return held.get(stored);
+      return entries.get(stored);
     }
   }
 
   private void put(StoredBlocks stored, BlockIndex blocks) {
     synchronized (lock) {
-      if (blocks.sizeInBytes() > maxBytes || held.putIfAbsent(stored, blocks) != null) {
+      if (blocks.sizeInBytes() > maxBytes || entries.putIfAbsent(stored, blocks) != null) {
         return;
       }
-      heldBytes += blocks.sizeInBytes();
-      var oldest = held.entrySet().iterator();
-      while (heldBytes > maxBytes) {
+      cachedBytes += blocks.sizeInBytes();
+      var oldest = entries.entrySet().iterator();
+      while (cachedBytes > maxBytes) {
         Map.Entry<StoredBlocks, BlockIndex> next = oldest.next();
-        heldBytes -= next.getValue().sizeInBytes();
+        cachedBytes -= next.getValue().sizeInBytes();
         oldest.remove();
       }
     }

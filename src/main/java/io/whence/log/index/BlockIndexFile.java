@@ -17,15 +17,24 @@ import java.util.Optional;
  * safety: thread-safe.
  *
  * <pre>
- * int32  magic "WHBI"            int64  fingerprint of the .log file
- * int32  version 1               int32  index.interval.bytes
- * figures, see {@link IndexBytes}
- * int32  block count, then per block:
- *        int32 position, base offset, last offset of the first batch, record count, timed count,
- *        offset of the largest header timestamp; int64 that timestamp, minimum, maximum;
- *        int8 transactional
- * events, see {@link IndexBytes}
- * int32  CRC-32C of all bytes before
+ * int32  magic "WHBI"
+ * int32  version 1
+ * int64  fingerprint of the .log file
+ * int32  index.interval.bytes
+ *        segment summary, see {@link IndexBytes}
+ * int32  block count, then per block (offsets are relative to the segment's base offset):
+ *        int32  byte position
+ *        int32  base offset of the first batch
+ *        int32  last offset of the first batch
+ *        int32  record count
+ *        int32  count of records with a timestamp
+ *        int32  offset of the largest batch header timestamp so far
+ *        int64  largest batch header timestamp so far
+ *        int64  minimum timestamp
+ *        int64  maximum timestamp
+ *        int8   1 if the block has transactional records
+ *        transaction events, see {@link IndexBytes}
+ * int32  CRC-32C of all preceding bytes
  * </pre>
  */
 public final class BlockIndexFile {
@@ -33,7 +42,8 @@ public final class BlockIndexFile {
 
   private static final int MAGIC = 0x57484249;
   private static final int VERSION = 1;
-  private static final int HEADER_BYTES = 4 * Integer.BYTES + Long.BYTES + IndexBytes.FIGURES_BYTES;
+  private static final int HEADER_BYTES =
+      4 * Integer.BYTES + Long.BYTES + IndexBytes.SEGMENT_SUMMARY_BYTES;
   private static final int BLOCK_BYTES = 6 * Integer.BYTES + 3 * Long.BYTES + 1;
 
   private final Path path;
@@ -45,15 +55,19 @@ public final class BlockIndexFile {
   }
 
   /** Returns the file of an embedded or replica segment. */
-  public static BlockIndexFile ofOwn(Path directory, long baseOffset, int indexIntervalBytes) {
+  public static BlockIndexFile forLocalSegment(
+      Path directory, long baseOffset, int indexIntervalBytes) {
     Path path = SegmentNames.path(directory, baseOffset, SUFFIX);
-    return new BlockIndexFile(path, Key.ofOwn(directory, baseOffset, indexIntervalBytes));
+    return new BlockIndexFile(path, Key.forLocalSegment(directory, baseOffset, indexIntervalBytes));
   }
 
   /** Identifies the log file and the block size that an index was built for. */
   public record Key(long fingerprint, int indexIntervalBytes) {
-    /** Includes the partition, because another one may have a segment of the same shape. */
-    static Key ofOwn(Path directory, long baseOffset, int indexIntervalBytes) {
+    /**
+     * Returns the key of an embedded or replica segment. It includes the partition directory's
+     * name, because another partition may have a segment with the same offsets and size.
+     */
+    static Key forLocalSegment(Path directory, long baseOffset, int indexIntervalBytes) {
       Path partition = directory.toAbsolutePath().getFileName();
       return new Key(31 * baseOffset + String.valueOf(partition).hashCode(), indexIntervalBytes);
     }
@@ -95,7 +109,7 @@ public final class BlockIndexFile {
     return Arrays.copyOf(out.array(), out.position());
   }
 
-  /** Returns the checksum that encoded bytes end in. */
+  /** Returns the checksum that is stored at the end of an encoded index. */
   static int crcOf(byte[] encoded) {
     return ByteBuffer.wrap(encoded).getInt(encoded.length - Integer.BYTES);
   }
@@ -136,7 +150,7 @@ public final class BlockIndexFile {
     try {
       return Optional.of(new Contents(getIndex(in), crcOf(bytes)));
     } catch (BufferUnderflowException | IllegalArgumentException e) {
-      // A valid checksum over an invalid layout counts as a missing file.
+      // Treat a file with a valid checksum but an invalid layout as missing.
       return Optional.empty();
     }
   }
@@ -144,7 +158,7 @@ public final class BlockIndexFile {
   private static void putHeader(ByteBuffer out, SegmentIndex index, Key key) {
     out.putInt(MAGIC).putInt(VERSION);
     out.putLong(key.fingerprint()).putInt(key.indexIntervalBytes());
-    IndexBytes.putFigures(out, index);
+    IndexBytes.putSummary(out, index);
     out.putInt(index.blocks().blockCount());
   }
 
@@ -158,9 +172,9 @@ public final class BlockIndexFile {
   }
 
   private static SegmentIndex getIndex(ByteBuffer in) {
-    SegmentIndex figures = IndexBytes.getFigures(in);
+    SegmentIndex summary = IndexBytes.getSummary(in);
     BlockIndex blocks = getBlocks(in);
-    return figures.withTransactions(IndexBytes.getEvents(in)).withBlocks(blocks);
+    return summary.withTransactions(IndexBytes.getEvents(in)).withBlocks(blocks);
   }
 
   private static BlockIndex getBlocks(ByteBuffer in) {

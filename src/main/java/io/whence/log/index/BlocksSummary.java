@@ -3,8 +3,8 @@ package io.whence.log.index;
 import java.nio.ByteBuffer;
 
 /**
- * Identifies a segment's block index without loading it. The fields about the last block are
- * undefined if there is none. Thread safety: immutable.
+ * Identifies a segment's block index without loading it. The fields that describe the last block
+ * are undefined if the index has no blocks. Thread safety: immutable.
  *
  * @param crc the checksum of the block index file
  * @param lastPosition the byte position of the last block

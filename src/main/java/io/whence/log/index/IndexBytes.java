@@ -6,24 +6,34 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * The parts that the files of a segment index have in common. Thread safety: thread-safe.
+ * Encodes the sections that the .blockindex and .timeline files have in common. Thread safety:
+ * thread-safe.
  *
  * <pre>
- * figures: int64  base offset        int64  next offset         int32  size in bytes
- *          5 int64 record count, count without timestamp, minimum, maximum, disorder
- *          3 int64 largest header timestamp, its offset, that of the first batch
- * events:  int32  number of transaction events, then per event:
- *          int8 kind, int64 producer id, int64 offset
+ * Segment summary:
+ *   int64  base offset
+ *   int64  next offset
+ *   int32  size of the .log file in bytes
+ *   int64  record count
+ *   int64  count of records without a timestamp
+ *   int64  minimum timestamp
+ *   int64  maximum timestamp
+ *   int64  maximum disorder, see {@link TimestampHealth}
+ *   int64  largest batch header timestamp
+ *   int64  last offset of the first batch with that timestamp
+ *   int64  header timestamp of the segment's first batch
+ * Transaction events:
+ *   int32  event count, then per event: int8 kind, int64 producer ID, int64 offset
  * </pre>
  */
 final class IndexBytes {
-  static final int FIGURES_BYTES = 10 * Long.BYTES + Integer.BYTES;
+  static final int SEGMENT_SUMMARY_BYTES = 10 * Long.BYTES + Integer.BYTES;
 
   private static final int EVENT_BYTES = 1 + 2 * Long.BYTES;
 
   private IndexBytes() {}
 
-  static void putFigures(ByteBuffer out, SegmentIndex index) {
+  static void putSummary(ByteBuffer out, SegmentIndex index) {
     out.putLong(index.baseOffset()).putLong(index.nextOffset()).putInt(index.sizeBytes());
     TimestampHealth health = index.timestamps();
     out.putLong(health.recordCount()).putLong(health.withoutTimestampCount());
@@ -32,8 +42,8 @@ final class IndexBytes {
     out.putLong(index.firstBatchMaxMs());
   }
 
-  /** Reads figures, as an index without blocks and events. */
-  static SegmentIndex getFigures(ByteBuffer in) {
+  /** Reads the summary section, and returns it as an index without blocks or transaction events. */
+  static SegmentIndex getSummary(ByteBuffer in) {
     return new SegmentIndex(
         in.getLong(),
         in.getLong(),
@@ -46,7 +56,7 @@ final class IndexBytes {
         in.getLong());
   }
 
-  /** Returns how many bytes {@link #putEvents} puts. */
+  /** Returns the number of bytes that {@link #putEvents} writes. */
   static int eventsBytes(SegmentIndex index) {
     return Integer.BYTES + index.transactions().size() * EVENT_BYTES;
   }

@@ -19,12 +19,15 @@ import java.util.OptionalLong;
  * log no longer matches the segment's summary, the read fails (I6). Thread safety: thread-safe.
  */
 public final class IndexFiles {
-  /** Estimates the size of an unknown timeline, together with {@link #GUESSED_BYTES}. */
-  private static final int GUESSED_RECORD_BYTES = 2;
+  /**
+   * The size of a timeline that has not been read is estimated as this many bytes per record, plus
+   * {@link #ESTIMATED_OVERHEAD_BYTES}.
+   */
+  private static final int ESTIMATED_RECORD_BYTES = 2;
 
-  private static final int GUESSED_BYTES = 1024;
+  private static final int ESTIMATED_OVERHEAD_BYTES = 1024;
 
-  /** Guards the files; taken after the lock of a log, never before. */
+  /** Guards the files. Acquire it after the log's lock, never before. */
   private final Object lock = new Object();
 
   private final SegmentFile log;
@@ -39,9 +42,12 @@ public final class IndexFiles {
   @GuardedBy("lock")
   private Path timelinePath;
 
-  /** The segment has left the log, so its file names may belong to another segment. */
+  /**
+   * Set once the segment is removed from the log or closed. The files must not be written then,
+   * because their names may belong to another segment.
+   */
   @GuardedBy("lock")
-  private boolean ended;
+  private boolean writesDisabled;
 
   private volatile long timelineMemoryBytes;
   private volatile long lookupMemoryBytes;
@@ -72,17 +78,19 @@ public final class IndexFiles {
   }
 
   private long estimatedBytes() {
-    return GUESSED_BYTES + GUESSED_RECORD_BYTES * summary.timestamps().recordCount();
+    return ESTIMATED_OVERHEAD_BYTES + ESTIMATED_RECORD_BYTES * summary.timestamps().recordCount();
   }
 
-  /** Creates the files of a segment whose timeline file may be missing. */
+  /**
+   * Creates an instance for a segment that has a block index file but may have no timeline file.
+   */
   public static IndexFiles withBlocks(
       SegmentFile log,
-      SegmentIndex whole,
+      SegmentIndex index,
       BlocksSummary blocks,
       BlockIndexFile file,
       LogMemory memory) {
-    return new IndexFiles(log, whole, blocks, file, memory);
+    return new IndexFiles(log, index, blocks, file, memory);
   }
 
   /** Records that the timeline file exists, and the memory sizes of its timeline. */
@@ -93,7 +101,7 @@ public final class IndexFiles {
     return this;
   }
 
-  /** Takes over both index files. */
+  /** Creates an instance for a segment that has both index files. */
   public static IndexFiles of(
       SegmentFile log, TimelineFile.Summary stored, BlockIndexFile file, LogMemory memory) {
     return withBlocks(log, stored.index(), stored.blocks(), file, memory)
@@ -125,14 +133,17 @@ public final class IndexFiles {
     return lookupMemoryBytes;
   }
 
-  /** Returns the size of {@link #readCompleteTimeline}, or an estimate. */
+  /** Returns the memory size of the result of {@link #readCompleteTimeline}, or an estimate. */
   public long completeMemoryBytes() {
     return measuredComplete || timelineMemoryBytes > lookupMemoryBytes
         ? timelineMemoryBytes
         : estimatedBytes();
   }
 
-  /** Returns whether corruption prevents completing the timeline, so that it is not retried. */
+  /**
+   * Returns whether corruption prevented building the complete timeline. The upgrade is then not
+   * retried.
+   */
   public boolean hasUpgradeFailed() {
     return upgradeFailed;
   }
@@ -165,7 +176,7 @@ public final class IndexFiles {
   }
 
   BlockIndex readBlocks() {
-    return readBlockIndexFile().orElseGet(() -> readLog().index().blocks().load());
+    return readBlockIndexFile().orElseGet(() -> rebuildFromLog().index().blocks().load());
   }
 
   private Optional<BlockIndex> readBlockIndexFile() {
@@ -174,22 +185,25 @@ public final class IndexFiles {
       contents = new BlockIndexFile(blockIndexPath, key).read();
     }
     return contents
-        .filter(c -> c.crc() == blocks.crc() && c.index().isAbout(summary))
+        .filter(c -> c.crc() == blocks.crc() && c.index().hasSameSummary(summary))
         .map(c -> c.index().blocks().load());
   }
 
   /** Reads the stored timeline, which may be incomplete, or else rebuilds it from the log. */
   public SegmentTimeline readTimeline() {
-    return measured(readTimelineFile().orElseGet(() -> timelineOf(readLog())));
+    return recordSizes(readTimelineFile().orElseGet(() -> timelineOf(rebuildFromLog())));
   }
 
-  /** Reads the complete timeline. If the file has none, scans the log and upgrades the file. */
+  /**
+   * Reads the complete timeline. If the file is missing or its timeline is incomplete, scans the
+   * log and upgrades the file.
+   */
   public SegmentTimeline readCompleteTimeline() {
-    return measured(
+    return recordSizes(
         readTimelineFile().filter(SegmentTimeline::isComplete).orElseGet(this::upgrade));
   }
 
-  private SegmentTimeline measured(SegmentTimeline timeline) {
+  private SegmentTimeline recordSizes(SegmentTimeline timeline) {
     timelineMemoryBytes = timeline.sizeInBytes();
     lookupMemoryBytes = timeline.lookupSizeInBytes();
     measuredComplete = timeline.isComplete();
@@ -200,7 +214,7 @@ public final class IndexFiles {
     SegmentTimeline timeline = timelineOf(scanLog());
     synchronized (lock) {
       try {
-        if (!ended) {
+        if (!writesDisabled) {
           new TimelineFile(timelinePath, key).upgrade(summary, blocks, timeline);
         }
       } catch (IOException e) {
@@ -213,16 +227,20 @@ public final class IndexFiles {
   private Optional<SegmentTimeline> readTimelineFile() {
     Optional<TimelineFile.Contents> contents;
     synchronized (lock) {
-      contents = new TimelineFile(timelinePath, key).read(this::isWhole);
+      contents = new TimelineFile(timelinePath, key).read(this::isUntrimmed);
     }
     return contents
-        .filter(c -> c.summary().blocks().equals(blocks) && c.summary().index().isAbout(summary))
+        .filter(
+            c -> c.summary().blocks().equals(blocks) && c.summary().index().hasSameSummary(summary))
         .flatMap(TimelineFile.Contents::timeline);
   }
 
-  /** A trimmed timeline is valid for one log start only, and the current one is unknown here. */
-  private boolean isWhole(TimelineFile.Summary found) {
-    return found.timelineStart() <= summary.baseOffset();
+  /**
+   * Returns whether a stored timeline covers the whole segment. A trimmed timeline is valid only
+   * for a particular log start offset, which this class does not have.
+   */
+  private boolean isUntrimmed(TimelineFile.Summary stored) {
+    return stored.timelineStart() <= summary.baseOffset();
   }
 
   private SegmentTimeline timelineOf(SegmentScanner.Result scanned) {
@@ -232,15 +250,15 @@ public final class IndexFiles {
         .orElseThrow(() -> new IllegalStateException(log.path() + ": read without its records"));
   }
 
-  private SegmentScanner.Result readLog() {
-    SegmentScanner.Result found = scanLog();
-    replace(found, BlockIndexFile.encode(found.index(), key));
+  private SegmentScanner.Result rebuildFromLog() {
+    SegmentScanner.Result scanned = scanLog();
+    rewriteFiles(scanned, BlockIndexFile.encode(scanned.index(), key));
     memory.timelines().events().rebuilt(log.path());
-    return found;
+    return scanned;
   }
 
   private SegmentScanner.Result scanLog() {
-    SegmentScanner.Result found =
+    SegmentScanner.Result scanned =
         new SegmentScanner(
                 log,
                 summary.sizeBytes(),
@@ -248,18 +266,18 @@ public final class IndexFiles {
                 SegmentScanner.OnFault.STOP,
                 OptionalLong.empty())
             .scan();
-    if (found.tail().isPresent()) {
-      throw damaged(found.tail().get().over(summary.offsets()));
+    if (scanned.tail().isPresent()) {
+      throw reportCorruption(scanned.tail().get().withRange(summary.offsets()));
     }
-    byte[] bytes = BlockIndexFile.encode(found.index(), key);
-    if (BlockIndexFile.crcOf(bytes) != blocks.crc() || !found.index().isAbout(summary)) {
-      throw changed();
+    byte[] bytes = BlockIndexFile.encode(scanned.index(), key);
+    if (BlockIndexFile.crcOf(bytes) != blocks.crc() || !scanned.index().hasSameSummary(summary)) {
+      throw logChangedFailure();
     }
-    return found;
+    return scanned;
   }
 
-  private WhenceException changed() {
-    return damaged(
+  private WhenceException logChangedFailure() {
+    return reportCorruption(
         new Damage(
             summary.offsets(),
             log.path().toString(),
@@ -268,15 +286,15 @@ public final class IndexFiles {
             "different batches; the file was changed after it was opened"));
   }
 
-  private WhenceException damaged(Damage damage) {
+  private WhenceException reportCorruption(Damage damage) {
     log.reportCorruption(damage.position(), damage.expected(), damage.found());
     return damage.asFailure();
   }
 
-  private void replace(SegmentScanner.Result found, byte[] blockIndex) {
-    Optional<SegmentTimeline> timeline = found.timeline().map(SegmentTimeline::compacted);
+  private void rewriteFiles(SegmentScanner.Result scanned, byte[] blockIndex) {
+    Optional<SegmentTimeline> timeline = scanned.timeline().map(SegmentTimeline::compacted);
     synchronized (lock) {
-      if (ended) {
+      if (writesDisabled) {
         return;
       }
       try {
@@ -293,13 +311,13 @@ public final class IndexFiles {
   }
 
   /**
-   * Renames the files like the deleted log, because another segment may need their names. Startup
-   * deletes any leftovers.
+   * Renames the index files to match the renamed .log file of a deleted segment, because another
+   * segment may need their names. Startup deletes any leftovers.
    */
-  public void putAside(Path deletedLog) throws IOException {
+  public void renameForDeletion(Path deletedLog) throws IOException {
     String name = String.valueOf(deletedLog.getFileName());
     synchronized (lock) {
-      ended = true;
+      writesDisabled = true;
       blockIndexPath =
           move(
               blockIndexPath,
@@ -319,9 +337,9 @@ public final class IndexFiles {
   }
 
   /** Prevents further writes. */
-  public void end() {
+  public void disableWrites() {
     synchronized (lock) {
-      ended = true;
+      writesDisabled = true;
     }
   }
 

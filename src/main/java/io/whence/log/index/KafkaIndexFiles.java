@@ -16,13 +16,14 @@ import java.util.List;
  * lookups, because they have no checksums. Thread safety: thread-safe.
  *
  * <pre>
- * .index      8 bytes an entry:  int32 last offset of a batch, relative; int32 position of the batch
- * .timeindex  12 bytes an entry: int64 largest timestamp so far; int32 last offset, relative, of the
- *             first batch that reached it. Timestamps strictly increase.
+ * .index entry      int32 relative last offset of a batch, int32 byte position of the batch
+ * .timeindex entry  int64 largest timestamp so far, int32 relative last offset of the first batch
+ *                   with that timestamp. Timestamps strictly increase.
  * </pre>
  *
- * There is an entry for each block but the first, in the time index only where the largest
- * timestamp grew, and a closing one with the largest timestamp of the segment.
+ * The offset index has an entry for each block except the first. The time index has an entry for
+ * such a block only if the largest timestamp has increased, plus a final entry with the largest
+ * timestamp of the segment.
  */
 public final class KafkaIndexFiles {
   public static final int OFFSET_ENTRY_BYTES = 2 * Integer.BYTES;
@@ -30,26 +31,30 @@ public final class KafkaIndexFiles {
 
   private KafkaIndexFiles() {}
 
-  /** Writes the files that are missing or incorrect, and returns the incorrect ones. */
+  /**
+   * Rewrites the index files that are missing or incorrect, and returns the paths of the incorrect
+   * ones.
+   */
   public static List<Path> repair(Path directory, SegmentIndex index) throws IOException {
-    List<Path> wrong = new ArrayList<>();
+    List<Path> incorrectFiles = new ArrayList<>();
     repair(
         SegmentNames.path(directory, index.baseOffset(), SegmentNames.OFFSET_INDEX),
         offsetIndex(index),
-        wrong);
+        incorrectFiles);
     repair(
         SegmentNames.path(directory, index.baseOffset(), SegmentNames.TIME_INDEX),
         timeIndex(index),
-        wrong);
-    return wrong;
+        incorrectFiles);
+    return incorrectFiles;
   }
 
-  private static void repair(Path path, byte[] expected, List<Path> wrong) throws IOException {
+  private static void repair(Path path, byte[] expected, List<Path> incorrectFiles)
+      throws IOException {
     try {
       if (Arrays.equals(expected, Files.readAllBytes(path))) {
         return;
       }
-      wrong.add(path);
+      incorrectFiles.add(path);
     } catch (NoSuchFileException e) {
       // A crash can leave the file missing.
     }

@@ -3,10 +3,10 @@ package io.whence.log.index;
 /** The block index cache and timeline budget that all logs share. Thread safety: immutable. */
 public record LogMemory(BlockIndexCache blocks, TimelineBudget timelines) {
   /** The default size of the block index cache. */
-  public static final long USUAL_BLOCK_BYTES = 64L << 20;
+  public static final long DEFAULT_CACHE_BYTES = 64L << 20;
 
   /** Returns a new cache of the default size with an unlimited timeline budget. */
   public static LogMemory defaults() {
-    return new LogMemory(new BlockIndexCache(USUAL_BLOCK_BYTES), TimelineBudget.UNLIMITED);
+    return new LogMemory(new BlockIndexCache(DEFAULT_CACHE_BYTES), TimelineBudget.UNLIMITED);
   }
 }

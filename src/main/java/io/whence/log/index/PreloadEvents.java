@@ -11,13 +11,13 @@ public interface PreloadEvents {
   /**
    * Reports the progress of the initial preload, about twenty times at most.
    *
-   * @param loaded the source's segments that are in memory
-   * @param wanted the source's segments that startup waits for
+   * @param loaded the number of the source's segments that have been loaded
+   * @param total the number of the source's segments that startup waits for
    * @param bytes the memory size of the timelines of all sources
    */
-  default void progressed(String source, int loaded, int wanted, long bytes) {}
+  default void progressed(String source, int loaded, int total, long bytes) {}
 
-  /** A timeline was loaded or completed after its segment opened. */
+  /** A timeline was loaded, or replaced with a complete one, after its segment was opened. */
   default void loaded(TopicPartition partition, long baseOffset) {}
 
   /** A timeline was evicted. */

@@ -10,9 +10,10 @@ import java.util.List;
  * @param sizeBytes the indexed length of the .log file
  * @param blocks the block index, which for a sealed segment is usually in a file
  * @param transactions each transaction's first data batch and marker, by offset
- * @param headerMaxMs the largest timestamp in a batch header; negative for none
+ * @param headerMaxMs the largest timestamp in a batch header; negative if there is none
  * @param headerMaxOffset the last offset of the first batch with that timestamp
- * @param firstBatchMaxMs the largest timestamp in the first batch's header; negative for none
+ * @param firstBatchMaxMs the largest timestamp in the first batch's header; negative if there is
+ *     none
  */
 public record SegmentIndex(
     long baseOffset,
@@ -35,25 +36,25 @@ public record SegmentIndex(
   }
 
   /** Returns a copy that summarizes only some records, such as the committed ones. */
-  public SegmentIndex withTimestamps(TimestampHealth some) {
+  public SegmentIndex withTimestamps(TimestampHealth subsetTimestamps) {
     return new SegmentIndex(
         baseOffset,
         nextOffset,
         sizeBytes,
         blocks,
-        some,
+        subsetTimestamps,
         transactions,
         headerMaxMs,
         headerMaxOffset,
         firstBatchMaxMs);
   }
 
-  SegmentIndex withBlocks(BlockSource elsewhere) {
+  SegmentIndex withBlocks(BlockSource newBlocks) {
     return new SegmentIndex(
         baseOffset,
         nextOffset,
         sizeBytes,
-        elsewhere,
+        newBlocks,
         timestamps,
         transactions,
         headerMaxMs,
@@ -74,8 +75,11 @@ public record SegmentIndex(
         firstBatchMaxMs);
   }
 
-  /** Returns whether both indexes can describe the same bytes. */
-  public boolean isAbout(SegmentIndex other) {
+  /**
+   * Returns whether both indexes have the same offsets, size, timestamp summary and transactions,
+   * and so can describe the same file contents.
+   */
+  public boolean hasSameSummary(SegmentIndex other) {
     return baseOffset == other.baseOffset
         && nextOffset == other.nextOffset
         && sizeBytes == other.sizeBytes
@@ -83,19 +87,19 @@ public record SegmentIndex(
         && transactions.equals(other.transactions);
   }
 
-  /** Returns the offset of the first batch after a block, exclusive end of the records in it. */
-  public long endOffset(BlockIndex all, int block) {
-    return block + 1 < all.blockCount()
-        ? baseOffset + all.relativeBaseOffset(block + 1)
+  /** Returns the exclusive end offset of a block. */
+  public long endOffset(BlockIndex blockIndex, int block) {
+    return block + 1 < blockIndex.blockCount()
+        ? baseOffset + blockIndex.relativeBaseOffset(block + 1)
         : nextOffset;
   }
 
-  public long startOffset(BlockIndex all, int block) {
-    return baseOffset + all.relativeBaseOffset(block);
+  public long startOffset(BlockIndex blockIndex, int block) {
+    return baseOffset + blockIndex.relativeBaseOffset(block);
   }
 
   /** Returns the byte position after a block. */
-  public int endPosition(BlockIndex all, int block) {
-    return block + 1 < all.blockCount() ? all.position(block + 1) : sizeBytes;
+  public int endPosition(BlockIndex blockIndex, int block) {
+    return block + 1 < blockIndex.blockCount() ? blockIndex.position(block + 1) : sizeBytes;
   }
 }

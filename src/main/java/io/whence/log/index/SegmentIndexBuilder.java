@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Builds the index of a segment batch by batch, with Kafka's rule for where a block begins: at the
- * first batch after more than {@code index.interval.bytes} since the last beginning. The batch that
- * exceeds the interval still belongs to the old block. Thread safety: single-writer; what {@link
- * #build} returned never changes.
+ * Builds the index of a segment, one batch at a time. A new block starts where Kafka would add an
+ * index entry: at the first batch after more than {@code index.interval.bytes} have been written
+ * since the start of the previous block. The batch that exceeds the interval still belongs to the
+ * previous block. Thread safety: single-writer; an index returned by {@link #build} never changes.
  */
 public final class SegmentIndexBuilder {
   private static final int INITIAL_CAPACITY = 16;
@@ -25,7 +25,7 @@ public final class SegmentIndexBuilder {
   private int blockCount;
   private OpenBlock open = OpenBlock.NEW;
   private int bytesSinceBlockStart;
-  private boolean skipped;
+  private boolean afterSkippedBytes;
   private int timeEntryCount;
   private long lastTimeEntryMs = -1;
   private long nextOffset;
@@ -35,7 +35,10 @@ public final class SegmentIndexBuilder {
   private long headerMaxOffset;
   private long firstBatchMaxMs = -1;
 
-  /** Empty if the earlier records were not read. */
+  /**
+   * Empty if the builder was resumed without the timeline of the earlier records, or has released
+   * it.
+   */
   private Optional<SegmentTimelineBuilder> timeline = Optional.of(new SegmentTimelineBuilder());
 
   public SegmentIndexBuilder(long baseOffset, int indexIntervalBytes) {
@@ -45,7 +48,10 @@ public final class SegmentIndexBuilder {
     this.headerMaxOffset = baseOffset;
   }
 
-  /** Continues an index. {@code timeline} covers the same records, if it is known. */
+  /**
+   * Creates a builder that appends to an existing index. If {@code timeline} is present, it must
+   * cover the same records.
+   */
   public static SegmentIndexBuilder resume(
       SegmentIndex index, Optional<SegmentTimeline> timeline, int indexIntervalBytes) {
     SegmentIndexBuilder builder = new SegmentIndexBuilder(index.baseOffset(), indexIntervalBytes);
@@ -56,7 +62,7 @@ public final class SegmentIndexBuilder {
     if (last >= 0) {
       builder.open = blocks.open();
       builder.bytesSinceBlockStart = index.sizeBytes() - blocks.position(last);
-      builder.skipped = blocks.relativeFirstLastOffset(last) == BlockIndex.NOT_A_BATCH;
+      builder.afterSkippedBytes = blocks.relativeFirstLastOffset(last) == BlockIndex.NOT_A_BATCH;
     }
     builder.nextOffset = index.nextOffset();
     builder.sizeBytes = index.sizeBytes();
@@ -92,7 +98,10 @@ public final class SegmentIndexBuilder {
     return Math.max(0, blockCount - 1);
   }
 
-  /** Counts the entries of Kafka's time index, excluding the closing one. */
+  /**
+   * Counts the entries of Kafka's time index, excluding the final entry that is written when the
+   * segment is sealed.
+   */
   public int timeEntryCount() {
     return timeEntryCount;
   }
@@ -106,7 +115,7 @@ public final class SegmentIndexBuilder {
     beginBlock(nextOffset, BlockIndex.NOT_A_BATCH);
     sizeBytes += bytes;
     nextOffset = newNextOffset;
-    skipped = true;
+    afterSkippedBytes = true;
   }
 
   /** Adds the batch that follows the last one in the file. */
@@ -115,9 +124,9 @@ public final class SegmentIndexBuilder {
       headerMaxMs = batch.headerMaxMs();
       headerMaxOffset = batch.lastOffset();
     }
-    if (blockCount == 0 || skipped || bytesSinceBlockStart > indexIntervalBytes) {
+    if (blockCount == 0 || afterSkippedBytes || bytesSinceBlockStart > indexIntervalBytes) {
       beginBlock(batch.baseOffset(), (int) (batch.lastOffset() - baseOffset));
-      skipped = false;
+      afterSkippedBytes = false;
     }
     open = open.plus(batch);
     bytesSinceBlockStart += batch.sizeBytes();
@@ -140,8 +149,8 @@ public final class SegmentIndexBuilder {
     timeline = Optional.of(new SegmentTimelineBuilder(records));
   }
 
-  /** Releases the timeline after the segment's view has taken it over. */
-  public void forgetTimeline() {
+  /** Releases the timeline, once the segment's view holds its own reference to it. */
+  public void discardTimeline() {
     timeline = Optional.empty();
   }
 
@@ -197,7 +206,7 @@ public final class SegmentIndexBuilder {
   }
 
   private TimestampHealth healthOf(BatchStats batch) {
-    long behindEarlierBatches =
+    long disorderAcrossBatches =
         batch.timedCount() > 0 && timestamps.maxMs() > batch.minMs()
             ? timestamps.maxMs() - batch.minMs()
             : 0;
@@ -206,7 +215,7 @@ public final class SegmentIndexBuilder {
         batch.recordCount() - batch.timedCount(),
         batch.minMs(),
         batch.maxMs(),
-        Math.max(batch.disorderMs(), behindEarlierBatches));
+        Math.max(batch.disorderMs(), disorderAcrossBatches));
   }
 
   private void addTransactionEvent(TransactionEvent event) {

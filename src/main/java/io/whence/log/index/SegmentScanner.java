@@ -72,8 +72,8 @@ public final class SegmentScanner {
   /**
    * Scans a segment.
    *
-   * @param skipOlderFormats reports messages from before a format upgrade as unreadable offsets. A
-   *     log that ends with such messages still fails with {@code UNSUPPORTED_FORMAT}.
+   * @param skipOlderFormats whether to report v0 and v1 messages as unreadable offsets and
+   *     continue. A log that ends with such messages still fails with {@code UNSUPPORTED_FORMAT}.
    */
   public Result scan(boolean skipOlderFormats) {
     while (builder.sizeBytes() < window.size()) {
@@ -107,8 +107,8 @@ public final class SegmentScanner {
         || batch.baseOffset() == builder.nextOffset()) {
       return fault;
     }
-    // No checksum covers a base offset. One that is too high looks like a compaction gap, but also
-    // overlaps the following batches.
+    // The batch CRC does not cover the base offset. A corrupt base offset that is too high looks
+    // like a compaction gap, but can be detected because the batch then overlaps the next one.
     long baseOffset = batch.baseOffset();
     long lastOffset = batch.lastOffset();
     long end = position + batch.sizeInBytes();

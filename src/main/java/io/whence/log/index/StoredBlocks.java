@@ -8,7 +8,7 @@ import java.io.IOException;
  */
 public final class StoredBlocks implements BlockSource {
   /** Held during a load, so that concurrent readers share it. */
-  private final Object reading = new Object();
+  private final Object loadLock = new Object();
 
   private final IndexFiles files;
   private final int blockCount;
@@ -39,8 +39,8 @@ public final class StoredBlocks implements BlockSource {
     return files;
   }
 
-  Object reading() {
-    return reading;
+  Object loadLock() {
+    return loadLock;
   }
 
   BlockIndex read() {
@@ -49,7 +49,7 @@ public final class StoredBlocks implements BlockSource {
 
   /** Deletes the index files once no reader needs them. */
   public void delete() throws IOException {
-    cache.forget(this);
+    cache.remove(this);
     files.delete();
   }
 }

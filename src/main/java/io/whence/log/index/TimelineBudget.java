@@ -8,15 +8,21 @@ public interface TimelineBudget {
   /** Admits every timeline and reports no events. */
   TimelineBudget UNLIMITED = memoryBytes -> true;
 
-  /** Returns whether a segment that is being opened may load its timeline immediately. */
-  boolean takesAtStart(long memoryBytes);
+  /**
+   * Reserves memory for the timeline of a segment that is being opened, and returns whether the
+   * timeline may be loaded immediately.
+   */
+  boolean tryReserveAtStartup(long memoryBytes);
 
   /** Tries to reserve memory for a timeline that no segment owns and that is never evicted. */
   default boolean reserve(long memoryBytes) {
-    return takesAtStart(memoryBytes);
+    return tryReserveAtStartup(memoryBytes);
   }
 
-  /** Reserves memory for a timeline, or else for its lookup form, and returns the one that fits. */
+  /**
+   * Reserves memory for a timeline and returns it. If it does not fit, tries the smaller {@link
+   * SegmentTimeline#forLookups} version instead. Returns empty if neither fits.
+   */
   default Optional<SegmentTimeline> reserve(SegmentTimeline timeline) {
     if (reserve(timeline.sizeInBytes())) {
       return Optional.of(timeline);

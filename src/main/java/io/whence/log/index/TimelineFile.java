@@ -20,38 +20,42 @@ import java.util.Optional;
  * missing, stale, corrupt or of an unknown version is ignored and rebuilt (I6). Thread safety:
  * thread-safe.
  *
- * <p>Version 1 has no record frames. Its {@link #upgrade} goes into a second file, which leaves the
- * first one usable by the release that wrote it.
+ * <p>Version 1 does not store every record of a segment with out-of-order timestamps. {@link
+ * #upgrade} writes the complete timeline to a second file, which leaves the first one usable by the
+ * release that wrote it.
  *
  * <pre>
  * int32  magic "WHTL"            int32  version 2
  * int32  size of the summary in bytes, from the magic to its checksum
  * int64  fingerprint of the .log file              int32  index.interval.bytes
  * int32  size of the timeline in bytes             int32  CRC-32C of the timeline
- * int64  offset from which on the timeline has all records
- * int64  memory size of the timeline   int64  that of its lookup form; absent in version 1
+ * int64  first offset that the timeline covers
+ * int64  memory size of the timeline   int64  lookup-only size; absent in version 1
  * int32  CRC-32C of the .blockindex file           int32  block count
- * int32  position of the last block; base offset and last offset of its first batch, relative
- * figures and events, see {@link IndexBytes}
- * int32  CRC-32C of all bytes before
+ * int32  position of the last block; relative base and last offsets of its first batch
+ * segment summary and transaction events, see {@link IndexBytes}
+ * int32  CRC-32C of all preceding bytes
  * timeline, see {@link SegmentTimeline#writeTo}
  * </pre>
  */
 public final class TimelineFile {
   public static final String SUFFIX = ".timeline";
 
-  /** Appended to the name of a version 1 file. */
+  /** The suffix that is appended to the name of a version 1 file to name its upgraded copy. */
   public static final String UPGRADED = ".upgraded";
 
   private static final int MAGIC = 0x5748544c;
   private static final int FIRST_VERSION = 1;
   private static final int VERSION = 2;
 
-  /** The fixed fields of version 1. */
+  /** The size of the fixed-length fields in version 1. */
   private static final int FIXED_BYTES =
-      11 * Integer.BYTES + 3 * Long.BYTES + IndexBytes.FIGURES_BYTES;
+      11 * Integer.BYTES + 3 * Long.BYTES + IndexBytes.SEGMENT_SUMMARY_BYTES;
 
-  /** The first read covers nearly every summary, and most files of small segments. */
+  /**
+   * The size of the first read. It covers nearly every summary, and the whole file of most small
+   * segments.
+   */
   private static final int FIRST_READ_BYTES = 16 << 10;
 
   private final Path path;
@@ -63,10 +67,11 @@ public final class TimelineFile {
   }
 
   /** Returns the file of an embedded or replica segment. */
-  public static TimelineFile ofOwn(Path directory, long baseOffset, int indexIntervalBytes) {
+  public static TimelineFile forLocalSegment(
+      Path directory, long baseOffset, int indexIntervalBytes) {
     Path path = SegmentNames.path(directory, baseOffset, SUFFIX);
     return new TimelineFile(
-        path, BlockIndexFile.Key.ofOwn(directory, baseOffset, indexIntervalBytes));
+        path, BlockIndexFile.Key.forLocalSegment(directory, baseOffset, indexIntervalBytes));
   }
 
   Path path() {
@@ -78,8 +83,8 @@ public final class TimelineFile {
    *
    * @param index the segment's index without its blocks
    * @param timelineBytes the size of the timeline in the file
-   * @param timelineStart the offset from which the timeline has all records; the base offset unless
-   *     the log started after it
+   * @param timelineStart the first offset that the timeline covers. It is the base offset unless
+   *     the timeline was trimmed to the log start offset.
    * @param memoryBytes the size of the timeline in memory
    * @param lookupBytes the size of {@link SegmentTimeline#forLookups} in memory
    */
@@ -93,20 +98,20 @@ public final class TimelineFile {
       long memoryBytes,
       long lookupBytes) {
     private boolean describes(SegmentIndex otherIndex, BlocksSummary otherBlocks) {
-      return blocks.equals(otherBlocks) && index.isAbout(otherIndex);
+      return blocks.equals(otherBlocks) && index.hasSameSummary(otherIndex);
     }
   }
 
-  /** The timeline is empty if it was not requested or is corrupt. */
+  /** The contents of a file. The timeline is empty if it was not requested or is corrupt. */
   public record Contents(Summary summary, Optional<SegmentTimeline> timeline) {}
 
   /** Decides from the summary whether to read the timeline too. */
   @FunctionalInterface
-  public interface Choice {
-    boolean isWanted(Summary summary);
+  public interface TimelineFilter {
+    boolean shouldRead(Summary summary);
   }
 
-  /** Writes the file durably. The timeline has all records from {@code timelineStart} on. */
+  /** Writes the file durably. The timeline must cover all records from {@code timelineStart} on. */
   public void write(
       SegmentIndex index, BlocksSummary blocks, SegmentTimeline timeline, long timelineStart)
       throws IOException {
@@ -120,7 +125,7 @@ public final class TimelineFile {
     boolean hasFirstVersion =
         read(summary -> false, false)
             .map(Contents::summary)
-            .filter(found -> found.version() == FIRST_VERSION && found.describes(index, blocks))
+            .filter(stored -> stored.version() == FIRST_VERSION && stored.describes(index, blocks))
             .isPresent();
     (hasFirstVersion ? upgradedFile() : this).write(index, blocks, timeline, index.baseOffset());
   }
@@ -143,18 +148,18 @@ public final class TimelineFile {
     out.putLong(timelineStart).putLong(timeline.sizeInBytes());
     out.putLong(timeline.lookupSizeInBytes());
     blocks.put(out);
-    IndexBytes.putFigures(out, index);
+    IndexBytes.putSummary(out, index);
     IndexBytes.putEvents(out, index);
     out.putInt(IndexBytes.crcOf(out.array(), 0, out.position()));
     return out.array();
   }
 
   /** Reads the file if it has a valid summary of a known version that matches the log. */
-  public Optional<Contents> read(Choice choice) {
-    return read(choice, true);
+  public Optional<Contents> read(TimelineFilter filter) {
+    return read(filter, true);
   }
 
-  private Optional<Contents> read(Choice choice, boolean prefersUpgraded) {
+  private Optional<Contents> read(TimelineFilter filter, boolean prefersUpgraded) {
     try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
       ByteBuffer in = read(file, FIRST_READ_BYTES);
       if (in.remaining() < FIXED_BYTES) {
@@ -167,21 +172,21 @@ public final class TimelineFile {
       Optional<Summary> summary = summary(in, summaryBytes);
       Optional<Contents> upgraded =
           summary
-              .filter(found -> prefersUpgraded && found.version() == FIRST_VERSION)
-              .flatMap(found -> readUpgraded(found, choice));
+              .filter(stored -> prefersUpgraded && stored.version() == FIRST_VERSION)
+              .flatMap(stored -> readUpgraded(stored, filter));
       return summary.isEmpty() || upgraded.isPresent()
           ? upgraded
-          : Optional.of(new Contents(summary.get(), timeline(file, in, summary.get(), choice)));
+          : Optional.of(new Contents(summary.get(), timeline(file, in, summary.get(), filter)));
     } catch (IOException e) {
       return Optional.empty(); // A missing or unreadable file is rebuilt from the log.
     }
   }
 
-  private Optional<Contents> readUpgraded(Summary original, Choice choice) {
-    Choice matches = found -> found.describes(original.index(), original.blocks());
+  private Optional<Contents> readUpgraded(Summary original, TimelineFilter filter) {
+    TimelineFilter matches = stored -> stored.describes(original.index(), original.blocks());
     return upgradedFile()
-        .read(found -> matches.isWanted(found) && choice.isWanted(found), false)
-        .filter(contents -> matches.isWanted(contents.summary()));
+        .read(stored -> matches.shouldRead(stored) && filter.shouldRead(stored), false)
+        .filter(contents -> matches.shouldRead(contents.summary()));
   }
 
   /** Reads up to a number of bytes from the beginning. */
@@ -213,22 +218,22 @@ public final class TimelineFile {
     }
     try {
       in.position(summaryBytes);
-      return Optional.of(fields(version, fields));
+      return Optional.of(readSummaryFields(version, fields));
     } catch (BufferUnderflowException | IllegalArgumentException e) {
-      // A valid checksum over an invalid layout counts as a missing file.
+      // Treat a file with a valid checksum but an invalid layout as missing.
       return Optional.empty();
     }
   }
 
-  private static Summary fields(int version, ByteBuffer fields) {
+  private static Summary readSummaryFields(int version, ByteBuffer fields) {
     int timelineBytes = fields.getInt();
     int timelineCrc = fields.getInt();
     long timelineStart = fields.getLong();
     long memoryBytes = fields.getLong();
     long lookupBytes = version == FIRST_VERSION ? memoryBytes : fields.getLong();
     BlocksSummary blocks = BlocksSummary.get(fields);
-    SegmentIndex figures = IndexBytes.getFigures(fields);
-    SegmentIndex index = figures.withTransactions(IndexBytes.getEvents(fields));
+    SegmentIndex segmentSummary = IndexBytes.getSummary(fields);
+    SegmentIndex index = segmentSummary.withTransactions(IndexBytes.getEvents(fields));
     return new Summary(
         version,
         index,
@@ -245,10 +250,10 @@ public final class TimelineFile {
    * summary.
    */
   private static Optional<SegmentTimeline> timeline(
-      FileChannel file, ByteBuffer in, Summary summary, Choice choice) throws IOException {
+      FileChannel file, ByteBuffer in, Summary summary, TimelineFilter filter) throws IOException {
     int bytes = summary.timelineBytes();
     int start = in.position();
-    if (bytes < 0 || !choice.isWanted(summary)) {
+    if (bytes < 0 || !filter.shouldRead(summary)) {
       return Optional.empty();
     }
     if (in.remaining() >= bytes) {
@@ -257,36 +262,39 @@ public final class TimelineFile {
     if (file.size() < (long) start + bytes) {
       return Optional.empty();
     }
-    ByteBuffer rest = ByteBuffer.allocate(bytes);
-    rest.put(in);
+    ByteBuffer timelineBuffer = ByteBuffer.allocate(bytes);
+    timelineBuffer.put(in);
     int count = 0;
-    while (count >= 0 && rest.hasRemaining()) {
-      count = file.read(rest, (long) start + rest.position());
+    while (count >= 0 && timelineBuffer.hasRemaining()) {
+      count = file.read(timelineBuffer, (long) start + timelineBuffer.position());
     }
-    return rest.hasRemaining() ? Optional.empty() : decode(rest.flip(), summary);
+    return timelineBuffer.hasRemaining()
+        ? Optional.empty()
+        : decode(timelineBuffer.flip(), summary);
   }
 
   /** Returns whether a timeline is consistent with the segment's summary. */
-  private static boolean isOfRecords(SegmentTimeline timeline, Summary summary) {
+  private static boolean matchesSummary(SegmentTimeline timeline, Summary summary) {
     SegmentIndex index = summary.index();
-    TimestampHealth figures = index.timestamps();
+    TimestampHealth timestamps = index.timestamps();
     TimelineHit first = new TimelineHit();
     if (timeline.first(first)
         && (first.offset() < index.baseOffset() || first.offset() >= index.nextOffset())) {
       return false;
     }
     if (summary.timelineStart() > index.baseOffset()) {
-      return timeline.maxMs() <= figures.maxTimestampMs().orElse(-1);
+      return timeline.maxMs() <= timestamps.maxTimestampMs().orElse(-1);
     }
-    return timeline.isEmpty() == (figures.recordCount() == 0)
-        && timeline.maxMs() == figures.maxTimestampMs().orElse(-1);
+    return timeline.isEmpty() == (timestamps.recordCount() == 0)
+        && timeline.maxMs() == timestamps.maxTimestampMs().orElse(-1);
   }
 
   /**
-   * Older files do not list the unused offsets between records with equal timestamps. The record
-   * count usually proves that there are none. Otherwise, the timeline stays incomplete.
+   * Marks a timeline from an older file as complete if that can be proven. Such files do not list
+   * the unused offsets between records with equal timestamps, but the record count usually proves
+   * that there are none. Otherwise, the timeline stays incomplete.
    */
-  private static SegmentTimeline withProvenHoles(SegmentTimeline timeline, Summary summary) {
+  private static SegmentTimeline completeIfProvable(SegmentTimeline timeline, Summary summary) {
     if (timeline.isComplete()) {
       return timeline;
     }
@@ -313,10 +321,10 @@ public final class TimelineFile {
     }
     try {
       return Optional.of(SegmentTimeline.readFrom(bytes))
-          .filter(timeline -> isOfRecords(timeline, summary))
-          .map(timeline -> withProvenHoles(timeline, summary));
+          .filter(timeline -> matchesSummary(timeline, summary))
+          .map(timeline -> completeIfProvable(timeline, summary));
     } catch (BufferUnderflowException | IllegalArgumentException | IndexOutOfBoundsException e) {
-      return Optional.empty(); // An invalid layout counts as a missing timeline.
+      return Optional.empty(); // Treat a timeline with an invalid layout as missing.
     }
   }
 }

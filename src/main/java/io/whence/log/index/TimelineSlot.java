@@ -10,10 +10,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TimelineSlot {
   private volatile @Nullable SegmentTimeline timeline;
-  private volatile boolean wanted;
+  private volatile boolean loadRequested;
 
-  /** A log start to which the timeline cannot be trimmed, because the log is corrupt there. */
-  private volatile long uncuttableOffset = -1;
+  /**
+   * A log start offset to which the timeline cannot be trimmed, because the log is corrupt there.
+   */
+  private volatile long untrimmableOffset = -1;
 
   public TimelineSlot(Optional<SegmentTimeline> timeline) {
     this.timeline = timeline.orElse(null);
@@ -28,31 +30,31 @@ public final class TimelineSlot {
     return loaded == null ? 0 : loaded.sizeInBytes();
   }
 
-  /** Records a miss, so that the lazy preload mode loads the timeline. */
-  public void want() {
-    if (!wanted) {
-      wanted = true;
+  /** Records that a lookup needed the timeline, so that the lazy preload mode loads it. */
+  public void requestLoad() {
+    if (!loadRequested) {
+      loadRequested = true;
     }
   }
 
   public boolean isUncuttable(long logStartOffset) {
-    return uncuttableOffset == logStartOffset;
+    return untrimmableOffset == logStartOffset;
   }
 
   public void setUncuttable(long logStartOffset) {
-    uncuttableOffset = logStartOffset;
+    untrimmableOffset = logStartOffset;
   }
 
-  public boolean isWanted() {
-    return wanted;
+  public boolean isLoadRequested() {
+    return loadRequested;
   }
 
   /** Evicts the timeline and returns whether it was loaded. */
   public boolean drop() {
-    boolean was = timeline != null;
+    boolean wasLoaded = timeline != null;
     timeline = null;
-    wanted = false;
-    return was;
+    loadRequested = false;
+    return wasLoaded;
   }
 
   public void set(Optional<SegmentTimeline> newTimeline) {

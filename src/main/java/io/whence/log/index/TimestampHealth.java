@@ -3,17 +3,19 @@ package io.whence.log.index;
 import java.util.OptionalLong;
 
 /**
- * The timestamps of the data records of a segment or a log. Thread safety: immutable.
+ * Statistics about the timestamps of the data records in a segment or log. Thread safety:
+ * immutable.
  *
- * @param recordCount how many data records there are
- * @param withoutTimestampCount how many of them have no timestamp
- * @param minMs the smallest timestamp; above {@code maxMs} when no record has one
+ * @param recordCount the number of data records
+ * @param withoutTimestampCount the number of data records that have no timestamp
+ * @param minMs the smallest timestamp; greater than {@code maxMs} if no record has one
  * @param maxMs the largest timestamp
- * @param maxDisorderMs the most by which a timestamp trails an earlier record's in its segment
+ * @param maxDisorderMs the largest amount by which a timestamp is below that of an earlier record
+ *     in the same segment
  */
 public record TimestampHealth(
     long recordCount, long withoutTimestampCount, long minMs, long maxMs, long maxDisorderMs) {
-  /** No records. */
+  /** The statistics of an empty log. */
   public static final TimestampHealth NONE =
       new TimestampHealth(0, 0, Long.MAX_VALUE, Long.MIN_VALUE, 0);
 

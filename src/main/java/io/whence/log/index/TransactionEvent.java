@@ -14,11 +14,11 @@ public record TransactionEvent(Kind kind, long producerId, long offset) {
   public enum Kind {
     /** Not part of a transaction. */
     NONE,
-    /** Data of the transaction that the next marker of the same producer ends. */
+    /** A data batch of the transaction that the same producer's next marker ends. */
     DATA,
-    /** The marker that commits. */
+    /** A commit marker. */
     COMMIT,
-    /** The marker that aborts. */
+    /** An abort marker. */
     ABORT
   }
 }

@@ -43,7 +43,7 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
 
   /** Set once the clean shutdown marker is written or the directory lock is released. */
   @GuardedBy("lock")
-  private boolean ended;
+  private boolean writesDisabled;
 
   private DataDirectory(Path path, DirectoryLock processLock) throws IOException {
     this.path = path;
@@ -57,7 +57,7 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
     this.recoveryPoints = new HashMap<>(recoveryPointFile.read());
     this.logStarts = new HashMap<>(logStartFile.read());
     marker.delete();
-    reserve.keep();
+    reserve.ensureReserved();
   }
 
   /**
@@ -108,8 +108,11 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
     return topics;
   }
 
-  /** Durably replaces the topic list with a shorter one, even on a full disk. */
-  public void writeFewerTopics(Iterable<TopicsFile.Entry> entries) throws IOException {
+  /**
+   * Durably replaces the topic list after a topic deletion. Uses the reserved disk space if the
+   * disk is full.
+   */
+  public void writeTopicsAfterDeletion(Iterable<TopicsFile.Entry> entries) throws IOException {
     reserve.write(() -> topics.write(entries));
   }
 
@@ -124,7 +127,7 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
     }
   }
 
-  /** Returns the log start offset that was stored for a partition; 0 for none. */
+  /** Returns the stored log start offset of a partition, or 0 if there is none. */
   public long logStartOffset(TopicPartition partition) {
     synchronized (lock) {
       return logStarts.getOrDefault(partition, 0L);
@@ -134,25 +137,28 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
   @Override
   public void store(TopicPartition partition, long logStartOffset) throws IOException {
     synchronized (lock) {
-      requireNotEnded();
-      Map<TopicPartition, Long> next = new HashMap<>(logStarts);
-      next.put(partition, logStartOffset);
-      reserve.write(() -> logStartFile.write(next));
+      requireWritable();
+      Map<TopicPartition, Long> updated = new HashMap<>(logStarts);
+      updated.put(partition, logStartOffset);
+      reserve.write(() -> logStartFile.write(updated));
       logStarts.put(partition, logStartOffset);
     }
   }
 
-  /** Removes the checkpoints of deleted partitions, so that recreated ones start at 0. */
-  public void forget(Collection<TopicPartition> partitions) throws IOException {
+  /**
+   * Removes the checkpoints of deleted partitions, so that a recreated partition starts at offset
+   * 0.
+   */
+  public void removeCheckpoints(Collection<TopicPartition> partitions) throws IOException {
     synchronized (lock) {
-      requireNotEnded();
+      requireWritable();
       if (logStarts.keySet().removeAll(partitions)) {
-        Map<TopicPartition, Long> next = Map.copyOf(logStarts);
-        reserve.write(() -> logStartFile.write(next));
+        Map<TopicPartition, Long> updated = Map.copyOf(logStarts);
+        reserve.write(() -> logStartFile.write(updated));
       }
       if (recoveryPoints.keySet().removeAll(partitions)) {
-        Map<TopicPartition, Long> next = Map.copyOf(recoveryPoints);
-        reserve.write(() -> recoveryPointFile.write(next));
+        Map<TopicPartition, Long> updated = Map.copyOf(recoveryPoints);
+        reserve.write(() -> recoveryPointFile.write(updated));
       }
     }
   }
@@ -160,24 +166,25 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
   /**
    * Replaces all recovery points.
    *
-   * @param offsets called under the lock, so that it cannot race with {@link #forget}
+   * @param offsets supplies the recovery points. It is called under the lock, so that it cannot
+   *     race with {@link #removeCheckpoints}.
    */
   public void storeRecoveryPoints(Supplier<Map<TopicPartition, Long>> offsets) throws IOException {
     synchronized (lock) {
-      requireNotEnded();
-      Map<TopicPartition, Long> next = offsets.get();
-      recoveryPointFile.write(next);
+      requireWritable();
+      Map<TopicPartition, Long> updated = offsets.get();
+      recoveryPointFile.write(updated);
       recoveryPoints.clear();
-      recoveryPoints.putAll(next);
-      reserve.keep();
+      recoveryPoints.putAll(updated);
+      reserve.ensureReserved();
     }
   }
 
   /** Records a clean shutdown. Later writes fail. */
   public void markClean(Map<TopicPartition, Long> highWatermarks) throws IOException {
     synchronized (lock) {
-      requireNotEnded();
-      ended = true;
+      requireWritable();
+      writesDisabled = true;
       recoveryPointFile.write(highWatermarks);
       highWatermarkFile.write(highWatermarks);
       marker.write();
@@ -185,8 +192,8 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
   }
 
   @GuardedBy("lock")
-  private void requireNotEnded() throws IOException {
-    if (ended) {
+  private void requireWritable() throws IOException {
+    if (writesDisabled) {
       throw new IOException(path + ": the data directory is closed; nothing was written");
     }
   }
@@ -199,7 +206,7 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
         return;
       }
       closed = true;
-      ended = true;
+      writesDisabled = true;
       processLock.close();
     }
   }

@@ -61,7 +61,7 @@ final class EncodedBatch {
   }
 
   /** Assigns the base offset and leader epoch, and returns the encoded bytes. */
-  ByteBuffer place(long baseOffset, int leaderEpoch) {
+  ByteBuffer assignOffsets(long baseOffset, int leaderEpoch) {
     RecordBatchBuilder.assignOffsets(bytes, baseOffset, leaderEpoch);
     return bytes.duplicate();
   }

@@ -8,20 +8,21 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Tracks written appends that are waiting for fsync; all of them share the next flush. An append
- * succeeds only through a flush that began after its write, with no disk failure since that write
- * (I2). Guarded by the log's lock; the callbacks from {@link #takeSettled} run outside it.
+ * Tracks appends that have been written but not yet fsynced, so that they can share the next flush.
+ * An append succeeds only if a flush began after its write and no disk failure has occurred since
+ * that write (I2). Guarded by the log's lock. The callbacks from {@link #takeCompletions} must run
+ * outside that lock.
  */
 final class GroupCommit {
-  private List<Waiting> waiting = new ArrayList<>();
-  private List<Waiting> flushing = new ArrayList<>();
-  private final List<Runnable> settled = new ArrayList<>();
+  private List<PendingAppend> pending = new ArrayList<>();
+  private List<PendingAppend> flushing = new ArrayList<>();
+  private final List<Runnable> completions = new ArrayList<>();
   private boolean running;
 
   /** The number of failed flushes. */
   private int failures;
 
-  private record Waiting(OffsetRange range, CompletableFuture<OffsetRange> done) {}
+  private record PendingAppend(OffsetRange range, CompletableFuture<OffsetRange> future) {}
 
   /**
    * A flush in progress.
@@ -32,11 +33,11 @@ final class GroupCommit {
   record Flush(SegmentView view, int failures) {}
 
   /** Adds a written append. Returns whether the caller must start a flush. */
-  boolean add(OffsetRange range, CompletableFuture<OffsetRange> done) {
-    waiting.add(new Waiting(range, done));
-    boolean first = !running;
+  boolean add(OffsetRange range, CompletableFuture<OffsetRange> future) {
+    pending.add(new PendingAppend(range, future));
+    boolean mustStartFlush = !running;
     running = true;
-    return first;
+    return mustStartFlush;
   }
 
   boolean isRunning() {
@@ -45,17 +46,17 @@ final class GroupCommit {
 
   /** Returns whether another flush is needed; if not, marks flushing as stopped. */
   boolean needsFlush() {
-    running = !waiting.isEmpty();
+    running = !pending.isEmpty();
     return running;
   }
 
-  /** Begins a flush of all pending appends; empty if they have all failed in the meantime. */
+  /** Begins a flush of all pending appends. Returns empty if all of them have already failed. */
   Optional<Flush> begin(SegmentView view) {
-    if (waiting.isEmpty()) {
+    if (pending.isEmpty()) {
       return Optional.empty();
     }
-    flushing = waiting;
-    waiting = new ArrayList<>();
+    flushing = pending;
+    pending = new ArrayList<>();
     return Optional.of(new Flush(view, failures));
   }
 
@@ -67,7 +68,7 @@ final class GroupCommit {
   /** Completes the current flush and returns the number of appends that it covered. */
   int succeed() {
     int count = flushing.size();
-    flushing.forEach(append -> settled.add(() -> append.done().complete(append.range())));
+    flushing.forEach(append -> completions.add(() -> append.future().complete(append.range())));
     flushing = new ArrayList<>();
     return count;
   }
@@ -75,26 +76,28 @@ final class GroupCommit {
   /**
    * Fails all pending and flushing appends and invalidates the current flush.
    *
-   * @param highWatermark appends below it are already durable and succeed
+   * @param highWatermark appends below this offset are already durable and succeed
    */
   void fail(RuntimeException failure, long highWatermark) {
     failures++;
-    flushing.addAll(waiting);
-    waiting = new ArrayList<>();
-    for (Waiting append : flushing) {
+    flushing.addAll(pending);
+    pending = new ArrayList<>();
+    for (PendingAppend append : flushing) {
       boolean durable = append.range().endOffset() <= highWatermark;
-      settled.add(
+      completions.add(
           durable
-              ? () -> append.done().complete(append.range())
-              : () -> append.done().completeExceptionally(failure));
+              ? () -> append.future().complete(append.range())
+              : () -> append.future().completeExceptionally(failure));
     }
     flushing = new ArrayList<>();
   }
 
-  /** Removes and returns the callbacks that complete succeeded or failed appends. */
-  List<Runnable> takeSettled() {
-    List<Runnable> taken = List.copyOf(settled);
-    settled.clear();
-    return taken;
+  /**
+   * Removes and returns the callbacks that complete the futures of succeeded and failed appends.
+   */
+  List<Runnable> takeCompletions() {
+    List<Runnable> callbacks = List.copyOf(completions);
+    completions.clear();
+    return callbacks;
   }
 }

@@ -20,8 +20,11 @@ import java.util.Optional;
  * guarded by the log's lock.
  */
 final class LeaderSegments extends LogSegments {
-  /** Limits the offsets read to trim the active timeline, because appends wait meanwhile. */
-  private static final long MAX_ACTIVE_CUT_OFFSETS = 4096;
+  /**
+   * The most offsets to reread when trimming the active segment's timeline under the log's lock,
+   * which blocks appends.
+   */
+  private static final long MAX_ACTIVE_TRIM_OFFSETS = 4096;
 
   private final List<Damage> damages;
 
@@ -30,25 +33,28 @@ final class LeaderSegments extends LogSegments {
 
   private boolean flushFailed;
 
-  /** Takes over segments that are already durable; {@code damages} is ordered by offset. */
+  /**
+   * Creates the list from segments that are already durable. {@code damages} must be ordered by
+   * offset.
+   */
   LeaderSegments(List<LogSegment> segments, List<Damage> damages, long logStartOffset) {
     super(segments, logStartOffset);
     this.damages = new ArrayList<>(damages);
     sealed().forEach(LogSegment::settle);
     this.durable = active().view();
-    trimToLogStart(Long.MAX_VALUE); // No append is waiting yet.
+    trimToLogStart(Long.MAX_VALUE); // No limit is needed, because no append can be blocked yet.
   }
 
   long highWatermark() {
     return durable.index().nextOffset();
   }
 
-  /** Returns the base offset of the segment after the first {@code count}. */
-  long startAfter(int count) {
-    return segments.get(count).baseOffset();
+  /** Returns the base offset of the segment at an index. */
+  long baseOffsetAt(int index) {
+    return segments.get(index).baseOffset();
   }
 
-  /** Returns all segments by base offset, including data that is not yet fsynced. */
+  /** Returns all segments in offset order, including data that is not yet fsynced. */
   List<SegmentView> writtenViews() {
     return segments.stream().map(LogSegment::view).toList();
   }
@@ -95,71 +101,79 @@ final class LeaderSegments extends LogSegments {
 
   @Override
   public List<LogSegment> raiseStart(long newLogStartOffset) {
-    List<LogSegment> below = super.raiseStart(newLogStartOffset);
+    List<LogSegment> removed = super.raiseStart(newLogStartOffset);
     damages.removeIf(damage -> damage.range().endOffset() <= newLogStartOffset);
     if (segments.size() == 1) {
-      trimToLogStart(MAX_ACTIVE_CUT_OFFSETS); // Sealed segments are trimmed outside the lock.
+      trimToLogStart(MAX_ACTIVE_TRIM_OFFSETS); // Sealed segments are trimmed outside the lock.
     }
-    return below;
+    return removed;
   }
 
   private void trimToLogStart(long maxOffsets) {
-    LogSegment head = segments.get(0);
-    if (logStartOffset > head.baseOffset()) {
-      LogStartTrim.of(head.view(), logStartOffset, maxOffsets)
-          .ifPresent(rest -> setHeadTimeline(head, rest));
+    LogSegment firstSegment = segments.get(0);
+    if (logStartOffset > firstSegment.baseOffset()) {
+      LogStartTrim.of(firstSegment.view(), logStartOffset, maxOffsets)
+          .ifPresent(trimmedTimeline -> setFirstTimeline(firstSegment, trimmedTimeline));
     }
   }
 
-  private void setHeadTimeline(LogSegment head, SegmentTimeline rest) {
-    head.setTimeline(rest, logStartOffset);
+  private void setFirstTimeline(LogSegment firstSegment, SegmentTimeline trimmedTimeline) {
+    firstSegment.setTimeline(trimmedTimeline, logStartOffset);
     invalidateTable();
-    if (head == active()) {
-      boolean allDurable = durable.index().nextOffset() == head.nextOffset();
+    if (firstSegment == active()) {
+      boolean allDurable = durable.index().nextOffset() == firstSegment.nextOffset();
       durable =
           allDurable
-              ? head.view()
-              // No timeline until the next flush: the new one also covers unflushed records.
+              ? firstSegment.view()
+              // Publish no timeline until the next flush, because the trimmed timeline also covers
+              // unflushed records.
               : new SegmentView(durable.file(), durable.index(), Optional.empty());
     }
   }
 
   /**
-   * Trims the active segment's timeline to the log start.
+   * Trims the active segment's timeline to the log start offset.
    *
-   * @param hidden the records between the log start and {@code knownFrom}
-   * @return false if the start of the log changed concurrently; a later call retries
+   * @param snapshotLogStartOffset the log start offset at the time when the records were reread
+   * @param rereadRecords the records between the log start offset and {@code knownFrom}
+   * @return false if the log start offset or the timeline changed concurrently; a later call
+   *     retries
    */
-  boolean cutGrowingHead(long seenLogStartOffset, long knownFrom, SegmentTimeline hidden) {
-    LogSegment head = segments.get(0);
-    SegmentTimeline grown = head.view().timeline().orElse(SegmentTimeline.EMPTY);
-    boolean isSame =
-        head == active()
-            && logStartOffset == seenLogStartOffset
-            && grown.knownFrom(seenLogStartOffset) == knownFrom;
-    if (isSame) {
-      setHeadTimeline(head, grown.startingAt(seenLogStartOffset, knownFrom, hidden));
+  boolean trimActiveTimeline(
+      long snapshotLogStartOffset, long knownFrom, SegmentTimeline rereadRecords) {
+    LogSegment firstSegment = segments.get(0);
+    SegmentTimeline currentTimeline = firstSegment.view().timeline().orElse(SegmentTimeline.EMPTY);
+    boolean isUnchanged =
+        firstSegment == active()
+            && logStartOffset == snapshotLogStartOffset
+            && currentTimeline.knownFrom(snapshotLogStartOffset) == knownFrom;
+    if (isUnchanged) {
+      setFirstTimeline(
+          firstSegment,
+          currentTimeline.startingAt(snapshotLogStartOffset, knownFrom, rereadRecords));
     }
-    return isSame;
+    return isUnchanged;
   }
 
   /**
-   * Trims the timeline of the first sealed segment to the log start.
+   * Replaces the timeline of the first sealed segment with a trimmed one.
    *
-   * @param rest the timeline of {@code seen} from the log start on
-   * @return false if the segment or the log start changed concurrently
+   * @param snapshotView the segment at the time when the trimmed timeline was computed
+   * @param trimmedTimeline the timeline of that segment from the log start offset on
+   * @return false if the segment or the log start offset changed concurrently
    */
-  boolean replaceHead(SegmentView seen, long seenLogStartOffset, SegmentTimeline rest) {
-    LogSegment head = segments.get(0);
-    boolean isSame =
-        head != active()
-            && logStartOffset == seenLogStartOffset
-            && head.view().slot() == seen.slot()
-            && seen.timeline().isPresent(); // Otherwise it was evicted.
-    if (isSame) {
-      setHeadTimeline(head, rest);
+  boolean replaceSealedTimeline(
+      SegmentView snapshotView, long snapshotLogStartOffset, SegmentTimeline trimmedTimeline) {
+    LogSegment firstSegment = segments.get(0);
+    boolean isUnchanged =
+        firstSegment != active()
+            && logStartOffset == snapshotLogStartOffset
+            && firstSegment.view().slot() == snapshotView.slot()
+            && snapshotView.timeline().isPresent(); // An absent timeline was evicted meanwhile.
+    if (isUnchanged) {
+      setFirstTimeline(firstSegment, trimmedTimeline);
     }
-    return isSame;
+    return isUnchanged;
   }
 
   /**

@@ -18,13 +18,13 @@ import java.util.List;
  * it in under the lock. Thread safety: thread-safe; one compaction at a time.
  */
 final class LogCompactor {
-  /** Held while a compaction runs; taken before the lock of the log, never after. */
-  private final Object running = new Object();
+  /** Held while a compaction runs. Acquire it before the log's lock, never after. */
+  private final Object compactionLock = new Object();
 
   private final Object lock;
   private final LogContext context;
 
-  /** Used only while holding {@code running}. */
+  /** Used only while holding {@code compactionLock}. */
   private final SegmentCleaner cleaner;
 
   @GuardedBy("lock")
@@ -41,9 +41,9 @@ final class LogCompactor {
     this.writer = writer;
   }
 
-  /** Compacts; see {@link PartitionLog#compact}. */
+  /** Implements {@link PartitionLog#compact}. */
   long compact(RecordKeeper keeper) throws IOException {
-    synchronized (running) {
+    synchronized (compactionLock) {
       requireNotStopped();
       cleaner.requireFinished();
       return SegmentCleaner.compact(
@@ -59,8 +59,9 @@ final class LogCompactor {
   /** Cancels the running compaction, waits for it to end and rejects new ones. */
   void stop() {
     stopped = true;
-    synchronized (running) {
-      // The compaction's files are now deleted or installed, so the directory can be reopened.
+    synchronized (compactionLock) {
+      // Acquiring the lock waits for the compaction to delete or install its files. The directory
+      // can then be reopened safely.
     }
   }
 
@@ -89,14 +90,15 @@ final class LogCompactor {
   private long rewrite(CompactionGroup group) throws IOException {
     CleanedSegment cleaned = cleaner.write(group, this::requireNotStopped);
     synchronized (lock) {
-      LogSegments locked = segments;
+      LogSegments lockedSegments = segments;
       LogSegment replacement = cleaned.asSegment(context.nowMs());
       Runnable install =
           () -> {
-            locked.replace(group.segments(), replacement);
+            lockedSegments.replace(group.segments(), replacement);
             writer.publish();
           };
-      boolean swapped = cleaner.swap(locked, group, cleaned, replacement, install, writer::publish);
+      boolean swapped =
+          cleaner.swap(lockedSegments, group, cleaned, replacement, install, writer::publish);
       return swapped ? group.droppedCount() : 0;
     }
   }

@@ -36,7 +36,7 @@ final class LogWriter {
   private final GroupCommit commits = new GroupCommit();
 
   @GuardedBy("lock")
-  private @Nullable ErrorReason stopped;
+  private @Nullable ErrorReason stopReason;
 
   private final LogWatchers watchers = new LogWatchers();
   private volatile LogSnapshot snapshot;
@@ -56,17 +56,17 @@ final class LogWriter {
     return watchers;
   }
 
-  /** Completes {@code done} after fsync; see {@link PartitionLog#append(AppendBatch, long)}. */
+  /** Completes {@code future} after fsync; see {@link PartitionLog#append(AppendBatch, long)}. */
   void append(
-      AppendBatch batch, OptionalLong expectedBaseOffset, CompletableFuture<OffsetRange> done) {
+      AppendBatch batch, OptionalLong expectedBaseOffset, CompletableFuture<OffsetRange> future) {
     try {
       long nowMs = context.nowMs();
       EncodedBatch encoded = EncodedBatch.of(batch, context.config(), nowMs);
-      if (write(encoded, expectedBaseOffset, nowMs, done)) {
+      if (write(encoded, expectedBaseOffset, nowMs, future)) {
         startFlushing();
       }
     } catch (WhenceException e) {
-      done.completeExceptionally(e);
+      future.completeExceptionally(e);
     } finally {
       notifyCompleted();
     }
@@ -77,21 +77,21 @@ final class LogWriter {
       EncodedBatch encoded,
       OptionalLong expectedBaseOffset,
       long nowMs,
-      CompletableFuture<OffsetRange> done) {
+      CompletableFuture<OffsetRange> future) {
     synchronized (lock) {
       requireOpen();
       try {
         // Truncate first, so that batches from a failed flush do not count toward the next offset.
         segments.truncateFailedTail();
-        requireNext(expectedBaseOffset);
+        requireExpectedOffset(expectedBaseOffset);
         BatchStats stats = encoded.stats(segments.active().nextOffset());
         if (segments.active().isFullFor(stats, context.config(), nowMs)) {
           roll();
         }
         segments
             .active()
-            .append(encoded.place(stats.baseOffset(), PartitionLog.LEADER_EPOCH), stats);
-        return commits.add(new OffsetRange(stats.baseOffset(), stats.lastOffset() + 1), done);
+            .append(encoded.assignOffsets(stats.baseOffset(), PartitionLog.LEADER_EPOCH), stats);
+        return commits.add(new OffsetRange(stats.baseOffset(), stats.lastOffset() + 1), future);
       } catch (IOException e) {
         throw StorageFailures.ofWrite(e, segments.active().file().path());
       }
@@ -99,7 +99,7 @@ final class LogWriter {
   }
 
   @GuardedBy("lock")
-  private void requireNext(OptionalLong expectedBaseOffset) {
+  private void requireExpectedOffset(OptionalLong expectedBaseOffset) {
     long nextOffset = segments.active().nextOffset();
     if (expectedBaseOffset.isPresent() && expectedBaseOffset.getAsLong() != nextOffset) {
       throw WhenceException.of(
@@ -136,11 +136,11 @@ final class LogWriter {
 
   private boolean needsFlush() {
     synchronized (lock) {
-      boolean more = commits.needsFlush();
-      if (!more) {
+      boolean hasPendingAppends = commits.needsFlush();
+      if (!hasPendingAppends) {
         lock.notifyAll();
       }
-      return more;
+      return hasPendingAppends;
     }
   }
 
@@ -178,7 +178,10 @@ final class LogWriter {
     }
   }
 
-  /** Fails the pending appends and truncates them, now or before the next append. */
+  /**
+   * Fails the pending appends and truncates their batches. If the truncation fails, it is retried
+   * before the next append.
+   */
   @GuardedBy("lock")
   private void failPending(Exception cause) {
     WhenceException failure = StorageFailures.ofWrite(cause, segments.active().file().path());
@@ -230,14 +233,14 @@ final class LogWriter {
 
   boolean isStopped() {
     synchronized (lock) {
-      return stopped != null;
+      return stopReason != null;
     }
   }
 
   /** Rejects new appends with {@code reason} and waits for the pending ones. */
   void stop(ErrorReason reason) throws IOException {
     synchronized (lock) {
-      stopped = reason;
+      stopReason = reason;
       awaitFlushes();
     }
   }
@@ -267,8 +270,8 @@ final class LogWriter {
 
   void requireOpen() {
     synchronized (lock) {
-      if (stopped != null) {
-        throw context.closedError(stopped);
+      if (stopReason != null) {
+        throw context.closedError(stopReason);
       }
     }
   }
@@ -280,13 +283,16 @@ final class LogWriter {
     }
   }
 
-  /** Completes appends and notifies watchers outside the lock, since they run arbitrary code. */
+  /**
+   * Completes append futures and notifies watchers. Must be called outside the lock, because both
+   * run arbitrary code.
+   */
   void notifyCompleted() {
-    List<Runnable> settled;
+    List<Runnable> completions;
     synchronized (lock) {
-      settled = commits.takeSettled();
+      completions = commits.takeCompletions();
     }
-    settled.forEach(Runnable::run);
+    completions.forEach(Runnable::run);
     watchers.notifyReached(snapshot);
   }
 }

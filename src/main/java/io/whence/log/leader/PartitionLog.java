@@ -88,14 +88,15 @@ public final class PartitionLog {
   }
 
   private CompletionStage<OffsetRange> append(AppendBatch batch, OptionalLong expectedBaseOffset) {
-    CompletableFuture<OffsetRange> done = new CompletableFuture<>();
-    writer.append(batch, expectedBaseOffset, done);
-    return done;
+    CompletableFuture<OffsetRange> future = new CompletableFuture<>();
+    writer.append(batch, expectedBaseOffset, future);
+    return future;
   }
 
   /**
-   * Registers a listener for newly published records that may be at or after {@code targetMs}, and
-   * for {@link #abandon}. Take the {@link #snapshot} after registering to avoid missing records.
+   * Registers a listener that runs when newly published records may be at or after {@code
+   * targetMs}, and when the log is {@linkplain #abandon abandoned}. Take the {@link #snapshot}
+   * after registering, to avoid missing records.
    *
    * @param onRecords runs on a log thread, outside the lock; must not block
    */
@@ -160,14 +161,19 @@ public final class PartitionLog {
           writer.roll();
         }
         raiseStart(
-            segments.startAfter(count), "retention", (p, offset) -> storeIfPossible(offset, store));
+            segments.baseOffsetAt(count),
+            "retention",
+            (p, offset) -> storeIfPossible(offset, store));
       }
     } finally {
       writer.notifyCompleted();
     }
   }
 
-  /** If this fails, deleted segments may reappear after a crash and are deleted again. */
+  /**
+   * Stores the log start offset and only warns on failure. Deleted segments may then reappear after
+   * a crash, and retention deletes them again.
+   */
   private void storeIfPossible(long offset, LogStartStore store) {
     try {
       store.store(context.partition(), offset);
@@ -184,10 +190,10 @@ public final class PartitionLog {
       return;
     }
     store.store(context.partition(), newLogStartOffset);
-    List<LogSegment> below = segments.raiseStart(newLogStartOffset);
+    List<LogSegment> removed = segments.raiseStart(newLogStartOffset);
     writer.publish();
     context.events().trimmed(context.partition(), newLogStartOffset, reason);
-    for (LogSegment segment : below) {
+    for (LogSegment segment : removed) {
       try {
         context.deleteLater(segment);
       } catch (IOException e) {
@@ -215,41 +221,47 @@ public final class PartitionLog {
   }
 
   /**
-   * Trims the first timeline to the log start if it is loaded. Reads outside the lock and does
-   * nothing if the log start changes concurrently.
+   * Trims the first segment's timeline to the log start offset, if that timeline is loaded. Reads
+   * the log outside the lock, and does nothing if the log start offset changes concurrently.
    */
   public void trimLoadedTimeline() {
-    LogSnapshot seen = snapshot();
-    Optional<SegmentView> head = LogStartTrim.due(seen);
-    if (head.isEmpty()) {
+    LogSnapshot current = snapshot();
+    Optional<SegmentView> firstSegment = LogStartTrim.due(current);
+    if (firstSegment.isEmpty()) {
       return;
     }
-    if (head.get().equals(seen.segment(seen.segmentCount() - 1))) {
-      cutGrowingHead(head.get(), seen.logStartOffset());
+    if (firstSegment.get().equals(current.segment(current.segmentCount() - 1))) {
+      trimActiveTimeline(firstSegment.get(), current.logStartOffset());
     } else {
-      LogStartTrim.of(head.get(), seen.logStartOffset(), Long.MAX_VALUE)
+      LogStartTrim.of(firstSegment.get(), current.logStartOffset(), Long.MAX_VALUE)
           .map(SegmentTimeline::compacted)
-          .ifPresent(rest -> replaceHead(seen, head.get(), rest));
+          .ifPresent(
+              trimmedTimeline ->
+                  replaceSealedTimeline(current, firstSegment.get(), trimmedTimeline));
     }
   }
 
-  private void cutGrowingHead(SegmentView head, long logStartOffset) {
-    long knownFrom = head.timeline().orElse(SegmentTimeline.EMPTY).knownFrom(logStartOffset);
-    LogStartTrim.hidden(head, logStartOffset, knownFrom)
+  private void trimActiveTimeline(SegmentView firstSegment, long logStartOffset) {
+    long knownFrom =
+        firstSegment.timeline().orElse(SegmentTimeline.EMPTY).knownFrom(logStartOffset);
+    LogStartTrim.rereadRecords(firstSegment, logStartOffset, knownFrom)
         .ifPresent(
-            hidden -> {
+            rereadRecords -> {
               synchronized (lock) {
                 if (!writer.isStopped()
-                    && segments.cutGrowingHead(logStartOffset, knownFrom, hidden)) {
+                    && segments.trimActiveTimeline(logStartOffset, knownFrom, rereadRecords)) {
                   writer.publish();
                 }
               }
             });
   }
 
-  private void replaceHead(LogSnapshot seen, SegmentView head, SegmentTimeline rest) {
+  private void replaceSealedTimeline(
+      LogSnapshot current, SegmentView firstSegment, SegmentTimeline trimmedTimeline) {
     synchronized (lock) {
-      if (!writer.isStopped() && segments.replaceHead(head, seen.logStartOffset(), rest)) {
+      if (!writer.isStopped()
+          && segments.replaceSealedTimeline(
+              firstSegment, current.logStartOffset(), trimmedTimeline)) {
         writer.publish();
       }
     }
@@ -281,8 +293,8 @@ public final class PartitionLog {
   private void writeEpoch() throws IOException {
     LeaderEpochCheckpoint epochs =
         new LeaderEpochCheckpoint(context.directory().resolve(LeaderEpochCheckpoint.FILE_NAME));
-    if (segments.highWatermark() > segments.startAfter(0) && epochs.read().isEmpty()) {
-      epochs.write(List.of(new EpochEntry(LEADER_EPOCH, segments.startAfter(0))));
+    if (segments.highWatermark() > segments.baseOffsetAt(0) && epochs.read().isEmpty()) {
+      epochs.write(List.of(new EpochEntry(LEADER_EPOCH, segments.baseOffsetAt(0))));
     }
   }
 

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PartitionLogLoader {
   /** Suffixes of files that recovery deletes. */
-  private static final List<String> LEFTOVERS =
+  private static final List<String> LEFTOVER_SUFFIXES =
       List.of(SegmentNames.DELETED, SegmentNames.CLEANED, AtomicFile.TEMPORARY_SUFFIX);
 
   private final LogContext context;
@@ -43,10 +43,13 @@ public final class PartitionLogLoader {
   private final List<Damage> damages = new ArrayList<>();
 
   /** The most recently loaded segment, which is active unless another follows. */
-  private Optional<Unfinished> unfinished = Optional.empty();
+  private Optional<UncheckedSegment> lastLoaded = Optional.empty();
 
-  /** A loaded segment and the exclusive offset it must reach if another segment follows. */
-  private record Unfinished(LoadedSegment loaded, long acknowledgedEnd) {}
+  /**
+   * A loaded segment whose tail has not been checked yet. If another segment follows, this one must
+   * extend to {@code acknowledgedEnd} (exclusive).
+   */
+  private record UncheckedSegment(LoadedSegment loaded, long acknowledgedEnd) {}
 
   private PartitionLogLoader(LogContext context, long recoveryPoint) {
     this.context = context;
@@ -57,7 +60,7 @@ public final class PartitionLogLoader {
    * Opens a log, or creates one if the directory is empty.
    *
    * @param recoveryPoint all offsets below it are known to have been acknowledged
-   * @param logStartOffset the checkpointed log start offset; 0 for none
+   * @param logStartOffset the checkpointed log start offset, or 0 if there is none
    */
   public static PartitionLog open(
       Path directory,
@@ -74,13 +77,13 @@ public final class PartitionLogLoader {
 
   private LeaderSegments load(long storedStartOffset) throws IOException {
     TreeMap<Long, Path> logs =
-        PartitionFiles.cleanAndListLogs(context.directory(), LEFTOVERS, context::warn);
+        PartitionFiles.cleanAndListLogs(context.directory(), LEFTOVER_SUFFIXES, context::warn);
     PartitionFiles.finishTrim(context.directory(), logs, storedStartOffset);
     for (long baseOffset : List.copyOf(logs.keySet())) {
       loadSegment(baseOffset, logs, storedStartOffset);
     }
-    if (unfinished.isPresent()) {
-      finish(unfinished.get().loaded(), recoveryPoint, storedStartOffset);
+    if (lastLoaded.isPresent()) {
+      recoverTail(lastLoaded.get().loaded(), recoveryPoint, storedStartOffset);
     }
     long firstOffset = segments.isEmpty() ? 0 : segments.get(0).baseOffset();
     long logStartOffset = Math.max(storedStartOffset, firstOffset);
@@ -109,16 +112,17 @@ public final class PartitionLogLoader {
             nextBase == null ? Long.MAX_VALUE : nextBase,
             new LoadedSegment.StoredOffsets(recoveryPoint, logStartOffset),
             context);
-    if (unfinished.isPresent()) {
-      finishSealed(unfinished.get(), logStartOffset);
+    if (lastLoaded.isPresent()) {
+      recoverSealed(lastLoaded.get(), logStartOffset);
     }
-    unfinished = Optional.of(new Unfinished(loaded, nextBase == null ? recoveryPoint : nextBase));
+    lastLoaded =
+        Optional.of(new UncheckedSegment(loaded, nextBase == null ? recoveryPoint : nextBase));
     segments.add(loaded.segment());
     loaded.warnings().forEach(context::warn);
   }
 
-  private void finishSealed(Unfinished sealed, long logStartOffset) throws IOException {
-    finish(sealed.loaded(), sealed.acknowledgedEnd(), logStartOffset);
+  private void recoverSealed(UncheckedSegment sealed, long logStartOffset) throws IOException {
+    recoverTail(sealed.loaded(), sealed.acknowledgedEnd(), logStartOffset);
     LogSegment segment = sealed.loaded().segment();
     segment.settle();
     repairIndexes(segment);
@@ -127,7 +131,10 @@ public final class PartitionLogLoader {
     }
   }
 
-  /** Skips empty segments other than the last, because they may overlap. */
+  /**
+   * Returns the base offset of the next segment, or null if there is none. Skips empty segments
+   * other than the last one, because they may overlap the current segment.
+   */
   private static @Nullable Long nextBase(long baseOffset, NavigableMap<Long, Path> logs)
       throws IOException {
     Long next = logs.higherKey(baseOffset);
@@ -139,7 +146,10 @@ public final class PartitionLogLoader {
     return next;
   }
 
-  /** An empty overlapping segment is left by a failed roll. */
+  /**
+   * Deletes an empty segment that overlaps the previous one, which a failed roll can leave behind.
+   * Fails if the overlapping segment has data.
+   */
   private void removeOverlap(Path path, long baseOffset, long end) throws IOException {
     if (Files.size(path) > 0) {
       throw new CorruptFileException(
@@ -154,12 +164,12 @@ public final class PartitionLogLoader {
   }
 
   /** Truncates a torn tail, or reports corruption if it is below {@code acknowledgedEnd}. */
-  private void finish(LoadedSegment loaded, long acknowledgedEnd, long logStartOffset)
+  private void recoverTail(LoadedSegment loaded, long acknowledgedEnd, long logStartOffset)
       throws IOException {
     LogSegment segment = loaded.segment();
     damages.addAll(loaded.damages());
     if (acknowledgedEnd > Math.max(segment.nextOffset(), logStartOffset)) {
-      damages.add(missing(loaded, acknowledgedEnd));
+      damages.add(missingTail(loaded, acknowledgedEnd));
     } else if (loaded.tail().isPresent()) {
       context.warn("truncating an incomplete write left by a crash: " + loaded.tail().get());
       segment.file().truncateTo(segment.sizeBytes());
@@ -170,7 +180,7 @@ public final class PartitionLogLoader {
     }
   }
 
-  private static Damage missing(LoadedSegment loaded, long acknowledgedEnd) {
+  private static Damage missingTail(LoadedSegment loaded, long acknowledgedEnd) {
     LogSegment segment = loaded.segment();
     OffsetRange range = new OffsetRange(segment.nextOffset(), acknowledgedEnd);
     return loaded
@@ -190,8 +200,9 @@ public final class PartitionLogLoader {
     try {
       if (segment.nextOffset() > recoveryPoint || segment.bytesSinceCheckpoint() > 0) {
         // Segments below the recovery point were sealed before any crash.
-        for (Path wrong : KafkaIndexFiles.repair(context.directory(), segment.view().index())) {
-          context.warn("rebuilt an invalid index from the log: " + wrong);
+        for (Path invalidIndex :
+            KafkaIndexFiles.repair(context.directory(), segment.view().index())) {
+          context.warn("rebuilt an invalid index from the log: " + invalidIndex);
         }
       }
       if (segment.bytesSinceCheckpoint() > 0) {
@@ -234,7 +245,7 @@ public final class PartitionLogLoader {
             List.of(new EpochEntry(PartitionLog.LEADER_EPOCH, segments.get(0).baseOffset())));
       }
     } catch (IOException e) {
-      // The disk may be full. Lookups do not need the epoch, and close retries.
+      // The disk may be full. Lookups do not need the epoch, and closing the log retries the write.
       context.warn("could not write the leader epoch: " + e);
     }
   }

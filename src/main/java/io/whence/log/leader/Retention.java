@@ -12,8 +12,9 @@ import io.whence.model.IsolationLevel;
 import java.util.List;
 
 /**
- * Applies Kafka's time and size retention: oldest first, up to the first retained segment, and
- * never an empty last segment. Age is the largest record timestamp, never the file time. Thread
+ * Applies Kafka's time-based and size-based retention. Segments are deleted oldest first, stopping
+ * at the first segment that must be retained. An empty last segment is never deleted. A segment's
+ * age is based on its largest record timestamp, never on the file's modification time. Thread
  * safety: immutable.
  */
 final class Retention {
@@ -59,7 +60,7 @@ final class Retention {
   private boolean isExpired(SegmentView segment, long limit) {
     TimestampHealth times = segment.index().timestamps();
     if (times.maxTimestampMs().isEmpty()) {
-      return false; // Its age is unknown.
+      return false; // The age of a segment without timestamps is unknown.
     }
     long newestMs = times.maxMs();
     if (newestMs > nowMs) {
@@ -74,7 +75,10 @@ final class Retention {
     return nowMs - newestMs > limit;
   }
 
-  /** Returns the largest timestamp not in the future, or the smallest if all are. */
+  /**
+   * Returns the segment's largest timestamp that is not in the future. If all timestamps are in the
+   * future, returns the smallest one.
+   */
   private long newestUpToNow(SegmentView segment) {
     LogSnapshot log =
         new LogSnapshot(
@@ -85,8 +89,8 @@ final class Retention {
             List.of());
     BlockCursor blocks = log.blocks(IsolationLevel.READ_UNCOMMITTED, Cancellation.NONE);
     long[] newestMs = {segment.index().timestamps().minMs()};
-    boolean more = blocks.moveToStart();
-    while (more && newestMs[0] < nowMs && blocks.seekForward(newestMs[0] + 1)) {
+    boolean hasBlock = blocks.moveToStart();
+    while (hasBlock && newestMs[0] < nowMs && blocks.seekForward(newestMs[0] + 1)) {
       blocks.readRecords(
           (batch, record) -> {
             if (record.timestampMs() <= nowMs) {
@@ -94,7 +98,7 @@ final class Retention {
             }
             return true;
           });
-      more = blocks.moveToNext();
+      hasBlock = blocks.moveToNext();
     }
     return newestMs[0];
   }

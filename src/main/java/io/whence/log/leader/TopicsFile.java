@@ -48,7 +48,7 @@ public final class TopicsFile {
     }
   }
 
-  /** Does no I/O. */
+  /** Creates a handle without accessing the file. */
   public TopicsFile(Path directory) {
     file = new AtomicFile(directory.resolve(FILE_NAME));
   }
@@ -120,7 +120,7 @@ public final class TopicsFile {
       config.put(setting.substring(0, equals), setting.substring(equals + 1));
     }
     try {
-      return LogConfig.of(config).given();
+      return LogConfig.of(config).overrides();
     } catch (WhenceException e) {
       throw line.corrupt("valid topic settings", "'" + line.text(3) + "': " + e.getMessage());
     }

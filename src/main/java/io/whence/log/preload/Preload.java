@@ -29,13 +29,15 @@ import java.util.concurrent.atomic.AtomicLong;
  * safety: thread-safe.
  */
 public final class Preload implements TimelineBudget {
-  /** The most progress reports during startup. */
+  /** The maximum number of progress reports during startup. */
   private static final int PROGRESS_STEPS = 20;
 
-  /** A pass ends after this many loads, because the logs have grown meanwhile. */
+  /**
+   * A pass ends after this many loads, so that the next pass can plan with the current log sizes.
+   */
   private static final int LOADS_PER_PASS = 100;
 
-  /** The passes to skip before retrying a load after a transient failure. */
+  /** The number of passes to skip before retrying a load after a transient failure. */
   private static final int BACKOFF_PASSES = 5;
 
   /** Held during a pass. It is acquired before any other lock, and never by readers. */
@@ -45,10 +47,13 @@ public final class Preload implements TimelineBudget {
   private final PreloadEvents events;
   private final List<PreloadSource> sources = new CopyOnWriteArrayList<>();
 
-  /** The size of the timelines that were read while their segments opened. */
+  /** The total size of the timelines that were loaded while their segments were being opened. */
   private final AtomicLong readAtStartBytes = new AtomicLong();
 
-  /** The size of the timelines that belong to no segment. */
+  /**
+   * The total size of the timelines that no segment owns, such as the read committed timelines of
+   * archives.
+   */
   private final AtomicLong reservedBytes = new AtomicLong();
 
   private final AtomicLong passCount = new AtomicLong();
@@ -74,28 +79,31 @@ public final class Preload implements TimelineBudget {
 
   @Override
   public Optional<String> warning() {
-    PreloadStatus now = status;
-    int unloaded = options.mode() == PreloadOptions.Mode.LAZY ? 0 : now.unloadedCount();
-    if (!now.settled() || unloaded + now.lookupOnlyCount() == 0) {
+    PreloadStatus current = status;
+    int unloaded = options.mode() == PreloadOptions.Mode.LAZY ? 0 : current.unloadedCount();
+    if (!current.settled() || unloaded + current.lookupOnlyCount() == 0) {
       return Optional.empty();
     }
     return Optional.of(
-        (unloaded > 0 ? unloaded : now.lookupOnlyCount())
+        (unloaded > 0 ? unloaded : current.lookupOnlyCount())
             + " of "
-            + (now.loadedCount() + now.unloadedCount())
+            + (current.loadedCount() + current.unloadedCount())
             + " segments across all sources are "
             + (unloaded > 0
                 ? "not in memory, so lookups in them read from disk; "
                 : "in memory only for timestamp lookups, so other queries read from disk; ")
-            + now.loadedBytes()
+            + current.loadedBytes()
             + " bytes of whence.preload.memory="
-            + now.budgetBytes()
+            + current.budgetBytes()
             + " are used. Raise the limit if it is exhausted");
   }
 
-  /** Admits segments in opening order; the next pass restores the newest-first order. */
+  /**
+   * Admits timelines in the order in which their segments are opened. The next pass evicts and
+   * loads timelines so that the newest ones are in memory.
+   */
   @Override
-  public boolean takesAtStart(long memoryBytes) {
+  public boolean tryReserveAtStartup(long memoryBytes) {
     if (options.mode() != PreloadOptions.Mode.ALL) {
       return false;
     }
@@ -108,11 +116,11 @@ public final class Preload implements TimelineBudget {
 
   @Override
   public boolean reserve(long memoryBytes) {
-    boolean taken = takesAtStart(memoryBytes);
-    if (taken) {
+    boolean admitted = tryReserveAtStartup(memoryBytes);
+    if (admitted) {
       reservedBytes.addAndGet(memoryBytes);
     }
-    return taken;
+    return admitted;
   }
 
   /** Adds a source after all its logs have opened. */
@@ -125,7 +133,7 @@ public final class Preload implements TimelineBudget {
     synchronized (passLock) {
       PreloadPlan plan = plan(nowMs);
       evict(plan);
-      new Start(plan.awaited(options, nowMs)).run(loader, threads);
+      new StartupLoad(plan.awaited(options, nowMs)).run(loader, threads);
       publishStatus(plan(nowMs), true);
     }
   }
@@ -134,41 +142,43 @@ public final class Preload implements TimelineBudget {
     return PreloadPlan.of(sources, options, reservedBytes.get(), nowMs);
   }
 
-  /** The loads that startup waits for. */
-  private final class Start {
+  /** Loads the timelines that startup waits for, on several threads, and reports progress. */
+  private final class StartupLoad {
     private final List<Candidate> awaited;
-    private final AtomicInteger next = new AtomicInteger();
-    private final AtomicInteger done = new AtomicInteger();
+    private final AtomicInteger nextIndex = new AtomicInteger();
+    private final AtomicInteger finishedCount = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
-    private final Map<String, AtomicInteger> doneBySource = new ConcurrentHashMap<>();
+    private final Map<String, AtomicInteger> finishedBySource = new ConcurrentHashMap<>();
     private final Map<String, Integer> awaitedBySource = new HashMap<>();
 
-    Start(List<Candidate> awaited) {
+    StartupLoad(List<Candidate> awaited) {
       this.awaited = awaited;
       for (Candidate candidate : awaited) {
         awaitedBySource.merge(candidate.source(), 1, Integer::sum);
-        doneBySource.putIfAbsent(candidate.source(), new AtomicInteger());
+        finishedBySource.putIfAbsent(candidate.source(), new AtomicInteger());
       }
     }
 
     void run(Executor loader, int threads) throws InterruptedException {
-      List<CompletableFuture<Void>> running = new ArrayList<>();
+      List<CompletableFuture<Void>> loaders = new ArrayList<>();
       for (int i = 0; i < threads; i++) {
-        running.add(CompletableFuture.runAsync(this::loadInOrder, loader));
+        loaders.add(CompletableFuture.runAsync(this::loadInOrder, loader));
       }
       try {
-        CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new)).get();
+        CompletableFuture.allOf(loaders.toArray(CompletableFuture<?>[]::new)).get();
       } catch (ExecutionException e) {
         throw e.getCause() instanceof RuntimeException fault
             ? fault
             : new IllegalStateException(e.getCause());
       } finally {
-        next.set(awaited.size()); // After an interrupt, no further load starts.
+        nextIndex.set(awaited.size()); // Prevent further loads from starting after an interrupt.
       }
     }
 
     private void loadInOrder() {
-      for (int i = next.getAndIncrement(); i < awaited.size(); i = next.getAndIncrement()) {
+      for (int i = nextIndex.getAndIncrement();
+          i < awaited.size();
+          i = nextIndex.getAndIncrement()) {
         Candidate candidate = awaited.get(i);
         if (!candidate.isLoaded() && !stopped) {
           load(candidate, Long.MAX_VALUE);
@@ -181,12 +191,12 @@ public final class Preload implements TimelineBudget {
       long allBytes = bytes.addAndGet(candidate.view().slot().sizeInBytes());
       int step = Math.max(1, awaited.size() / PROGRESS_STEPS);
       String source = candidate.source();
-      int ofSource = awaitedBySource.getOrDefault(source, 0);
+      int sourceTotal = awaitedBySource.getOrDefault(source, 0);
       AtomicInteger counter =
-          Objects.requireNonNull(doneBySource.get(source), "a source of a candidate");
-      int doneOfSource = counter.incrementAndGet();
-      if (done.incrementAndGet() % step == 0 || doneOfSource == ofSource) {
-        events.progressed(source, doneOfSource, ofSource, allBytes);
+          Objects.requireNonNull(finishedBySource.get(source), "a source of a candidate");
+      int sourceFinished = counter.incrementAndGet();
+      if (finishedCount.incrementAndGet() % step == 0 || sourceFinished == sourceTotal) {
+        events.progressed(source, sourceFinished, sourceTotal, allBytes);
       }
     }
   }
@@ -195,18 +205,18 @@ public final class Preload implements TimelineBudget {
   public boolean loadNext(long nowMs) {
     synchronized (passLock) {
       long pass = passCount.incrementAndGet();
-      cutHeads();
+      trimTimelines();
       PreloadPlan plan = plan(nowMs);
       evict(plan);
-      long usedBytes = plan.fixedBytes() + loadedBytes(plan.wanted());
+      long usedBytes = plan.fixedBytes() + loadedBytes(plan.toKeep());
       int loads = 0;
-      for (Candidate candidate : plan.wanted()) {
+      for (Candidate candidate : plan.toKeep()) {
         if (!candidate.isLoaded() && mayLoad(candidate, pass, loads)) {
           usedBytes += load(candidate, options.memoryBytes() - usedBytes);
           loads++;
         }
       }
-      for (Candidate candidate : plan.wanted()) {
+      for (Candidate candidate : plan.toKeep()) {
         if (candidate.needsCompletion() && mayLoad(candidate, pass, loads)) {
           usedBytes += complete(candidate, options.memoryBytes() - usedBytes);
           loads++;
@@ -221,12 +231,15 @@ public final class Preload implements TimelineBudget {
     return !stopped && loads < LOADS_PER_PASS && !candidate.files().isPaused(pass);
   }
 
-  /** Trims timelines that still start below their log, such as those of active segments. */
-  private void cutHeads() {
+  /**
+   * Trims the timelines that still contain records below the log start offset, such as those of
+   * active segments.
+   */
+  private void trimTimelines() {
     for (PreloadSource source : sources) {
       for (PreloadSource.Log log : source.preloadedLogs()) {
         if (!stopped && LogStartTrim.due(log.snapshot()).isPresent()) {
-          log.headLoaded().run();
+          log.trimFirstTimeline().run();
         }
       }
     }
@@ -238,13 +251,13 @@ public final class Preload implements TimelineBudget {
 
   @GuardedBy("passLock")
   private void evict(PreloadPlan plan) {
-    for (Candidate candidate : plan.wanted()) {
+    for (Candidate candidate : plan.toKeep()) {
       if (candidate.lookupOnly()) {
         TimelineSlot slot = candidate.view().slot();
         slot.set(candidate.view().timeline().map(SegmentTimeline::forLookups));
       }
     }
-    for (Candidate candidate : plan.unwanted()) {
+    for (Candidate candidate : plan.toEvict()) {
       TimelineSlot slot = candidate.view().slot();
       if (slot.drop()) {
         events.dropped(candidate.log().partition(), candidate.view().index().baseOffset());
@@ -252,7 +265,7 @@ public final class Preload implements TimelineBudget {
     }
   }
 
-  /** Loads a timeline unless it exceeds the free memory. Returns the bytes that it takes. */
+  /** Loads a timeline if it fits into the free memory, and returns the number of bytes used. */
   private long load(Candidate candidate, long freeBytes) {
     try {
       SegmentTimeline stored = candidate.files().readTimeline();
@@ -264,7 +277,10 @@ public final class Preload implements TimelineBudget {
     }
   }
 
-  /** Replaces an incomplete timeline, which stays in use after a failure. Returns the growth. */
+  /**
+   * Replaces an incomplete timeline with the complete one, and returns the number of additional
+   * bytes used. If this fails, the incomplete timeline stays in use.
+   */
   private long complete(Candidate candidate, long freeBytes) {
     try {
       return install(candidate, candidate.files().readCompleteTimeline(), freeBytes);
@@ -277,12 +293,12 @@ public final class Preload implements TimelineBudget {
   private long install(Candidate candidate, SegmentTimeline timeline, long freeBytes) {
     long growth = timeline.sizeInBytes() - candidate.view().slot().sizeInBytes();
     if (growth > freeBytes) {
-      return 0; // The plan used an estimate. The next one has the exact size.
+      return 0; // The plan used an estimated size. The next plan will use the exact size.
     }
     candidate.view().slot().set(Optional.of(timeline));
     events.loaded(candidate.log().partition(), candidate.view().index().baseOffset());
     // The log start may have moved into this segment since the plan's snapshot.
-    candidate.log().headLoaded().run();
+    candidate.log().trimFirstTimeline().run();
     return growth;
   }
 
@@ -302,7 +318,7 @@ public final class Preload implements TimelineBudget {
     int unloaded = 0;
     int failed = 0;
     long bytes = plan.fixedBytes();
-    for (List<Candidate> candidates : List.of(plan.wanted(), plan.unwanted())) {
+    for (List<Candidate> candidates : List.of(plan.toKeep(), plan.toEvict())) {
       for (Candidate candidate : candidates) {
         if (candidate.isLoaded()) {
           loaded++;

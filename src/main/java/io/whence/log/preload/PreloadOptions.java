@@ -4,18 +4,18 @@ package io.whence.log.preload;
  * Configures the preload. Thread safety: immutable.
  *
  * @param memoryBytes the budget, including the active segments, which are always loaded
- * @param recentMs in mode {@code RECENT}, startup waits for segments whose newest record is this
- *     close to the newest of all
+ * @param recentMs in mode {@code RECENT}, startup waits for segments whose largest timestamp is
+ *     within this many milliseconds of the largest timestamp of any segment
  */
 public record PreloadOptions(long memoryBytes, Mode mode, long recentMs) {
 
   /** Which timelines are loaded. */
   public enum Mode {
-    /** All, newest first, before startup completes. */
+    /** Loads all timelines, newest first, before startup completes. */
     ALL,
-    /** All, newest first; startup waits only for the recent ones. */
+    /** Loads all timelines, newest first, but startup waits only for the recent ones. */
     RECENT,
-    /** Only those that a lookup has missed. */
+    /** Loads a timeline only after a lookup has needed it. */
     LAZY
   }
 

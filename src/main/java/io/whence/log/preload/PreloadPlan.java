@@ -9,23 +9,25 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Divides the memory budget. Timelines that cannot be evicted come first. The lookup forms of the
- * others follow, newest first by largest timestamp, up to the first that does not fit. Whatever
- * remains completes those timelines, again newest first. Thread safety: immutable.
+ * Decides which timelines to keep in memory. The budget is assigned in three steps. First, the
+ * timelines that cannot be evicted are counted. Second, the other segments get their smaller
+ * lookup-only timelines ({@link SegmentTimeline#forLookups}), ordered by largest timestamp with the
+ * newest first, until one does not fit. Third, the remaining budget is used to replace lookup-only
+ * timelines with complete ones, again newest first. Thread safety: immutable.
  *
  * @param fixedBytes the size of the timelines that cannot be evicted: those of active and corrupt
  *     segments, and the read committed timelines of archives
  * @param fixedCount the number of segments with such a timeline
- * @param wanted the segments to keep in memory, newest first
- * @param unwanted the remaining segments, newest first
+ * @param toKeep the segments to keep in memory, newest first
+ * @param toEvict the remaining segments, newest first
  */
 record PreloadPlan(
-    long fixedBytes, int fixedCount, List<Candidate> wanted, List<Candidate> unwanted) {
+    long fixedBytes, int fixedCount, List<Candidate> toKeep, List<Candidate> toEvict) {
 
   /**
    * A segment whose timeline can be evicted and loaded again.
    *
-   * @param lookupOnly whether the budget has capacity only for its lookup form
+   * @param lookupOnly whether the budget has capacity only for its lookup-only timeline
    */
   record Candidate(
       String source,
@@ -55,17 +57,24 @@ record PreloadPlan(
           : files.completeMemoryBytes();
     }
 
-    /** Returns the largest timestamp. A future one does not make the segment newer. */
+    /**
+     * Returns the largest timestamp, capped at the current time so that a future timestamp does not
+     * make the segment look newer.
+     */
     long newestMs(long nowMs) {
       return Math.min(view.index().timestamps().maxMs(), nowMs);
     }
 
     boolean isRequested() {
-      return isLoaded() || view.slot().isWanted();
+      return isLoaded() || view.slot().isLoadRequested();
     }
   }
 
-  /** Plans all logs of all sources; {@code reservedBytes} belong to no segment. */
+  /**
+   * Creates a plan for all logs of all sources.
+   *
+   * @param reservedBytes the size of the timelines that no segment owns
+   */
   static PreloadPlan of(
       List<PreloadSource> sources, PreloadOptions options, long reservedBytes, long nowMs) {
     Inventory inventory = new Inventory();
@@ -103,36 +112,39 @@ record PreloadPlan(
   private static PreloadPlan divide(Inventory inventory, PreloadOptions options) {
     long capacity = options.memoryBytes() - inventory.fixedBytes;
     long free = capacity;
-    List<Candidate> wanted = new ArrayList<>();
-    List<Candidate> unwanted = new ArrayList<>();
+    List<Candidate> toKeep = new ArrayList<>();
+    List<Candidate> toEvict = new ArrayList<>();
     boolean full = false;
     for (Candidate candidate : inventory.candidates) {
       boolean requested = options.mode() != PreloadOptions.Mode.LAZY || candidate.isRequested();
       if (!requested || full || candidate.files().isTimelineUnreadable()) {
-        unwanted.add(candidate);
+        toEvict.add(candidate);
       } else if (candidate.lookupBytes() > free) {
-        // One that can never fit must not exclude all others.
+        // Skip a timeline that exceeds the whole budget, so that it does not exclude all older
+        // segments.
         full = candidate.lookupBytes() <= capacity;
-        unwanted.add(candidate);
+        toEvict.add(candidate);
       } else {
         free -= candidate.lookupBytes();
-        wanted.add(candidate);
+        toKeep.add(candidate);
       }
     }
     return new PreloadPlan(
-        inventory.fixedBytes, inventory.fixedCount, completeWithin(wanted, free), unwanted);
+        inventory.fixedBytes, inventory.fixedCount, completeWithin(toKeep, free), toEvict);
   }
 
-  private static List<Candidate> completeWithin(List<Candidate> wanted, long freeBytes) {
+  private static List<Candidate> completeWithin(List<Candidate> toKeep, long freeBytes) {
     long free = freeBytes;
-    List<Candidate> planned = new ArrayList<>(wanted.size());
-    for (Candidate each : wanted) {
-      long extra = Math.max(0, each.completeBytes() - each.lookupBytes());
+    List<Candidate> planned = new ArrayList<>(toKeep.size());
+    for (Candidate candidate : toKeep) {
+      long extra = Math.max(0, candidate.completeBytes() - candidate.lookupBytes());
       if (extra <= free) {
         free -= extra;
-        planned.add(each);
+        planned.add(candidate);
       } else {
-        planned.add(new Candidate(each.source(), each.log(), each.view(), each.files(), true));
+        planned.add(
+            new Candidate(
+                candidate.source(), candidate.log(), candidate.view(), candidate.files(), true));
       }
     }
     return planned;
@@ -140,13 +152,13 @@ record PreloadPlan(
 
   /** Returns the segments that startup waits for. */
   List<Candidate> awaited(PreloadOptions options, long nowMs) {
-    if (options.mode() == PreloadOptions.Mode.LAZY || wanted.isEmpty()) {
+    if (options.mode() == PreloadOptions.Mode.LAZY || toKeep.isEmpty()) {
       return List.of();
     }
-    long newestMs = Math.max(wanted.get(0).newestMs(nowMs), 0);
+    long newestMs = Math.max(toKeep.get(0).newestMs(nowMs), 0);
     long fromMs =
         options.mode() == PreloadOptions.Mode.ALL ? Long.MIN_VALUE : newestMs - options.recentMs();
-    return wanted.stream()
+    return toKeep.stream()
         .filter(candidate -> candidate.newestMs(nowMs) >= fromMs)
         // Rebuilding a timeline can take a scan of many GiB, so startup does not wait for it.
         .filter(candidate -> candidate.isLoaded() || candidate.files().hasTimelineFile())

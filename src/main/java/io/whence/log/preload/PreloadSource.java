@@ -13,7 +13,8 @@ public interface PreloadSource {
   /**
    * A partition's log.
    *
-   * @param headLoaded run after each load; trims the first timeline to the log start
+   * @param trimFirstTimeline a callback that runs after each timeline load and trims the first
+   *     segment's timeline to the log start offset
    */
-  record Log(TopicPartition partition, LogSnapshot snapshot, Runnable headLoaded) {}
+  record Log(TopicPartition partition, LogSnapshot snapshot, Runnable trimFirstTimeline) {}
 }

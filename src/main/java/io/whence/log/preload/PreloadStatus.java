@@ -1,11 +1,12 @@
 package io.whence.log.preload;
 
 /**
- * The timelines that are in memory. Thread safety: immutable.
+ * Statistics about the timelines in memory. Thread safety: immutable.
  *
  * @param settled whether the initial preload has finished
  * @param loadedCount the segments with a timeline in memory, including active ones
- * @param lookupOnlyCount the loaded segments for which only timestamp lookups fit into the budget
+ * @param lookupOnlyCount the loaded segments that have only a lookup-only timeline, because the
+ *     complete one exceeds the budget
  * @param unloadedCount the segments that do not fit, were not requested, are pending or failed
  * @param failedCount the unloaded segments that are unreadable
  */

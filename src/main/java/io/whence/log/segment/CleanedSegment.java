@@ -26,7 +26,7 @@ public final class CleanedSegment {
   private final SegmentIndexBuilder builder;
   private final BatchInspector inspector = new BatchInspector();
   private final BatchFilter filter = new BatchFilter(RecordCursor.MAX_DECOMPRESSED_BYTES);
-  private final RecordBatch added = new RecordBatch();
+  private final RecordBatch batchView = new RecordBatch();
   private final ByteBuffer pending = ByteBuffer.allocate(WRITE_BYTES);
   private long writtenBytes;
 
@@ -57,20 +57,20 @@ public final class CleanedSegment {
    */
   void addKept(SegmentSurvey survey, boolean isLast, Cancellation cancellation) throws IOException {
     SealedBatches batches = new SealedBatches(survey.segment().view(), cancellation);
-    int first = 0;
+    int firstRecordIndex = 0;
     while (batches.next()) {
       RecordBatch batch = batches.batch();
       boolean unchanged = SegmentSurvey.isTransactionMetadata(batch);
       int count = unchanged ? 0 : batch.recordCount();
-      if (unchanged || (count > 0 && survey.keepsAll(first, count))) {
+      if (unchanged || (count > 0 && survey.keepsAll(firstRecordIndex, count))) {
         add(batch.bytes());
-      } else if (!survey.keepsNone(first, count)) {
-        int firstOfBatch = first;
+      } else if (!survey.keepsNone(firstRecordIndex, count)) {
+        int firstOfBatch = firstRecordIndex;
         add(filter.filter(batch, i -> !survey.dropped().get(firstOfBatch + i)));
       } else if (isLast && batches.isLast()) {
         add(BatchFilter.emptied(batch));
       }
-      first += count;
+      firstRecordIndex += count;
     }
   }
 
@@ -78,7 +78,7 @@ public final class CleanedSegment {
     if (batch.remaining() > Integer.MAX_VALUE - builder.sizeBytes()) {
       throw new IOException(file.path() + ": recompressed records exceed the segment size limit");
     }
-    builder.add(inspector.statsOf(added.wrap(batch, 0)));
+    builder.add(inspector.statsOf(batchView.wrap(batch, 0)));
     if (batch.remaining() > pending.remaining()) {
       writePending();
     }
@@ -107,15 +107,19 @@ public final class CleanedSegment {
   }
 
   /**
-   * Commits the swap by renaming the file to {@code .swap}. After a failure, the swap is not
-   * committed if the file can be discarded; if it still {@link #exists}, the outcome is unknown.
+   * Commits the swap by renaming the file to {@code .swap}. If this fails and the file can be
+   * discarded, the swap is not committed. If the file still {@link #exists}, the outcome is
+   * unknown.
    */
   void commit() throws IOException {
     file.renameTo(path(SegmentNames.LOG + SegmentNames.SWAP));
     AtomicFile.forceDirectory(directory);
   }
 
-  /** Renames the file to {@code .log}. The replaced segments and their indexes must be deleted. */
+  /**
+   * Renames the file to {@code .log}. The replaced segments and their indexes must already have
+   * been deleted.
+   */
   void finishSwap() throws IOException {
     // Make the deletions durable first, or a crash could leave an old index next to the new file.
     AtomicFile.forceDirectory(directory);

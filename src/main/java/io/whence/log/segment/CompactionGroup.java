@@ -14,7 +14,10 @@ public final class CompactionGroup {
   private final LogConfig config;
   private final List<SegmentSurvey> surveys = new ArrayList<>();
 
-  /** Includes space for an empty batch that marks the end of the segment. */
+  /**
+   * The estimated size after compaction, including an empty batch that marks the end of the
+   * segment.
+   */
   private long keptBytes = BatchFormat.RECORDS;
 
   private long indexBytes;
@@ -24,7 +27,10 @@ public final class CompactionGroup {
     this.config = config;
   }
 
-  /** Adds the next segment if it fits. The first one always does. */
+  /**
+   * Adds the next segment to the group if it fits, and returns whether it was added. The first
+   * segment always fits.
+   */
   public boolean tryAdd(SegmentSurvey survey) {
     SegmentIndex index = survey.segment().view().index();
     long moreIndexBytes = (index.blocks().blockCount() + 1L) * KafkaIndexFiles.TIME_ENTRY_BYTES;

@@ -61,20 +61,21 @@ public record LoadedSegment(
     LoadedSegment loaded =
         sealed
             .map(segment -> new LoadedSegment(segment, List.of(), Optional.empty(), List.of()))
-            .orElseGet(() -> scanned(file, endOffset, checkpoint, context));
+            .orElseGet(() -> loadByScanning(file, endOffset, checkpoint, context));
     file.close();
     return loaded;
   }
 
-  private static LoadedSegment scanned(
+  private static LoadedSegment loadByScanning(
       SegmentFile file, long endOffset, SegmentCheckpoint checkpoint, LogContext context) {
     List<String> warnings = new ArrayList<>();
     SegmentCheckpoint.Resumed resumed = checkpoint.resume(warnings);
     SegmentScanner.Result result =
         scan(file, checkpoint, resumed.builder(), SegmentScanner.OnFault.SKIP, endOffset);
     if (resumed.builder().nextOffset() > endOffset) {
-      // The batches found after the corruption are not this log's: a payload can embed batches.
-      resumed = checkpoint.fresh();
+      // The batches found after the corruption do not belong to this log. They were embedded in a
+      // record's payload, so scan again and stop at the corruption.
+      resumed = checkpoint.fromStart();
       result = scan(file, checkpoint, resumed.builder(), SegmentScanner.OnFault.STOP, endOffset);
     }
     LogSegment segment =
@@ -89,11 +90,12 @@ public record LoadedSegment(
       SegmentIndexBuilder builder,
       SegmentScanner.OnFault onFault,
       long endOffset) {
-    return new SegmentScanner(file, checkpoint.logBytes(), builder, onFault, next(endOffset))
+    return new SegmentScanner(
+            file, checkpoint.logBytes(), builder, onFault, nextBaseOffset(endOffset))
         .scan();
   }
 
-  private static OptionalLong next(long endOffset) {
+  private static OptionalLong nextBaseOffset(long endOffset) {
     return endOffset == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(endOffset);
   }
 }

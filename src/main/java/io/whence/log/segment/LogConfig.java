@@ -10,27 +10,27 @@ import java.util.TreeMap;
 
 /** The settings of a topic. Thread safety: immutable. */
 public final class LogConfig {
-  private final Map<String, String> given;
+  private final Map<String, String> overrides;
   private final EnumMap<LogSetting, String> values = new EnumMap<>(LogSetting.class);
   private final boolean largeBatches;
 
-  private LogConfig(Map<String, String> given, boolean largeBatches) {
-    this.given = Map.copyOf(given);
+  private LogConfig(Map<String, String> overrides, boolean largeBatches) {
+    this.overrides = Map.copyOf(overrides);
     this.largeBatches = largeBatches;
     for (LogSetting setting : LogSetting.values()) {
-      values.put(setting, given.getOrDefault(setting.key(), setting.defaultValue()));
+      values.put(setting, overrides.getOrDefault(setting.key(), setting.defaultValue()));
     }
   }
 
   /**
    * Validates settings and applies the defaults.
    *
-   * @param given values by their Kafka names
+   * @param overrides values by their Kafka names
    * @throws WhenceException {@code INVALID_ARGUMENT} for an unknown name or an invalid value
    */
-  public static LogConfig of(Map<String, String> given) {
-    given.forEach(LogConfig::validate);
-    return new LogConfig(given, false);
+  public static LogConfig of(Map<String, String> overrides) {
+    overrides.forEach(LogConfig::validate);
+    return new LogConfig(overrides, false);
   }
 
   private static void validate(String key, String value) {
@@ -63,7 +63,7 @@ public final class LogConfig {
    * Kafka rejects such batches, but only on append.
    */
   public LogConfig withLargeBatches() {
-    return new LogConfig(given, true);
+    return new LogConfig(overrides, true);
   }
 
   /** Returns which setting limits the size of a batch. */
@@ -74,8 +74,8 @@ public final class LogConfig {
   }
 
   /** Returns the explicitly configured settings, by name. */
-  public Map<String, String> given() {
-    return given;
+  public Map<String, String> overrides() {
+    return overrides;
   }
 
   public Map<String, String> all() {

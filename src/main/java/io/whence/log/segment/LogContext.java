@@ -48,7 +48,10 @@ public record LogContext(
     }
   }
 
-  /** The error for a write after shutdown ({@code DRAINING}) or deletion ({@code STALE_TOPIC}). */
+  /**
+   * Returns the error for a write after shutdown ({@code DRAINING}) or topic deletion ({@code
+   * STALE_TOPIC}).
+   */
   public WhenceException closedError(ErrorReason reason) {
     String cause =
         reason == ErrorReason.DRAINING ? "the server is shutting down" : "the topic was deleted";

@@ -26,11 +26,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A segment that this server owns. Only the last one of a log is appended to. Thread safety:
- * single-writer; {@link #view} gives readers something that never changes.
+ * A segment of a log that this server writes. Only the last segment of a log is appended to. Thread
+ * safety: single-writer; readers use the immutable {@link #view}.
  */
 public final class LogSegment {
-  /** What the names of the files end in that are made from the .log. */
+  /** The suffixes of the index files that are derived from the .log file. */
   public static final List<String> INDEX_SUFFIXES =
       List.of(
           SegmentNames.OFFSET_INDEX,
@@ -39,8 +39,8 @@ public final class LogSegment {
           TimelineFile.SUFFIX,
           TimelineFile.SUFFIX + TimelineFile.UPGRADED);
 
-  /** Which part of a segment may be without a checkpoint, at the most, when it is large. */
-  private static final int CHECKPOINT_SHARE = 8;
+  /** In a large segment, at most 1/8 of the bytes are appended between two index checkpoints. */
+  private static final int CHECKPOINT_SIZE_DIVISOR = 8;
 
   private final Path directory;
   private final SegmentFile file;
@@ -48,28 +48,29 @@ public final class LogSegment {
   private final int indexIntervalBytes;
   private final long createdMs;
 
-  /** Null once the blocks are let go of; there is a view then. */
+  /** Null after {@link #releaseBlocks}. In that case, {@link #view} is never null. */
   private @Nullable SegmentIndexBuilder builder;
 
   private @Nullable SegmentView view;
   private Checkpoint checkpoint;
 
-  /** From where on its timeline has all records, as in {@link Checkpoint}. */
+  /** The first offset that the timeline covers. See {@link Checkpoint#timelineStart}. */
   private long timelineStart;
 
-  /** A write failed, and may have left a part of a batch behind the last one. */
-  private boolean tailUnknown;
+  /** Set if a write failed and may have left a partial batch after the last complete batch. */
+  private boolean mayHavePartialBatch;
 
   private boolean settled;
 
   /**
-   * What of the index is on disk.
+   * Describes the index files that have been written for the segment.
    *
-   * @param sizeBytes up to where in the .log it goes
-   * @param blocks the blocks that are in a file; empty if there is none, as for damaged segments
-   * @param hasTimeline whether the timeline is on disk too
-   * @param timelineStart from where on the timeline in memory has all records; not above the base
-   *     offset where it has those of the whole segment
+   * @param sizeBytes the number of bytes of the .log file that the index files cover
+   * @param blocks the summary of the block index file; empty if there is no such file, as for a
+   *     corrupt segment
+   * @param hasTimeline whether the timeline file has also been written
+   * @param timelineStart the first offset that the in-memory timeline covers; at or below the base
+   *     offset if it covers the whole segment
    */
   record Checkpoint(
       int sizeBytes, Optional<BlocksSummary> blocks, boolean hasTimeline, long timelineStart) {
@@ -102,13 +103,13 @@ public final class LogSegment {
     this.checkpoint = new Checkpoint(sealed.index().sizeBytes(), Optional.empty(), true, 0);
   }
 
-  /** Makes a segment of which all is in index files, and nothing is appended to. */
+  /** Creates a read-only segment whose index files cover the whole .log file. */
   static LogSegment sealed(
       Path directory, SegmentFile file, IndexFiles files, Optional<SegmentTimeline> timeline) {
     return new LogSegment(directory, new SegmentView(file, files.index(), timeline));
   }
 
-  /** Makes an empty segment, on disk when this returns; leaves nothing behind when it fails. */
+  /** Durably creates an empty segment. If this fails, the new file is deleted. */
   public static LogSegment create(LogContext context, long baseOffset) throws IOException {
     Path directory = context.directory();
     Path path = SegmentNames.path(directory, baseOffset, SegmentNames.LOG);
@@ -133,11 +134,12 @@ public final class LogSegment {
       file.retire();
       Files.deleteIfExists(file.path());
     } catch (IOException e) {
-      cause.addSuppressed(e); // An empty file that overlaps is deleted by the next start.
+      cause.addSuppressed(
+          e); // The next startup deletes an empty file that overlaps the previous segment.
     }
   }
 
-  /** Deletes everything but the .log. */
+  /** Deletes a segment's index files, but not its .log file. */
   public static void deleteIndexes(Path directory, long baseOffset) throws IOException {
     for (String suffix : INDEX_SUFFIXES) {
       Files.deleteIfExists(SegmentNames.path(directory, baseOffset, suffix));
@@ -174,18 +176,18 @@ public final class LogSegment {
   }
 
   /**
-   * Goes on with the timeline of what the log start leaves of its records.
+   * Replaces the timeline after the log start offset has moved into this segment.
    *
-   * @param rest the timeline of all records from the log start on
+   * @param trimmedTimeline the timeline of all records from the log start offset on
    */
-  public void setTimeline(SegmentTimeline rest, long logStartOffset) {
-    SegmentView whole = view();
+  public void setTimeline(SegmentTimeline trimmedTimeline, long logStartOffset) {
+    SegmentView current = view();
     timelineStart = logStartOffset;
     if (builder != null && builder.timeline().isPresent()) {
-      builder.setTimeline(rest);
+      builder.setTimeline(trimmedTimeline);
       view = null;
     } else {
-      view = new SegmentView(file, whole.index(), Optional.of(rest.compacted()));
+      view = new SegmentView(file, current.index(), Optional.of(trimmedTimeline.compacted()));
     }
   }
 
@@ -197,18 +199,21 @@ public final class LogSegment {
   }
 
   /**
-   * Says that nothing is appended any more. Its timeline is packed, and may be dropped from now on.
+   * Marks the segment as closed for appends. Its timeline is packed into a single part and may be
+   * evicted from now on.
    */
   public void settle() {
     settled = true;
     if (builder != null) {
-      SegmentView grown = view();
-      view = new SegmentView(file, grown.index(), grown.timeline().map(SegmentTimeline::compacted));
-      builder.forgetTimeline();
+      SegmentView current = view();
+      view =
+          new SegmentView(
+              file, current.index(), current.timeline().map(SegmentTimeline::compacted));
+      builder.discardTimeline();
     }
   }
 
-  /** Returns whether nothing is appended any more. */
+  /** Returns whether the segment is closed for appends. */
   public boolean isSettled() {
     return settled;
   }
@@ -218,16 +223,19 @@ public final class LogSegment {
   }
 
   /**
-   * Returns whether the next start would have too much to read. A checkpoint writes the whole
-   * index, so that a large segment gets them further apart: all of them together stay linear.
+   * Returns whether enough bytes have been appended to justify an index checkpoint, which limits
+   * the scan at the next startup. A checkpoint rewrites the whole index, so the interval grows with
+   * the segment to keep the total cost linear in its size.
    */
   public boolean isCheckpointDue(int checkpointBytes) {
-    return bytesSinceCheckpoint() >= Math.max(checkpointBytes, sizeBytes() / CHECKPOINT_SHARE);
+    return bytesSinceCheckpoint()
+        >= Math.max(checkpointBytes, sizeBytes() / CHECKPOINT_SIZE_DIVISOR);
   }
 
   /**
-   * Returns whether Kafka would begin a new segment before a batch. Never before the first one: the
-   * new segment would be the same again, and a batch larger than a segment gets one of its own.
+   * Returns whether Kafka would roll a new segment before appending a batch. An empty segment is
+   * never rolled, because the new segment would have the same base offset. A batch that exceeds the
+   * segment size therefore gets its own segment.
    */
   public boolean isFullFor(BatchStats batch, LogConfig config, long nowMs) {
     return !isEmpty()
@@ -235,9 +243,9 @@ public final class LogSegment {
   }
 
   /**
-   * Returns whether a batch goes beyond the size of a segment or of its index.
+   * Returns whether appending a batch would exceed the size limit of the segment or of its indexes.
    *
-   * @param pending what is going to be appended before it
+   * @param pending the batches that will be appended before this one
    */
   public boolean hasNoRoomFor(BatchStats batch, LogConfig config, PendingBatches pending) {
     long sizeBytes = (long) sizeBytes() + pending.bytes();
@@ -248,61 +256,67 @@ public final class LogSegment {
 
   private boolean isTooOldFor(BatchStats batch, LogConfig config, long nowMs) {
     long firstMs = builder().firstBatchMaxMs();
-    long waitedMs = firstMs >= 0 ? batch.headerMaxMs() - firstMs : nowMs - createdMs;
-    return waitedMs > config.number(LogSetting.SEGMENT_MS);
+    long ageMs = firstMs >= 0 ? batch.headerMaxMs() - firstMs : nowMs - createdMs;
+    return ageMs > config.number(LogSetting.SEGMENT_MS);
   }
 
   private boolean hasFullIndex(LogConfig config, long pendingEntries) {
     long bytes = config.number(LogSetting.SEGMENT_INDEX_BYTES);
-    // The last slot of a time index is kept for the closing entry.
+    // The last slot of the time index is reserved for the entry that is written on sealing.
     return builder().offsetEntryCount() + pendingEntries
             >= bytes / KafkaIndexFiles.OFFSET_ENTRY_BYTES
         || builder().timeEntryCount() + pendingEntries
             >= bytes / KafkaIndexFiles.TIME_ENTRY_BYTES - 1;
   }
 
-  /** Appends a batch; it is not on disk before {@link SegmentFile#force}. All of it or nothing. */
+  /**
+   * Appends a batch, either completely or not at all. The batch is not durable until {@link
+   * SegmentFile#force} returns.
+   */
   public void append(ByteBuffer bytes, BatchStats stats) throws IOException {
     append(bytes, List.of(stats));
   }
 
-  /** Appends consecutive batches, as {@link #append(ByteBuffer, BatchStats)} does one. */
+  /**
+   * Appends consecutive batches, with the guarantees of {@link #append(ByteBuffer, BatchStats)}.
+   */
   public void append(ByteBuffer bytes, List<BatchStats> stats) throws IOException {
-    cutUnknownTail();
-    tailUnknown = true;
+    truncatePartialBatch();
+    mayHavePartialBatch = true;
     file.write(bytes, sizeBytes());
-    tailUnknown = false;
+    mayHavePartialBatch = false;
     for (BatchStats batch : stats) {
       builder().add(batch);
     }
     view = null;
   }
 
-  private void cutUnknownTail() throws IOException {
-    if (tailUnknown) {
+  private void truncatePartialBatch() throws IOException {
+    if (mayHavePartialBatch) {
       file.truncate(sizeBytes());
-      tailUnknown = false;
+      mayHavePartialBatch = false;
     }
   }
 
   /**
-   * Cuts off what is not known to be on disk.
+   * Truncates the data that has not been fsynced.
    *
-   * @param durable what is
-   * @return what to go on with instead of this
+   * @param durable the fsynced part of this segment
+   * @return the segment that replaces this instance
    */
   public LogSegment truncateTo(SegmentView durable) throws IOException {
     file.truncateTo(durable.index().sizeBytes());
-    SegmentIndexBuilder rest =
+    SegmentIndexBuilder resumed =
         SegmentIndexBuilder.resume(durable.index(), durable.timeline(), indexIntervalBytes);
-    LogSegment cut = new LogSegment(directory, file, rest, createdMs, checkpoint);
-    cut.timelineStart = timelineStart;
-    return cut;
+    LogSegment truncated = new LogSegment(directory, file, resumed, createdMs, checkpoint);
+    truncated.timelineStart = timelineStart;
+    return truncated;
   }
 
   /**
-   * Writes our index beside the log, for the next start; the log must be on disk up to here. Not
-   * that of a damaged segment: the next start would read no damage, and report none.
+   * Writes the block index and timeline files, so that the next startup does not need to scan the
+   * segment. The .log file must already be fsynced. Nothing is written for a corrupt segment,
+   * because the next startup must scan it to report the corruption again.
    */
   public void writeCheckpoint() throws IOException {
     SegmentIndex index = view().index();
@@ -311,10 +325,11 @@ public final class LogSegment {
       return;
     }
     BlocksSummary blocks = BlocksSummary.of(index.blocks().load(), indexFile().write(index));
-    // Behind the blocks: a start that finds an older timeline reads the records that it lacks.
+    // Write the timeline after the block index. If a crash leaves an older timeline, startup reads
+    // the missing records from the log.
     Optional<SegmentTimeline> timeline = view().timeline();
     if (timeline.isPresent()) {
-      TimelineFile.ofOwn(directory, baseOffset, indexIntervalBytes)
+      TimelineFile.forLocalSegment(directory, baseOffset, indexIntervalBytes)
           .write(index, blocks, timeline.get(), timelineStart);
     }
     checkpoint =
@@ -322,14 +337,14 @@ public final class LogSegment {
   }
 
   private BlockIndexFile indexFile() {
-    return BlockIndexFile.ofOwn(directory, baseOffset, indexIntervalBytes);
+    return BlockIndexFile.forLocalSegment(directory, baseOffset, indexIntervalBytes);
   }
 
   /**
-   * Lets go of the blocks, if they are in a file; they are read from there when they are needed.
-   * Nothing may be appended any more.
+   * Releases the in-memory block index if its file is up to date. The index is then loaded from
+   * that file on demand, and the segment must not be appended to again.
    *
-   * @return whether it did
+   * @return whether the block index was released
    */
   public boolean releaseBlocks(LogMemory memory) {
     SegmentView current = view();
@@ -349,12 +364,12 @@ public final class LogSegment {
     return true;
   }
 
-  /** Puts everything on disk, indexes for Kafka and for us included. */
+  /** Fsyncs the segment and writes both Kafka's index files and Whence's. */
   public void seal() throws IOException {
-    if (isEmpty() && !tailUnknown) {
-      return; // Kafka makes index files when there is something to index, too.
+    if (isEmpty() && !mayHavePartialBatch) {
+      return; // Like Kafka, write no index files for an empty segment.
     }
-    cutUnknownTail();
+    truncatePartialBatch();
     file.force();
     KafkaIndexFiles.repair(directory, view().index());
     if (bytesSinceCheckpoint() != 0) {
@@ -362,25 +377,28 @@ public final class LogSegment {
     }
   }
 
-  /** Lets go of the timeline, if it is in a file and a start has no room for it. */
+  /**
+   * Evicts the timeline during startup if it has a file and does not fit into the memory budget.
+   */
   public void releaseTimeline(LogMemory memory) {
     TimelineSlot slot = view().slot();
-    if (checkpoint.hasTimeline() && !memory.timelines().takesAtStart(slot.sizeInBytes())) {
+    if (checkpoint.hasTimeline() && !memory.timelines().tryReserveAtStartup(slot.sizeInBytes())) {
       slot.set(Optional.empty());
     }
   }
 
   /**
-   * Renames the log, so that it no longer counts; readers of older snapshots go on.
+   * Renames the .log file with the {@code .deleted} suffix, so that recovery ignores it. Readers of
+   * older snapshots can continue to use it.
    *
-   * @return deletes it for good
+   * @return the action that deletes the files permanently
    */
   public LogEnvironment.Deletion markDeleted() throws IOException {
-    Path log = SegmentNames.freeDeletedPath(directory, baseOffset());
+    Path log = SegmentNames.unusedDeletedPath(directory, baseOffset());
     file.renameTo(log);
     BlockSource blocks = view().index().blocks();
     if (blocks instanceof StoredBlocks stored) {
-      stored.files().putAside(log);
+      stored.files().renameForDeletion(log);
     }
     deleteIndexes(directory, baseOffset());
     return () -> {
@@ -392,10 +410,10 @@ public final class LogSegment {
     };
   }
 
-  /** Lets go of all files; nothing is read or written any more. */
+  /** Closes the segment's files permanently. Later reads and writes fail. */
   public void retire() throws IOException {
     if (view != null && view.index().blocks() instanceof StoredBlocks stored) {
-      stored.files().end();
+      stored.files().disableWrites();
     }
     file.retire();
   }

@@ -43,7 +43,10 @@ public abstract class LogSegments {
     return sealedTable;
   }
 
-  /** Must be called when a sealed segment is added, removed or gets a new view. */
+  /**
+   * Discards the cached table. Must be called whenever a sealed segment is added or removed, or its
+   * view changes.
+   */
   public final void invalidateTable() {
     sealedTable = null;
   }

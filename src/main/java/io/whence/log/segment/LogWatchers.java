@@ -7,15 +7,19 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Notifies listeners when a log may have new records at or after their target timestamps.
- * Publishing a log end costs one volatile read without listeners, plus a check of the newest
- * segments with them. Thread-safe.
+ * Notifies listeners when a log may have new records at or after their target timestamps. Without
+ * listeners, publishing a new log end costs one volatile read. With listeners, it also checks the
+ * newest segments. Thread-safe.
  *
- * <p>No wake-up is lost: the log end is published before {@link #lowestTargetMs} is read, and a
- * target is registered before its owner reads the log end, so at least one side sees the other.
+ * <p>No notification is lost. The writer publishes the log end before it reads {@link
+ * #lowestTargetMs}, and a listener registers its target before it reads the log end, so at least
+ * one of them sees the other's update.
  */
 public final class LogWatchers {
-  /** Means no listeners. Targets are capped below it; a spurious notification is harmless. */
+  /**
+   * The value of {@link #lowestTargetMs} when there are no listeners. Targets are capped below this
+   * value, which can only cause a harmless spurious notification.
+   */
   private static final long NO_TARGET = Long.MAX_VALUE;
 
   private final Object lock = new Object();
@@ -25,11 +29,14 @@ public final class LogWatchers {
   private final TreeMap<Target, Runnable> byTarget = new TreeMap<>();
 
   @GuardedBy("lock")
-  private long added;
+  private long nextSequence;
 
   private volatile long lowestTargetMs = NO_TARGET;
 
-  /** Listeners were notified up to here. A race can lower it, which only repeats notifications. */
+  /**
+   * The offset up to which listeners have been notified. A race can lower it, which only repeats
+   * notifications.
+   */
   private volatile long notifiedOffset;
 
   /**
@@ -39,7 +46,7 @@ public final class LogWatchers {
    */
   public LogWatch add(long targetMs, Runnable onRecords) {
     synchronized (lock) {
-      Target target = new Target(Math.min(targetMs, NO_TARGET - 1), added++);
+      Target target = new Target(Math.min(targetMs, NO_TARGET - 1), nextSequence++);
       byTarget.put(target, onRecords);
       lowestTargetMs = byTarget.firstKey().targetMs();
       return () -> remove(target);
@@ -65,27 +72,30 @@ public final class LogWatchers {
       long largestMs = log.largestTimestampMs(fromOffset);
       notifiedOffset = endOffset;
       if (largestMs >= lowest) {
-        reachedBy(largestMs).forEach(Runnable::run);
+        listenersUpTo(largestMs).forEach(Runnable::run);
       }
     }
   }
 
   /**
-   * Makes records from {@code fromOffset} onward notify again, because they were truncated or have
-   * only now become visible to some readers.
+   * Causes listeners to be notified again for records from {@code fromOffset} on. Call this when
+   * those offsets were truncated or have just become visible to some readers.
    */
   public void forget(long fromOffset) {
     notifiedOffset = Math.min(notifiedOffset, fromOffset);
   }
 
-  /** Notifies all listeners, because the log was deleted or more of it is known. */
+  /**
+   * Notifies all listeners regardless of their targets, for example because the log was deleted or
+   * older records were added to it.
+   */
   public void notifyAllListeners() {
     if (lowestTargetMs != NO_TARGET) {
-      reachedBy(NO_TARGET - 1).forEach(Runnable::run);
+      listenersUpTo(NO_TARGET - 1).forEach(Runnable::run);
     }
   }
 
-  private List<Runnable> reachedBy(long largestMs) {
+  private List<Runnable> listenersUpTo(long largestMs) {
     synchronized (lock) {
       return List.copyOf(byTarget.headMap(new Target(largestMs, Long.MAX_VALUE), true).values());
     }
@@ -97,12 +107,14 @@ public final class LogWatchers {
     }
   }
 
-  /** The sequence number distinguishes equal timestamps. */
-  private record Target(long targetMs, long number) implements Comparable<Target> {
+  /**
+   * A listener's target timestamp. The sequence number distinguishes listeners with equal targets.
+   */
+  private record Target(long targetMs, long sequence) implements Comparable<Target> {
     @Override
     public int compareTo(Target other) {
       int byTime = Long.compare(targetMs, other.targetMs);
-      return byTime != 0 ? byTime : Long.compare(number, other.number);
+      return byTime != 0 ? byTime : Long.compare(sequence, other.sequence);
     }
   }
 }

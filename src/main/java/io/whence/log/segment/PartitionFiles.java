@@ -19,7 +19,7 @@ public final class PartitionFiles {
   private final Consumer<String> onWarning;
   private final TreeMap<Long, Path> logs = new TreeMap<>();
   private final TreeMap<Long, Path> swaps = new TreeMap<>();
-  private final TreeSet<Long> indexed = new TreeSet<>();
+  private final TreeSet<Long> indexBaseOffsets = new TreeSet<>();
   private final List<Path> leftovers = new ArrayList<>();
 
   private PartitionFiles(
@@ -38,22 +38,22 @@ public final class PartitionFiles {
       Path directory, List<String> leftoverSuffixes, Consumer<String> onWarning)
       throws IOException {
     PartitionFiles files = new PartitionFiles(directory, leftoverSuffixes, onWarning);
-    try (Stream<Path> all = Files.list(directory)) {
-      all.forEach(files::sort);
+    try (Stream<Path> directoryEntries = Files.list(directory)) {
+      directoryEntries.forEach(files::classify);
     }
     files.clean();
     return files.logs;
   }
 
-  private void sort(Path file) {
+  private void classify(Path file) {
     String name = String.valueOf(file.getFileName());
     SegmentNames.baseOffset(name, SegmentNames.LOG).ifPresent(base -> logs.put(base, file));
     SegmentNames.baseOffset(name, SegmentNames.LOG + SegmentNames.SWAP)
         .ifPresent(base -> swaps.put(base, file));
     for (String suffix : LogSegment.INDEX_SUFFIXES) {
-      SegmentNames.baseOffset(name, suffix).ifPresent(indexed::add);
+      SegmentNames.baseOffset(name, suffix).ifPresent(indexBaseOffsets::add);
     }
-    SegmentNames.baseOffset(name, SegmentNames.COMMITTED).ifPresent(indexed::add);
+    SegmentNames.baseOffset(name, SegmentNames.COMMITTED).ifPresent(indexBaseOffsets::add);
     if (leftoverSuffixes.stream().anyMatch(name::endsWith)) {
       leftovers.add(file);
     }
@@ -68,8 +68,8 @@ public final class PartitionFiles {
           .finish(logs)
           .ifPresent(onWarning);
     }
-    indexed.removeAll(logs.keySet());
-    for (long baseOffset : indexed) {
+    indexBaseOffsets.removeAll(logs.keySet());
+    for (long baseOffset : indexBaseOffsets) {
       deleteIndexes(directory, baseOffset);
     }
   }

@@ -24,8 +24,9 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What our index files say of a segment of our own when it is opened. Only what is about the .log
- * as it is counts (I6). Writes only upgraded timelines. Thread safety: single-writer.
+ * Loads the index files of a segment when its log is opened. A file is used only if it matches the
+ * current contents of the .log file (I6). The only files that this class writes are upgraded
+ * timelines. Thread safety: single-writer.
  */
 final class SegmentCheckpoint {
   private final SegmentFile log;
@@ -36,13 +37,16 @@ final class SegmentCheckpoint {
   private final BlockIndexFile blockIndexFile;
   private final TimelineFile timelineFile;
 
-  /** Blocks that the log was found to have: both files may be about the same. */
-  private @Nullable BlocksSummary confirmed;
+  /**
+   * The last block summary that was verified against the .log file. Both index files usually
+   * contain the same summary, so caching it saves a read.
+   */
+  private @Nullable BlocksSummary verifiedBlocks;
 
   /**
-   * Makes a checkpoint; reads nothing yet.
+   * Creates an instance without reading any file.
    *
-   * @param logBytes how large the .log is
+   * @param logBytes the size of the .log file
    * @param logStartOffset the earliest offset that a client may read, inclusive
    */
   SegmentCheckpoint(
@@ -56,15 +60,15 @@ final class SegmentCheckpoint {
     this.baseOffset = baseOffset;
     this.logBytes = logBytes;
     this.logStartOffset = logStartOffset;
-    this.blockIndexFile = BlockIndexFile.ofOwn(directory, baseOffset, indexIntervalBytes);
-    this.timelineFile = TimelineFile.ofOwn(directory, baseOffset, indexIntervalBytes);
+    this.blockIndexFile = BlockIndexFile.forLocalSegment(directory, baseOffset, indexIntervalBytes);
+    this.timelineFile = TimelineFile.forLocalSegment(directory, baseOffset, indexIntervalBytes);
   }
 
   /**
-   * Where to go on reading.
+   * The state from which the scan of a segment resumes.
    *
-   * @param builder has what is known
-   * @param checkpoint what of that is on disk
+   * @param builder contains the batches that are already indexed
+   * @param checkpoint describes the index files that are on disk
    */
   record Resumed(SegmentIndexBuilder builder, Checkpoint checkpoint) {}
 
@@ -77,38 +81,44 @@ final class SegmentCheckpoint {
   }
 
   /**
-   * Returns the segment without reading more of the .log than shows that the files are about it, if
-   * they cover all of it.
+   * Loads a sealed segment from its index files, if they cover the whole .log file. Reads only one
+   * batch header from the .log file, to verify that the index files belong to it.
    *
-   * @param endOffset where the next segment begins
-   * @param checksBlocks whether the blocks are to be as they were written; else that is found out
-   *     when they are needed
+   * @param endOffset the base offset of the next segment
+   * @param verifyBlocks whether to verify the block index file now instead of on first use
    */
-  Optional<LogSegment> sealed(long endOffset, boolean checksBlocks, LogMemory memory) {
-    Optional<TimelineFile.Contents> known =
+  Optional<LogSegment> sealed(long endOffset, boolean verifyBlocks, LogMemory memory) {
+    Optional<TimelineFile.Contents> timelineContents =
         timelineFile
             .read(
                 summary ->
-                    tellsAll(summary)
-                        && coversAll(summary.index(), endOffset)
-                        && isOfLog(summary.index(), summary.blocks())
-                        // Last, since nobody gives back what is taken.
-                        && memory.timelines().takesAtStart(summary.memoryBytes()))
-            .filter(contents -> coversAll(contents.summary().index(), endOffset))
-            .filter(contents -> isOfLog(contents.summary().index(), contents.summary().blocks()));
-    return known.isPresent() && !checksBlocks && blockIndexFile.hasSizeFor(known.get().summary())
-        ? known.map(contents -> sealed(contents, memory))
+                    coversLogStart(summary)
+                        && coversWholeFile(summary.index(), endOffset)
+                        && matchesLogFile(summary.index(), summary.blocks())
+                        // Check the budget last, because a reservation cannot be released.
+                        && memory.timelines().tryReserveAtStartup(summary.memoryBytes()))
+            .filter(contents -> coversWholeFile(contents.summary().index(), endOffset))
+            .filter(
+                contents ->
+                    matchesLogFile(contents.summary().index(), contents.summary().blocks()));
+    return timelineContents.isPresent()
+            && !verifyBlocks
+            && blockIndexFile.hasSizeFor(timelineContents.get().summary())
+        ? timelineContents.map(contents -> sealed(contents, memory))
         : readBlocks()
-            .filter(contents -> coversAll(contents.index(), endOffset))
-            .map(contents -> sealed(contents, known, memory));
+            .filter(contents -> coversWholeFile(contents.index(), endOffset))
+            .map(contents -> sealed(contents, timelineContents, memory));
   }
 
-  /** The log start that a timeline was made for is not always on disk when that of it is. */
-  private boolean tellsAll(TimelineFile.Summary summary) {
+  /**
+   * Returns whether a stored timeline covers all records from the log start offset on. After a
+   * crash, the timeline may have been trimmed to a log start offset that was never checkpointed.
+   */
+  private boolean coversLogStart(TimelineFile.Summary summary) {
     return summary.timelineStart() <= Math.max(baseOffset, logStartOffset);
   }
 
-  private boolean coversAll(SegmentIndex index, long endOffset) {
+  private boolean coversWholeFile(SegmentIndex index, long endOffset) {
     return index.baseOffset() == baseOffset
         && index.sizeBytes() == logBytes
         && index.nextOffset() <= endOffset
@@ -120,11 +130,16 @@ final class SegmentCheckpoint {
     return LogSegment.sealed(directory, log, files, contents.timeline());
   }
 
-  /** A directory of an earlier version has no timelines, and a crash may leave none. */
+  /**
+   * Loads a sealed segment from its block index. The timeline file may be missing, because earlier
+   * releases did not write it and a crash can interrupt the checkpoint.
+   */
   private LogSegment sealed(
-      BlockIndexFile.Contents contents, Optional<TimelineFile.Contents> known, LogMemory memory) {
+      BlockIndexFile.Contents contents,
+      Optional<TimelineFile.Contents> timelineContents,
+      LogMemory memory) {
     BlocksSummary blocks = summaryOf(contents);
-    return known
+    return timelineContents
         .filter(timeline -> timeline.summary().blocks().equals(blocks))
         .map(timeline -> sealed(timeline, memory))
         .orElseGet(
@@ -140,7 +155,7 @@ final class SegmentCheckpoint {
     return blockIndexFile
         .read()
         .filter(contents -> contents.index().isWhole())
-        .filter(contents -> isOfLog(contents.index(), summaryOf(contents)));
+        .filter(contents -> matchesLogFile(contents.index(), summaryOf(contents)));
   }
 
   private static BlocksSummary summaryOf(BlockIndexFile.Contents contents) {
@@ -148,17 +163,18 @@ final class SegmentCheckpoint {
   }
 
   /**
-   * Tells whether an index can be of the log. The checksum of the index says that it is as it was
-   * written; the batch that its last block begins with says that it was written for this log.
+   * Returns whether an index belongs to this .log file. The index's checksum proves only that the
+   * index is intact, so this method also compares the first batch of its last block with the batch
+   * header in the .log file.
    */
-  private boolean isOfLog(SegmentIndex index, BlocksSummary blocks) {
+  private boolean matchesLogFile(SegmentIndex index, BlocksSummary blocks) {
     if (index.baseOffset() != baseOffset || index.sizeBytes() > logBytes) {
       return false;
     }
     if (blocks.count() == 0) {
       return index.sizeBytes() == 0;
     }
-    if (blocks.equals(confirmed)) {
+    if (blocks.equals(verifiedBlocks)) {
       return true;
     }
     int position = blocks.lastPosition();
@@ -168,57 +184,65 @@ final class SegmentCheckpoint {
     ByteBuffer header = ByteBuffer.allocate(BatchFormat.RECORDS);
     log.read(position, BatchFormat.RECORDS, header);
     RecordBatch batch = new RecordBatch().wrap(header, 0);
-    boolean isOfLog =
+    boolean matchesLogFile =
         batch.magic() == BatchFormat.MAGIC_V2
             && batch.baseOffset() == baseOffset + blocks.lastRelativeBase()
             && batch.lastOffset() == baseOffset + blocks.lastRelativeEnd();
-    confirmed = isOfLog ? blocks : confirmed;
-    return isOfLog;
+    verifiedBlocks = matchesLogFile ? blocks : verifiedBlocks;
+    return matchesLogFile;
   }
 
-  /** Returns where to begin if nothing is known. */
-  Resumed fresh() {
+  /** Returns the state for a scan from the start of the segment. */
+  Resumed fromStart() {
     int interval = blockIndexFile.key().indexIntervalBytes();
     return new Resumed(new SegmentIndexBuilder(baseOffset, interval), Checkpoint.NONE);
   }
 
   /**
-   * Returns where to go on reading.
+   * Returns the state for a scan of the batches that the index files do not cover.
    *
-   * @param warnings gets what the operator should know
+   * @param warnings receives warnings for the operator
    */
   Resumed resume(List<String> warnings) {
-    Optional<BlockIndexFile.Contents> known = readBlocks();
-    if (known.isEmpty() && Files.exists(blockIndexFile.path())) {
+    Optional<BlockIndexFile.Contents> blockContents = readBlocks();
+    if (blockContents.isEmpty() && Files.exists(blockIndexFile.path())) {
       warnings.add("rescanning the log because its index is invalid: " + blockIndexFile.path());
     }
-    return known.flatMap(this::resumeBehind).orElseGet(this::fresh);
+    return blockContents.flatMap(this::resumeAfter).orElseGet(this::fromStart);
   }
 
   /**
-   * Goes on behind an index with the timeline that belongs to it. That is written after the index,
-   * and may be missing or older. Empty if the log doesn't say what the index does: all of it has to
-   * be read, and its damage to be reported.
+   * Resumes after a block index. The timeline file is written after the block index, so it may be
+   * missing or older, and this method reads the missing records from the log. Returns empty if
+   * those records do not match the block index. The caller must then scan the whole segment and
+   * report any corruption.
    */
-  private Optional<Resumed> resumeBehind(BlockIndexFile.Contents known) {
-    SegmentIndex index = known.index();
-    Optional<TimelineFile.Contents> found =
-        timelineFile.read(this::tellsAll).filter(contents -> isBefore(contents, index));
+  private Optional<Resumed> resumeAfter(BlockIndexFile.Contents blockContents) {
+    SegmentIndex index = blockContents.index();
+    Optional<TimelineFile.Contents> timelineContents =
+        timelineFile.read(this::coversLogStart).filter(contents -> isPrefixOf(contents, index));
     // The preload never replaces an active timeline, so an incomplete one is rebuilt here.
-    Optional<TimelineFile.Contents> stored =
-        found.filter(contents -> contents.timeline().orElseThrow().isComplete());
-    SegmentIndexBuilder records = stored.map(this::recordsOf).orElseGet(() -> fresh().builder());
+    Optional<TimelineFile.Contents> completeContents =
+        timelineContents.filter(contents -> contents.timeline().orElseThrow().isComplete());
+    SegmentIndexBuilder timelineBuilder =
+        completeContents.map(this::builderFrom).orElseGet(() -> fromStart().builder());
     SegmentScanner.Result result =
         new SegmentScanner(
-                log, index.sizeBytes(), records, SegmentScanner.OnFault.STOP, OptionalLong.empty())
+                log,
+                index.sizeBytes(),
+                timelineBuilder,
+                SegmentScanner.OnFault.STOP,
+                OptionalLong.empty())
             .scan();
-    long timelineStart = stored.map(contents -> contents.summary().timelineStart()).orElse(0L);
+    long timelineStart =
+        completeContents.map(contents -> contents.summary().timelineStart()).orElse(0L);
     Checkpoint checkpoint =
-        new Checkpoint(index.sizeBytes(), Optional.of(summaryOf(known)), false, timelineStart);
+        new Checkpoint(
+            index.sizeBytes(), Optional.of(summaryOf(blockContents)), false, timelineStart);
     Optional<SegmentTimeline> complete =
-        result.timeline().filter(timeline -> result.index().isAbout(index));
-    if (found.isPresent() && stored.isEmpty()) {
-      complete.ifPresent(timeline -> storeUpgrade(known, timeline));
+        result.timeline().filter(timeline -> result.index().hasSameSummary(index));
+    if (timelineContents.isPresent() && completeContents.isEmpty()) {
+      complete.ifPresent(timeline -> storeUpgrade(blockContents, timeline));
     }
     return complete
         .map(
@@ -228,24 +252,24 @@ final class SegmentCheckpoint {
         .map(builder -> new Resumed(builder, checkpoint));
   }
 
-  private void storeUpgrade(BlockIndexFile.Contents known, SegmentTimeline timeline) {
+  private void storeUpgrade(BlockIndexFile.Contents blockContents, SegmentTimeline timeline) {
     try {
-      timelineFile.upgrade(known.index(), summaryOf(known), timeline);
+      timelineFile.upgrade(blockContents.index(), summaryOf(blockContents), timeline);
     } catch (IOException e) {
       // The disk may be full. The next startup scans the segment again.
     }
   }
 
-  private boolean isBefore(TimelineFile.Contents contents, SegmentIndex index) {
+  private boolean isPrefixOf(TimelineFile.Contents contents, SegmentIndex index) {
     TimelineFile.Summary summary = contents.summary();
     return contents.timeline().isPresent()
-        && (summary.index().isAbout(index)
+        && (summary.index().hasSameSummary(index)
             || (summary.index().sizeBytes() < index.sizeBytes()
                 && summary.index().nextOffset() <= index.nextOffset()
-                && isOfLog(summary.index(), summary.blocks())));
+                && matchesLogFile(summary.index(), summary.blocks())));
   }
 
-  private SegmentIndexBuilder recordsOf(TimelineFile.Contents contents) {
+  private SegmentIndexBuilder builderFrom(TimelineFile.Contents contents) {
     return SegmentIndexBuilder.resume(
         contents.summary().index(), contents.timeline(), blockIndexFile.key().indexIntervalBytes());
   }

@@ -15,8 +15,11 @@ import java.util.function.Predicate;
 public final class SegmentCleaner {
   private final LogContext context;
 
-  /** A failed swap left files that only recovery can resolve; another swap could conflict. */
-  private boolean unfinished;
+  /**
+   * Set if a failed swap left files that only recovery can resolve. Another swap could conflict
+   * with those files.
+   */
+  private boolean hasUnfinishedSwap;
 
   /** Replaces a group with its retained records. */
   @FunctionalInterface
@@ -86,7 +89,7 @@ public final class SegmentCleaner {
 
   /** Fails if an earlier swap is waiting for recovery. */
   public void requireFinished() throws IOException {
-    if (unfinished) {
+    if (hasUnfinishedSwap) {
       throw new IOException(
           context.partition()
               + ": an earlier compaction is incomplete; restart the server to finish it");
@@ -95,7 +98,7 @@ public final class SegmentCleaner {
 
   /** Records that all log files were deleted, including those of an unfinished swap. */
   public void filesDeleted() {
-    unfinished = false;
+    hasUnfinishedSwap = false;
   }
 
   /** Writes the retained records to a {@code .cleaned} file, which recovery discards. */
@@ -115,12 +118,13 @@ public final class SegmentCleaner {
   }
 
   /**
-   * Swaps a cleaned segment in for its group. The caller must hold the log's lock.
+   * Replaces a group of segments with its cleaned segment. The caller must hold the log's lock.
    *
-   * @param install replaces the group in {@code segments} and publishes; runs once the swap is
-   *     durable and before the old files are deleted
-   * @param onIndexed publishes again after the replacement's index has moved to files
-   * @return false if the log start has moved past part of the group; {@code cleaned} is discarded
+   * @param install replaces the group in {@code segments} and publishes a snapshot. It runs after
+   *     the swap is durable and before the old files are deleted.
+   * @param onIndexed publishes another snapshot after the replacement's index files are written
+   * @return false if the log start offset has moved past part of the group, in which case {@code
+   *     cleaned} is discarded
    */
   public boolean swap(
       LogSegments segments,
@@ -138,7 +142,7 @@ public final class SegmentCleaner {
       cleaned.commit();
     } catch (IOException e) {
       cleaned.discard(e);
-      unfinished = cleaned.exists();
+      hasUnfinishedSwap = cleaned.exists();
       throw e;
     }
     install.run();
@@ -152,13 +156,14 @@ public final class SegmentCleaner {
   /** Deletes the replaced segments. The log stays correct if this fails and returns false. */
   private boolean finish(List<LogSegment> replaced, CleanedSegment cleaned) {
     try {
-      // Oldest first: while it exists, recovery knows that the whole group does.
+      // Delete the oldest segment first. If recovery still finds that segment, the whole group must
+      // be intact.
       for (LogSegment old : replaced) {
         context.deleteLater(old);
       }
       cleaned.finishSwap();
     } catch (IOException e) {
-      unfinished = true;
+      hasUnfinishedSwap = true;
       context.warn("could not finish compaction; the next startup will complete it: " + e);
       return false;
     }

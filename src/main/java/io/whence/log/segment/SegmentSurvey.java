@@ -17,7 +17,7 @@ import java.util.BitSet;
 public record SegmentSurvey(LogSegment segment, BitSet dropped, long keptBytes) {
 
   /**
-   * Offers each data record of a segment to the keeper.
+   * Passes each data record of a segment to the keeper, and records which ones to remove.
    *
    * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if any part is unreadable
    */
@@ -25,7 +25,7 @@ public record SegmentSurvey(LogSegment segment, BitSet dropped, long keptBytes) 
     SealedBatches batches = new SealedBatches(segment.view(), cancellation);
     RecordCursor records = new RecordCursor(RecordCursor.MAX_DECOMPRESSED_BYTES);
     BitSet dropped = new BitSet();
-    int first = 0;
+    int firstRecordIndex = 0;
     long keptBytes = 0;
     while (batches.next()) {
       RecordBatch batch = batches.batch();
@@ -35,13 +35,13 @@ public record SegmentSurvey(LogSegment segment, BitSet dropped, long keptBytes) 
       }
       try {
         records.reset(batch, cancellation);
-        keptBytes += markDropped(batch, records, keeper, first, dropped);
+        keptBytes += markDropped(batch, records, keeper, firstRecordIndex, dropped);
       } catch (InvalidBatchException e) {
         throw batches.damaged("records matching the header", String.valueOf(e.getMessage()));
       } finally {
         records.release();
       }
-      first += batch.recordCount();
+      firstRecordIndex += batch.recordCount();
     }
     return new SegmentSurvey(segment, dropped, keptBytes);
   }
@@ -53,9 +53,13 @@ public record SegmentSurvey(LogSegment segment, BitSet dropped, long keptBytes) 
 
   /** Marks the records of a batch to drop and returns its estimated size after compaction. */
   private static long markDropped(
-      RecordBatch batch, RecordCursor records, RecordKeeper keeper, int first, BitSet dropped) {
+      RecordBatch batch,
+      RecordCursor records,
+      RecordKeeper keeper,
+      int firstRecordIndex,
+      BitSet dropped) {
     long keptBytes = 0;
-    for (int i = first; records.next(); i++) {
+    for (int i = firstRecordIndex; records.next(); i++) {
       if (keeper.keeps(batch, records)) {
         keptBytes += records.sizeInBytes();
       } else {
@@ -68,12 +72,12 @@ public record SegmentSurvey(LogSegment segment, BitSet dropped, long keptBytes) 
     return BatchFormat.RECORDS + keptBytes;
   }
 
-  boolean keepsAll(int first, int count) {
-    int next = dropped.nextSetBit(first);
-    return next < 0 || next >= first + count;
+  boolean keepsAll(int firstRecordIndex, int count) {
+    int next = dropped.nextSetBit(firstRecordIndex);
+    return next < 0 || next >= firstRecordIndex + count;
   }
 
-  boolean keepsNone(int first, int count) {
-    return dropped.nextClearBit(first) >= first + count;
+  boolean keepsNone(int firstRecordIndex, int count) {
+    return dropped.nextClearBit(firstRecordIndex) >= firstRecordIndex + count;
   }
 }

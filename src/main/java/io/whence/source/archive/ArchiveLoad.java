@@ -21,7 +21,8 @@ final class ArchiveLoad {
   private final List<LogDirectory> directories;
   private final ArchiveOptions options;
   private final ArchiveProgress progress;
-  private final Map<TopicPartition, List<LogDirectory>> holders = new TreeMap<>(LogDirectory.ORDER);
+  private final Map<TopicPartition, List<LogDirectory>> directoriesByPartition =
+      new TreeMap<>(LogDirectory.ORDER);
   private final AtomicInteger loadedCount = new AtomicInteger();
 
   ArchiveLoad(
@@ -35,37 +36,37 @@ final class ArchiveLoad {
     this.progress = progress;
     for (LogDirectory directory : directories) {
       for (TopicPartition partition : directory.partitions().keySet()) {
-        holders.computeIfAbsent(partition, of -> new ArrayList<>()).add(directory);
+        directoriesByPartition.computeIfAbsent(partition, key -> new ArrayList<>()).add(directory);
       }
     }
   }
 
   int partitionCount() {
-    return holders.size();
+    return directoriesByPartition.size();
   }
 
   /** Starts loading; completes when all partitions are loaded or have failed. */
   CompletableFuture<ArchivedTopics> start(Executor executor) {
     List<CompletableFuture<ArchivedPartition>> tasks = new ArrayList<>();
-    holders.forEach(
-        (partition, in) ->
-            tasks.add(CompletableFuture.supplyAsync(() -> load(partition, in), executor)));
+    directoriesByPartition.forEach(
+        (partition, candidates) ->
+            tasks.add(CompletableFuture.supplyAsync(() -> load(partition, candidates), executor)));
     return CompletableFuture.allOf(tasks.toArray(new CompletableFuture<?>[0]))
         .thenApply(
-            all ->
+            ignored ->
                 new ArchivedTopics(
                     source, directories, tasks.stream().map(CompletableFuture::join).toList()));
   }
 
-  private ArchivedPartition load(TopicPartition partition, List<LogDirectory> in) {
+  private ArchivedPartition load(TopicPartition partition, List<LogDirectory> candidates) {
     ArchivedPartition result =
-        in.size() == 1
-            ? loadFrom(in.get(0), partition)
-            : ArchivedPartition.failed(partition, ambiguous(partition, in));
+        candidates.size() == 1
+            ? loadFrom(candidates.get(0), partition)
+            : ArchivedPartition.failed(partition, duplicatePartitionError(partition, candidates));
     if (result.failure() != null) {
       progress.failed(partition, result.failure());
     }
-    progress.loaded(partition, loadedCount.incrementAndGet(), holders.size());
+    progress.loaded(partition, loadedCount.incrementAndGet(), directoriesByPartition.size());
     return result;
   }
 
@@ -78,9 +79,12 @@ final class ArchiveLoad {
         directory.rules(partition, options, cache));
   }
 
-  private static WhenceException ambiguous(TopicPartition partition, List<LogDirectory> in) {
+  private static WhenceException duplicatePartitionError(
+      TopicPartition partition, List<LogDirectory> candidates) {
     List<Path> paths =
-        in.stream().map(directory -> directory.path().resolve(partition.toString())).toList();
+        candidates.stream()
+            .map(directory -> directory.path().resolve(partition.toString()))
+            .toList();
     return WhenceException.of(
         ErrorReason.DAMAGED_LOG,
         partition

@@ -60,8 +60,8 @@ public record ArchiveOptions(
     return new ArchiveOptions(logDirectories, salvage, topics, directory, memory, events);
   }
 
-  public ArchiveOptions withSalvage(boolean wanted) {
-    return new ArchiveOptions(logDirectories, wanted, topics, cacheDirectory, memory, events);
+  public ArchiveOptions withSalvage(boolean enabled) {
+    return new ArchiveOptions(logDirectories, enabled, topics, cacheDirectory, memory, events);
   }
 
   /** Returns a copy that serves only topics whose whole name matches. */

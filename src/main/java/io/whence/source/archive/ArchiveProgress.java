@@ -12,7 +12,7 @@ public interface ArchiveProgress {
   /**
    * A partition has finished loading.
    *
-   * @param loadedCount the partitions finished so far, including this one and failed ones
+   * @param loadedCount the number of partitions finished so far, including this one and failed ones
    */
   default void loaded(TopicPartition partition, int loadedCount, int partitionCount) {}
 

@@ -103,14 +103,14 @@ public final class ArchiveSource implements LogSource, PreloadSource {
 
   @Override
   public List<String> warnings() {
-    List<String> all = new ArrayList<>();
-    directories.forEach(directory -> all.addAll(directory.warnings()));
+    List<String> warnings = new ArrayList<>();
+    directories.forEach(directory -> warnings.addAll(directory.warnings()));
     ArchivedTopics loaded = topics;
     if (loaded != null) {
-      all.addAll(loaded.warnings());
-      options.memory().timelines().warning().ifPresent(all::add);
+      warnings.addAll(loaded.warnings());
+      options.memory().timelines().warning().ifPresent(warnings::add);
     }
-    return List.copyOf(all);
+    return List.copyOf(warnings);
   }
 
   @Override

@@ -31,7 +31,9 @@ record ArchivedPartition(
     @Nullable WhenceException failure,
     List<String> warnings) {
 
-  /** Loads a partition, returning any error as its failure instead of throwing. */
+  /**
+   * Loads a partition. An error is stored in the result's {@code failure} instead of being thrown.
+   */
   static ArchivedPartition load(TopicPartition partition, Path directory, ArchiveRules rules) {
     List<String> warnings = new ArrayList<>();
     TopicId topicId = topicIdIn(directory, warnings);

@@ -25,63 +25,64 @@ final class ArchivedTopic implements PartitionLogs {
   private final TopicInfo info;
 
   /** Ascending partition numbers, with gaps where directories are missing. */
-  private final int[] numbers;
+  private final int[] partitionNumbers;
 
-  /** Parallel to {@code numbers}. */
+  /** The partitions, in the same order as {@code partitionNumbers}. */
   private final ArchivedPartition[] partitions;
 
   private ArchivedTopic(
-      String source, TopicInfo info, NavigableMap<Integer, ArchivedPartition> of) {
+      String source, TopicInfo info, NavigableMap<Integer, ArchivedPartition> byNumber) {
     this.source = source;
     this.info = info;
-    numbers = of.keySet().stream().mapToInt(Integer::intValue).toArray();
-    partitions = of.values().toArray(new ArchivedPartition[0]);
+    partitionNumbers = byNumber.keySet().stream().mapToInt(Integer::intValue).toArray();
+    partitions = byNumber.values().toArray(new ArchivedPartition[0]);
   }
 
   /**
    * Assembles a topic from its partitions.
    *
    * @param source the archive's name
-   * @param of the partitions by number; at least one
+   * @param byNumber the partitions by number; at least one
    * @param warnings receives warnings for the operator
    */
   static ArchivedTopic of(
       String source,
       String topic,
-      NavigableMap<Integer, ArchivedPartition> of,
+      NavigableMap<Integer, ArchivedPartition> byNumber,
       PartitionCounts counts,
       List<String> warnings) {
     Set<TopicId> ids = new LinkedHashSet<>();
-    for (ArchivedPartition each : of.values()) {
-      if (each.topicId() != null) {
-        ids.add(each.topicId());
+    for (ArchivedPartition archived : byNumber.values()) {
+      if (archived.topicId() != null) {
+        ids.add(archived.topicId());
       }
-      warnings.addAll(each.warnings());
+      warnings.addAll(archived.warnings());
     }
     if (ids.size() > 1) {
-      // Remains of a deleted topic are mixed with its successor, so no single ID applies.
+      // Directories of a deleted topic are mixed with those of the recreated topic, so no single ID
+      // applies.
       warnings.add(topic + ": its partitions have different topic IDs: " + ids);
     }
     TopicId id = ids.size() == 1 ? ids.iterator().next() : null;
     int count = counts.of(topic, id);
-    if (of.size() < count) {
+    if (byNumber.size() < count) {
       List<Integer> absent =
           IntStream.range(0, count)
-              .filter(number -> !of.containsKey(number))
+              .filter(number -> !byNumber.containsKey(number))
               .limit(LISTED_PARTITIONS)
               .boxed()
               .toList();
       warnings.add(
           topic
               + ": the archive has "
-              + of.size()
+              + byNumber.size()
               + " of "
               + count
               + " known partitions; missing "
               + absent
-              + (of.size() + absent.size() < count ? " and more" : ""));
+              + (byNumber.size() + absent.size() < count ? " and more" : ""));
     }
-    return new ArchivedTopic(source, new TopicInfo(topic, id, count, Map.of()), of);
+    return new ArchivedTopic(source, new TopicInfo(topic, id, count, Map.of()), byNumber);
   }
 
   TopicInfo info() {
@@ -91,10 +92,10 @@ final class ArchivedTopic implements PartitionLogs {
   /** Returns the logs that could be loaded. */
   List<PreloadSource.Log> logs() {
     List<PreloadSource.Log> logs = new ArrayList<>();
-    for (ArchivedPartition each : partitions) {
-      LogSnapshot log = each.log();
+    for (ArchivedPartition archived : partitions) {
+      LogSnapshot log = archived.log();
       if (log != null) {
-        logs.add(new PreloadSource.Log(each.partition(), log, log::trimLoadedTimeline));
+        logs.add(new PreloadSource.Log(archived.partition(), log, log::trimLoadedTimeline));
       }
     }
     return logs;
@@ -109,17 +110,18 @@ final class ArchivedTopic implements PartitionLogs {
   public LogSnapshot snapshot(int partition) {
     int index = index(partition);
     if (index < 0) {
-      throw unknown(partition);
+      throw unknownPartition(partition);
     }
     return partitions[index].orThrow();
   }
 
   private int index(int partition) {
-    boolean noneMissing = partition < numbers.length && numbers[partition] == partition;
-    return noneMissing ? partition : Arrays.binarySearch(numbers, partition);
+    boolean noneMissing =
+        partition < partitionNumbers.length && partitionNumbers[partition] == partition;
+    return noneMissing ? partition : Arrays.binarySearch(partitionNumbers, partition);
   }
 
-  private WhenceException unknown(int partition) {
+  private WhenceException unknownPartition(int partition) {
     String message =
         partition < info.partitionCount()
             ? "the directory "

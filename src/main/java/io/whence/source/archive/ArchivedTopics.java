@@ -22,13 +22,14 @@ final class ArchivedTopics {
     this.source = source;
     this.counts = new PartitionCounts(directories, warnings);
     NavigableMap<String, NavigableMap<Integer, ArchivedPartition>> partitions = new TreeMap<>();
-    for (ArchivedPartition each : loaded) {
+    for (ArchivedPartition archived : loaded) {
       partitions
-          .computeIfAbsent(each.partition().topic(), topic -> new TreeMap<>())
-          .put(each.partition().partition(), each);
+          .computeIfAbsent(archived.partition().topic(), topic -> new TreeMap<>())
+          .put(archived.partition().partition(), archived);
     }
     partitions.forEach(
-        (topic, of) -> topics.put(topic, ArchivedTopic.of(source, topic, of, counts, warnings)));
+        (topic, byNumber) ->
+            topics.put(topic, ArchivedTopic.of(source, topic, byNumber, counts, warnings)));
   }
 
   /** Returns the warnings of all partitions, by topic and partition. */

@@ -18,7 +18,10 @@ final class DirectoryProbe {
 
   private DirectoryProbe() {}
 
-  /** Returns false only if the directory provably contains none of a partition's files. */
+  /**
+   * Returns whether a directory may hold a partition. The result is false only if the directory can
+   * be listed and contains no partition files.
+   */
   static boolean mayBePartition(Path directory) {
     try (Stream<Path> files = Files.list(directory)) {
       return files.anyMatch(file -> isPartitionFile(String.valueOf(file.getFileName())));

@@ -31,10 +31,10 @@ final class LogDirectory {
   static final Comparator<TopicPartition> ORDER =
       Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
-  /** The KRaft metadata log, which brokers do not load as a topic either. */
+  /** The KRaft metadata log. Like a broker, Whence does not load it as a topic. */
   private static final String CLUSTER_METADATA = "__cluster_metadata";
 
-  /** Where brokers keep indexes of tiered segments. */
+  /** The directory in which brokers cache the indexes of tiered segments. */
   private static final String REMOTE_INDEX_CACHE = "remote-log-index-cache";
 
   private static final List<String> KNOWN_FILES =
@@ -53,7 +53,7 @@ final class LogDirectory {
   private final Path path;
   private final Map<TopicPartition, Path> partitions = new TreeMap<>(ORDER);
   private final List<String> warnings = new ArrayList<>();
-  private final List<TopicPartition> listed = new ArrayList<>();
+  private final List<TopicPartition> listedPartitions = new ArrayList<>();
   private final boolean cleanShutdown;
   private final Map<TopicPartition, Long> recoveryPoints;
   private final Map<TopicPartition, Long> logStartOffsets;
@@ -71,7 +71,8 @@ final class LogDirectory {
     cleanedOffsets =
         read(OffsetCheckpoint.CLEANER, "compaction may be reported as missing segments");
     embedded = Files.exists(path.resolve(TopicsFile.FILE_NAME));
-    // The embedded source writes this file only at shutdown, so it can describe a deleted topic.
+    // The embedded source writes the high watermark checkpoint only at shutdown, so it may describe
+    // a topic that has since been deleted.
     highWatermarks =
         embedded
             ? Map.of()
@@ -96,35 +97,35 @@ final class LogDirectory {
   }
 
   private void list(Pattern topics) {
-    boolean known = false;
-    boolean segments = false;
+    boolean isLogDirectory = false;
+    boolean hasSegmentFiles = false;
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
       for (Path entry : entries) {
         String name = String.valueOf(entry.getFileName());
-        known |= KNOWN_FILES.contains(name);
-        segments |= name.endsWith(".log") || name.endsWith(".timeindex");
+        isLogDirectory |= KNOWN_FILES.contains(name);
+        hasSegmentFiles |= name.endsWith(".log") || name.endsWith(".timeindex");
         if (Files.isDirectory(entry)) {
-          known |= addDirectory(entry, name, topics);
+          isLogDirectory |= addDirectory(entry, name, topics);
         }
       }
     } catch (IOException | DirectoryIteratorException e) {
       throw invalidDirectory(path, "cannot be listed (" + e + ")", e);
     }
-    if (!known) {
+    if (!isLogDirectory) {
       Optional<Path> nested = DirectoryProbe.findNested(path, KNOWN_FILES);
       if (nested.isPresent()) {
         throw invalidDirectory(path, "is a parent of a log directory; use " + nested.get(), null);
       }
       throw invalidDirectory(
           path,
-          segments
+          hasSegmentFiles
               ? "is a partition directory; use its parent"
               : "contains neither meta.properties nor partitions (<topic>-<number>)",
           null);
     }
   }
 
-  /** Returns whether the subdirectory identifies its parent as a log directory. */
+  /** Registers a subdirectory, and returns whether it shows that its parent is a log directory. */
   private boolean addDirectory(Path directory, String name, Pattern topics) {
     if (name.equals(REMOTE_INDEX_CACHE)) {
       return true;
@@ -143,7 +144,7 @@ final class LogDirectory {
       warnings.add(directory + ": ignored because it contains no partition files");
       return false;
     }
-    listed.add(partition.get());
+    listedPartitions.add(partition.get());
     String topic = partition.get().topic();
     if (!topic.equals(CLUSTER_METADATA) && topics.matcher(topic).matches()) {
       partitions.put(partition.get(), directory);
@@ -183,7 +184,7 @@ final class LogDirectory {
 
   /** Returns every partition with a directory or a checkpoint entry, served or not. */
   Stream<TopicPartition> hostedPartitions() {
-    return Stream.of(listed, recoveryPoints.keySet(), highWatermarks.keySet())
+    return Stream.of(listedPartitions, recoveryPoints.keySet(), highWatermarks.keySet())
         .flatMap(Collection::stream);
   }
 
@@ -214,7 +215,10 @@ final class LogDirectory {
         options.events());
   }
 
-  /** The embedded source compacts its offsets topic without a cleaner checkpoint. */
+  /**
+   * Returns the offset below which a partition may have been compacted. The embedded source
+   * compacts its offsets topic without writing a cleaner checkpoint.
+   */
   private long cleanedOffset(TopicPartition partition) {
     return embedded && partition.topic().equals("__consumer_offsets")
         ? Long.MAX_VALUE
@@ -230,7 +234,7 @@ final class LogDirectory {
     try {
       return Optional.of(new TopicPartition(matcher.group(1), Integer.parseInt(matcher.group(2))));
     } catch (NumberFormatException e) {
-      return Optional.empty(); // Above 2^31-1.
+      return Optional.empty(); // The partition number overflows an int.
     }
   }
 }

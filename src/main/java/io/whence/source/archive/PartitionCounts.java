@@ -9,26 +9,28 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partition counts that an archive's directories, checkpoints and metadata log prove. Without a
- * metadata log they are lower bounds. Thread safety: immutable.
+ * Derives each topic's partition count from an archive's directories, checkpoints and KRaft
+ * metadata log. Without a metadata log, the counts are lower bounds. Thread safety: immutable.
  */
 final class PartitionCounts {
-  private final Map<String, Integer> hosted = new HashMap<>();
+  private final Map<String, Integer> localCounts = new HashMap<>();
   private final List<MetadataLog> metadata = new ArrayList<>();
 
   PartitionCounts(List<LogDirectory> directories, List<String> warnings) {
     for (LogDirectory directory : directories) {
       directory
           .hostedPartitions()
-          .forEach(each -> hosted.merge(each.topic(), each.partition() + 1, Math::max));
+          .forEach(
+              partition ->
+                  localCounts.merge(partition.topic(), partition.partition() + 1, Math::max));
       directory.metadataLog().ifPresent(path -> metadata.add(MetadataLog.read(path, warnings)));
     }
   }
 
-  /** Returns the count, or 0 if the archive has no trace of the topic. */
+  /** Returns a topic's partition count, or 0 if nothing in the archive refers to the topic. */
   int of(String topic, @Nullable TopicId id) {
     return metadata.stream()
         .mapToInt(log -> log.partitionCount(topic, id))
-        .reduce(hosted.getOrDefault(topic, 0), Math::max);
+        .reduce(localCounts.getOrDefault(topic, 0), Math::max);
   }
 }

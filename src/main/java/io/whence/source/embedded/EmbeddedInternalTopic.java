@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * An internal topic of the embedded source.
  *
- * @param topic clients cannot delete it, so its logs stay open
+ * @param topic the underlying topic. Clients cannot delete it, so its logs stay open.
  */
 record EmbeddedInternalTopic(EmbeddedTopic topic) implements InternalTopic {
   @Override

@@ -30,7 +30,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** Logs that this server owns and writes. Thread safety: thread-safe. */
+/**
+ * The source for topics that this server stores itself and that clients write over gRPC. Thread
+ * safety: thread-safe.
+ */
 public final class EmbeddedSource implements WritableLogSource, PreloadSource, AutoCloseable {
   /** The number of bytes between index checkpoints, which bounds the rescan after a crash. */
   private static final int CHECKPOINT_BYTES = 16 << 20;
@@ -67,7 +70,7 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
   /**
    * Opens the data directory and all its logs, creating the directory if needed.
    *
-   * @throws IOException if it is unusable; the message gives the path and the reason
+   * @throws IOException if the directory is unusable; the message gives the path and the reason
    */
   public static EmbeddedSource open(String name, EmbeddedOptions options) throws IOException {
     return open(name, options, Disk.REAL);
@@ -126,9 +129,9 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
 
   @Override
   public List<String> warnings() {
-    List<String> all = new ArrayList<>(warnings);
-    budget.warning().ifPresent(all::add);
-    return List.copyOf(all);
+    List<String> allWarnings = new ArrayList<>(warnings);
+    budget.warning().ifPresent(allWarnings::add);
+    return List.copyOf(allWarnings);
   }
 
   @Override
@@ -138,12 +141,12 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
 
   @Override
   public TopicInfo topic(String topic) {
-    return existing(topic).info();
+    return requireTopic(topic).info();
   }
 
   @Override
   public PartitionLogs logs(String topic) {
-    return existing(topic);
+    return requireTopic(topic);
   }
 
   @Override
@@ -172,10 +175,10 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
   }
 
   @Override
-  public TopicInfo deleteTopic(String topic, Optional<TopicId> expected) {
+  public TopicInfo deleteTopic(String topic, Optional<TopicId> expectedId) {
     rejectInternal(topic);
     try {
-      return topics.delete(() -> existing(topic), expected).info();
+      return topics.delete(() -> requireTopic(topic), expectedId).info();
     } catch (IOException e) {
       throw failure("delete topic '" + topic + "'", e);
     }
@@ -198,19 +201,19 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
   }
 
   @Override
-  public Optional<InternalTopic> internalTopic(String internal) {
-    requireInternal(internal);
-    return topics.find(internal).map(EmbeddedInternalTopic::new);
+  public Optional<InternalTopic> internalTopic(String topicName) {
+    requireInternal(topicName);
+    return topics.find(topicName).map(EmbeddedInternalTopic::new);
   }
 
   @Override
   public InternalTopic createInternalTopic(
-      String internal, int partitionCount, Map<String, String> config) {
-    requireInternal(internal);
+      String topicName, int partitionCount, Map<String, String> config) {
+    requireInternal(topicName);
     try {
-      return new EmbeddedInternalTopic(topics.findOrCreate(internal, partitionCount, config));
+      return new EmbeddedInternalTopic(topics.findOrCreate(topicName, partitionCount, config));
     } catch (IOException e) {
-      throw failure("create topic '" + internal + "'", e);
+      throw failure("create topic '" + topicName + "'", e);
     }
   }
 
@@ -240,10 +243,10 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
   }
 
   private PartitionLog log(TopicPartition partition) {
-    return existing(partition.topic()).log(partition.partition());
+    return requireTopic(partition.topic()).log(partition.partition());
   }
 
-  private EmbeddedTopic existing(String topic) {
+  private EmbeddedTopic requireTopic(String topic) {
     return topics
         .find(topic)
         .orElseThrow(
@@ -261,8 +264,8 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
                     topic));
   }
 
-  private WhenceException failure(String what, IOException cause) {
-    return StorageFailures.of(cause, what, data.path());
+  private WhenceException failure(String action, IOException cause) {
+    return StorageFailures.of(cause, action, data.path());
   }
 
   private static void rejectInternal(String topic) {

@@ -22,9 +22,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The topics of an embedded source. The topics file is authoritative: a topic exists once it is
- * listed there, and is deleted once it is marked there. Only existing topics accept writes.
- * Thread-safe.
+ * The topics of an embedded source. The topics file is the source of truth: a topic exists once the
+ * file lists it, and is deleted once the file marks it as deleted. Only existing topics accept
+ * writes. Thread-safe.
  */
 final class EmbeddedTopics {
   private final Object lock = new Object();
@@ -64,9 +64,11 @@ final class EmbeddedTopics {
       for (TopicsFile.Entry entry : List.copyOf(deleting)) {
         removeDirectories(entry).ifPresent(warnings::add);
       }
-      var known = logs().stream().map(PartitionLog::partition).collect(Collectors.toSet());
-      for (Path unknown : directories.cleanUnknown(known)) {
-        warnings.add(unknown + ": ignored because its topic is not in " + TopicsFile.FILE_NAME);
+      var knownPartitions =
+          logs().stream().map(PartitionLog::partition).collect(Collectors.toSet());
+      for (Path unknownDirectory : directories.cleanUnknown(knownPartitions)) {
+        warnings.add(
+            unknownDirectory + ": ignored because its topic is not in " + TopicsFile.FILE_NAME);
       }
       return warnings;
     }
@@ -101,12 +103,12 @@ final class EmbeddedTopics {
       EmbeddedTopic created =
           directories.create(
               new TopicsFile.Entry(name, new TopicId(UUID.randomUUID()), partitionCount, config));
-      List<EmbeddedTopic> next = new ArrayList<>(topics.values());
-      next.add(created);
+      List<EmbeddedTopic> updatedTopics = new ArrayList<>(topics.values());
+      updatedTopics.add(created);
       try {
-        data.topics().write(entries(next));
+        data.topics().write(entries(updatedTopics));
       } catch (IOException e) {
-        undo(created, e);
+        rollBackCreation(created, e);
         throw e;
       }
       topics.put(name, created);
@@ -122,7 +124,7 @@ final class EmbeddedTopics {
     }
   }
 
-  private void undo(EmbeddedTopic created, IOException cause) {
+  private void rollBackCreation(EmbeddedTopic created, IOException cause) {
     try {
       for (PartitionLog log : created.logs()) {
         log.abandon();
@@ -147,48 +149,48 @@ final class EmbeddedTopics {
 
   @GuardedBy("lock")
   private void requireNew(String name) {
-    EmbeddedTopic other = topics.get(name);
-    if (other != null) {
+    EmbeddedTopic existing = topics.get(name);
+    if (existing != null) {
       throw WhenceException.of(
           ErrorReason.TOPIC_EXISTS,
           "topic '" + name + "' already exists; delete it first, or choose another name",
           "topic",
           name,
           "topic_id",
-          other.entry().id());
+          existing.entry().id());
     }
   }
 
   /**
    * Deletes a topic. The deletion takes effect even if some files cannot be removed yet.
    *
-   * @param find returns the topic or throws
-   * @param expected if present, the topic must have this ID
+   * @param topicLookup returns the topic, or throws if it does not exist
+   * @param expectedId if present, the topic must have this ID
    */
-  EmbeddedTopic delete(Supplier<EmbeddedTopic> find, Optional<TopicId> expected)
+  EmbeddedTopic delete(Supplier<EmbeddedTopic> topicLookup, Optional<TopicId> expectedId)
       throws IOException {
     synchronized (lock) {
       requireOpen();
-      EmbeddedTopic deleted = find.get();
-      requireId(deleted.entry(), expected);
-      TopicsFile.Entry mark =
+      EmbeddedTopic deleted = topicLookup.get();
+      requireId(deleted.entry(), expectedId);
+      TopicsFile.Entry deletionMarker =
           new TopicsFile.Entry(deleted.entry().name(), deleted.entry().id(), 0, Map.of());
-      deleting.add(mark);
+      deleting.add(deletionMarker);
       try {
-        data.writeFewerTopics(
+        data.writeTopicsAfterDeletion(
             entries(topics.values().stream().filter(topic -> !topic.equals(deleted)).toList()));
       } catch (IOException e) {
-        deleting.remove(mark);
+        deleting.remove(deletionMarker);
         throw e;
       }
-      topics.remove(mark.name());
-      removeFiles(deleted, mark);
+      topics.remove(deletionMarker.name());
+      removeFiles(deleted, deletionMarker);
       return deleted;
     }
   }
 
-  private static void requireId(TopicsFile.Entry entry, Optional<TopicId> expected) {
-    if (expected.isPresent() && !expected.get().equals(entry.id())) {
+  private static void requireId(TopicsFile.Entry entry, Optional<TopicId> expectedId) {
+    if (expectedId.isPresent() && !expectedId.get().equals(entry.id())) {
       throw WhenceException.of(
           ErrorReason.STALE_TOPIC,
           "topic_id: topic '"
@@ -196,7 +198,7 @@ final class EmbeddedTopics {
               + "' has ID "
               + entry.id()
               + ", not "
-              + expected.get()
+              + expectedId.get()
               + "; it may have been recreated",
           "topic",
           entry.name(),
@@ -206,11 +208,12 @@ final class EmbeddedTopics {
   }
 
   @GuardedBy("lock")
-  private void removeFiles(EmbeddedTopic deleted, TopicsFile.Entry mark) throws IOException {
+  private void removeFiles(EmbeddedTopic deleted, TopicsFile.Entry deletionMarker)
+      throws IOException {
     for (PartitionLog log : deleted.logs()) {
       log.abandon();
     }
-    removeDirectories(mark)
+    removeDirectories(deletionMarker)
         .ifPresent(warning -> events.warned(deleted.logs().get(0).partition(), warning));
   }
 
@@ -229,18 +232,21 @@ final class EmbeddedTopics {
     }
   }
 
-  /** Removes a deleted topic's directories. On failure it stays marked and is retried later. */
+  /**
+   * Removes a deleted topic's directories, and returns a warning if that fails. The topic then
+   * stays marked as deleted, and the removal is retried later.
+   */
   @GuardedBy("lock")
-  private Optional<String> removeDirectories(TopicsFile.Entry mark) {
+  private Optional<String> removeDirectories(TopicsFile.Entry deletionMarker) {
     try {
-      directories.remove(mark);
-      deleting.remove(mark);
-      data.writeFewerTopics(entries(topics.values()));
+      directories.remove(deletionMarker);
+      deleting.remove(deletionMarker);
+      data.writeTopicsAfterDeletion(entries(topics.values()));
       return Optional.empty();
     } catch (IOException e) {
       return Optional.of(
           "topic '"
-              + mark.name()
+              + deletionMarker.name()
               + "' was deleted, but some of its files could not be removed: "
               + e);
     }

@@ -33,7 +33,7 @@ final class EmptyPartition {
   }
 
   /** Returns whether the directory is a partition that never held a record. */
-  static boolean isAt(Path directory) throws IOException {
+  static boolean isEmptyPartition(Path directory) throws IOException {
     if (!Files.isDirectory(directory) || topicOf(nameOf(directory)).isEmpty()) {
       return false;
     }

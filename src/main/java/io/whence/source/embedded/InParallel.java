@@ -21,18 +21,18 @@ final class InParallel {
   /**
    * Runs the task on every item, even if some fail, and waits for all of them.
    *
-   * @throws IOException the first failure, which may instead be unchecked, with the others
-   *     suppressed
+   * @throws IOException the first failure, with the other failures attached as suppressed
+   *     exceptions. An unchecked first failure is rethrown as is.
    */
   static <T> void forEach(List<T> items, Executor executor, Task<T> task) throws IOException {
-    List<CompletableFuture<Void>> running = new ArrayList<>(items.size());
+    List<CompletableFuture<Void>> futures = new ArrayList<>(items.size());
     for (T item : items) {
-      running.add(start(item, executor, task));
+      futures.add(start(item, executor, task));
     }
     List<Exception> failures = new ArrayList<>();
-    for (CompletableFuture<Void> one : running) {
+    for (CompletableFuture<Void> future : futures) {
       try {
-        one.join();
+        future.join();
       } catch (CompletionException e) {
         failures.add(causeOf(e));
       }
@@ -45,7 +45,7 @@ final class InParallel {
       return CompletableFuture.runAsync(() -> run(item, task), executor);
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(
-          e); // The caller still waits for the tasks that started.
+          e); // Do not throw yet: the caller must still wait for the tasks that have started.
     }
   }
 
@@ -69,7 +69,7 @@ final class InParallel {
       return;
     }
     Exception first = failures.get(0);
-    failures.stream().skip(1).filter(other -> other != first).forEach(first::addSuppressed);
+    failures.stream().skip(1).filter(later -> later != first).forEach(first::addSuppressed);
     if (first instanceof IOException failure) {
       throw failure;
     }

@@ -38,7 +38,7 @@ final class Maintenance {
         options
             .scheduler()
             .scheduleWithFixedDelay(
-                this::retainAll, retentionMs, retentionMs, TimeUnit.MILLISECONDS);
+                this::applyRetention, retentionMs, retentionMs, TimeUnit.MILLISECONDS);
     checkpoints =
         options
             .scheduler()
@@ -58,12 +58,12 @@ final class Maintenance {
     }
   }
 
-  private void retainAll() {
+  private void applyRetention() {
     for (PartitionLog log : logs.get()) {
       try {
         log.retain(data);
       } catch (IOException | RuntimeException e) {
-        // Continue with the other logs; the next run retries this one.
+        // Continue with the other logs. The next run retries this log.
         options.events().warned(log.partition(), "retention failed: " + e);
       }
     }

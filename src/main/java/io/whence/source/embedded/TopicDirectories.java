@@ -42,7 +42,7 @@ final class TopicDirectories {
     for (TopicPartition partition : partitions) {
       removeEmptyLeftover(data.partitionPath(partition));
     }
-    data.forget(partitions);
+    data.removeCheckpoints(partitions);
     try {
       return open(entry);
     } catch (IOException | RuntimeException e) {
@@ -55,7 +55,7 @@ final class TopicDirectories {
     if (!Files.exists(directory)) {
       return;
     }
-    if (!EmptyPartition.isAt(directory)) {
+    if (!EmptyPartition.isEmptyPartition(directory)) {
       throw new IOException(
           directory + ": contains records of an unknown topic; move it out of the data directory");
     }
@@ -90,7 +90,10 @@ final class TopicDirectories {
     return new EmbeddedTopic(entry, config, List.copyOf(logs.values()));
   }
 
-  /** Internal topics allow oversized batches, because the server cannot always split them. */
+  /**
+   * Returns a topic's settings. Internal topics allow batches that are larger than a segment,
+   * because the server cannot always split them.
+   */
   private static LogConfig configOf(TopicsFile.Entry entry) {
     LogConfig config = LogConfig.of(entry.config());
     return TopicName.isInternal(entry.name()) ? config.withLargeBatches() : config;
@@ -102,10 +105,10 @@ final class TopicDirectories {
     Files.createDirectories(directory);
     Path file = directory.resolve(PartitionMetadataFile.FILE_NAME);
     PartitionMetadataFile metadata = new PartitionMetadataFile(file);
-    Optional<TopicId> found = metadata.read();
-    if (found.isEmpty()) {
+    Optional<TopicId> storedId = metadata.read();
+    if (storedId.isEmpty()) {
       metadata.write(entry.id());
-    } else if (!found.get().equals(entry.id())) {
+    } else if (!storedId.get().equals(entry.id())) {
       throw new IOException(
           file
               + ": expected the topic id "
@@ -113,7 +116,7 @@ final class TopicDirectories {
               + ", as in the file "
               + TopicsFile.FILE_NAME
               + ", found "
-              + found.get());
+              + storedId.get());
     }
     return PartitionLogLoader.open(
         directory,
@@ -133,14 +136,18 @@ final class TopicDirectories {
         removed.add(new TopicPartition(entry.name(), Integer.parseInt(number)));
       }
     }
-    // Checkpoints first, or a recreated topic could inherit this one's log start offset.
-    data.forget(removed);
+    // Remove the checkpoints first. Otherwise, a recreated topic could inherit the deleted topic's
+    // log start offset.
+    data.removeCheckpoints(removed);
     for (TopicPartition partition : removed) {
       delete(data.partitionPath(partition));
     }
   }
 
-  /** Also compares the topic ID, because the topic may have been recreated. */
+  /**
+   * Returns whether a directory belongs to a topic. Compares the topic ID as well as the name,
+   * because the topic may have been recreated.
+   */
   private static boolean belongsTo(TopicsFile.Entry entry, Path directory) throws IOException {
     return EmptyPartition.topicOf(fileName(directory)).filter(entry.name()::equals).isPresent()
         && new PartitionMetadataFile(directory.resolve(PartitionMetadataFile.FILE_NAME))
@@ -149,7 +156,10 @@ final class TopicDirectories {
             .isPresent();
   }
 
-  /** Deletes partition.metadata last, so that the directory is identifiable after a crash. */
+  /**
+   * Deletes a partition directory. The partition.metadata file is deleted last, so that the
+   * directory's topic can still be identified after a crash.
+   */
   private static void delete(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       return;
@@ -158,13 +168,13 @@ final class TopicDirectories {
     try (Stream<Path> listed = Files.list(directory)) {
       files = listed.toList();
     }
-    Path last = directory.resolve(PartitionMetadataFile.FILE_NAME);
+    Path metadataFile = directory.resolve(PartitionMetadataFile.FILE_NAME);
     for (Path file : files) {
-      if (!file.equals(last)) {
+      if (!file.equals(metadataFile)) {
         Files.deleteIfExists(file);
       }
     }
-    Files.deleteIfExists(last);
+    Files.deleteIfExists(metadataFile);
     Files.deleteIfExists(directory);
   }
 
@@ -177,18 +187,18 @@ final class TopicDirectories {
   List<Path> cleanUnknown(Set<TopicPartition> known) throws IOException {
     Set<String> names =
         known.stream().map(TopicPartition::toString).collect(Collectors.toUnmodifiableSet());
-    List<Path> left = new ArrayList<>();
+    List<Path> keptDirectories = new ArrayList<>();
     for (Path directory : partitionDirectories()) {
       if (names.contains(fileName(directory))) {
         continue;
       }
-      if (EmptyPartition.isAt(directory)) {
+      if (EmptyPartition.isEmptyPartition(directory)) {
         delete(directory);
       } else {
-        left.add(directory);
+        keptDirectories.add(directory);
       }
     }
-    return left;
+    return keptDirectories;
   }
 
   private List<Path> partitionDirectories() throws IOException {

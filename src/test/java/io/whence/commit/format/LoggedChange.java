@@ -17,12 +17,15 @@ import java.util.Optional;
  * @param op the ID of the call
  * @param group the group of the first record
  * @param offsets one write per record; an empty value is a deletion
- * @param requestId the request whose response it stores; empty for none
+ * @param requestId the request whose response it stores; empty if there is none
  */
 public record LoggedChange(
     long position, long op, String group, List<SequentialGroups.Write> offsets, String requestId) {
 
-  /** Reads a partition of the offsets topic, whose record timestamps encode call IDs. */
+  /**
+   * Reads a partition of the offsets topic. Each record's timestamp must be {@code startMs} plus
+   * the ID of the call that wrote it.
+   */
   public static List<LoggedChange> read(LogSnapshot log, long startMs) {
     List<LoggedChange> changes = new ArrayList<>();
     log.readAll(
@@ -34,11 +37,11 @@ public record LoggedChange(
           }
           OffsetsKey key = OffsetsKey.parse(record.key());
           byte[] value = record.value();
-          LoggedChange grown =
+          LoggedChange updated =
               key instanceof OffsetsKey.Offset offset
                   ? last(changes).plus(offset, committed(record.offset(), value, record.headers()))
-                  : last(changes).answering((OffsetsKey.Request) key);
-          changes.set(changes.size() - 1, grown);
+                  : last(changes).withRequest((OffsetsKey.Request) key);
+          changes.set(changes.size() - 1, updated);
           return true;
         },
         Cancellation.NONE);
@@ -69,12 +72,12 @@ public record LoggedChange(
   }
 
   private LoggedChange plus(OffsetsKey.Offset key, Optional<CommittedOffset> value) {
-    List<SequentialGroups.Write> more = new ArrayList<>(offsets);
-    more.add(new SequentialGroups.Write(new TopicPartition(key.topic(), key.partition()), value));
-    return new LoggedChange(position, op, key.group(), List.copyOf(more), requestId);
+    List<SequentialGroups.Write> writes = new ArrayList<>(offsets);
+    writes.add(new SequentialGroups.Write(new TopicPartition(key.topic(), key.partition()), value));
+    return new LoggedChange(position, op, key.group(), List.copyOf(writes), requestId);
   }
 
-  private LoggedChange answering(OffsetsKey.Request key) {
+  private LoggedChange withRequest(OffsetsKey.Request key) {
     return new LoggedChange(position, op, key.group(), offsets, key.requestId());
   }
 }

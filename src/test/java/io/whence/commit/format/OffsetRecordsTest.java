@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The byte formats of the offsets topic; the bytes marked as Kafka's were written by a broker. */
+/**
+ * Tests the record formats of the offsets topic. The {@code KAFKA_} constants were written by a
+ * real broker.
+ */
 class OffsetRecordsTest {
   private static final HexFormat HEX = HexFormat.of();
   private static final String KAFKA_KEY = "0001000267310002743100000000";
@@ -38,19 +41,19 @@ class OffsetRecordsTest {
     "'', 0",
     "polygenelubricants, 0"
   })
-  void partitionFor_matchesKafka(String group, int partition) {
+  void partitionForGroup_matchesKafkaGroupCoordinatorHash(String group, int partition) {
     assertThat(OffsetsTopic.partitionFor(group, 50)).isEqualTo(partition);
   }
 
   @Test
-  void offsetKey_matchesKafkaBytes() {
+  void encodedOffsetKey_matchesBytesWrittenByKafka() {
     byte[] key = OffsetsKey.offset(utf8("g1"), utf8("t1"), 0);
     assertThat(HEX.formatHex(key)).isEqualTo(KAFKA_KEY);
     assertThat(OffsetsKey.parse(key)).isEqualTo(new OffsetsKey.Offset("g1", "t1", 0));
   }
 
   @Test
-  void offsetValue_matchesKafkaBytes() {
+  void encodedOffsetValue_matchesBytesWrittenByKafka() {
     TopicId id = new TopicId(new UUID(0x0102030405060708L, 0x090a0b0c0d0e0f10L));
     OffsetValue value = new OffsetValue(1_000_000_000, 77, "m", 0x1a22890a4a9L, -1, id);
     String expected = KAFKA_VALUE + "0102030405060708090a0b0c0d0e0f10";
@@ -59,7 +62,7 @@ class OffsetRecordsTest {
   }
 
   @Test
-  void olderValueVersions_areParsed() {
+  void offsetValueVersions0To4_areParsed() {
     assertThat(value("0000 0000000000000005 0001 78 0000000000000009"))
         .isEqualTo(new OffsetValue(5, -1, "x", 9, -1, null));
     assertThat(value("0001 0000000000000005 0000 0000000000000009 000000000000000b"))
@@ -78,7 +81,7 @@ class OffsetRecordsTest {
   }
 
   @Test
-  void keyTypes_areDistinguished() {
+  void parseKey_returnsMatchingRecordTypeForEachTypeId() {
     assertThat(key("0000 0001 67 0001 74 00000002")).isEqualTo(new OffsetsKey.Offset("g", "t", 2));
     assertThat(key("0002 0001 67")).isEqualTo(new OffsetsKey.ClassicGroup("g"));
     assertThat(key("0003 0001 67")).isEqualTo(new OffsetsKey.ConsumerGroup("g"));
@@ -93,7 +96,7 @@ class OffsetRecordsTest {
   }
 
   @Test
-  void randomValuesAndNotes_roundTrip() {
+  void randomOffsetValuesAndChangeNotes_surviveEncodingAndParsing() {
     long seed = Long.getLong("whence.seed", System.nanoTime());
     System.out.println("seed " + seed);
     Random random = new Random(seed);
@@ -125,7 +128,7 @@ class OffsetRecordsTest {
   }
 
   @Test
-  void storedResponse_roundTrips() {
+  void storedResponse_survivesEncodingAndParsing() {
     List<CommitResult> results = new ArrayList<>();
     results.add(new CommitResult(CommitOutcome.COMMITTED, -1, 7, null));
     results.add(
@@ -146,7 +149,7 @@ class OffsetRecordsTest {
   }
 
   @Test
-  void malformedValue_errorGivesBytePosition() {
+  void malformedOffsetValue_errorIncludesBytePosition() {
     byte[] value = new OffsetValue(1, 2, "abc", 3, -1, null).toBytes();
     for (int length = 0; length < value.length; length++) {
       byte[] truncated = java.util.Arrays.copyOf(value, length);
@@ -164,12 +167,13 @@ class OffsetRecordsTest {
   }
 
   @Test
-  void streamsRecords_makeAStreamsGroupWithMembers() {
-    OffsetsFold fold = new OffsetsFold();
-    fold.add(0, key("0011 0001 67"), new byte[0], List.of());
-    fold.add(1, key("0013 0001 67 0001 6d"), new byte[0], List.of());
-    fold.add(2, new OffsetsKey.Offset("g", "t", 0), new byte[20], List.of());
+  void streamsGroupAndMemberRecords_areReplayedAsStreamsGroupWithMembers() {
+    GroupsBuilder builder = new GroupsBuilder();
+    builder.add(0, key("0011 0001 67"), new byte[0], List.of());
+    builder.add(1, key("0013 0001 67 0001 6d"), new byte[0], List.of());
+    builder.add(2, new OffsetsKey.Offset("g", "t", 0), new byte[20], List.of());
 
-    assertThat(fold.groups().get("g").state()).isEqualTo(new GroupState(GroupKind.STREAMS, 1, -1));
+    assertThat(builder.groups().get("g").state())
+        .isEqualTo(new GroupState(GroupKind.STREAMS, 1, -1));
   }
 }

@@ -84,9 +84,9 @@ public record OffsetsFuzzTarget(Path scratch) implements FuzzTarget {
       if (parsed instanceof OffsetsKey.Request) {
         StoredResponse.parse(value);
       }
-      OffsetsFold fold = new OffsetsFold();
-      fold.add(0, parsed, value, List.of(new SourceRecord.Header(ChangeNote.HEADER, note)));
-      fold.groups();
+      GroupsBuilder builder = new GroupsBuilder();
+      builder.add(0, parsed, value, List.of(new SourceRecord.Header(ChangeNote.HEADER, note)));
+      builder.groups();
       return true;
     } catch (MalformedRecordException e) {
       return false;

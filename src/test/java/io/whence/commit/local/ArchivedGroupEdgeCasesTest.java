@@ -50,7 +50,7 @@ class ArchivedGroupEdgeCasesTest {
 
   @ParameterizedTest
   @ValueSource(longs = {-1, -2, Long.MIN_VALUE})
-  void negativeCommit_replacesTheOffsetWithNone(long offset) throws IOException {
+  void negativeCommittedOffset_isTreatedAsNoOffset(long offset) throws IOException {
     byte[] key =
         OffsetsKey.offset(
             "g1".getBytes(StandardCharsets.UTF_8), "t1".getBytes(StandardCharsets.UTF_8), 0);
@@ -66,7 +66,7 @@ class ArchivedGroupEdgeCasesTest {
   }
 
   @Test
-  void completeArchive_reportsAnUnknownGroupAsEmpty() {
+  void completeArchive_unknownGroupIsAbsentWithoutWarning() {
     ArchivedGroupOffsets offsets = open();
 
     assertThat(offsets.warnings()).isEmpty();
@@ -75,7 +75,7 @@ class ArchivedGroupEdgeCasesTest {
   }
 
   @Test
-  void archiveWithoutATraceOfTheOffsetsTopic_hasNoGroups(@TempDir Path other) {
+  void archiveWithoutOffsetsTopic_hasNoGroups(@TempDir Path other) {
     ArchivedGroupOffsets offsets =
         open(ArchiveOptions.of(List.of(Fixtures.unpack("compacted", other))));
 
@@ -84,7 +84,7 @@ class ArchivedGroupEdgeCasesTest {
   }
 
   @Test
-  void missingOffsetsPartition_failsOnlyItsGroups() {
+  void missingOffsetsPartition_failsOnlyGroupsStoredInIt() {
     Directories.delete(archive.resolve("__consumer_offsets-1"));
     ArchivedGroupOffsets offsets = open();
 
@@ -95,7 +95,8 @@ class ArchivedGroupEdgeCasesTest {
   }
 
   @Test
-  void highestPartitionOnAnotherBroker_isInferredFromGroupPlacement() throws IOException {
+  void highestOffsetsPartitionOnAnotherBroker_isDetectedAsMissingFromGroupHashes()
+      throws IOException {
     Directories.delete(archive.resolve("__consumer_offsets-3"));
     Files.delete(archive.resolve(OffsetCheckpoint.RECOVERY_POINT));
     Files.delete(archive.resolve(OffsetCheckpoint.HIGH_WATERMARK));
@@ -106,7 +107,7 @@ class ArchivedGroupEdgeCasesTest {
   }
 
   @Test
-  void offsetsTopicExcludedOrNotCopied_failsEveryGroup() {
+  void offsetsTopicExcludedOrNotCopied_groupLookupFailsWithUnknownPartition() {
     assertNotArchived(
         open(ArchiveOptions.of(List.of(archive)).withTopics(Pattern.compile("t."))), "g1");
 

@@ -51,7 +51,7 @@ class ArchivedGroupOffsetsTest {
   }
 
   @Test
-  void everyGroup_hasTheRecordedOffsets() {
+  void everyArchivedGroup_hasOffsetsRecordedInFixture() {
     Set<String> names = new TreeSet<>();
     int compared = 0;
     for (JsonNode group : expected.get("groups")) {
@@ -87,7 +87,7 @@ class ArchivedGroupOffsetsTest {
   }
 
   @Test
-  void groupKinds_areDistinguished() {
+  void simpleClassicAndConsumerGroups_reportCorrectGroupKind() {
     assertThat(kind("billing")).isEqualTo(GroupKind.SIMPLE);
     assertThat(kind("classic-members")).isEqualTo(GroupKind.CLASSIC);
     assertThat(kind("new-members")).isEqualTo(GroupKind.CONSUMER);
@@ -98,7 +98,7 @@ class ArchivedGroupOffsetsTest {
   }
 
   @Test
-  void expiry_isReportedOnlyIfStoredInTheCommit() {
+  void offsetExpiryTime_isReportedOnlyIfCommitRecordContainsIt() {
     Group simple = offsets.group("billing").orElseThrow();
     assertThat(offsets.expiresAtMs(simple, simple.offset("t2", 0).orElseThrow())).isEmpty();
     Group explicit = offsets.group("expiring").orElseThrow();
@@ -107,7 +107,7 @@ class ArchivedGroupOffsetsTest {
   }
 
   @Test
-  void history_listsCommitsRemainingInTheLog() {
+  void offsetHistory_listsCommitsRemainingInLogNewestFirst() {
     List<OffsetChange> changes =
         offsets.history("g1", new TopicPartition("t1", 0), 100, Cancellation.NONE);
     assertThat(changes).isNotEmpty();
@@ -120,7 +120,7 @@ class ArchivedGroupOffsetsTest {
   }
 
   @Test
-  void writes_areRejectedAsReadOnly() {
+  void commitAndDeleteOnArchive_failWithReadOnlySource() {
     CommitRequest request = GroupsDir.request("g1", Entries.entry(0, 1));
     assertThatThrownBy(() -> offsets.commit(request, Cancellation.NONE))
         .isInstanceOfSatisfying(

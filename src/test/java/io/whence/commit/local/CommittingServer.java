@@ -24,8 +24,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Commits and deletes offsets from several threads until it is killed, while expiry and compaction
- * run. Prints one line before each operation and one when it is acknowledged.
+ * A child process for crash tests. It commits and deletes offsets from several threads until it is
+ * killed, while expiry and compaction run. Prints one line before each operation and one when it is
+ * acknowledged.
  *
  * <pre>
  *   begin KIND GROUP OFFSET PARTITIONS
@@ -108,14 +109,14 @@ public final class CommittingServer implements AutoCloseable {
 
   private void run(int thread, Random random) {
     try {
-      List<String> kept = GroupOp.groupsOf(thread);
+      List<String> groups = GroupOp.groupsOf(thread);
       while (true) {
         if (random.nextInt(6) == 0) {
           backdate.set(RETENTION.plusDays(1));
-          apply(fleeting(thread));
+          apply(expiredCommit(thread));
           backdate.set(Duration.ZERO);
         } else {
-          String group = kept.get(random.nextInt(kept.size()));
+          String group = groups.get(random.nextInt(groups.size()));
           apply(GroupOp.random(group, nextOffset.incrementAndGet(), random));
         }
       }
@@ -125,10 +126,14 @@ public final class CommittingServer implements AutoCloseable {
     }
   }
 
-  private GroupOp fleeting(int thread) {
+  private GroupOp expiredCommit(int thread) {
     // No request ID: a backdated request would be outside the deduplication window.
-    long odd = nextOffset.addAndGet(2) | 1;
-    return new GroupOp(GroupOp.Kind.COMMIT, FLEETING + thread, odd, List.of(thread, 10 + thread));
+    long offsetWithoutRequestId = nextOffset.addAndGet(2) | 1;
+    return new GroupOp(
+        GroupOp.Kind.COMMIT,
+        FLEETING + thread,
+        offsetWithoutRequestId,
+        List.of(thread, 10 + thread));
   }
 
   private void apply(GroupOp op) {

@@ -61,7 +61,7 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void commit_survivesRestart() {
+  void committedOffsetWithEpochsAndMetadata_survivesRestart() {
     CommitEntry entry = withMetadata(withEpochs(entry(1, 42), 3, 9), "notes ✓");
     CommitResult result = dir.commit(GROUP, entry);
     assertThat(result).isEqualTo(new CommitResult(CommitOutcome.COMMITTED, -1, 42, null));
@@ -80,7 +80,7 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void offsetZero_isDistinctFromNoOffset() {
+  void committedOffsetZero_isDistinctFromNoCommittedOffset() {
     dir.commit(GROUP, entry(0, 0));
     dir.reopen();
     assertThat(dir.committed(GROUP, 0)).isZero();
@@ -88,12 +88,12 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void lowerOffset_isRejectedUnlessRewindIsAllowed() {
+  void commitOfLowerOffset_isRejectedUnlessRewindIsAllowed() {
     dir.commit(GROUP, entry(0, 500));
-    CommitResult back = dir.commit(GROUP, entry(0, 10));
-    assertRejected(back, ErrorReason.REGRESSION);
-    assertThat(back.now()).isEqualTo(500);
-    assertThat(back.failure().orElseThrow().metadata()).containsEntry("committed_offset", "500");
+    CommitResult rewound = dir.commit(GROUP, entry(0, 10));
+    assertRejected(rewound, ErrorReason.REGRESSION);
+    assertThat(rewound.now()).isEqualTo(500);
+    assertThat(rewound.failure().orElseThrow().metadata()).containsEntry("committed_offset", "500");
     CommitEntry rewind = allowing(entry(0, 10), true, false);
     assertRejected(
         dir.commit(GROUP, expecting(rewind, new Expected.Offset(499))), ErrorReason.CONFLICT);
@@ -104,27 +104,27 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void staleRetryOfOlderCommit_isRejected() {
+  void staleRetryOfOlderCommit_failsWithRegression() {
     dir.commit(GROUP, entry(0, 120));
     assertRejected(dir.commit(GROUP, entry(0, 100)), ErrorReason.REGRESSION);
     assertThat(dir.committed(GROUP, 0)).isEqualTo(120);
   }
 
   @Test
-  void expectingNoOffset_succeedsOnlyForFirstCommit() {
+  void commitExpectingNoOffset_succeedsOnlyIfNoneIsCommitted() {
     CommitEntry first = expecting(entry(0, 5), Expected.NOTHING);
     assertThat(dir.commit(GROUP, first).outcome()).isEqualTo(CommitOutcome.COMMITTED);
     CommitResult second = dir.commit(GROUP, first);
     assertRejected(second, ErrorReason.CONFLICT);
     assertThat(second.failure().orElseThrow())
         .hasMessage("expected_offset: expected nothing, but 5 is committed");
-    CommitResult other = dir.commit(GROUP, expecting(entry(1, 5), new Expected.Offset(4)));
-    assertThat(other.failure().orElseThrow())
+    CommitResult otherPartition = dir.commit(GROUP, expecting(entry(1, 5), new Expected.Offset(4)));
+    assertThat(otherPartition.failure().orElseThrow())
         .hasMessage("expected_offset: expected 4, but nothing is committed");
   }
 
   @Test
-  void offsetOutsideTheLog_isRejectedUnlessAllowed() {
+  void commitOutsideLogBounds_isRejectedUnlessOutOfRangeIsAllowed() {
     dir.source.trim(new TopicPartition(TOPIC, 0), 5);
     assertRejected(dir.commit(GROUP, entry(0, 1_001)), ErrorReason.OFFSET_OUT_OF_RANGE);
     assertRejected(dir.commit(GROUP, entry(0, 4)), ErrorReason.OFFSET_OUT_OF_RANGE);
@@ -135,7 +135,7 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void oversizedMetadata_failsOnlyItsEntry() {
+  void commitWithOversizedMetadata_failsOnlyThatEntry() {
     CommitReply reply =
         dir.commit(
             request(
@@ -149,13 +149,13 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void olderWriterEpoch_isFenced() {
+  void commitWithOlderWriterEpoch_isFenced() {
     dir.commit(GROUP, withEpochs(entry(0, 10), -1, 5));
     dir.reopen();
     assertRejected(dir.commit(GROUP, withEpochs(entry(0, 11), -1, 4)), ErrorReason.FENCED);
     assertRejected(dir.commit(GROUP, entry(0, 11)), ErrorReason.FENCED);
     assertThat(dir.commit(GROUP, withEpochs(entry(1, 11), -1, 4)).outcome())
-        .as("another partition")
+        .as("fencing applies per partition")
         .isEqualTo(CommitOutcome.COMMITTED);
     assertThat(dir.commit(GROUP, withEpochs(entry(0, 11), -1, 5)).outcome())
         .isEqualTo(CommitOutcome.COMMITTED);
@@ -165,7 +165,7 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void unknownTopicOrPartition_failsOnlyItsEntry() {
+  void commitForUnknownTopicOrPartition_failsOnlyThatEntry() {
     CommitReply reply =
         dir.commit(request(GROUP, inTopic(entry(0, 1), "gone"), entry(99, 1), entry(2, 1)));
     assertRejected(reply.results().get(0), ErrorReason.UNKNOWN_TOPIC);
@@ -174,27 +174,27 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void recreatedTopic_makesItsOffsetsStale() {
+  void commitAfterTopicIsRecreated_failsWithStaleTopicUnlessNewTopicIdIsGiven() {
     dir.commit(GROUP, entry(0, 1_000));
-    TopicId old = dir.source.topic(TOPIC).topicId().orElseThrow();
+    TopicId oldTopicId = dir.source.topic(TOPIC).topicId().orElseThrow();
     dir.source.deleteTopic(TOPIC, Optional.empty());
     dir.withTopic(TOPIC, 1, 5);
-    TopicId now = dir.source.topic(TOPIC).topicId().orElseThrow();
+    TopicId newTopicId = dir.source.topic(TOPIC).topicId().orElseThrow();
     CommittedOffset stored = dir.offsets.group(GROUP).orElseThrow().offset(TOPIC, 0).orElseThrow();
-    assertThat(stored.isStaleFor(Optional.of(now))).isTrue();
+    assertThat(stored.isStaleFor(Optional.of(newTopicId))).isTrue();
     assertRejected(dir.commit(GROUP, entry(0, 3)), ErrorReason.STALE_TOPIC);
-    assertRejected(dir.commit(GROUP, ofTopic(entry(0, 3), old)), ErrorReason.STALE_TOPIC);
+    assertRejected(dir.commit(GROUP, ofTopic(entry(0, 3), oldTopicId)), ErrorReason.STALE_TOPIC);
     assertRejected(
-        dir.commit(GROUP, expecting(ofTopic(entry(0, 3), now), new Expected.Offset(1_000))),
+        dir.commit(GROUP, expecting(ofTopic(entry(0, 3), newTopicId), new Expected.Offset(1_000))),
         ErrorReason.CONFLICT);
-    assertThat(dir.commit(GROUP, ofTopic(entry(0, 3), now)).outcome())
+    assertThat(dir.commit(GROUP, ofTopic(entry(0, 3), newTopicId)).outcome())
         .as("not a rewind: the old offset belongs to the deleted topic")
         .isEqualTo(CommitOutcome.COMMITTED);
     assertThat(dir.commit(GROUP, entry(0, 4)).outcome()).isEqualTo(CommitOutcome.COMMITTED);
   }
 
   @Test
-  void recreatedTopic_offsetWithinNewLog_isStillStale() {
+  void commitAfterTopicIsRecreated_failsWithStaleTopicEvenIfOldOffsetIsInRange() {
     dir.commit(GROUP, entry(0, 5));
     dir.source.deleteTopic(TOPIC, Optional.empty());
     dir.withTopic(TOPIC, 1, 10);
@@ -202,7 +202,7 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void identicalCommit_isUnchangedAndRenewsCommitTime() {
+  void repeatedIdenticalCommit_returnsUnchangedAndUpdatesCommitTime() {
     dir.commit(GROUP, entry(0, 5));
     dir.clock.advance(1_000);
     assertThat(dir.commit(GROUP, entry(0, 5)))
@@ -219,7 +219,7 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void history_listsChangesWithWriterNewestFirst() {
+  void offsetHistory_listsChangesWithWriterNewestFirst() {
     for (int i = 1; i <= 12; i++) {
       dir.clock.advance(10);
       dir.commit(request(GROUP, "request-" + i, entry(0, 10L * i), entry(1, i)));
@@ -245,9 +245,9 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void atomicRequest_oneEntryFails_appliesNothing() {
+  void atomicCommit_oneEntryFails_appliesNoEntry() {
     dir.commit(GROUP, entry(1, 50));
-    CommitRequest half =
+    CommitRequest atomicRequest =
         new CommitRequest(
             GROUP,
             List.of(entry(0, 5), entry(1, 40), entry(2, 5)),
@@ -256,7 +256,7 @@ class EmbeddedGroupOffsetsTest {
             false,
             "tester",
             ChangeCause.COMMIT);
-    CommitReply reply = dir.commit(half);
+    CommitReply reply = dir.commit(atomicRequest);
     assertThat(reply.results().stream().map(CommitResult::outcome))
         .containsExactly(
             CommitOutcome.NOT_APPLIED, CommitOutcome.FAILED, CommitOutcome.NOT_APPLIED);
@@ -266,35 +266,35 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void dryRun_changesNothing() {
-    CommitRequest dry =
+  void dryRunCommit_storesNeitherOffsetNorRequestId() {
+    CommitRequest dryRun =
         new CommitRequest(
             GROUP, List.of(entry(0, 5)), "id", false, true, "tester", ChangeCause.COMMIT);
-    assertThat(dir.commit(dry).results().get(0))
+    assertThat(dir.commit(dryRun).results().get(0))
         .isEqualTo(new CommitResult(CommitOutcome.COMMITTED, -1, 5, null));
     assertThat(dir.offsets.group(GROUP)).isEmpty();
     assertThat(dir.commit(request(GROUP, "id", entry(0, 7))).replayed()).isFalse();
   }
 
   @Test
-  void retriedRequest_replaysFirstResultAndCommitsNothing() {
+  void commitRetriedWithSameRequestId_returnsFirstResultWithoutCommittingAgain() {
     CommitRequest first =
         request(GROUP, "id-1", entry(0, 5), entry(1, 2_000), withMetadata(entry(2, 3), "x"));
     List<CommitResult> results = dir.commit(first).results();
     dir.commit(GROUP, entry(0, 9));
     for (int i = 0; i < 3; i++) {
-      CommitReply again = dir.commit(first);
-      assertThat(again.replayed()).isTrue();
-      assertThat(again.results().get(0)).isEqualTo(results.get(0));
-      assertRejected(again.results().get(1), ErrorReason.OFFSET_OUT_OF_RANGE);
-      assertThat(again.results().get(2)).isEqualTo(results.get(2));
+      CommitReply retry = dir.commit(first);
+      assertThat(retry.replayed()).isTrue();
+      assertThat(retry.results().get(0)).isEqualTo(results.get(0));
+      assertRejected(retry.results().get(1), ErrorReason.OFFSET_OUT_OF_RANGE);
+      assertThat(retry.results().get(2)).isEqualTo(results.get(2));
       assertThat(dir.committed(GROUP, 0)).isEqualTo(9);
       dir.reopen();
     }
   }
 
   @Test
-  void retriedRejectedRequest_isRejectedAgain() {
+  void rejectedCommitRetriedWithSameRequestId_returnsSameRejection() {
     CommitRequest rejected = request(GROUP, "id-2", expecting(entry(0, 5), new Expected.Offset(1)));
     assertRejected(dir.commit(rejected).results().get(0), ErrorReason.CONFLICT);
     dir.commit(GROUP, entry(0, 1));
@@ -304,7 +304,7 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void requestId_isScopedToGroupAndCannotBeReused() {
+  void requestIdReusedForDifferentCommit_isRejectedOnlyWithinSameGroup() {
     dir.commit(request(GROUP, "id", entry(0, 5)));
     for (int i = 0; i < 2; i++) {
       assertThatThrownBy(() -> dir.commit(request(GROUP, "id", entry(0, 6))))
@@ -332,7 +332,7 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void requestLimitReached_rejectsNewIdsAndEvictsNone() {
+  void requestIdLimitReached_rejectsNewIdsWithoutEvictingExistingOnes() {
     for (int i = 0; i < 1_000; i++) {
       dir.commit(request(GROUP, "id-" + i, entry(0, i)));
     }
@@ -371,7 +371,7 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void offsets_expireAfterTheirLastCommit() {
+  void committedOffset_expiresOneRetentionPeriodAfterItsLastCommit() {
     dir.commit(request(GROUP, entry(0, 5), entry(1, 6)));
     dir.clock.advance(Duration.ofDays(1).toMillis());
     dir.commit(request(GROUP, entry(1, 6)));

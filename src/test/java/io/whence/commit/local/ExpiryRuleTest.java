@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 /** Kafka's expiry rules, with the timestamps from Kafka's own tests. */
 class ExpiryRuleTest {
   private static final ExpiryRule RULE = new ExpiryRule(Duration.ofMillis(500));
-  private static final List<TopicPartition> BOTH =
+  private static final List<TopicPartition> BOTH_PARTITIONS =
       List.of(new TopicPartition("orders", 0), new TopicPartition("orders", 1));
 
-  /** A group that committed at 500 and at 700. */
+  /** Returns a group that committed one offset at time 500 and another at time 700. */
   private static Group group(GroupState state) {
     TreeMap<Integer, CommittedOffset> offsets =
         new TreeMap<>(Map.of(0, committed(500, -1), 1, committed(700, -1)));
@@ -31,22 +31,22 @@ class ExpiryRuleTest {
   }
 
   @Test
-  void simpleGroup_eachOffsetExpiresRetentionAfterItsCommit() {
+  void simpleGroup_eachOffsetExpiresOneRetentionPeriodAfterItsCommit() {
     Group group = group(GroupState.SIMPLE);
     assertThat(RULE.expired(group, 999)).isEmpty();
-    assertThat(RULE.expired(group, 1_000)).containsExactly(BOTH.get(0));
-    assertThat(RULE.expired(group, 1_200)).isEqualTo(BOTH);
+    assertThat(RULE.expired(group, 1_000)).containsExactly(BOTH_PARTITIONS.get(0));
+    assertThat(RULE.expired(group, 1_200)).isEqualTo(BOTH_PARTITIONS);
   }
 
   @Test
-  void emptyClassicGroup_allOffsetsExpireRetentionAfterItEmptied() {
+  void emptyClassicGroup_allOffsetsExpireOneRetentionPeriodAfterLastMemberLeft() {
     Group group = group(new GroupState(GroupKind.CLASSIC, 0, 2_000));
     assertThat(RULE.expired(group, 2_499)).isEmpty();
-    assertThat(RULE.expired(group, 2_500)).isEqualTo(BOTH);
+    assertThat(RULE.expired(group, 2_500)).isEqualTo(BOTH_PARTITIONS);
   }
 
   @Test
-  void groupWithMembersOrUnknownMembership_neverExpires() {
+  void groupWithMembersOrUnknownMembership_offsetsNeverExpire() {
     for (GroupState state :
         List.of(new GroupState(GroupKind.CLASSIC, 2, 0), GroupState.UNREADABLE)) {
       Group group = group(state);
@@ -56,14 +56,14 @@ class ExpiryRuleTest {
   }
 
   @Test
-  void explicitExpiryInCommit_takesPrecedence() {
+  void explicitExpiryTimeInCommit_overridesRetentionRules() {
     Group group = group(new GroupState(GroupKind.CLASSIC, 2, 0));
     assertThat(RULE.expiresAtMs(group, committed(500, 1_500))).hasValue(1_500);
   }
 
   @Test
-  void unlimitedRetention_neverExpires() {
-    ExpiryRule endless = new ExpiryRule(Duration.ofMillis(Long.MAX_VALUE));
-    assertThat(endless.expired(group(GroupState.SIMPLE), Long.MAX_VALUE)).isEmpty();
+  void unlimitedRetention_offsetsNeverExpire() {
+    ExpiryRule unlimited = new ExpiryRule(Duration.ofMillis(Long.MAX_VALUE));
+    assertThat(unlimited.expired(group(GroupState.SIMPLE), Long.MAX_VALUE)).isEmpty();
   }
 }

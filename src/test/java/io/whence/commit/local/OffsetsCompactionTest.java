@@ -65,22 +65,22 @@ class OffsetsCompactionTest {
   private int requestCount;
 
   @Test
-  void randomCommits_matchModelAfterCompactions() throws IOException {
+  void randomCommits_offsetsAndHistoryMatchModelAfterCompaction() throws IOException {
     long seed = Long.getLong("whence.seed", System.nanoTime());
     System.out.println("seed " + seed);
     random = new Random(seed);
     long removed = 0;
-    try (GroupsDir opened = open()) {
+    try (GroupsDir groups = open()) {
       for (int round = 0; round < 40; round++) {
         for (int i = 0; i < 50; i++) {
-          step();
+          applyRandomOperation();
         }
         if (round % 2 == 0) {
-          removed += opened.offsets.compact();
+          removed += groups.offsets.compact();
         }
         check();
         if (round % 3 == 0) {
-          opened.reopen();
+          groups.reopen();
           check();
         }
       }
@@ -89,33 +89,33 @@ class OffsetsCompactionTest {
   }
 
   @Test
-  void tombstone_isRetainedForOneDay() throws IOException {
-    try (GroupsDir opened = open()) {
-      opened.commit("b", entry(0, 0));
-      opened.offsets.deleteGroup("b", Cancellation.NONE).toCompletableFuture().join();
+  void tombstone_isRemovedByCompactionOnlyAfterOneDay() throws IOException {
+    try (GroupsDir groups = open()) {
+      groups.commit("b", entry(0, 0));
+      groups.offsets.deleteGroup("b", Cancellation.NONE).toCompletableFuture().join();
       for (int i = 0; i < 2; i++) {
         fillSegments();
-        opened.offsets.compact();
+        groups.offsets.compact();
         assertThat(recordsOf("b")).as("after %s days", i).isEqualTo(1 - i);
-        opened.clock.advance(OffsetsCompaction.TOMBSTONE_MS + 1);
+        groups.clock.advance(OffsetsCompaction.TOMBSTONE_MS + 1);
       }
-      opened.reopen();
-      assertThat(opened.offsets.group("b")).isEmpty();
+      groups.reopen();
+      assertThat(groups.offsets.group("b")).isEmpty();
     }
   }
 
   @Test
-  void commitsAfterCompactionScan_surviveCompactionOfTheirSegments() throws IOException {
-    try (GroupsDir opened = open()) {
-      opened.commit("b", entry(0, 0));
-      OffsetsCompaction keeper = OffsetsCompaction.of(log(), HISTORY, 0, opened.clock.millis());
-      opened.commit("b", allowing(entry(0, 7), true, true));
+  void commitsMadeAfterCompactionScan_surviveThatCompaction() throws IOException {
+    try (GroupsDir groups = open()) {
+      groups.commit("b", entry(0, 0));
+      OffsetsCompaction keeper = OffsetsCompaction.of(log(), HISTORY, 0, groups.clock.millis());
+      groups.commit("b", allowing(entry(0, 7), true, true));
       fillSegments();
-      InternalTopic topic = opened.source.internalTopic(OffsetsTopic.NAME).orElseThrow();
+      InternalTopic topic = groups.source.internalTopic(OffsetsTopic.NAME).orElseThrow();
       topic.compact(OffsetsTopic.partitionFor("b", topic.partitionCount()), keeper);
-      opened.reopen();
-      assertThat(opened.committed("b", 0)).isEqualTo(7);
-      assertThat(opened.offsets.history("b", new TopicPartition(TOPIC, 0), 10, Cancellation.NONE))
+      groups.reopen();
+      assertThat(groups.committed("b", 0)).isEqualTo(7);
+      assertThat(groups.offsets.history("b", new TopicPartition(TOPIC, 0), 10, Cancellation.NONE))
           .hasSize(2);
     }
   }
@@ -134,10 +134,10 @@ class OffsetsCompactionTest {
     log.readAll(
         log.logStartOffset(),
         (batch, record) -> {
-          boolean own =
+          boolean belongsToGroup =
               OffsetsKey.parse(record.key()) instanceof OffsetsKey.Offset offset
                   && offset.group().equals(group);
-          count[0] += own ? 1 : 0;
+          count[0] += belongsToGroup ? 1 : 0;
           return true;
         },
         Cancellation.NONE);
@@ -164,22 +164,22 @@ class OffsetsCompactionTest {
     return dir;
   }
 
-  private void step() {
+  private void applyRandomOperation() {
     dir.clock.advance(random.nextInt(2_000));
     String group = GROUPS.get(random.nextInt(GROUPS.size()));
-    int dice = random.nextInt(20);
-    if (dice == 0) {
+    int choice = random.nextInt(20);
+    if (choice == 0) {
       TopicPartition deleted = new TopicPartition(TOPIC, random.nextInt(PARTITIONS));
       dir.offsets
           .deleteOffsets(group, List.of(deleted), Cancellation.NONE)
           .toCompletableFuture()
           .join();
       changes(group).remove(deleted.partition());
-    } else if (dice == 1 && random.nextInt(4) == 0 && !changes(group).isEmpty()) {
+    } else if (choice == 1 && random.nextInt(4) == 0 && !changes(group).isEmpty()) {
       dir.offsets.deleteGroup(group, Cancellation.NONE).toCompletableFuture().join();
       changes(group).clear();
     } else {
-      commit(group, dice < 8);
+      commit(group, choice < 8);
     }
   }
 
@@ -187,7 +187,7 @@ class OffsetsCompactionTest {
     return model.computeIfAbsent(group, name -> new TreeMap<>());
   }
 
-  private void commit(String group, boolean named) {
+  private void commit(String group, boolean withRequestId) {
     List<CommitEntry> entries = new ArrayList<>();
     for (int partition = 0; partition < PARTITIONS; partition++) {
       if (random.nextInt(3) == 0) {
@@ -200,15 +200,15 @@ class OffsetsCompactionTest {
     if (entries.isEmpty()) {
       return;
     }
-    String id = named ? "request-" + requestCount++ : "";
+    String id = withRequestId ? "request-" + requestCount++ : "";
     CommitRequest request = GroupsDir.request(group, id, entries.toArray(CommitEntry[]::new));
     CommitReply reply = dir.commit(request);
     long nowMs = dir.clock.millis();
     for (int i = 0; i < entries.size(); i++) {
       CommitResult result = reply.results().get(i);
-      note(group, entries.get(i), result, id, nowMs);
+      updateModel(group, entries.get(i), result, id, nowMs);
     }
-    if (named) {
+    if (withRequestId) {
       responses.put(
           id,
           new Response(
@@ -216,20 +216,24 @@ class OffsetsCompactionTest {
     }
   }
 
-  private void note(String group, CommitEntry entry, CommitResult result, String id, long nowMs) {
+  private void updateModel(
+      String group, CommitEntry entry, CommitResult result, String id, long nowMs) {
     int partition = entry.partition().partition();
     if (result.outcome() == CommitOutcome.FAILED) {
       assertThat(entry.nextOffset()).isPositive();
       return;
     }
-    List<OffsetChange> of = changes(group).computeIfAbsent(partition, p -> new ArrayList<>());
-    long before = of.isEmpty() ? -1 : of.get(of.size() - 1).after();
+    List<OffsetChange> offsetChanges =
+        changes(group).computeIfAbsent(partition, p -> new ArrayList<>());
+    long before =
+        offsetChanges.isEmpty() ? -1 : offsetChanges.get(offsetChanges.size() - 1).after();
     assertThat(result.before()).isEqualTo(before);
-    boolean same = before == entry.nextOffset();
+    boolean unchanged = before == entry.nextOffset();
     assertThat(result.outcome())
-        .isEqualTo(same ? CommitOutcome.UNCHANGED : CommitOutcome.COMMITTED);
-    if (!same) {
-      of.add(new OffsetChange(nowMs, "tester", before, entry.nextOffset(), id, ChangeCause.COMMIT));
+        .isEqualTo(unchanged ? CommitOutcome.UNCHANGED : CommitOutcome.COMMITTED);
+    if (!unchanged) {
+      offsetChanges.add(
+          new OffsetChange(nowMs, "tester", before, entry.nextOffset(), id, ChangeCause.COMMIT));
     }
     commitTimes.computeIfAbsent(group, name -> new HashMap<>()).put(partition, nowMs);
   }
@@ -241,7 +245,9 @@ class OffsetsCompactionTest {
       assertThat(found.keySet())
           .hasSize(changes(group).size())
           .allMatch(partition -> changes(group).containsKey(partition.partition()));
-      changes(group).forEach((partition, of) -> checkOffset(group, partition, of, found));
+      changes(group)
+          .forEach(
+              (partition, offsetChanges) -> checkOffset(group, partition, offsetChanges, found));
     }
     checkReplays();
     checkSize();
@@ -250,16 +256,16 @@ class OffsetsCompactionTest {
   private void checkOffset(
       String group,
       int partition,
-      List<OffsetChange> of,
+      List<OffsetChange> offsetChanges,
       Map<TopicPartition, CommittedOffset> found) {
     TopicPartition key = new TopicPartition(TOPIC, partition);
-    long offset = of.get(of.size() - 1).after();
+    long offset = offsetChanges.get(offsetChanges.size() - 1).after();
     assertThat(found.get(key).nextOffset()).isEqualTo(offset);
     assertThat(found.get(key).metadata()).isEqualTo("at " + offset);
     assertThat(found.get(key).commitTimeMs()).isEqualTo(commitTimes.get(group).get(partition));
     List<OffsetChange> newestFirst = new ArrayList<>();
-    for (int i = of.size() - 1; i >= 0 && newestFirst.size() < HISTORY; i--) {
-      newestFirst.add(of.get(i));
+    for (int i = offsetChanges.size() - 1; i >= 0 && newestFirst.size() < HISTORY; i--) {
+      newestFirst.add(offsetChanges.get(i));
     }
     assertThat(dir.offsets.history(group, key, 100, Cancellation.NONE)).isEqualTo(newestFirst);
   }
@@ -275,11 +281,12 @@ class OffsetsCompactionTest {
     }
   }
 
-  /** After compaction, the log size is bounded by the live data, however much was written. */
+  /** Asserts that the log size is bounded by the live data, regardless of how much was written. */
   private void checkSize() {
     int live = GROUPS.size() * PARTITIONS;
-    // Each offset's changes, renewal and tombstone, plus requests, doubled because half of the log
-    // may be obsolete before compaction runs; plus the unsealed data.
+    // Each live offset keeps its changes, one renewal and one tombstone, and each request keeps its
+    // response. Double that, because half of the log may be obsolete before compaction runs, and
+    // add the data that is not yet sealed.
     long limit =
         2L * (live * (HISTORY + 2) * 250L + responses.size() * 600L)
             + 2 * SEGMENT_BYTES

@@ -35,7 +35,7 @@ class CheckpointTest {
   private ProducerSnapshotFile snapshot;
 
   @BeforeEach
-  void nameFile() {
+  void createFileHandles() {
     path = directory.resolve("file");
     offsets = new OffsetCheckpoint(path);
     epochs = new LeaderEpochCheckpoint(path);
@@ -44,7 +44,7 @@ class CheckpointTest {
   }
 
   @Test
-  void missingFile_readsAsEmpty() throws IOException {
+  void missingCheckpointFile_isReadAsEmpty() throws IOException {
     assertThat(offsets.read()).isEmpty();
     assertThat(epochs.read()).isEmpty();
     assertThat(metadata.read()).isEmpty();
@@ -52,14 +52,14 @@ class CheckpointTest {
   }
 
   @Test
-  void emptyFile_noEntries() throws IOException {
+  void emptyCheckpointFile_hasNoEntries() throws IOException {
     Files.createFile(path);
     assertThat(offsets.read()).isEmpty();
     assertThat(epochs.read()).isEmpty();
   }
 
   @Test
-  void offsets_areWrittenInKafkaFormat() throws IOException {
+  void offsetCheckpoint_isWrittenInKafkaFormat() throws IOException {
     Map<TopicPartition, Long> written = new LinkedHashMap<>();
     written.put(new TopicPartition("orders", 0), 42L);
     written.put(new TopicPartition("a-b.c_d", 7), Long.MAX_VALUE);
@@ -72,7 +72,7 @@ class CheckpointTest {
   }
 
   @Test
-  void secondWrite_replacesContents() throws IOException {
+  void offsetCheckpoint_secondWriteReplacesContents() throws IOException {
     offsets.write(Map.of(new TopicPartition("orders", 0), 42L));
     offsets.write(Map.of());
     assertThat(path).hasContent("0\n0\n");
@@ -80,14 +80,14 @@ class CheckpointTest {
   }
 
   @Test
-  void temporaryLeftByCrash_overwritten() throws IOException {
+  void temporaryFileLeftByCrash_doesNotAffectNextCheckpointWrite() throws IOException {
     Files.writeString(directory.resolve("file.tmp"), "half of something much longer than the rest");
     offsets.write(Map.of(new TopicPartition("orders", 0), 1L));
     assertThat(path).hasContent("0\n1\norders 0 1\n");
   }
 
   @Test
-  void epochs_areWrittenInKafkaFormat() throws IOException {
+  void leaderEpochCheckpoint_isWrittenInKafkaFormat() throws IOException {
     List<EpochEntry> written = List.of(new EpochEntry(0, 0), new EpochEntry(3, 17));
     epochs.write(written);
     assertThat(path).hasContent("0\n2\n0 0\n3 17\n");
@@ -95,7 +95,7 @@ class CheckpointTest {
   }
 
   @Test
-  void malformedLines_errorGivesLineNumber() {
+  void malformedOffsetCheckpoint_errorIncludesLineNumber() {
     assertCorrupt("1\n0\n", "line 1", "version 0", "'1'");
     assertCorrupt("0\n", "line 2", "the number of lines that follow, 0", "the end of the file");
     assertCorrupt("0\nx\n", "line 2", "the number of lines that follow, 0", "'x'");
@@ -109,7 +109,7 @@ class CheckpointTest {
   }
 
   @Test
-  void epochsNotIncreasing_rejected() throws IOException {
+  void leaderEpochCheckpointWithNonIncreasingEntries_isRejected() throws IOException {
     Files.writeString(path, "0\n2\n3 17\n3 20\n");
     assertThatThrownBy(epochs::read)
         .isInstanceOf(CorruptFileException.class)
@@ -127,7 +127,7 @@ class CheckpointTest {
   }
 
   @Test
-  void malformedPartitionMetadata_errorGivesLineNumber() throws IOException {
+  void malformedPartitionMetadata_errorIncludesLineNumber() throws IOException {
     assertCorruptMetadata("", "line 1");
     assertCorruptMetadata("version: 1\ntopic_id: 8NzuRAeJQ86ZEfx73KWQQw", "line 1");
     assertCorruptMetadata("version: 0\n", "line 2");
@@ -137,7 +137,7 @@ class CheckpointTest {
   }
 
   @Test
-  void cleanShutdownMarker_writtenAndDeleted() throws IOException {
+  void cleanShutdownMarker_existsAfterWriteAndNotAfterDelete() throws IOException {
     CleanShutdownMarker marker = new CleanShutdownMarker(directory);
     assertThat(marker.exists()).isFalse();
     marker.delete();
@@ -160,18 +160,18 @@ class CheckpointTest {
   @Test
   void corruptProducerSnapshot_isTreatedAsAbsent() throws IOException {
     byte[] valid = snapshotBytes();
-    for (int at = 0; at < valid.length; at++) {
+    for (int index = 0; index < valid.length; index++) {
       byte[] corrupt = valid.clone();
-      corrupt[at] ^= 4;
+      corrupt[index] ^= 4;
       Files.write(path, corrupt);
-      assertThat(snapshot.readOpenTransactions()).as("flipped at %d", at).isEmpty();
-      Files.write(path, Arrays.copyOf(valid, at));
-      assertThat(snapshot.readOpenTransactions()).as("truncated at %d", at).isEmpty();
+      assertThat(snapshot.readOpenTransactions()).as("flipped at %d", index).isEmpty();
+      Files.write(path, Arrays.copyOf(valid, index));
+      assertThat(snapshot.readOpenTransactions()).as("truncated at %d", index).isEmpty();
     }
   }
 
   @Test
-  void producerSnapshotWithWrongCount_isTreatedAsAbsent() throws IOException {
+  void producerSnapshotWithWrongEntryCount_isTreatedAsAbsent() throws IOException {
     byte[] bytes = snapshotBytes();
     for (int count : new int[] {-1, 0, 1, 3, Integer.MAX_VALUE, Integer.MIN_VALUE}) {
       ByteBuffer.wrap(bytes).putInt(6, count);
@@ -199,22 +199,22 @@ class CheckpointTest {
     return bytes;
   }
 
-  private void assertCorrupt(String content, String place, String expected, String found) {
+  private void assertCorrupt(String content, String position, String expected, String found) {
     assertThatThrownBy(readAfterWriting(content, () -> offsets.read()))
         .isInstanceOfSatisfying(
             CorruptFileException.class,
             e -> {
               assertThat(e.path()).isEqualTo(path);
-              assertThat(e.position()).isEqualTo(place);
+              assertThat(e.position()).isEqualTo(position);
               assertThat(e.expected()).isEqualTo(expected);
               assertThat(e.found()).isEqualTo(found);
             });
   }
 
-  private void assertCorruptMetadata(String content, String place) {
+  private void assertCorruptMetadata(String content, String position) {
     assertThatThrownBy(readAfterWriting(content, () -> metadata.read()))
         .isInstanceOfSatisfying(
-            CorruptFileException.class, e -> assertThat(e.position()).isEqualTo(place));
+            CorruptFileException.class, e -> assertThat(e.position()).isEqualTo(position));
   }
 
   private ThrowingCallable readAfterWriting(String content, ThrowingCallable read) {

@@ -29,7 +29,7 @@ class FixtureCheckpointsTest {
 
   @ParameterizedTest
   @MethodSource("fixtures")
-  void brokerCheckpoints_roundTripUnchanged(String fixture) throws Exception {
+  void checkpointsFromRealBroker_areUnchangedByReadAndRewrite(String fixture) throws Exception {
     FixtureArchive.unpack(fixture, directory);
 
     int leaderEpochFiles = 0;
@@ -61,7 +61,7 @@ class FixtureCheckpointsTest {
   }
 
   @Test
-  void brokerOffsetCheckpoints_areParsed() throws Exception {
+  void offsetCheckpointsFromRealBroker_areParsedCorrectly() throws Exception {
     FixtureArchive.unpack("delete-records", directory);
 
     assertThat(new OffsetCheckpoint(directory.resolve(OffsetCheckpoint.LOG_START_OFFSET)).read())
@@ -81,7 +81,7 @@ class FixtureCheckpointsTest {
   }
 
   @Test
-  void brokerProducerSnapshots_listOpenTransactions() throws Exception {
+  void producerSnapshotsFromRealBroker_listOpenTransactions() throws Exception {
     FixtureArchive.unpack("transactions", directory);
 
     assertThat(openTransactions("tx-0", 391)).isEqualTo(Map.of(4L, 271L));

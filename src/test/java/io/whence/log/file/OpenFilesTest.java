@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files over the limit are closed without affecting their users. */
+/** Files beyond the open file limit are closed without affecting their readers and writers. */
 class OpenFilesTest {
   private static final int LIMIT = 4;
   private static final int FILES = 20;
@@ -28,7 +28,7 @@ class OpenFilesTest {
   private final List<SegmentFile> files = new ArrayList<>();
 
   @BeforeEach
-  void makeFiles() throws IOException {
+  void createFiles() throws IOException {
     for (int i = 0; i < FILES; i++) {
       Path path = Files.write(directory.resolve(i + ".log"), new byte[] {(byte) i});
       files.add(new SegmentFile(path, true, Disk.REAL, openFiles, LogEvents.NOOP));
@@ -36,7 +36,7 @@ class OpenFilesTest {
   }
 
   @Test
-  void moreFilesThanLimit_allAreReadableWithinLimit() throws IOException {
+  void readingMoreFilesThanLimit_succeedsWithoutExceedingOpenFileLimit() throws IOException {
     long before = openDescriptors();
 
     for (int round = 0; round < 3; round++) {
@@ -63,13 +63,13 @@ class OpenFilesTest {
   }
 
   @Test
-  void filesEvictedDuringConcurrentReads_stayReadable() throws Exception {
+  void filesClosedByEvictionDuringConcurrentReads_remainReadable() throws Exception {
     ExecutorService readers = Executors.newFixedThreadPool(4);
     try {
-      List<Future<?>> done = new ArrayList<>();
+      List<Future<?>> futures = new ArrayList<>();
       for (int reader = 0; reader < 4; reader++) {
         Random random = new Random(reader);
-        done.add(
+        futures.add(
             readers.submit(
                 () -> {
                   for (int i = 0; i < 3_000; i++) {
@@ -78,7 +78,7 @@ class OpenFilesTest {
                   }
                 }));
       }
-      for (Future<?> reader : done) {
+      for (Future<?> reader : futures) {
         reader.get();
       }
     } finally {
@@ -88,22 +88,22 @@ class OpenFilesTest {
   }
 
   private static byte read(SegmentFile file) {
-    ByteBuffer one = ByteBuffer.allocate(1);
-    file.read(0, 1, one);
-    return one.get(0);
+    ByteBuffer buffer = ByteBuffer.allocate(1);
+    file.read(0, 1, buffer);
+    return buffer.get(0);
   }
 
   private long openDescriptors() throws IOException {
     try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
-      return descriptors.filter(this::isOfDirectory).count();
+      return descriptors.filter(this::isInTestDirectory).count();
     }
   }
 
-  private boolean isOfDirectory(Path descriptor) {
+  private boolean isInTestDirectory(Path descriptor) {
     try {
       return Files.readSymbolicLink(descriptor).startsWith(directory);
     } catch (IOException e) {
-      return false; // Closed meanwhile.
+      return false; // The descriptor was closed after it was listed.
     }
   }
 }

@@ -65,7 +65,7 @@ class SegmentFileTest {
   }
 
   @Test
-  void read_pastEndOfFile_failsAsCorrupt() {
+  void read_pastEndOfFile_failsWithDamagedLog() {
     assertThatThrownBy(() -> read(5))
         .isInstanceOfSatisfying(
             WhenceException.class,
@@ -76,7 +76,7 @@ class SegmentFileTest {
   }
 
   @Test
-  void retiredFile_isNeverReopened() throws IOException {
+  void read_afterFileIsRetired_failsInsteadOfReopeningPath() throws IOException {
     file.close();
     assertThat(read(1)).containsExactly(1);
     file.retire();

@@ -1,6 +1,6 @@
 package io.whence.log.index;
 
-import io.whence.timeline.EarlierTimelines;
+import io.whence.timeline.LegacyTimelines;
 import io.whence.timeline.SegmentTimeline;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Converts timeline files to version 1, which has neither record frames nor a lookup size. */
+/**
+ * Converts timeline files to version 1, which stores neither every record of out-of-order segments
+ * nor the lookup-only size.
+ */
 public final class FirstVersionFiles {
   private static final int VERSION = 4;
   private static final int SUMMARY_SIZE = 8;
@@ -35,7 +38,7 @@ public final class FirstVersionFiles {
     int currentEnd = ByteBuffer.wrap(current).getInt(SUMMARY_SIZE);
     SegmentTimeline stored =
         SegmentTimeline.readFrom(ByteBuffer.wrap(current).position(currentEnd).slice());
-    SegmentTimeline timeline = stored.isEmpty() ? stored : EarlierTimelines.staircasesOnly(stored);
+    SegmentTimeline timeline = stored.isEmpty() ? stored : LegacyTimelines.staircasesOnly(stored);
     int end = currentEnd - Long.BYTES;
     int timelineBytes = (int) timeline.writtenBytes();
     ByteBuffer out = ByteBuffer.allocate(end + timelineBytes);

@@ -12,7 +12,8 @@ import java.util.stream.LongStream;
 
 /** Reads the input as a timeline file and as a block index, after correcting its checksums. */
 public record IndexFuzzTarget(Path scratch) implements FuzzTarget {
-  private static final BlockIndexFile.Key KEY = BlockIndexFile.Key.ofOwn(Path.of("t-0"), 0, 4096);
+  private static final BlockIndexFile.Key KEY =
+      BlockIndexFile.Key.forLocalSegment(Path.of("t-0"), 0, 4096);
   private static final int SUMMARY_SIZE = 8;
   private static final int TIMELINE_SIZE = 24;
   private static final int TIMELINE_CRC = 28;

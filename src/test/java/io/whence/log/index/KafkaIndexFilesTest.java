@@ -83,7 +83,7 @@ class KafkaIndexFilesTest {
   }
 
   @Test
-  void entries_randomBatches_equalKafkasRule() throws IOException {
+  void randomBatches_indexEntriesMatchKafkaIndexingRule() throws IOException {
     long seed = Long.getLong("whence.oracle.seed", System.nanoTime());
     System.out.println("KafkaIndexFilesTest seed=" + seed);
     Random random = new Random(seed);
@@ -111,7 +111,7 @@ class KafkaIndexFilesTest {
   }
 
   @Test
-  void offsetEntries_batchesOf1071Bytes_comeEveryFourth() throws IOException {
+  void batchesOf1071BytesWith4096ByteInterval_everyFourthBatchIsIndexed() throws IOException {
     SegmentIndexBuilder builder = new SegmentIndexBuilder(0, 4096);
     for (int i = 0; i < 14; i++) {
       builder.add(batch(i, i, 1071, i));
@@ -122,7 +122,7 @@ class KafkaIndexFilesTest {
   }
 
   @Test
-  void singleBatch_hasOnlyTheClosingEntry() throws IOException {
+  void singleBatch_hasNoOffsetEntryAndOneFinalTimeIndexEntry() throws IOException {
     SegmentIndexBuilder builder = new SegmentIndexBuilder(40, 0);
     builder.add(batch(40, 49, 100, 490));
 
@@ -131,7 +131,7 @@ class KafkaIndexFilesTest {
   }
 
   @Test
-  void segmentWithoutTimestamps_hasNoEntries() throws IOException {
+  void segmentWithoutTimestamps_hasEmptyTimeIndex() throws IOException {
     SegmentIndexBuilder builder = new SegmentIndexBuilder(0, 0);
     assertThat(timeEntries(builder.build())).isEmpty();
     builder.add(batch(0, 0, 100, -1));
@@ -142,7 +142,7 @@ class KafkaIndexFilesTest {
   }
 
   @Test
-  void entries_everyBatchIndexed_followTheMaximum() throws IOException {
+  void everyBatchIndexed_timeIndexEntriesTrackMaximumTimestamp() throws IOException {
     SegmentIndexBuilder ascending = new SegmentIndexBuilder(0, 1);
     SegmentIndexBuilder disordered = new SegmentIndexBuilder(0, 1);
     long[] times = {1, 0, 2};
@@ -169,34 +169,34 @@ class KafkaIndexFilesTest {
     "orders.i64-0, 509, 64",
     "orders_i100000-0, 0, 100000",
   })
-  void generatedFiles_equalTheBrokers(String dir, long baseOffset, int intervalBytes)
-      throws IOException {
+  void generatedIndexFiles_areIdenticalToThoseOfRealBroker(
+      String dir, long baseOffset, int intervalBytes) throws IOException {
     Path partition = fixture.resolve(dir);
     SegmentIndex index = scan(partition, baseOffset, intervalBytes);
 
-    assertThat(derived(index, SegmentNames.OFFSET_INDEX))
+    assertThat(generatedFile(index, SegmentNames.OFFSET_INDEX))
         .isEqualTo(read(partition, baseOffset, SegmentNames.OFFSET_INDEX));
-    assertThat(derived(index, SegmentNames.TIME_INDEX))
+    assertThat(generatedFile(index, SegmentNames.TIME_INDEX))
         .isEqualTo(read(partition, baseOffset, SegmentNames.TIME_INDEX));
   }
 
   @Test
-  void repair_rewritesMissingAndIncorrectFilesAndReportsTheIncorrect() throws IOException {
+  void repair_rewritesMissingAndIncorrectIndexFilesAndReturnsIncorrectOnes() throws IOException {
     SegmentIndexBuilder builder = new SegmentIndexBuilder(5, 1);
     for (int i = 5; i < 9; i++) {
       builder.add(batch(i, i, 70, i));
     }
-    Path wrong = SegmentNames.path(directory, 5, SegmentNames.TIME_INDEX);
-    Files.write(wrong, new byte[12_000]);
+    Path incorrectIndex = SegmentNames.path(directory, 5, SegmentNames.TIME_INDEX);
+    Files.write(incorrectIndex, new byte[12_000]);
 
-    assertThat(KafkaIndexFiles.repair(directory, builder.build())).containsExactly(wrong);
+    assertThat(KafkaIndexFiles.repair(directory, builder.build())).containsExactly(incorrectIndex);
     assertThat(KafkaIndexFiles.repair(directory, builder.build())).isEmpty();
     try (Stream<Path> files = Files.list(directory)) {
       assertThat(files.map(file -> file.getFileName().toString()))
           .containsExactlyInAnyOrder(
               "00000000000000000005.index", "00000000000000000005.timeindex");
     }
-    assertThat(Files.readAllBytes(wrong)).hasSize(3 * 12);
+    assertThat(Files.readAllBytes(incorrectIndex)).hasSize(3 * 12);
   }
 
   private static SegmentIndex scan(Path partition, long baseOffset, int intervalBytes)
@@ -218,13 +218,13 @@ class KafkaIndexFilesTest {
     return Files.readAllBytes(SegmentNames.path(partition, baseOffset, suffix));
   }
 
-  private byte[] derived(SegmentIndex index, String suffix) throws IOException {
+  private byte[] generatedFile(SegmentIndex index, String suffix) throws IOException {
     KafkaIndexFiles.repair(directory, index);
     return read(directory, index.baseOffset(), suffix);
   }
 
   private List<String> offsetEntries(SegmentIndex index) throws IOException {
-    ByteBuffer in = ByteBuffer.wrap(derived(index, SegmentNames.OFFSET_INDEX));
+    ByteBuffer in = ByteBuffer.wrap(generatedFile(index, SegmentNames.OFFSET_INDEX));
     List<String> entries = new ArrayList<>();
     while (in.hasRemaining()) {
       entries.add(in.getInt() + "@" + in.getInt());
@@ -233,7 +233,7 @@ class KafkaIndexFilesTest {
   }
 
   private List<String> timeEntries(SegmentIndex index) throws IOException {
-    ByteBuffer in = ByteBuffer.wrap(derived(index, SegmentNames.TIME_INDEX));
+    ByteBuffer in = ByteBuffer.wrap(generatedFile(index, SegmentNames.TIME_INDEX));
     List<String> entries = new ArrayList<>();
     while (in.hasRemaining()) {
       entries.add(in.getLong() + "->" + in.getInt());

@@ -25,32 +25,37 @@ class SegmentIndexBuilderTest {
   private static final long BASE = 1000;
   private static final int BATCH_BYTES = 100;
 
-  /** The ends of groups of 64, and the places where columns grow. */
+  /**
+   * Batch counts around the boundaries of the 64-block groups and around the sizes at which the
+   * arrays grow.
+   */
   private static final int[] COUNTS = {1, 15, 16, 17, 63, 64, 65, 66, 127, 128, 129, 130, 200};
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 99, 100, 101, 450})
-  void build_afterEveryBatch_neverChangesWhileTheBuilderGrows(int interval) {
+  void builtIndex_isUnchangedByBatchesAddedLater(int interval) {
     Random random = random();
     SegmentIndexBuilder builder = new SegmentIndexBuilder(BASE, interval);
-    List<SegmentIndex> taken = new ArrayList<>();
-    List<List<Object>> seen = new ArrayList<>();
+    List<SegmentIndex> builtIndexes = new ArrayList<>();
+    List<List<Object>> contentsWhenBuilt = new ArrayList<>();
     for (int i = 0; i < 300; i++) {
       addRandom(builder, random);
-      taken.add(builder.build());
-      seen.add(contents(builder.build()));
+      builtIndexes.add(builder.build());
+      contentsWhenBuilt.add(contents(builder.build()));
     }
 
-    for (int i = 0; i < taken.size(); i++) {
-      assertThat(contents(taken.get(i))).as("after batch %d", i).isEqualTo(seen.get(i));
+    for (int i = 0; i < builtIndexes.size(); i++) {
+      assertThat(contents(builtIndexes.get(i)))
+          .as("after batch %d", i)
+          .isEqualTo(contentsWhenBuilt.get(i));
       if (i % 7 == 0 || i > 120 && i < 136) {
-        assertSearches(taken.get(i).blocks().load(), random);
+        assertSearches(builtIndexes.get(i).blocks().load(), random);
       }
     }
   }
 
   @Test
-  void searchesAroundGroupBoundaries_equalALinearScan() {
+  void blockSearchesAroundGroupBoundaries_matchLinearScan() {
     Random random = random();
     for (int count : COUNTS) {
       for (int round = 0; round < 20; round++) {
@@ -64,7 +69,7 @@ class SegmentIndexBuilderTest {
   }
 
   @Test
-  void firstReaching_ascendingTimes_findsEveryBlockFromEveryOther() {
+  void increasingTimestamps_blockSearchFindsTargetFromAnyStartingBlock() {
     BlockIndex blocks = ascending(200).blocks().load();
 
     for (int from : new int[] {0, 1, 63, 64, 65, 127, 128, 150, 199}) {
@@ -78,7 +83,7 @@ class SegmentIndexBuilderTest {
   }
 
   @Test
-  void lastReachingDownTo_descendingTimes_findsEveryBlockFromTheEnd() {
+  void decreasingTimestamps_blockSearchReturnsNearestMatchingBlock() {
     SegmentIndexBuilder builder = new SegmentIndexBuilder(BASE, 0);
     for (int i = 0; i < 200; i++) {
       builder.add(batch(builder, 1, 1000 - i));
@@ -94,40 +99,42 @@ class SegmentIndexBuilderTest {
   }
 
   @Test
-  void resumeAtAnyBatch_equalsAnUninterruptedBuild() {
+  void builderResumedAtAnyBatch_producesSameIndexAsUninterruptedBuild() {
     Random random = random();
-    for (int cut : COUNTS) {
+    for (int resumeAt : COUNTS) {
       for (int interval : new int[] {0, 150, 700}) {
-        SegmentIndexBuilder whole = new SegmentIndexBuilder(BASE, interval);
-        addRandom(whole, random, cut);
+        SegmentIndexBuilder uninterrupted = new SegmentIndexBuilder(BASE, interval);
+        addRandom(uninterrupted, random, resumeAt);
         SegmentIndexBuilder resumed =
-            SegmentIndexBuilder.resume(whole.build(), Optional.empty(), interval);
+            SegmentIndexBuilder.resume(uninterrupted.build(), Optional.empty(), interval);
         long seed = random.nextLong();
-        addRandom(whole, new Random(seed), 90);
+        addRandom(uninterrupted, new Random(seed), 90);
         addRandom(resumed, new Random(seed), 90);
 
-        assertThat(contents(resumed.build())).isEqualTo(contents(whole.build()));
+        assertThat(contents(resumed.build())).isEqualTo(contents(uninterrupted.build()));
         assertSearches(resumed.build().blocks().load(), random);
       }
     }
   }
 
   @Test
-  void resumeAfterSkippedBytes_startsANewBlock() {
-    SegmentIndexBuilder whole = new SegmentIndexBuilder(BASE, 4096);
-    whole.add(batch(whole, 2, 5, 6));
-    whole.skip(50, BASE + 4);
-    SegmentIndexBuilder resumed = SegmentIndexBuilder.resume(whole.build(), Optional.empty(), 4096);
+  void builderResumedAfterCorruptBytes_startsNewBlock() {
+    SegmentIndexBuilder uninterrupted = new SegmentIndexBuilder(BASE, 4096);
+    uninterrupted.add(batch(uninterrupted, 2, 5, 6));
+    uninterrupted.skip(50, BASE + 4);
+    SegmentIndexBuilder resumed =
+        SegmentIndexBuilder.resume(uninterrupted.build(), Optional.empty(), 4096);
 
-    whole.add(batch(whole, 1, 7));
+    uninterrupted.add(batch(uninterrupted, 1, 7));
     resumed.add(batch(resumed, 1, 7));
 
     assertThat(resumed.build().blocks().load().blockCount()).isEqualTo(3);
-    assertThat(contents(resumed.build())).isEqualTo(contents(whole.build()));
+    assertThat(contents(resumed.build())).isEqualTo(contents(uninterrupted.build()));
   }
 
   @Test
-  void file_writtenAndRead_isTheSameIndex(@TempDir Path directory) throws IOException {
+  void blockIndexFile_writtenAndReadBack_equalsOriginalIndex(@TempDir Path directory)
+      throws IOException {
     Random random = random();
     Path path = directory.resolve("1000.blocks");
     for (int count : COUNTS) {
@@ -149,7 +156,8 @@ class SegmentIndexBuilderTest {
   }
 
   @Test
-  void file_emptySegment_isTheSameIndex(@TempDir Path directory) throws IOException {
+  void blockIndexFileOfEmptySegment_isReadBackOnlyWithMatchingKey(@TempDir Path directory)
+      throws IOException {
     Path path = directory.resolve("1000.blocks");
     SegmentIndex empty = new SegmentIndexBuilder(BASE, 150).build();
     fileOf(path, 1, 150).write(empty);
@@ -243,14 +251,14 @@ class SegmentIndexBuilderTest {
     }
   }
 
-  private static int first(int from, int count, IntPredicate wanted) {
-    return IntStream.range(from, count).filter(wanted).findFirst().orElse(BlockIndex.NO_BLOCK);
+  private static int first(int from, int count, IntPredicate matches) {
+    return IntStream.range(from, count).filter(matches).findFirst().orElse(BlockIndex.NO_BLOCK);
   }
 
-  private static int last(int from, IntPredicate wanted) {
+  private static int last(int from, IntPredicate matches) {
     return IntStream.rangeClosed(0, from)
         .map(i -> from - i)
-        .filter(wanted)
+        .filter(matches)
         .findFirst()
         .orElse(BlockIndex.NO_BLOCK);
   }

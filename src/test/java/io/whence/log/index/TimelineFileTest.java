@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whence.log.LogSnapshot;
 import io.whence.log.SegmentView;
 import io.whence.log.TestLogs;
-import io.whence.log.leader.OwnedLog;
+import io.whence.log.leader.LeaderLogFixture;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Origin;
@@ -14,7 +14,7 @@ import io.whence.model.WindowResolution;
 import io.whence.resolve.LogResolver;
 import io.whence.resolve.WrittenLog;
 import io.whence.testkit.OracleRecord;
-import io.whence.timeline.EarlierTimelines;
+import io.whence.timeline.LegacyTimelines;
 import io.whence.timeline.SegmentTimeline;
 import io.whence.timeline.SegmentTimelineBuilder;
 import java.io.IOException;
@@ -37,60 +37,64 @@ class TimelineFileTest {
   @TempDir Path directory;
 
   /** Opens a log of several segments, all below the recovery point. */
-  private OwnedLog open() {
-    OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 2048, "index.interval.bytes", 100);
+  private LeaderLogFixture open() {
+    LeaderLogFixture testLog =
+        LeaderLogFixture.open(directory, "segment.bytes", 2048, "index.interval.bytes", 100);
     Random random = new Random(5);
     for (int i = 0; i < 60; i++) {
-      owned.append(random.nextInt(500), random.nextInt(500));
+      testLog.append(random.nextInt(500), random.nextInt(500));
     }
-    owned.recoveryPoint = owned.snapshot().highWatermark();
-    return owned.reopen();
+    testLog.recoveryPoint = testLog.snapshot().highWatermark();
+    return testLog.reopen();
   }
 
   @Test
-  void sealedSegments_reopened_readTheirTimelinesAndNoBlocks() throws IOException {
-    try (OwnedLog owned = open()) {
-      owned.disk.resetReadBytes();
-      owned.reopen();
+  void reopen_loadsTimelinesOfSealedSegmentsWithoutReadingBlockIndexes() throws IOException {
+    try (LeaderLogFixture testLog = open()) {
+      testLog.disk.resetReadBytes();
+      testLog.reopen();
 
-      int segments = owned.baseOffsets().size();
+      int segments = testLog.baseOffsets().size();
       assertThat(segments).isGreaterThan(3);
-      assertThat(owned.disk.readBytes()).as("headers alone").isLessThanOrEqualTo(segments * 61L);
-      assertThat(owned.snapshot().views()).allMatch(view -> view.timeline().isPresent());
-      assertThat(owned.memory.blocks().heldBytes()).as("blocks that were read").isZero();
-      owned.assertExact();
+      assertThat(testLog.disk.readBytes())
+          .as("only batch headers are read")
+          .isLessThanOrEqualTo(segments * 61L);
+      assertThat(testLog.snapshot().views()).allMatch(view -> view.timeline().isPresent());
+      assertThat(testLog.memory.blocks().cachedBytes()).as("no block index is loaded").isZero();
+      testLog.assertExact();
     }
   }
 
   @Test
-  void corruptFile_neverChangesAResult() throws IOException {
-    try (OwnedLog owned = open()) {
-      Path file = owned.file(0, ".timeline");
-      byte[] right = Files.readAllBytes(file);
-      byte[] other = Files.readAllBytes(owned.file(owned.baseOffsets().get(1), ".timeline"));
-      LogSnapshot expected = owned.snapshot();
+  void corruptTimelineFile_isRebuiltWithoutChangingLookupResults() throws IOException {
+    try (LeaderLogFixture testLog = open()) {
+      Path file = testLog.file(0, ".timeline");
+      byte[] validBytes = Files.readAllBytes(file);
+      byte[] otherSegmentBytes =
+          Files.readAllBytes(testLog.file(testLog.baseOffsets().get(1), ".timeline"));
+      LogSnapshot expected = testLog.snapshot();
       byte[] timeline = bytesOf(expected.views().get(0).timeline().orElseThrow());
-      for (byte[] wrong : wrongOnes(right, other)) {
-        owned.close();
-        Files.write(file, wrong);
-        owned.load();
+      for (byte[] invalid : corruptVariants(validBytes, otherSegmentBytes)) {
+        testLog.close();
+        Files.write(file, invalid);
+        testLog.load();
 
-        assertSameSummaries(owned.snapshot(), expected);
-        owned
+        assertSameSummaries(testLog.snapshot(), expected);
+        testLog
             .snapshot()
             .views()
             .get(0)
             .timeline()
-            .ifPresent(known -> assertThat(bytesOf(known)).isEqualTo(timeline));
-        assertThat(bytesOf(filesOf(owned).readTimeline())).isEqualTo(timeline);
-        assertThat(Files.readAllBytes(file)).isEqualTo(right);
+            .ifPresent(loaded -> assertThat(bytesOf(loaded)).isEqualTo(timeline));
+        assertThat(bytesOf(filesOf(testLog).readTimeline())).isEqualTo(timeline);
+        assertThat(Files.readAllBytes(file)).isEqualTo(validBytes);
       }
-      owned.assertExact();
+      testLog.assertExact();
     }
   }
 
-  private static IndexFiles filesOf(OwnedLog owned) {
-    return ((StoredBlocks) owned.snapshot().views().get(0).index().blocks()).files();
+  private static IndexFiles filesOf(LeaderLogFixture testLog) {
+    return ((StoredBlocks) testLog.snapshot().views().get(0).index().blocks()).files();
   }
 
   private static byte[] bytesOf(SegmentTimeline timeline) {
@@ -106,54 +110,54 @@ class TimelineFileTest {
     assertThat(log.damages()).isEmpty();
   }
 
-  private static List<byte[]> wrongOnes(byte[] right, byte[] other) {
-    List<byte[]> wrong = new ArrayList<>(List.of(new byte[0], other));
-    wrong.add(Arrays.copyOf(right, right.length - 1));
-    wrong.add(Arrays.copyOf(right, 100));
-    for (int i = 0; i < right.length; i += 5) {
-      byte[] flipped = right.clone();
+  private static List<byte[]> corruptVariants(byte[] validBytes, byte[] otherSegmentBytes) {
+    List<byte[]> invalid = new ArrayList<>(List.of(new byte[0], otherSegmentBytes));
+    invalid.add(Arrays.copyOf(validBytes, validBytes.length - 1));
+    invalid.add(Arrays.copyOf(validBytes, 100));
+    for (int i = 0; i < validBytes.length; i += 5) {
+      byte[] flipped = validBytes.clone();
       flipped[i] ^= 1 << (i % 8);
-      wrong.add(flipped);
+      invalid.add(flipped);
     }
-    return wrong;
+    return invalid;
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void directory_ofAnEarlierVersion_upgradesWithoutReadingItsSealedLogs(boolean crashed)
+  void logWithoutTimelineFiles_opensWithoutScanningSealedSegments(boolean crashed)
       throws IOException {
-    try (OwnedLog owned = open()) {
+    try (LeaderLogFixture testLog = open()) {
       if (!crashed) {
-        owned.close();
+        testLog.close();
       }
-      for (long base : owned.baseOffsets()) {
-        Files.deleteIfExists(owned.file(base, ".timeline"));
+      for (long base : testLog.baseOffsets()) {
+        Files.deleteIfExists(testLog.file(base, ".timeline"));
       }
-      long activeBytes = last(owned.snapshot().segments()).sizeBytes();
-      owned.disk.resetReadBytes();
-      owned.load();
+      long activeBytes = last(testLog.snapshot().segments()).sizeBytes();
+      testLog.disk.resetReadBytes();
+      testLog.load();
 
-      assertThat(owned.disk.readBytes())
-          .isLessThanOrEqualTo(2 * activeBytes + 61L * owned.baseOffsets().size());
-      owned.assertExact();
-      filesOf(owned).readTimeline();
-      assertThat(owned.file(0, ".timeline")).exists();
-      owned.reopen().assertExact();
-      assertThat(owned.snapshot().views().get(0).timeline()).isPresent();
+      assertThat(testLog.disk.readBytes())
+          .isLessThanOrEqualTo(2 * activeBytes + 61L * testLog.baseOffsets().size());
+      testLog.assertExact();
+      filesOf(testLog).readTimeline();
+      assertThat(testLog.file(0, ".timeline")).exists();
+      testLog.reopen().assertExact();
+      assertThat(testLog.snapshot().views().get(0).timeline()).isPresent();
     }
   }
 
   @ParameterizedTest
   @CsvSource({"0:5 1:5 2:7, true", "0:5 1:5 4:7, true", "0:5 2:5 4:7, false"})
-  void fileOfAnEarlierRelease_countsFromMemory_unlessItHidesHoles(
+  void timelineFromEarlierRelease_countsInMemoryUnlessEqualTimestampsSpanOffsetGap(
       String records, boolean fromMemory) throws IOException {
     try (TestLogs.Loaded loaded = new WrittenLog(directory).write(records).load()) {
       SegmentView view = loaded.log().segment(0);
-      TimelineFile file = TimelineFile.ofOwn(directory, 0, 1);
+      TimelineFile file = TimelineFile.forLocalSegment(directory, 0, 1);
       file.write(
           view.index(),
           BlocksSummary.of(view.index().blocks().load(), 0),
-          EarlierTimelines.staircasesOnly(view.timeline().orElseThrow()),
+          LegacyTimelines.staircasesOnly(view.timeline().orElseThrow()),
           0);
       SegmentTimeline read = file.read(summary -> true).orElseThrow().timeline().orElseThrow();
       view.slot().set(Optional.of(read));
@@ -179,19 +183,20 @@ class TimelineFileTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"older", "missing", "damaged"})
-  void activeSegment_timelineOlderThanItsBlockIndex_isCaughtUp(String kind) throws IOException {
-    try (OwnedLog owned = OwnedLog.open(directory, "index.interval.bytes", 100)) {
-      owned.checkpointBytes = 500;
-      owned.load();
+  void activeSegmentWithStaleMissingOrCorruptTimeline_isRebuiltOnRecovery(String kind)
+      throws IOException {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "index.interval.bytes", 100)) {
+      testLog.checkpointBytes = 500;
+      testLog.load();
       Random random = new Random(8);
       for (int i = 0; i < 20; i++) {
-        owned.append(random.nextInt(500), random.nextInt(500));
+        testLog.append(random.nextInt(500), random.nextInt(500));
       }
-      Path timeline = owned.file(0, ".timeline");
+      Path timeline = testLog.file(0, ".timeline");
       Path older = directory.resolve("older");
       Files.copy(timeline, older);
       for (int i = 0; i < 20; i++) {
-        owned.append(random.nextInt(500), random.nextInt(500));
+        testLog.append(random.nextInt(500), random.nextInt(500));
       }
       switch (kind) {
         case "older" -> Files.copy(older, timeline, StandardCopyOption.REPLACE_EXISTING);
@@ -199,120 +204,121 @@ class TimelineFileTest {
         default -> Files.write(timeline, Arrays.copyOf(Files.readAllBytes(timeline), 300));
       }
       Files.delete(older);
-      owned.load();
+      testLog.load();
 
-      assertThat(owned.snapshot().views().get(0).timeline()).isPresent();
-      owned.assertExact();
-      owned.append(3, 2, 1);
-      owned.reopen().assertExact();
+      assertThat(testLog.snapshot().views().get(0).timeline()).isPresent();
+      testLog.assertExact();
+      testLog.append(3, 2, 1);
+      testLog.reopen().assertExact();
     }
   }
 
   @Test
-  void activeSegment_corruptionFoundWhileRebuildingTheTimeline_isReported() throws IOException {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
+  void corruptionFoundWhileRebuildingActiveSegmentTimeline_isReported() throws IOException {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
       for (int i = 0; i < 20; i++) {
-        owned.append(1000 + i);
+        testLog.append(1000 + i);
       }
-      owned.recoveryPoint = 20;
-      owned.close();
-      Files.delete(owned.file(0, ".timeline"));
-      byte[] log = Files.readAllBytes(owned.file(0, ".log"));
+      testLog.recoveryPoint = 20;
+      testLog.close();
+      Files.delete(testLog.file(0, ".timeline"));
+      byte[] log = Files.readAllBytes(testLog.file(0, ".log"));
       log[log.length / 2] ^= 1;
-      Files.write(owned.file(0, ".log"), log);
-      owned.load();
+      Files.write(testLog.file(0, ".log"), log);
+      testLog.load();
 
-      assertThat(owned.snapshot().damages()).hasSize(1);
+      assertThat(testLog.snapshot().damages()).hasSize(1);
     }
   }
 
   @Test
   void sealedSegment_missingBlockIndex_isRebuilt() throws IOException {
-    try (OwnedLog owned = open()) {
-      owned.close();
-      Files.delete(owned.file(0, ".blockindex"));
-      owned.load();
+    try (LeaderLogFixture testLog = open()) {
+      testLog.close();
+      Files.delete(testLog.file(0, ".blockindex"));
+      testLog.load();
 
-      assertThat(owned.file(0, ".blockindex")).exists();
-      owned.assertExact();
+      assertThat(testLog.file(0, ".blockindex")).exists();
+      testLog.assertExact();
     }
   }
 
   @Test
-  void indexFilesOfAnotherLog_areIgnored(@TempDir Path elsewhere) throws IOException {
-    try (OwnedLog owned = open();
-        OwnedLog other =
-            OwnedLog.open(elsewhere, "segment.bytes", 2048, "index.interval.bytes", 100)) {
-      while (other.baseOffsets().size() < 3) {
-        other.append(7, 7, 7);
+  void indexFilesOfAnotherLog_areIgnored(@TempDir Path otherDirectory) throws IOException {
+    try (LeaderLogFixture testLog = open();
+        LeaderLogFixture otherLog =
+            LeaderLogFixture.open(
+                otherDirectory, "segment.bytes", 2048, "index.interval.bytes", 100)) {
+      while (otherLog.baseOffsets().size() < 3) {
+        otherLog.append(7, 7, 7);
       }
-      owned.close();
+      testLog.close();
       for (String suffix : List.of(".timeline", ".blockindex")) {
         Files.copy(
-            other.file(0, suffix), owned.file(0, suffix), StandardCopyOption.REPLACE_EXISTING);
+            otherLog.file(0, suffix), testLog.file(0, suffix), StandardCopyOption.REPLACE_EXISTING);
       }
-      List<OracleRecord> records = List.copyOf(owned.records);
-      owned.load();
+      List<OracleRecord> records = List.copyOf(testLog.records);
+      testLog.load();
 
-      OwnedLog.assertExact(owned.snapshot(), records);
-      owned.reopen().assertExact();
+      LeaderLogFixture.assertExact(testLog.snapshot(), records);
+      testLog.reopen().assertExact();
     }
   }
 
   @Test
-  void activeSegment_trimLostInACrash_servesTheRestoredRecords() throws IOException {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.append(9, 1, 5);
-      owned.append(3, 7);
-      owned.append(2, 8);
-      owned.trim(4);
-      owned.close();
-      assertThat(owned.file(0, ".timeline")).exists();
-      owned.storedStart = 0;
-      owned.load().assertExact();
+  void logStartOffsetLostInCrash_trimmedRecordsAreServedAgain() throws IOException {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.append(9, 1, 5);
+      testLog.append(3, 7);
+      testLog.append(2, 8);
+      testLog.trim(4);
+      testLog.close();
+      assertThat(testLog.file(0, ".timeline")).exists();
+      testLog.storedStart = 0;
+      testLog.load().assertExact();
 
-      owned.trim(2);
-      owned.reopen().assertExact();
-      owned.append(4, 4);
-      owned.reopen().assertExact();
+      testLog.trim(2);
+      testLog.reopen().assertExact();
+      testLog.append(4, 4);
+      testLog.reopen().assertExact();
     }
   }
 
   @Test
-  void timelineOfAnotherSegment_isIgnored() throws IOException {
-    try (OwnedLog owned = open()) {
-      SegmentView view = owned.snapshot().views().get(0);
-      byte[] right = bytesOf(view.timeline().orElseThrow());
-      TimelineFile file = TimelineFile.ofOwn(directory, 0, 100);
+  void timelineFileWithRecordsOfAnotherSegment_isIgnoredAndRebuilt() throws IOException {
+    try (LeaderLogFixture testLog = open()) {
+      SegmentView view = testLog.snapshot().views().get(0);
+      byte[] validBytes = bytesOf(view.timeline().orElseThrow());
+      TimelineFile file = TimelineFile.forLocalSegment(directory, 0, 100);
       BlocksSummary blocks = file.read(summary -> false).orElseThrow().summary().blocks();
-      SegmentTimeline other = owned.snapshot().views().get(1).timeline().orElseThrow();
-      for (SegmentTimeline wrong : List.of(SegmentTimeline.EMPTY, other)) {
-        file.write(view.index(), blocks, wrong, 0);
+      SegmentTimeline otherTimeline = testLog.snapshot().views().get(1).timeline().orElseThrow();
+      for (SegmentTimeline invalid : List.of(SegmentTimeline.EMPTY, otherTimeline)) {
+        file.write(view.index(), blocks, invalid, 0);
 
         assertThat(file.read(summary -> true).orElseThrow().timeline()).isEmpty();
-        assertThat(bytesOf(filesOf(owned).readTimeline())).isEqualTo(right);
+        assertThat(bytesOf(filesOf(testLog).readTimeline())).isEqualTo(validBytes);
       }
     }
   }
 
   @Test
-  void read_summaryAlone_leavesTheTimelineOut() throws IOException {
-    try (OwnedLog owned = open()) {
-      TimelineFile file = TimelineFile.ofOwn(directory, 0, 100);
-      List<Long> asked = new ArrayList<>();
+  void readWithSummaryOnly_doesNotLoadTimeline() throws IOException {
+    try (LeaderLogFixture testLog = open()) {
+      TimelineFile file = TimelineFile.forLocalSegment(directory, 0, 100);
+      List<Long> reportedSizes = new ArrayList<>();
 
       TimelineFile.Contents contents =
           file.read(
                   summary -> {
-                    asked.add(summary.memoryBytes());
+                    reportedSizes.add(summary.memoryBytes());
                     return false;
                   })
               .orElseThrow();
 
       assertThat(contents.timeline()).isEmpty();
-      SegmentView view = owned.snapshot().views().get(0);
-      assertThat(asked).containsExactly(view.slot().sizeInBytes());
-      assertThat(contents.summary().index().isAbout(view.index())).isTrue();
+      SegmentView view = testLog.snapshot().views().get(0);
+      assertThat(reportedSizes).containsExactly(view.slot().sizeInBytes());
+      assertThat(contents.summary().index().hasSameSummary(view.index())).isTrue();
       assertThat(contents.summary().blocks().count()).isEqualTo(view.index().blocks().blockCount());
     }
   }

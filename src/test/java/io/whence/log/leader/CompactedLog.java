@@ -20,9 +20,9 @@ import java.util.function.LongPredicate;
 
 /** A leader log and a model of its expected contents. Not thread-safe. */
 final class CompactedLog implements AutoCloseable {
-  final OwnedLog owned;
+  final LeaderLogFixture fixture;
 
-  /** Timestamp, key, value and headers by offset. */
+  /** The expected timestamp, key, value and headers of each record, by offset. */
   final TreeMap<Long, String> contents = new TreeMap<>();
 
   private final TreeMap<Long, OracleRecord> stamps = new TreeMap<>();
@@ -30,14 +30,14 @@ final class CompactedLog implements AutoCloseable {
   private long nextOffset;
 
   CompactedLog(Path directory, Random random, Object... settings) {
-    this.owned = OwnedLog.open(directory, settings);
+    this.fixture = LeaderLogFixture.open(directory, settings);
     this.random = random;
   }
 
   /** Appends batches of random records in random codecs. */
   void appendRandom(int batchCount) {
     CompressionCodec[] codecs = CompressionCodec.values();
-    owned.holdFlushes();
+    fixture.holdFlushes();
     for (int i = 0; i < batchCount; i++) {
       List<SourceRecord> records = new ArrayList<>();
       for (int r = 1 + random.nextInt(6); r > 0; r--) {
@@ -45,7 +45,7 @@ final class CompactedLog implements AutoCloseable {
       }
       append(records, random.nextBoolean() ? CompressionCodec.NONE : codecs[random.nextInt(5)]);
     }
-    owned.releaseFlushes();
+    fixture.releaseFlushes();
   }
 
   private SourceRecord record() {
@@ -63,7 +63,7 @@ final class CompactedLog implements AutoCloseable {
 
   void append(List<SourceRecord> records, CompressionCodec codec) {
     long offset = nextOffset;
-    owned
+    fixture
         .log()
         .append(new AppendBatch(records, codec), offset)
         .whenComplete((range, failure) -> assertThat(failure).isNull());
@@ -78,12 +78,12 @@ final class CompactedLog implements AutoCloseable {
 
   /** Compacts the log and the model. Returns the number of removed records. */
   long compact(LongPredicate keeps) {
-    long activeBase = owned.baseOffsets().get(owned.baseOffsets().size() - 1);
+    long activeBase = fixture.baseOffsets().get(fixture.baseOffsets().size() - 1);
     List<Long> offered = new ArrayList<>();
     long removed;
     try {
       removed =
-          owned
+          fixture
               .log()
               .compact(
                   (batch, record) -> {
@@ -110,10 +110,10 @@ final class CompactedLog implements AutoCloseable {
 
   /** Asserts that the log's contents and lookup results match the model. */
   void assertExact() {
-    assertThat(owned.snapshot().damages()).isEmpty();
-    assertThat(owned.snapshot().highWatermark()).isEqualTo(nextOffset);
-    assertThat(read(owned.snapshot())).isEqualTo(contents);
-    OwnedLog.assertExact(owned.snapshot(), List.copyOf(stamps.values()));
+    assertThat(fixture.snapshot().damages()).isEmpty();
+    assertThat(fixture.snapshot().highWatermark()).isEqualTo(nextOffset);
+    assertThat(read(fixture.snapshot())).isEqualTo(contents);
+    LeaderLogFixture.assertExact(fixture.snapshot(), List.copyOf(stamps.values()));
   }
 
   static Map<Long, String> read(LogSnapshot log) {
@@ -139,6 +139,6 @@ final class CompactedLog implements AutoCloseable {
 
   @Override
   public void close() {
-    owned.close();
+    fixture.close();
   }
 }

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CompactionConcurrencyTest {
   private static final int BATCHES = 400;
   private static final int RECORDS = 5;
-  private static final int KEPT = 7;
+  private static final int RETAIN_EVERY = 7;
 
   @TempDir private Path directory;
 
@@ -52,28 +52,29 @@ class CompactionConcurrencyTest {
   @Test
   void concurrentAppendsAndCompactions_readsNeverMissRetainedRecords() throws Exception {
     PartitionLog log = open();
-    List<Future<Void>> running = new ArrayList<>();
-    for (Callable<Void> work : List.<Callable<Void>>of(compacting(log), compacting(log))) {
-      running.add(threads.submit(work));
+    List<Future<Void>> futures = new ArrayList<>();
+    for (Callable<Void> work : List.<Callable<Void>>of(compactionTask(log), compactionTask(log))) {
+      futures.add(threads.submit(work));
     }
-    running.add(threads.submit(reading(log)));
+    futures.add(threads.submit(readTask(log)));
     appendAll(log);
     done.set(true);
-    for (Future<Void> work : running) {
+    for (Future<Void> work : futures) {
       work.get(60, TimeUnit.SECONDS);
     }
-    removed.addAndGet(log.compact((batch, record) -> record.offset() % KEPT == 0));
+    removed.addAndGet(log.compact((batch, record) -> record.offset() % RETAIN_EVERY == 0));
     assertThat(removed.get()).isPositive();
-    assertThat(offsets(log.snapshot(), KEPT)).isEqualTo(kept(BATCHES * RECORDS));
+    assertThat(offsets(log.snapshot(), RETAIN_EVERY)).isEqualTo(retainedOffsets(BATCHES * RECORDS));
     log.close();
-    try (LogClosing again = new LogClosing(open())) {
-      assertThat(offsets(again.log().snapshot(), KEPT)).isEqualTo(kept(BATCHES * RECORDS));
-      assertThat(offsets(again.log().snapshot(), 1))
+    try (CloseableLog reopened = new CloseableLog(open())) {
+      assertThat(offsets(reopened.log().snapshot(), RETAIN_EVERY))
+          .isEqualTo(retainedOffsets(BATCHES * RECORDS));
+      assertThat(offsets(reopened.log().snapshot(), 1))
           .hasSize((int) (BATCHES * RECORDS - removed.get()));
     }
   }
 
-  private record LogClosing(PartitionLog log) implements AutoCloseable {
+  private record CloseableLog(PartitionLog log) implements AutoCloseable {
     @Override
     public void close() throws IOException {
       log.close();
@@ -89,7 +90,8 @@ class CompactionConcurrencyTest {
             1 << 20,
             LogEvents.NOOP);
     LogConfig config = LogConfig.of(Map.of("segment.bytes", "2048"));
-    return PartitionLogLoader.open(directory, OwnedLog.PARTITION, config, environment, 0, 0);
+    return PartitionLogLoader.open(
+        directory, LeaderLogFixture.PARTITION, config, environment, 0, 0);
   }
 
   private static void appendAll(PartitionLog log) {
@@ -107,27 +109,31 @@ class CompactionConcurrencyTest {
     }
   }
 
-  private Callable<Void> compacting(PartitionLog log) {
+  private Callable<Void> compactionTask(PartitionLog log) {
     return () -> {
       while (!done.get()) {
-        removed.addAndGet(log.compact((batch, record) -> record.offset() % KEPT == 0));
+        removed.addAndGet(log.compact((batch, record) -> record.offset() % RETAIN_EVERY == 0));
       }
       return null;
     };
   }
 
-  private Callable<Void> reading(PartitionLog log) {
+  private Callable<Void> readTask(PartitionLog log) {
     return () -> {
       while (!done.get()) {
         LogSnapshot snapshot = log.snapshot();
-        assertThat(offsets(snapshot, KEPT)).isEqualTo(kept(snapshot.highWatermark()));
+        assertThat(offsets(snapshot, RETAIN_EVERY))
+            .isEqualTo(retainedOffsets(snapshot.highWatermark()));
       }
       return null;
     };
   }
 
-  private static List<Long> kept(long endOffset) {
-    return LongStream.range(0, endOffset).filter(offset -> offset % KEPT == 0).boxed().toList();
+  private static List<Long> retainedOffsets(long endOffset) {
+    return LongStream.range(0, endOffset)
+        .filter(offset -> offset % RETAIN_EVERY == 0)
+        .boxed()
+        .toList();
   }
 
   /** Verifies every value and returns the offsets that are multiples of {@code divisor}. */

@@ -23,80 +23,81 @@ import org.junit.jupiter.api.io.TempDir;
 class CompactionCrashTest {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
 
-  @TempDir private Path given;
+  @TempDir private Path tempDirectory;
 
   private final Random random = new Random(SEED);
   private final List<Path> copies = new ArrayList<>();
 
   @Test
-  void crashAtEveryStep_leavesOldOrNewContents() {
+  void crashAtEveryCompactionStep_recoveryKeepsAllRetainedRecords() {
     System.out.println("CompactionCrashTest seed=" + SEED);
-    Path path = given.resolve("log");
+    Path path = tempDirectory.resolve("log");
     try (CompactedLog log = new CompactedLog(path, random, "segment.bytes", 1024)) {
       log.appendRandom(90);
       Map<Long, String> old = new TreeMap<>(log.contents);
-      copyAtEveryStep(log.owned);
+      copyAtEveryStep(log.fixture);
 
       log.compact(offset -> offset % 3 == 0);
       copy(path);
 
-      assertThat(copies).hasSizeGreaterThan(log.owned.deletions.size());
+      assertThat(copies).hasSizeGreaterThan(log.fixture.deletions.size());
       for (Path copy : copies) {
-        assertBetween(copy, log.contents, old);
+        assertRecovers(copy, log.contents, old);
       }
     }
   }
 
-  private void copyAtEveryStep(OwnedLog owned) {
-    owned.disk.beforeForce = () -> copy(owned.directory);
-    owned.afterDeletion = () -> copy(owned.directory);
+  private void copyAtEveryStep(LeaderLogFixture fixture) {
+    fixture.disk.beforeForce = () -> copy(fixture.directory);
+    fixture.afterDeletion = () -> copy(fixture.directory);
   }
 
   private void copy(Path directory) {
-    Path copy = given.resolve("copy-" + copies.size());
+    Path copy = tempDirectory.resolve("copy-" + copies.size());
     Directories.copy(directory, copy);
     copies.add(copy);
   }
 
   @Test
-  void crashAfterTheSwapRename_keepsTheNewContentsWhicheverOldFilesRemain() throws IOException {
+  void crashAfterSwapFileIsCommitted_recoveryInstallsCompactedSegment() throws IOException {
     System.out.println("CompactionCrashTest seed=" + SEED);
-    Path path = given.resolve("log");
+    Path path = tempDirectory.resolve("log");
     List<Path> old;
     Map<Long, String> contents;
     try (CompactedLog log =
         new CompactedLog(path, random, "segment.bytes", 1024, "index.interval.bytes", 0)) {
       log.appendRandom(40);
-      long active = log.owned.baseOffsets().get(log.owned.baseOffsets().size() - 1);
-      copyAtEveryStep(log.owned);
+      long active = log.fixture.baseOffsets().get(log.fixture.baseOffsets().size() - 1);
+      copyAtEveryStep(log.fixture);
       log.compact(offset -> offset % 80 == 0);
-      assertThat(log.owned.baseOffsets()).containsExactly(0L, active);
+      assertThat(log.fixture.baseOffsets()).containsExactly(0L, active);
       contents = Map.copyOf(log.contents);
     }
-    Path committed = copies.get(0); // Taken at the fsync of the complete .cleaned file.
+    Path committed =
+        copies.get(0); // The first copy was taken at the fsync of the complete .cleaned file.
     Files.move(file(committed, 0, ".log.cleaned"), file(committed, 0, ".log.swap"));
-    old = replaced(committed);
+    old = sealedLogFiles(committed);
     // Old segments are deleted oldest first, and any of their indexes may remain.
     for (int deleted = 0; deleted <= old.size(); deleted++) {
       for (int round = 0; round < 2; round++) {
-        Path crashed = given.resolve("crashed-" + deleted + "-" + round);
+        Path crashed = tempDirectory.resolve("crashed-" + deleted + "-" + round);
         Directories.copy(committed, crashed);
         for (int i = 0; i < deleted; i++) {
           Path log = crashed.resolve(old.get(i).getFileName());
           Files.move(log, log.resolveSibling(log.getFileName() + ".deleted"));
         }
         deleteSomeIndexes(crashed);
-        assertBetween(crashed, contents, contents);
+        assertRecovers(crashed, contents, contents);
       }
     }
   }
 
   @Test
-  void corruptSwapFile_isIgnoredWhileTheOldSegmentsExist() throws IOException {
-    Path path = given.resolve("log");
+  void corruptSwapFileWithOriginalSegmentsPresent_recoveryKeepsOriginals() throws IOException {
+    Path path = tempDirectory.resolve("log");
     try (CompactedLog log = new CompactedLog(path, random, "segment.bytes", 1024)) {
       log.appendRandom(60);
-      copyAtEveryStep(log.owned);
+      copyAtEveryStep(log.fixture);
       Map<Long, String> old = new TreeMap<>(log.contents);
       log.compact(offset -> offset % 2 == 0);
 
@@ -104,27 +105,28 @@ class CompactionCrashTest {
       byte[] bytes = Files.readAllBytes(file(copy, 0, ".log.cleaned"));
       bytes[bytes.length / 2] ^= 1;
       Files.write(file(copy, 0, ".log.swap"), bytes);
-      assertBetween(copy, old, old);
+      assertRecovers(copy, old, old);
     }
   }
 
-  private void assertBetween(Path directory, Map<Long, String> kept, Map<Long, String> old) {
+  private void assertRecovers(
+      Path directory, Map<Long, String> retained, Map<Long, String> original) {
     Object[] settings = {"segment.bytes", 1024, "index.interval.bytes", 0};
-    try (OwnedLog owned = OwnedLog.open(directory, settings)) {
-      for (int open = 0; open < 2; open++) {
-        assertThat(owned.snapshot().damages()).as("%s", directory).isEmpty();
-        Map<Long, String> read = CompactedLog.read(owned.snapshot());
-        assertThat(read).as("%s seed %s", directory, SEED).containsAllEntriesOf(kept);
-        assertThat(old).as("%s seed %s", directory, SEED).containsAllEntriesOf(read);
+    try (LeaderLogFixture fixture = LeaderLogFixture.open(directory, settings)) {
+      for (int attempt = 0; attempt < 2; attempt++) {
+        assertThat(fixture.snapshot().damages()).as("%s", directory).isEmpty();
+        Map<Long, String> read = CompactedLog.read(fixture.snapshot());
+        assertThat(read).as("%s seed %s", directory, SEED).containsAllEntriesOf(retained);
+        assertThat(original).as("%s seed %s", directory, SEED).containsAllEntriesOf(read);
         assertThat(leftovers(directory)).isEmpty();
-        owned.reopen();
+        fixture.reopen();
       }
-      owned.log().compact((batch, record) -> kept.containsKey(record.offset()));
-      long active = owned.baseOffsets().get(owned.baseOffsets().size() - 1);
-      owned.reopen();
-      Map<Long, String> compacted = new TreeMap<>(old);
-      compacted.keySet().removeIf(offset -> offset < active && !kept.containsKey(offset));
-      assertThat(CompactedLog.read(owned.snapshot())).isEqualTo(compacted);
+      fixture.log().compact((batch, record) -> retained.containsKey(record.offset()));
+      long active = fixture.baseOffsets().get(fixture.baseOffsets().size() - 1);
+      fixture.reopen();
+      Map<Long, String> compacted = new TreeMap<>(original);
+      compacted.keySet().removeIf(offset -> offset < active && !retained.containsKey(offset));
+      assertThat(CompactedLog.read(fixture.snapshot())).isEqualTo(compacted);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -138,8 +140,8 @@ class CompactionCrashTest {
     }
   }
 
-  /** Returns all segments but the active one, by base offset. */
-  private static List<Path> replaced(Path directory) {
+  /** Returns the .log files of all segments but the active one, ordered by base offset. */
+  private static List<Path> sealedLogFiles(Path directory) {
     List<Path> logs = list(directory, ".*[0-9].log");
     return logs.subList(0, logs.size() - 1);
   }

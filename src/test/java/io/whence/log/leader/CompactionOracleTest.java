@@ -19,7 +19,7 @@ class CompactionOracleTest {
   @TempDir private Path directory;
 
   @Test
-  void randomLogs_compactedAndReopened_matchModel() {
+  void randomLogs_matchModelAfterEachCompactionAndReopen() {
     System.out.println("CompactionOracleTest seed=" + SEED);
     long removed = 0;
     for (int i = 0; i < LOGS; i++) {
@@ -37,37 +37,37 @@ class CompactionOracleTest {
     try (CompactedLog log =
         new CompactedLog(
             path, random, "segment.bytes", segmentBytes, "index.interval.bytes", interval)) {
-      log.owned.checkpointBytes = 500;
+      log.fixture.checkpointBytes = 500;
       for (int round = 0; round < 4; round++) {
         log.appendRandom(random.nextInt(70));
         removed += log.compact(keeper(random, log));
         log.assertExact();
-        open(random, log.owned);
+        reopenRandomly(random, log.fixture);
         log.assertExact();
-        assertSettles(log);
+        assertCompactionConverges(log);
       }
-      assertThat(log.owned.warnings).as("seed %s log %s", SEED, number).isEmpty();
+      assertThat(log.fixture.warnings).as("seed %s log %s", SEED, number).isEmpty();
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError("seed " + SEED + " log " + number, e);
     }
     return removed;
   }
 
-  private static void open(Random random, OwnedLog owned) {
+  private static void reopenRandomly(Random random, LeaderLogFixture fixture) {
     switch (random.nextInt(3)) {
-      case 0 -> owned.load();
-      case 1 -> owned.reopen();
+      case 0 -> fixture.load();
+      case 1 -> fixture.reopen();
       default -> {}
     }
   }
 
   private static LongPredicate keeper(Random random, CompactedLog log) {
     long seed = random.nextLong();
-    double share = List.of(0.0, 0.02, 0.3, 0.5, 0.95, 1.0).get(random.nextInt(6));
+    double retainedFraction = List.of(0.0, 0.02, 0.3, 0.5, 0.95, 1.0).get(random.nextInt(6));
     if (random.nextInt(4) == 0) {
       return latestOfKey(log);
     }
-    return offset -> new Random(seed + offset * 7919).nextDouble() < share;
+    return offset -> new Random(seed + offset * 7919).nextDouble() < retainedFraction;
   }
 
   /** Keeps the latest record of each key, unless it is a tombstone. */
@@ -86,17 +86,17 @@ class CompactionOracleTest {
   }
 
   /** Asserts that repeated compaction that removes nothing eventually stops rewriting. */
-  private static void assertSettles(CompactedLog log) {
+  private static void assertCompactionConverges(CompactedLog log) {
     List<Long> before;
     int deletions;
     int tries = 0;
     do {
-      before = log.owned.baseOffsets();
-      deletions = log.owned.deletions.size();
+      before = log.fixture.baseOffsets();
+      deletions = log.fixture.deletions.size();
       assertThat(log.compact(offset -> true)).isZero();
       assertThat(tries++).isLessThan(5);
-    } while (log.owned.deletions.size() > deletions);
-    assertThat(log.owned.baseOffsets()).isEqualTo(before);
+    } while (log.fixture.deletions.size() > deletions);
+    assertThat(log.fixture.baseOffsets()).isEqualTo(before);
     log.assertExact();
   }
 }

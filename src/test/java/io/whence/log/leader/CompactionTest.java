@@ -31,7 +31,7 @@ class CompactionTest {
   }
 
   @Test
-  void logWithoutSealedSegments_isUnchanged() {
+  void compact_withoutSealedSegments_removesNothing() {
     try (CompactedLog log = open()) {
       assertThat(log.compact(offset -> false)).isZero();
       log.appendRandom(1);
@@ -41,71 +41,71 @@ class CompactionTest {
   }
 
   @Test
-  void allRecordsRemoved_leavesOneEmptyBatchSpanningTheOffsets() throws IOException {
+  void compact_removingAllRecords_leavesOneEmptyBatchSpanningTheOffsets() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(60);
-      long active = last(log.owned.baseOffsets());
+      long active = last(log.fixture.baseOffsets());
 
       assertThat(log.compact(offset -> false)).isEqualTo(active);
 
       log.assertExact();
-      assertThat(log.owned.baseOffsets()).containsExactly(0L, active);
-      assertThat(Files.size(log.owned.file(0, ".log"))).isEqualTo(61);
-      assertThat(log.owned.snapshot().logStartOffset()).isZero();
-      Files.delete(log.owned.file(0, ".blockindex"));
-      log.owned.load();
+      assertThat(log.fixture.baseOffsets()).containsExactly(0L, active);
+      assertThat(Files.size(log.fixture.file(0, ".log"))).isEqualTo(61);
+      assertThat(log.fixture.snapshot().logStartOffset()).isZero();
+      Files.delete(log.fixture.file(0, ".blockindex"));
+      log.fixture.load();
       log.assertExact();
-      assertThat(log.owned.snapshot().logStartOffset()).isZero();
-      assertThat(log.owned.warnings).isEmpty();
+      assertThat(log.fixture.snapshot().logStartOffset()).isZero();
+      assertThat(log.fixture.warnings).isEmpty();
     }
   }
 
   @Test
-  void fullyRetainedBatches_areCopiedUnchanged() throws IOException {
+  void compact_batchWithAllRecordsRetained_isCopiedUnchanged() throws IOException {
     try (CompactedLog log = open("index.interval.bytes", 0)) {
       log.appendRandom(30);
       log.compact(offset -> true);
-      byte[] before = Files.readAllBytes(log.owned.file(0, ".log"));
+      byte[] before = Files.readAllBytes(log.fixture.file(0, ".log"));
       log.appendRandom(30);
 
       log.compact(offset -> offset >= 2);
 
-      byte[] after = Files.readAllBytes(log.owned.file(0, ".log"));
+      byte[] after = Files.readAllBytes(log.fixture.file(0, ".log"));
       int tail = Math.min(before.length, after.length) / 2;
-      byte[] rest = new byte[tail];
-      System.arraycopy(before, before.length - tail, rest, 0, tail);
-      assertThat(after).containsSubsequence(rest);
+      byte[] tailBytes = new byte[tail];
+      System.arraycopy(before, before.length - tail, tailBytes, 0, tail);
+      assertThat(after).containsSubsequence(tailBytes);
       log.assertExact();
     }
   }
 
   @Test
-  void nothingToRemoveOrMerge_rewritesNothing() throws IOException {
+  void compact_nothingToRemoveOrMerge_rewritesNoSegment() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(60);
       log.compact(offset -> offset % 3 == 0);
       log.compact(offset -> true);
-      Object file = Files.readAttributes(log.owned.file(0, ".log"), "*").get("fileKey");
-      int deletions = log.owned.deletions.size();
+      Object file = Files.readAttributes(log.fixture.file(0, ".log"), "*").get("fileKey");
+      int deletions = log.fixture.deletions.size();
 
       assertThat(log.compact(offset -> true)).isZero();
 
-      assertThat(log.owned.deletions).hasSize(deletions);
-      assertThat(Files.readAttributes(log.owned.file(0, ".log"), "*").get("fileKey"))
+      assertThat(log.fixture.deletions).hasSize(deletions);
+      assertThat(Files.readAttributes(log.fixture.file(0, ".log"), "*").get("fileKey"))
           .isEqualTo(file);
     }
   }
 
   @Test
-  void smallSegments_areMergedUpToSegmentBytes() {
+  void compact_smallSegments_mergesThemUpToSegmentBytes() {
     try (CompactedLog log = open()) {
       log.appendRandom(200);
-      int before = log.owned.baseOffsets().size();
+      int before = log.fixture.baseOffsets().size();
 
       log.compact(offset -> offset % 20 == 0);
       log.compact(offset -> true);
 
-      List<SegmentInfo> segments = log.owned.snapshot().segments();
+      List<SegmentInfo> segments = log.fixture.snapshot().segments();
       assertThat(segments.size()).isLessThan(before / 3);
       for (int i = 0; i + 2 < segments.size(); i++) {
         assertThat(segments.get(i).sizeBytes()).isLessThanOrEqualTo(1024);
@@ -118,48 +118,49 @@ class CompactionTest {
   }
 
   @Test
-  void compaction_writesIndexesSoRecoverySkipsSealedSegments() throws IOException {
+  void compact_writesIndexFilesSoThatRecoverySkipsSealedSegments() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(60);
       log.compact(offset -> offset % 2 == 0);
-      for (long base : log.owned.baseOffsets().subList(0, log.owned.baseOffsets().size() - 1)) {
-        assertThat(log.owned.file(base, ".index")).exists();
-        assertThat(log.owned.file(base, ".timeindex")).exists();
-        assertThat(log.owned.file(base, ".blockindex")).exists();
+      for (long base : log.fixture.baseOffsets().subList(0, log.fixture.baseOffsets().size() - 1)) {
+        assertThat(log.fixture.file(base, ".index")).exists();
+        assertThat(log.fixture.file(base, ".timeindex")).exists();
+        assertThat(log.fixture.file(base, ".blockindex")).exists();
       }
-      log.owned.close();
-      log.owned.disk.resetReadBytes();
-      log.owned.load();
-      // At most the last block's header in each segment, plus the active segment.
-      assertThat(log.owned.disk.readBytes())
-          .isLessThan(61L * log.owned.baseOffsets().size() + 1024);
+      log.fixture.close();
+      log.fixture.disk.resetReadBytes();
+      log.fixture.load();
+      // Recovery reads at most one 61-byte batch header per segment, plus the active segment.
+      assertThat(log.fixture.disk.readBytes())
+          .isLessThan(61L * log.fixture.baseOffsets().size() + 1024);
       log.assertExact();
     }
   }
 
   @Test
-  void olderSnapshot_staysReadableUntilItsFilesAreDeleted() throws IOException {
+  void snapshotTakenBeforeCompaction_staysReadableUntilItsFilesAreDeleted() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(60);
-      LogSnapshot old = log.owned.snapshot();
+      LogSnapshot old = log.fixture.snapshot();
       Map<Long, String> before = new TreeMap<>(log.contents);
 
       log.compact(offset -> offset % 5 == 0);
       assertThat(CompactedLog.read(old)).isEqualTo(before);
-      LogSnapshot between = log.owned.snapshot();
+      LogSnapshot between = log.fixture.snapshot();
       Map<Long, String> kept = new TreeMap<>(log.contents);
-      // Reuses the file names while the first replaced segments still await deletion.
+      // The second compaction reuses the file names while the segments that the first one replaced
+      // still await deletion.
       log.compact(offset -> offset % 10 == 0);
 
       assertThat(CompactedLog.read(old)).isEqualTo(before);
       assertThat(CompactedLog.read(between)).isEqualTo(kept);
       log.assertExact();
-      for (LogEnvironment.Deletion deletion : log.owned.deletions) {
+      for (LogEnvironment.Deletion deletion : log.fixture.deletions) {
         deletion.run();
       }
       assertThat(leftovers()).isEmpty();
       log.assertExact();
-      log.owned.load();
+      log.fixture.load();
       log.assertExact();
     }
   }
@@ -168,86 +169,86 @@ class CompactionTest {
   void trimDuringCompaction_keepsRemainingSegmentsIntact() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(60);
-      long third = log.owned.baseOffsets().get(2);
+      long third = log.fixture.baseOffsets().get(2);
 
-      log.owned
+      log.fixture
           .log()
           .compact(
               (batch, record) -> {
                 if (record.offset() == third) {
-                  log.owned.trim(third);
+                  log.fixture.trim(third);
                 }
                 return false;
               });
 
       assertThat(leftovers().stream().filter(name -> !name.endsWith(".deleted"))).isEmpty();
-      assertThat(log.owned.snapshot().logStartOffset()).isEqualTo(third);
-      assertThat(CompactedLog.read(log.owned.snapshot()))
-          .containsAllEntriesOf(log.contents.tailMap(last(log.owned.baseOffsets())));
-      log.owned.load();
-      assertThat(log.owned.snapshot().damages()).isEmpty();
+      assertThat(log.fixture.snapshot().logStartOffset()).isEqualTo(third);
+      assertThat(CompactedLog.read(log.fixture.snapshot()))
+          .containsAllEntriesOf(log.contents.tailMap(last(log.fixture.baseOffsets())));
+      log.fixture.load();
+      assertThat(log.fixture.snapshot().damages()).isEmpty();
     }
   }
 
   @Test
-  void diskFailsWhileWriting_leavesLogUnchanged() throws IOException {
+  void compact_diskWriteFails_leavesLogUnchanged() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(60);
       for (Runnable fault :
           List.<Runnable>of(
-              () -> log.owned.disk.failWrite(FaultyDisk.FULL),
-              () -> log.owned.disk.failForce("Input/output error"))) {
+              () -> log.fixture.disk.failWrite(FaultyDisk.FULL),
+              () -> log.fixture.disk.failForce("Input/output error"))) {
         fault.run();
 
-        assertThatThrownBy(() -> log.owned.log().compact((batch, record) -> false))
+        assertThatThrownBy(() -> log.fixture.log().compact((batch, record) -> false))
             .isInstanceOf(IOException.class);
 
         assertThat(leftovers()).isEmpty();
         log.assertExact();
       }
       log.compact(offset -> offset % 4 == 0);
-      log.owned.load();
+      log.fixture.load();
       log.assertExact();
     }
   }
 
   @Test
-  void swapCommitFails_leavesLogUnchanged() throws IOException {
+  void compact_renameToSwapFileFails_leavesLogUnchanged() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(60);
-      Path obstacle = Files.createDirectory(log.owned.file(0, ".log.swap"));
+      Path obstacle = Files.createDirectory(log.fixture.file(0, ".log.swap"));
 
-      assertThatThrownBy(() -> log.owned.log().compact((batch, record) -> false))
+      assertThatThrownBy(() -> log.fixture.log().compact((batch, record) -> false))
           .isInstanceOf(IOException.class);
 
       Files.delete(obstacle);
       assertThat(leftovers()).isEmpty();
       log.assertExact();
       log.compact(offset -> offset % 4 == 0);
-      log.owned.load();
+      log.fixture.load();
       log.assertExact();
     }
   }
 
   @Test
-  void failureAfterSwapCommit_isCompletedByRecovery() throws IOException {
+  void compact_failsAfterSwapIsCommitted_recoveryCompletesTheSwap() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(60);
-      Path obstacle = log.owned.file(0, ".timeindex");
+      Path obstacle = log.fixture.file(0, ".timeindex");
       Files.delete(obstacle);
       Files.createDirectory(obstacle);
       Files.createFile(obstacle.resolve("file"));
 
       log.compact(offset -> offset % 4 == 0);
 
-      assertThat(log.owned.warnings).isNotEmpty().allMatch(text -> text.contains("compaction"));
+      assertThat(log.fixture.warnings).isNotEmpty().allMatch(text -> text.contains("compaction"));
       log.assertExact();
-      assertThatThrownBy(() -> log.owned.log().compact((batch, record) -> false))
+      assertThatThrownBy(() -> log.fixture.log().compact((batch, record) -> false))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("restart the server");
       Files.delete(obstacle.resolve("file"));
       Files.delete(obstacle);
-      log.owned.load();
+      log.fixture.load();
       log.assertExact();
       assertThat(leftovers()).isEmpty();
       log.compact(offset -> offset % 8 == 0);
@@ -256,12 +257,12 @@ class CompactionTest {
   }
 
   @Test
-  void keeperThrows_leavesLogUnchanged() throws IOException {
+  void compact_recordFilterThrows_leavesLogUnchanged() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(20);
       assertThatThrownBy(
               () ->
-                  log.owned
+                  log.fixture
                       .log()
                       .compact(
                           (batch, record) -> {
@@ -274,7 +275,7 @@ class CompactionTest {
   }
 
   @Test
-  void closeDuringCompaction_cancelsItAndLeavesNoTemporaryFiles() throws IOException {
+  void closeDuringCompaction_cancelsCompactionAndLeavesNoTemporaryFiles() throws IOException {
     CompactedLog log = open();
     log.appendRandom(60);
 
@@ -282,64 +283,64 @@ class CompactionTest {
         catchThrowableOfType(
             WhenceException.class,
             () ->
-                log.owned
+                log.fixture
                     .log()
                     .compact(
                         (batch, record) -> {
-                          log.owned.close();
+                          log.fixture.close();
                           return false;
                         }));
 
     assertThat(failure.reason()).isEqualTo(ErrorReason.DRAINING);
-    assertThatThrownBy(() -> log.owned.log().compact((batch, record) -> false))
+    assertThatThrownBy(() -> log.fixture.log().compact((batch, record) -> false))
         .isInstanceOf(WhenceException.class);
     assertThat(leftovers()).isEmpty();
-    log.owned.load();
+    log.fixture.load();
     log.assertExact();
     log.close();
   }
 
   @Test
-  void corruptSegment_laterSegmentsAreNotCompacted() throws IOException {
+  void compact_knownCorruptSegment_skipsItAndAllLaterSegments() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(100);
-      List<Long> bases = log.owned.baseOffsets();
-      log.owned.close();
-      flip(bases.get(3));
-      Files.delete(log.owned.file(bases.get(3), ".blockindex"));
-      log.owned.recoveryPoint = last(bases);
-      log.owned.load();
+      List<Long> bases = log.fixture.baseOffsets();
+      log.fixture.close();
+      corruptSegment(bases.get(3));
+      Files.delete(log.fixture.file(bases.get(3), ".blockindex"));
+      log.fixture.recoveryPoint = last(bases);
+      log.fixture.load();
 
-      log.owned.log().compact((batch, record) -> false);
+      log.fixture.log().compact((batch, record) -> false);
 
-      assertThat(log.owned.baseOffsets())
+      assertThat(log.fixture.baseOffsets())
           .startsWith(0L, bases.get(3), bases.get(4))
           .endsWith(last(bases));
-      log.owned.load();
-      assertThat(log.owned.snapshot().damages()).hasSize(1);
+      log.fixture.load();
+      assertThat(log.fixture.snapshot().damages()).hasSize(1);
     }
   }
 
   @Test
-  void newlyFoundCorruption_failsCompactionAndLeavesLogUnchanged() throws IOException {
+  void compact_findsNewCorruption_failsWithDamagedLogAndLeavesLogUnchanged() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(60);
-      List<Long> bases = log.owned.baseOffsets();
-      flip(bases.get(1));
+      List<Long> bases = log.fixture.baseOffsets();
+      corruptSegment(bases.get(1));
 
       WhenceException failure =
           catchThrowableOfType(
-              WhenceException.class, () -> log.owned.log().compact((batch, record) -> false));
+              WhenceException.class, () -> log.fixture.log().compact((batch, record) -> false));
 
       assertThat(failure.reason()).isEqualTo(ErrorReason.DAMAGED_LOG);
       assertThat(failure.metadata())
-          .containsEntry("path", log.owned.file(bases.get(1), ".log").toString());
+          .containsEntry("path", log.fixture.file(bases.get(1), ".log").toString());
       assertThat(leftovers()).isEmpty();
-      assertThat(log.owned.baseOffsets()).isEqualTo(bases);
+      assertThat(log.fixture.baseOffsets()).isEqualTo(bases);
     }
   }
 
-  private void flip(long baseOffset) throws IOException {
+  private void corruptSegment(long baseOffset) throws IOException {
     Path path = SegmentNames.path(directory, baseOffset, ".log");
     byte[] log = Files.readAllBytes(path);
     log[log.length / 2] ^= 1;

@@ -19,93 +19,96 @@ class ConditionalAppendTest {
   @TempDir private Path directory;
 
   @Test
-  void append_atTheNextOffset_isWritten() {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.expect(append(owned, 0, 1).join(), 1);
-      owned.expect(append(owned, 1, 2).join(), 2);
+  void append_expectedOffsetMatchesLogEnd_succeeds() {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.expect(append(testLog, 0, 1).join(), 1);
+      testLog.expect(append(testLog, 1, 2).join(), 2);
 
-      owned.reopen().assertExact();
-      owned.expect(append(owned, 2, 3).join(), 3);
-      owned.assertExact();
+      testLog.reopen().assertExact();
+      testLog.expect(append(testLog, 2, 3).join(), 3);
+      testLog.assertExact();
     }
   }
 
   @Test
-  void append_atAnotherOffset_isAConflictAndWritesNothing() throws IOException {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.append(1, 2);
-      long size = Files.size(owned.file(0, ".log"));
+  void append_expectedOffsetDiffersFromLogEnd_failsWithConflictAndWritesNothing()
+      throws IOException {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.append(1, 2);
+      long size = Files.size(testLog.file(0, ".log"));
 
       for (long expected : new long[] {0, 1, 3, Long.MAX_VALUE, -1}) {
-        WhenceException failure = OwnedLog.failureOf(append(owned, expected, 5));
+        WhenceException failure = LeaderLogFixture.failureOf(append(testLog, expected, 5));
         assertThat(failure.reason()).isEqualTo(ErrorReason.CONFLICT);
         assertThat(failure.metadata())
             .containsEntry("expected", String.valueOf(expected))
             .containsEntry("next_offset", "2");
       }
-      assertThat(Files.size(owned.file(0, ".log"))).isEqualTo(size);
-      owned.assertExact();
+      assertThat(Files.size(testLog.file(0, ".log"))).isEqualTo(size);
+      testLog.assertExact();
     }
   }
 
   @Test
-  void append_afterUnflushedAppend_expectsOffsetAfterIt() {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.holdFlushes();
-      CompletableFuture<OffsetRange> first = append(owned, 0, 1);
-      CompletableFuture<OffsetRange> second = append(owned, 1, 2);
-      owned.releaseFlushes();
+  void append_afterUnflushedAppend_expectedOffsetIncludesUnflushedRecords() {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.holdFlushes();
+      CompletableFuture<OffsetRange> first = append(testLog, 0, 1);
+      CompletableFuture<OffsetRange> second = append(testLog, 1, 2);
+      testLog.releaseFlushes();
 
-      owned.expect(first.join(), 1);
-      owned.expect(second.join(), 2);
-      owned.assertExact();
+      testLog.expect(first.join(), 1);
+      testLog.expect(second.join(), 2);
+      testLog.assertExact();
     }
   }
 
   @Test
-  void append_afterFailedFlush_conflictsIfItCountsTheFailedBatch() {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.append(1);
-      owned.disk.failForce("Input/output error");
-      assertThat(OwnedLog.failureOf(append(owned, 1, 2)).reason())
+  void append_expectedOffsetIncludesBatchLostInFailedFsync_failsWithConflict() {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.append(1);
+      testLog.disk.failForce("Input/output error");
+      assertThat(LeaderLogFixture.failureOf(append(testLog, 1, 2)).reason())
           .isEqualTo(ErrorReason.STORAGE_ERROR);
 
-      assertThat(OwnedLog.failureOf(append(owned, 2, 3)).reason()).isEqualTo(ErrorReason.CONFLICT);
-      owned.expect(append(owned, 1, 4).join(), 4);
-      owned.assertExact();
-      owned.load().assertExact();
+      assertThat(LeaderLogFixture.failureOf(append(testLog, 2, 3)).reason())
+          .isEqualTo(ErrorReason.CONFLICT);
+      testLog.expect(append(testLog, 1, 4).join(), 4);
+      testLog.assertExact();
+      testLog.load().assertExact();
     }
   }
 
   @Test
-  void append_afterFailedFlushAndTruncation_conflictsIfItCountsTheFailedBatch() {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.append(1);
-      owned.disk.failForce("Input/output error");
-      owned.disk.failTruncate("Input/output error");
-      append(owned, 1, 2);
+  void append_expectedOffsetIncludesFailedBatchNotYetTruncated_failsWithConflict() {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.append(1);
+      testLog.disk.failForce("Input/output error");
+      testLog.disk.failTruncate("Input/output error");
+      append(testLog, 1, 2);
 
-      assertThat(OwnedLog.failureOf(append(owned, 2, 3)).reason()).isEqualTo(ErrorReason.CONFLICT);
-      owned.expect(append(owned, 1, 4).join(), 4);
-      owned.assertExact();
+      assertThat(LeaderLogFixture.failureOf(append(testLog, 2, 3)).reason())
+          .isEqualTo(ErrorReason.CONFLICT);
+      testLog.expect(append(testLog, 1, 4).join(), 4);
+      testLog.assertExact();
     }
   }
 
   @Test
-  void append_acrossSegmentRolls_isWritten() {
-    try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
+  void append_withExpectedOffsetAcrossSegmentRolls_succeeds() {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024)) {
       for (int i = 0; i < 40; i++) {
-        owned.expect(append(owned, i, i).join(), i);
+        testLog.expect(append(testLog, i, i).join(), i);
       }
-      assertThat(owned.baseOffsets()).hasSizeGreaterThan(2);
-      owned.assertExact();
+      assertThat(testLog.baseOffsets()).hasSizeGreaterThan(2);
+      testLog.assertExact();
     }
   }
 
   private static CompletableFuture<OffsetRange> append(
-      OwnedLog owned, long expectedBaseOffset, long timestampMs) {
+      LeaderLogFixture testLog, long expectedBaseOffset, long timestampMs) {
     SourceRecord record = new SourceRecord(timestampMs, null, new byte[20], List.of());
-    return owned
+    return testLog
         .log()
         .append(new AppendBatch(List.of(record), CompressionCodec.NONE), expectedBaseOffset)
         .toCompletableFuture();

@@ -21,227 +21,232 @@ class PartitionLogDiskTest {
   @TempDir private Path directory;
 
   @Test
-  void partialWrite_failsWithStorageFullAndItsOffsetsAreReused() throws IOException {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.append(1, 2);
-      long size = owned.snapshot().sizeBytes();
-      owned.disk.failWrite(FaultyDisk.FULL);
+  void append_diskFillsDuringWrite_failsWithStorageFullAndOffsetsAreReused() throws IOException {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.append(1, 2);
+      long size = testLog.snapshot().sizeBytes();
+      testLog.disk.failWrite(FaultyDisk.FULL);
 
-      WhenceException failure = owned.failingAppend(3, 4, 5);
+      WhenceException failure = testLog.failingAppend(3, 4, 5);
 
       assertThat(failure.reason()).isEqualTo(ErrorReason.STORAGE_FULL);
-      assertThat(failure.getMessage()).contains(owned.file(0, ".log").toString());
-      assertThat(owned.snapshot().highWatermark()).isEqualTo(2);
-      owned.assertExact();
-      assertThat(owned.append(6).startOffset()).isEqualTo(2);
-      assertThat(Files.size(owned.file(0, ".log"))).isEqualTo(owned.snapshot().sizeBytes());
-      assertThat(owned.snapshot().sizeBytes()).isGreaterThan(size);
-      owned.load().assertExact();
+      assertThat(failure.getMessage()).contains(testLog.file(0, ".log").toString());
+      assertThat(testLog.snapshot().highWatermark()).isEqualTo(2);
+      testLog.assertExact();
+      assertThat(testLog.append(6).startOffset()).isEqualTo(2);
+      assertThat(Files.size(testLog.file(0, ".log"))).isEqualTo(testLog.snapshot().sizeBytes());
+      assertThat(testLog.snapshot().sizeBytes()).isGreaterThan(size);
+      testLog.load().assertExact();
     }
   }
 
   @Test
   void failedWriteThenCrash_recoveryDropsTheBatch() {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.append(1, 2);
-      owned.disk.failWrite("Input/output error");
-      assertThat(owned.failingAppend(3).reason()).isEqualTo(ErrorReason.STORAGE_ERROR);
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.append(1, 2);
+      testLog.disk.failWrite("Input/output error");
+      assertThat(testLog.failingAppend(3).reason()).isEqualTo(ErrorReason.STORAGE_ERROR);
 
-      owned.load().assertExact();
-      assertThat(owned.warnings).hasSize(1);
-      owned.append(9);
-      owned.reopen().assertExact();
+      testLog.load().assertExact();
+      assertThat(testLog.warnings).hasSize(1);
+      testLog.append(9);
+      testLog.reopen().assertExact();
     }
   }
 
   @Test
   void failedWriteThenClose_truncatesThePartialBatch() throws IOException {
-    OwnedLog owned = OwnedLog.open(directory);
-    owned.append(1, 2);
-    long size = owned.snapshot().sizeBytes();
-    owned.disk.failWrite(FaultyDisk.FULL);
-    owned.failingAppend(3);
-    owned.close();
+    LeaderLogFixture testLog = LeaderLogFixture.open(directory);
+    testLog.append(1, 2);
+    long size = testLog.snapshot().sizeBytes();
+    testLog.disk.failWrite(FaultyDisk.FULL);
+    testLog.failingAppend(3);
+    testLog.close();
 
-    assertThat(Files.size(owned.file(0, ".log"))).isEqualTo(size);
+    assertThat(Files.size(testLog.file(0, ".log"))).isEqualTo(size);
   }
 
   @Test
-  void fsyncFailsOnce_failsOnlyPendingAppends() throws IOException {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.append(1, 2);
-      owned.holdFlushes();
-      List<CompletableFuture<OffsetRange>> waiting =
-          List.of(owned.start(10), owned.start(11, 12), owned.start(13));
-      owned.disk.failForce("Input/output error");
-      owned.releaseFlushes();
+  void singleFsyncFailure_failsPendingAppendsButNotLaterOnes() throws IOException {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.append(1, 2);
+      testLog.holdFlushes();
+      List<CompletableFuture<OffsetRange>> pending =
+          List.of(testLog.appendAsync(10), testLog.appendAsync(11, 12), testLog.appendAsync(13));
+      testLog.disk.failForce("Input/output error");
+      testLog.releaseFlushes();
 
-      for (CompletableFuture<OffsetRange> append : waiting) {
-        assertThat(OwnedLog.failureOf(append).reason()).isEqualTo(ErrorReason.STORAGE_ERROR);
+      for (CompletableFuture<OffsetRange> append : pending) {
+        assertThat(LeaderLogFixture.failureOf(append).reason())
+            .isEqualTo(ErrorReason.STORAGE_ERROR);
       }
-      owned.assertExact();
-      // Truncated immediately, so that a crash cannot resurrect appends reported as failed.
-      assertThat(Files.size(owned.file(0, ".log"))).isEqualTo(owned.snapshot().sizeBytes());
-      assertThat(owned.append(20).startOffset()).isEqualTo(2);
-      owned.assertExact();
-      owned.load().assertExact();
+      testLog.assertExact();
+      // The batches are truncated immediately, so that failed appends cannot reappear after a
+      // crash.
+      assertThat(Files.size(testLog.file(0, ".log"))).isEqualTo(testLog.snapshot().sizeBytes());
+      assertThat(testLog.append(20).startOffset()).isEqualTo(2);
+      testLog.assertExact();
+      testLog.load().assertExact();
     }
   }
 
   @Test
   void fsyncAndTruncationFail_truncatesBeforeNextAppend() {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.append(1, 2);
-      owned.disk.failForce("Input/output error");
-      owned.disk.failTruncate("Input/output error");
-      owned.failingAppend(3);
-      owned.disk.failTruncate("Input/output error");
-      owned.failingAppend(4);
-      owned.assertExact();
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.append(1, 2);
+      testLog.disk.failForce("Input/output error");
+      testLog.disk.failTruncate("Input/output error");
+      testLog.failingAppend(3);
+      testLog.disk.failTruncate("Input/output error");
+      testLog.failingAppend(4);
+      testLog.assertExact();
 
-      assertThat(owned.append(5).startOffset()).isEqualTo(2);
-      owned.assertExact();
-      owned.load().assertExact();
+      assertThat(testLog.append(5).startOffset()).isEqualTo(2);
+      testLog.assertExact();
+      testLog.load().assertExact();
     }
   }
 
   @Test
   void fsyncAndTruncationFail_closeTruncatesTheBatch() throws IOException {
-    OwnedLog owned = OwnedLog.open(directory);
-    owned.append(1, 2);
-    long size = owned.snapshot().sizeBytes();
-    owned.disk.failForce("Input/output error");
-    owned.disk.failTruncate("Input/output error");
-    owned.failingAppend(3);
-    owned.close();
+    LeaderLogFixture testLog = LeaderLogFixture.open(directory);
+    testLog.append(1, 2);
+    long size = testLog.snapshot().sizeBytes();
+    testLog.disk.failForce("Input/output error");
+    testLog.disk.failTruncate("Input/output error");
+    testLog.failingAppend(3);
+    testLog.close();
 
-    assertThat(Files.size(owned.file(0, ".log"))).isEqualTo(size);
-    owned.load().assertExact();
-    owned.close();
+    assertThat(Files.size(testLog.file(0, ".log"))).isEqualTo(size);
+    testLog.load().assertExact();
+    testLog.close();
   }
 
   @Test
-  void snapshotSharingBlockWithFailedBatch_staysExact() {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.append(100, 300);
-      LogSnapshot before = owned.snapshot();
-      owned.disk.failForce("Input/output error");
-      owned.failingAppend(200, 250, 260, 270);
+  void failedAppendToSameIndexBlock_doesNotAffectEarlierSnapshot() {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.append(100, 300);
+      LogSnapshot before = testLog.snapshot();
+      testLog.disk.failForce("Input/output error");
+      testLog.failingAppend(200, 250, 260, 270);
 
-      OwnedLog.assertExact(before, owned.records);
-      owned.append(150);
-      OwnedLog.assertExact(before, owned.records.subList(0, 2));
-      owned.assertExact();
+      LeaderLogFixture.assertExact(before, testLog.records);
+      testLog.append(150);
+      LeaderLogFixture.assertExact(before, testLog.records.subList(0, 2));
+      testLog.assertExact();
     }
   }
 
   @Test
   void roll_fsyncFails_failsPendingAppendsAndRollsLater() {
-    try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
-      while (owned.snapshot().sizeBytes() < 800) {
-        owned.append(owned.records.size());
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024)) {
+      while (testLog.snapshot().sizeBytes() < 800) {
+        testLog.append(testLog.records.size());
       }
-      owned.holdFlushes();
-      owned.disk.failForce("Input/output error");
-      CompletableFuture<OffsetRange> waiting = owned.start(500);
-      CompletableFuture<OffsetRange> rolling = owned.start(new long[20]);
+      testLog.holdFlushes();
+      testLog.disk.failForce("Input/output error");
+      CompletableFuture<OffsetRange> pending = testLog.appendAsync(500);
+      CompletableFuture<OffsetRange> rolling = testLog.appendAsync(new long[20]);
 
-      assertThat(OwnedLog.failureOf(waiting).reason()).isEqualTo(ErrorReason.STORAGE_ERROR);
-      assertThat(OwnedLog.failureOf(rolling).reason()).isEqualTo(ErrorReason.STORAGE_ERROR);
-      owned.releaseFlushes();
-      owned.assertExact();
-      owned.append(600, 601, 602, 603, 604, 605);
-      assertThat(owned.baseOffsets()).hasSize(2);
-      owned.assertExact();
-      owned.load().assertExact();
+      assertThat(LeaderLogFixture.failureOf(pending).reason()).isEqualTo(ErrorReason.STORAGE_ERROR);
+      assertThat(LeaderLogFixture.failureOf(rolling).reason()).isEqualTo(ErrorReason.STORAGE_ERROR);
+      testLog.releaseFlushes();
+      testLog.assertExact();
+      testLog.append(600, 601, 602, 603, 604, 605);
+      assertThat(testLog.baseOffsets()).hasSize(2);
+      testLog.assertExact();
+      testLog.load().assertExact();
     }
   }
 
   @Test
-  void roll_newSegmentFails_leavesNoOverlappingSegment() {
-    try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
-      while (owned.snapshot().sizeBytes() < 800) {
-        owned.append(owned.records.size());
+  void roll_creatingNewSegmentFails_leavesNoOverlappingSegment() {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024)) {
+      while (testLog.snapshot().sizeBytes() < 800) {
+        testLog.append(testLog.records.size());
       }
-      failSecondForce(owned);
-      WhenceException failure = owned.failingAppend(new long[20]);
+      failSecondForce(testLog);
+      WhenceException failure = testLog.failingAppend(new long[20]);
       assertThat(failure.reason()).isEqualTo(ErrorReason.STORAGE_FULL);
-      owned.append(700); // Fits in the old segment, past the failed segment's base offset.
-      owned.assertExact();
-      owned.load().assertExact();
-      owned.append(new long[20]);
-      owned.assertExact();
-      owned.load().assertExact();
+      testLog.append(
+          700); // This batch fits into the old segment and goes past the base offset of the failed
+      // segment.
+      testLog.assertExact();
+      testLog.load().assertExact();
+      testLog.append(new long[20]);
+      testLog.assertExact();
+      testLog.load().assertExact();
     }
   }
 
-  private static void failSecondForce(OwnedLog owned) {
-    owned.disk.passForce();
-    owned.disk.failForce(FaultyDisk.FULL);
+  private static void failSecondForce(LeaderLogFixture testLog) {
+    testLog.disk.passForce();
+    testLog.disk.failForce(FaultyDisk.FULL);
   }
 
   @Test
-  void roll_duringPendingFlush_acknowledgesAppendsItMadeDurable() {
-    try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
-      while (owned.snapshot().sizeBytes() < 800) {
-        owned.append(owned.records.size());
+  void roll_duringPendingFlush_acknowledgesAppendsCoveredByItsFsync() {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024)) {
+      while (testLog.snapshot().sizeBytes() < 800) {
+        testLog.append(testLog.records.size());
       }
-      owned.holdFlushes();
-      CompletableFuture<OffsetRange> first = owned.start(500);
-      CompletableFuture<OffsetRange> second = owned.start(new long[20]);
-      long offset = owned.records.size();
-      owned.expect(new OffsetRange(offset, offset + 1), 500);
-      assertThat(owned.snapshot().highWatermark()).isEqualTo(owned.records.size());
-      owned.disk.failForce("Input/output error");
-      owned.releaseFlushes();
+      testLog.holdFlushes();
+      CompletableFuture<OffsetRange> first = testLog.appendAsync(500);
+      CompletableFuture<OffsetRange> second = testLog.appendAsync(new long[20]);
+      long offset = testLog.records.size();
+      testLog.expect(new OffsetRange(offset, offset + 1), 500);
+      assertThat(testLog.snapshot().highWatermark()).isEqualTo(testLog.records.size());
+      testLog.disk.failForce("Input/output error");
+      testLog.releaseFlushes();
 
       assertThat(first).isCompleted();
-      assertThat(OwnedLog.failureOf(second).reason()).isEqualTo(ErrorReason.STORAGE_ERROR);
-      owned.assertExact();
-      owned.append(1);
-      owned.load().assertExact();
+      assertThat(LeaderLogFixture.failureOf(second).reason()).isEqualTo(ErrorReason.STORAGE_ERROR);
+      testLog.assertExact();
+      testLog.append(1);
+      testLog.load().assertExact();
     }
   }
 
   @Test
-  void randomDiskFailures_keepExactlyTheAcknowledgedAppends() {
+  void randomDiskFailures_logContainsExactlyTheAcknowledgedAppends() {
     long seed = Long.getLong("whence.seed", System.nanoTime());
     System.out.println("seed " + seed);
     Random random = new Random(seed);
-    OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 2048, "index.interval.bytes", 200);
-    owned.checkpointBytes = 700;
-    owned.load();
+    LeaderLogFixture testLog =
+        LeaderLogFixture.open(directory, "segment.bytes", 2048, "index.interval.bytes", 200);
+    testLog.checkpointBytes = 700;
+    testLog.load();
     for (int round = 0; round < 120; round++) {
       switch (random.nextInt(9)) {
-        case 0 -> owned.disk.failWrite(FaultyDisk.FULL);
-        case 1 -> owned.disk.failForce("Input/output error");
-        case 2 -> owned.disk.failTruncate("Input/output error");
-        case 3 -> owned.healAndReopen();
-        default -> appendSome(owned, random);
+        case 0 -> testLog.disk.failWrite(FaultyDisk.FULL);
+        case 1 -> testLog.disk.failForce("Input/output error");
+        case 2 -> testLog.disk.failTruncate("Input/output error");
+        case 3 -> testLog.healAndReopen();
+        default -> appendSome(testLog, random);
       }
       if (round % 10 == 0) {
-        owned.assertExact();
+        testLog.assertExact();
       }
     }
-    owned.healAndReopen();
-    owned.assertExact();
-    owned.close();
+    testLog.healAndReopen();
+    testLog.assertExact();
+    testLog.close();
   }
 
-  private static void appendSome(OwnedLog owned, Random random) {
-    owned.holdFlushes();
-    List<CompletableFuture<OffsetRange>> waiting = new ArrayList<>();
+  private static void appendSome(LeaderLogFixture testLog, Random random) {
+    testLog.holdFlushes();
+    List<CompletableFuture<OffsetRange>> pending = new ArrayList<>();
     List<long[]> batches = new ArrayList<>();
     for (int i = 0; i <= random.nextInt(4); i++) {
       long[] batch = random.longs(1 + random.nextInt(5), 0, 1000).toArray();
       batches.add(batch);
-      waiting.add(owned.start(batch));
+      pending.add(testLog.appendAsync(batch));
     }
-    owned.releaseFlushes();
-    for (int i = 0; i < waiting.size(); i++) {
-      assertThat(waiting.get(i)).isDone();
-      if (!waiting.get(i).isCompletedExceptionally()) {
-        owned.expect(waiting.get(i).join(), batches.get(i));
+    testLog.releaseFlushes();
+    for (int i = 0; i < pending.size(); i++) {
+      assertThat(pending.get(i)).isDone();
+      if (!pending.get(i).isCompletedExceptionally()) {
+        testLog.expect(pending.get(i).join(), batches.get(i));
       }
     }
   }

@@ -32,127 +32,127 @@ class PartitionLogRecoveryTest {
   @TempDir private Path directory;
 
   @Test
-  void tail_tornAtEveryByteOfLastBatch_isTruncatedToPreviousBatch() throws IOException {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.append(10, 30, 20);
-      long whole = owned.snapshot().sizeBytes();
-      List<OracleRecord> before = List.copyOf(owned.records);
-      owned.append(5, 40);
-      Path log = owned.file(0, ".log");
-      byte[] all = Files.readAllBytes(log);
-      for (int size = (int) whole; size < all.length; size++) {
-        Files.write(log, Arrays.copyOf(all, size));
-        owned.warnings.clear();
-        owned.load();
+  void recovery_lastBatchTornAtAnyByte_truncatesToPreviousBatch() throws IOException {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.append(10, 30, 20);
+      long intactSize = testLog.snapshot().sizeBytes();
+      List<OracleRecord> before = List.copyOf(testLog.records);
+      testLog.append(5, 40);
+      Path log = testLog.file(0, ".log");
+      byte[] logBytes = Files.readAllBytes(log);
+      for (int size = (int) intactSize; size < logBytes.length; size++) {
+        Files.write(log, Arrays.copyOf(logBytes, size));
+        testLog.warnings.clear();
+        testLog.load();
 
-        OwnedLog.assertExact(owned.snapshot(), before);
-        assertThat(Files.size(log)).isEqualTo(whole);
-        assertThat(owned.snapshot().damages()).isEmpty();
-        assertThat(owned.warnings).hasSize(size == whole ? 0 : 1);
+        LeaderLogFixture.assertExact(testLog.snapshot(), before);
+        assertThat(Files.size(log)).isEqualTo(intactSize);
+        assertThat(testLog.snapshot().damages()).isEmpty();
+        assertThat(testLog.warnings).hasSize(size == intactSize ? 0 : 1);
       }
-      assertThat(owned.start(7).join().startOffset()).isEqualTo(3);
+      assertThat(testLog.appendAsync(7).join().startOffset()).isEqualTo(3);
     }
   }
 
   @ParameterizedTest
   @CsvSource({"zeros, 1", "zeros, 5000", "garbage, 1", "garbage, 61", "garbage, 5000"})
-  void tail_garbageAppended_isTruncated(String kind, int count) throws IOException {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.append(10, 30, 20);
+  void recovery_garbageAfterLastBatch_truncatesGarbage(String kind, int count) throws IOException {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.append(10, 30, 20);
       byte[] garbage = new byte[count];
       if (kind.equals("garbage")) {
         new Random(7).nextBytes(garbage);
       }
-      Files.write(owned.file(0, ".log"), garbage, StandardOpenOption.APPEND);
-      owned.load().assertExact();
+      Files.write(testLog.file(0, ".log"), garbage, StandardOpenOption.APPEND);
+      testLog.load().assertExact();
 
-      assertThat(owned.warnings).singleElement().asString().contains("truncating", ".log");
-      owned.append(1);
-      owned.reopen().assertExact();
+      assertThat(testLog.warnings).singleElement().asString().contains("truncating", ".log");
+      testLog.append(1);
+      testLog.reopen().assertExact();
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {".index", ".timeindex", ".blockindex"})
-  void corruptIndex_isRebuiltWithWarning(String suffix) throws IOException {
-    try (OwnedLog owned =
-        OwnedLog.open(directory, "segment.bytes", 1024, "index.interval.bytes", 100)) {
+  void recovery_corruptIndexFile_rebuildsItAndWarns(String suffix) throws IOException {
+    try (LeaderLogFixture testLog =
+        LeaderLogFixture.open(directory, "segment.bytes", 1024, "index.interval.bytes", 100)) {
       Random random = new Random(3);
       for (int i = 0; i < 30; i++) {
-        owned.append(random.nextInt(500), random.nextInt(500));
+        testLog.append(random.nextInt(500), random.nextInt(500));
       }
-      owned.close();
-      Path index = owned.file(0, suffix);
-      byte[] right = Files.readAllBytes(index);
-      byte[] longer = Files.readAllBytes(owned.file(owned.baseOffsets().get(1), suffix));
-      byte[] flipped = right.clone();
-      flipped[right.length / 2] ^= 0x10;
-      for (byte[] wrong :
+      testLog.close();
+      Path index = testLog.file(0, suffix);
+      byte[] validIndex = Files.readAllBytes(index);
+      byte[] longer = Files.readAllBytes(testLog.file(testLog.baseOffsets().get(1), suffix));
+      byte[] flipped = validIndex.clone();
+      flipped[validIndex.length / 2] ^= 0x10;
+      for (byte[] corruptIndex :
           List.of(
               new byte[0],
               flipped,
-              Arrays.copyOf(right, right.length + 12),
-              Arrays.copyOf(right, right.length + 12_000),
-              Arrays.copyOf(right, right.length / 2),
-              Arrays.copyOf(right, right.length - 1),
+              Arrays.copyOf(validIndex, validIndex.length + 12),
+              Arrays.copyOf(validIndex, validIndex.length + 12_000),
+              Arrays.copyOf(validIndex, validIndex.length / 2),
+              Arrays.copyOf(validIndex, validIndex.length - 1),
               longer)) {
-        Files.write(index, wrong);
-        owned.warnings.clear();
-        owned.load().assertExact();
+        Files.write(index, corruptIndex);
+        testLog.warnings.clear();
+        testLog.load().assertExact();
 
-        assertThat(owned.warnings).singleElement().asString().contains(index.toString());
-        assertThat(Files.readAllBytes(index)).isEqualTo(right);
-        owned.close();
+        assertThat(testLog.warnings).singleElement().asString().contains(index.toString());
+        assertThat(Files.readAllBytes(index)).isEqualTo(validIndex);
+        testLog.close();
       }
       Files.delete(index);
-      owned.warnings.clear();
-      owned.load().assertExact();
-      assertThat(owned.warnings).isEmpty();
-      assertThat(Files.readAllBytes(index)).isEqualTo(right);
+      testLog.warnings.clear();
+      testLog.load().assertExact();
+      assertThat(testLog.warnings).isEmpty();
+      assertThat(Files.readAllBytes(index)).isEqualTo(validIndex);
     }
   }
 
   @Test
-  void blockIndex_ofAnotherLog_isNotTrusted() throws IOException {
-    Path other = directory.resolve("other");
-    try (OwnedLog owned = OwnedLog.open(directory.resolve("t"))) {
-      try (OwnedLog longer = OwnedLog.open(other)) {
+  void recovery_blockIndexFromAnotherLog_isIgnored() throws IOException {
+    Path otherDirectory = directory.resolve("other");
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory.resolve("t"))) {
+      try (LeaderLogFixture longer = LeaderLogFixture.open(otherDirectory)) {
         longer.append(5, 6);
         longer.append(7, 8, 9);
       }
-      owned.append(100, 200);
-      owned.append(300);
-      owned.close();
+      testLog.append(100, 200);
+      testLog.append(300);
+      testLog.close();
       Files.copy(
-          other.resolve(owned.file(0, ".blockindex").getFileName()),
-          owned.file(0, ".blockindex"),
+          otherDirectory.resolve(testLog.file(0, ".blockindex").getFileName()),
+          testLog.file(0, ".blockindex"),
           StandardCopyOption.REPLACE_EXISTING);
-      owned.load().assertExact();
+      testLog.load().assertExact();
     }
   }
 
   @Test
-  void orphanedIndexes_areDeleted() throws IOException {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.append(1);
-      owned.close();
-      Files.write(owned.file(500, ".timeindex"), new byte[12]);
-      Files.write(owned.file(500, ".index"), new byte[8]);
-      Files.write(owned.file(500, ".blockindex"), new byte[8]);
-      owned.load().assertExact();
-      assertThat(owned.file(500, ".timeindex")).doesNotExist();
-      assertThat(owned.file(500, ".index")).doesNotExist();
-      assertThat(owned.file(500, ".blockindex")).doesNotExist();
+  void recovery_indexFilesWithoutSegment_areDeleted() throws IOException {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.append(1);
+      testLog.close();
+      Files.write(testLog.file(500, ".timeindex"), new byte[12]);
+      Files.write(testLog.file(500, ".index"), new byte[8]);
+      Files.write(testLog.file(500, ".blockindex"), new byte[8]);
+      testLog.load().assertExact();
+      assertThat(testLog.file(500, ".timeindex")).doesNotExist();
+      assertThat(testLog.file(500, ".index")).doesNotExist();
+      assertThat(testLog.file(500, ".blockindex")).doesNotExist();
     }
   }
 
   @Test
   void corruptLeaderEpochCheckpoint_isRebuilt() throws IOException {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.append(1);
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.append(1);
       Files.writeString(directory.resolve("leader-epoch-checkpoint"), "nonsense\n");
-      owned.load().assertExact();
-      assertThat(owned.warnings).singleElement().asString().contains("leader-epoch-checkpoint");
+      testLog.load().assertExact();
+      assertThat(testLog.warnings).singleElement().asString().contains("leader-epoch-checkpoint");
       assertThat(Files.readString(directory.resolve("leader-epoch-checkpoint")))
           .isEqualTo("0\n1\n0 0\n");
     }
@@ -160,67 +160,68 @@ class PartitionLogRecoveryTest {
 
   @Test
   void corruptionInSealedSegment_isPreservedAndFailsOnlyAffectedLookups() throws IOException {
-    try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024)) {
       for (int i = 0; i < 40; i++) {
-        owned.append(1000 + i, 1000 + i);
+        testLog.append(1000 + i, 1000 + i);
       }
-      Path log = owned.file(0, ".log");
-      int batch = (int) (owned.snapshot().segments().get(0).sizeBytes() / 2);
-      long position = damage(owned, log, batch);
+      Path log = testLog.file(0, ".log");
+      int batch = (int) (testLog.snapshot().segments().get(0).sizeBytes() / 2);
+      long position = corruptBatch(testLog, log, batch);
       byte[] damaged = Files.readAllBytes(log);
-      deleteBlockIndex(owned, 0);
-      owned.load();
+      deleteBlockIndex(testLog, 0);
+      testLog.load();
 
-      assertDamage(owned, log, position);
-      Damage damage = owned.snapshot().damages().get(0);
-      assertOnlyAffectedLookupsFail(owned, damage);
+      assertDamage(testLog, log, position);
+      Damage damage = testLog.snapshot().damages().get(0);
+      assertOnlyAffectedLookupsFail(testLog, damage);
       assertThat(Files.readAllBytes(log)).isEqualTo(damaged);
 
-      owned.append(5000);
-      owned.reopen();
-      assertDamage(owned, log, position);
-      assertOnlyAffectedLookupsFail(owned, damage);
+      testLog.append(5000);
+      testLog.reopen();
+      assertDamage(testLog, log, position);
+      assertOnlyAffectedLookupsFail(testLog, damage);
       assertThat(Files.readAllBytes(log)).isEqualTo(damaged);
     }
   }
 
   @Test
   void corruptionBelowRecoveryPoint_isPreservedAndAppendsContinue() throws IOException {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
       for (int i = 0; i < 20; i++) {
-        owned.append(1000 + i, 1000 + i);
+        testLog.append(1000 + i, 1000 + i);
       }
-      owned.recoveryPoint = 40;
-      Path log = owned.file(0, ".log");
-      long position = damage(owned, log, (int) (owned.snapshot().sizeBytes() / 2));
-      owned.load();
+      testLog.recoveryPoint = 40;
+      Path log = testLog.file(0, ".log");
+      long position = corruptBatch(testLog, log, (int) (testLog.snapshot().sizeBytes() / 2));
+      testLog.load();
 
-      assertDamage(owned, log, position);
-      Damage damage = owned.snapshot().damages().get(0);
-      assertThat(owned.append(3000).startOffset()).isEqualTo(40);
-      assertOnlyAffectedLookupsFail(owned, damage);
-      // The corruption must survive an index checkpoint.
-      owned.reopen();
-      assertDamage(owned, log, position);
-      assertOnlyAffectedLookupsFail(owned, damage);
+      assertDamage(testLog, log, position);
+      Damage damage = testLog.snapshot().damages().get(0);
+      assertThat(testLog.append(3000).startOffset()).isEqualTo(40);
+      assertOnlyAffectedLookupsFail(testLog, damage);
+      // The corruption must still be reported after closing the log has written an index
+      // checkpoint.
+      testLog.reopen();
+      assertDamage(testLog, log, position);
+      assertOnlyAffectedLookupsFail(testLog, damage);
     }
   }
 
   @Test
   void corruptTailBelowRecoveryPoint_appendsContinueInNewSegment() throws IOException {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
       for (int i = 0; i < 20; i++) {
-        owned.append(1000 + i, 1000 + i);
+        testLog.append(1000 + i, 1000 + i);
       }
-      owned.recoveryPoint = 40;
-      Path log = owned.file(0, ".log");
+      testLog.recoveryPoint = 40;
+      Path log = testLog.file(0, ".log");
       byte[] bytes = Files.readAllBytes(log);
       int half = bytes.length / 20 * 10;
       Arrays.fill(bytes, half, bytes.length, (byte) 0);
       Files.write(log, bytes);
-      owned.load();
+      testLog.load();
 
-      assertThat(owned.snapshot().damages())
+      assertThat(testLog.snapshot().damages())
           .singleElement()
           .satisfies(
               d -> {
@@ -228,27 +229,27 @@ class PartitionLogRecoveryTest {
                 assertThat(d.range().endOffset()).isEqualTo(40);
                 assertThat(d.position()).isEqualTo(half);
               });
-      assertThat(owned.append(9000).startOffset()).isEqualTo(40);
-      owned.reopen();
+      assertThat(testLog.append(9000).startOffset()).isEqualTo(40);
+      testLog.reopen();
       assertThat(Files.readAllBytes(log)).isEqualTo(bytes);
-      assertThat(owned.snapshot().damages()).hasSize(1);
-      assertOnlyAffectedLookupsFail(owned, owned.snapshot().damages().get(0));
+      assertThat(testLog.snapshot().damages()).hasSize(1);
+      assertOnlyAffectedLookupsFail(testLog, testLog.snapshot().damages().get(0));
     }
   }
 
   @Test
   void segmentTruncatedAtBatchBoundary_isReportedAsCorrupt() throws IOException {
-    try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024)) {
       for (int i = 0; i < 20; i++) {
-        owned.append(1000 + i);
+        testLog.append(1000 + i);
       }
-      long second = owned.baseOffsets().get(1);
-      Path log = owned.file(0, ".log");
+      long second = testLog.baseOffsets().get(1);
+      Path log = testLog.file(0, ".log");
       byte[] bytes = Files.readAllBytes(log);
       Files.write(log, Arrays.copyOf(bytes, (int) (bytes.length / second * (second - 2))));
-      owned.load();
+      testLog.load();
 
-      assertThat(owned.snapshot().damages())
+      assertThat(testLog.snapshot().damages())
           .singleElement()
           .satisfies(
               d -> {
@@ -256,80 +257,82 @@ class PartitionLogRecoveryTest {
                 assertThat(d.range().endOffset()).isEqualTo(second);
                 assertThat(d.found()).contains("end of the file");
               });
-      owned.recoveryPoint = owned.snapshot().highWatermark();
-      Files.write(owned.file(owned.baseOffsets().get(1), ".log"), new byte[0]);
-      owned.load();
-      assertThat(owned.snapshot().damages()).hasSize(2);
-      assertThat(owned.append(1).startOffset()).isEqualTo(owned.recoveryPoint);
+      testLog.recoveryPoint = testLog.snapshot().highWatermark();
+      Files.write(testLog.file(testLog.baseOffsets().get(1), ".log"), new byte[0]);
+      testLog.load();
+      assertThat(testLog.snapshot().damages()).hasSize(2);
+      assertThat(testLog.append(1).startOffset()).isEqualTo(testLog.recoveryPoint);
     }
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void overlappingEmptyLastSegment_isDeletedAndAppendsContinue(boolean crashed) throws IOException {
-    try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 2048)) {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 2048)) {
       for (int i = 0; i < 6; i++) {
-        owned.append(1000 + i, 900 + i);
+        testLog.append(1000 + i, 900 + i);
       }
-      assertThat(owned.baseOffsets()).hasSize(1);
+      assertThat(testLog.baseOffsets()).hasSize(1);
       if (!crashed) {
-        owned.close();
-        owned.recoveryPoint = 12;
+        testLog.close();
+        testLog.recoveryPoint = 12;
       }
-      Files.createFile(owned.file(6, ".log"));
-      owned.load();
+      Files.createFile(testLog.file(6, ".log"));
+      testLog.load();
 
-      assertThat(owned.file(6, ".log")).doesNotExist();
-      assertThat(owned.warnings).singleElement().asString().contains("deleted an empty segment");
-      while (owned.baseOffsets().size() < 3) {
-        owned.append(2000);
+      assertThat(testLog.file(6, ".log")).doesNotExist();
+      assertThat(testLog.warnings).singleElement().asString().contains("deleted an empty segment");
+      while (testLog.baseOffsets().size() < 3) {
+        testLog.append(2000);
       }
-      owned.assertExact();
-      owned.reopen().assertExact();
+      testLog.assertExact();
+      testLog.reopen().assertExact();
     }
   }
 
   @Test
-  void load_afterCrashWith64MiB_scansOnlyAfterTheCheckpoint() throws IOException {
-    try (OwnedLog owned = OwnedLog.open(directory, "max.message.bytes", 2 << 20)) {
+  void recovery_afterCrashOf64MiBLog_scansOnlyDataAfterIndexCheckpoint() throws IOException {
+    try (LeaderLogFixture testLog =
+        LeaderLogFixture.open(directory, "max.message.bytes", 2 << 20)) {
       byte[] payload = new byte[1 << 20];
       for (int i = 0; i < 64; i++) {
-        owned.appendValue(payload, 1000 + i);
+        testLog.appendValue(payload, 1000 + i);
       }
-      owned.disk.resetReadBytes();
-      owned.load();
-      assertThat(owned.disk.readBytes()).isLessThan(18L << 20);
-      owned.disk.resetReadBytes();
-      owned.reopen();
-      assertThat(owned.disk.readBytes()).isLessThan(1024);
-      assertThat(owned.snapshot().highWatermark()).isEqualTo(64);
+      testLog.disk.resetReadBytes();
+      testLog.load();
+      assertThat(testLog.disk.readBytes()).isLessThan(18L << 20);
+      testLog.disk.resetReadBytes();
+      testLog.reopen();
+      assertThat(testLog.disk.readBytes()).isLessThan(1024);
+      assertThat(testLog.snapshot().highWatermark()).isEqualTo(64);
     }
   }
 
   @Test
-  void load_oneOf20IndexesCorrupt_scansOnlyItsSegment() throws IOException {
-    try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 10_000)) {
-      while (owned.baseOffsets().size() < 20) {
-        owned.append(LongStream.range(0, 30).toArray());
+  void recovery_oneOfTwentySegmentsHasCorruptIndexes_scansOnlyThatSegment() throws IOException {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 10_000)) {
+      while (testLog.baseOffsets().size() < 20) {
+        testLog.append(LongStream.range(0, 30).toArray());
       }
-      owned.close();
+      testLog.close();
       for (String suffix : List.of(".index", ".timeindex", ".blockindex")) {
-        Files.write(owned.file(0, suffix), new byte[] {1, 2, 3});
+        Files.write(testLog.file(0, suffix), new byte[] {1, 2, 3});
       }
-      owned.disk.resetReadBytes();
-      owned.load();
+      testLog.disk.resetReadBytes();
+      testLog.load();
 
-      long first = owned.snapshot().segments().get(0).sizeBytes();
-      assertThat(owned.disk.readBytes()).isBetween(first, first + 20 * 61);
-      owned.assertExact();
+      long first = testLog.snapshot().segments().get(0).sizeBytes();
+      assertThat(testLog.disk.readBytes()).isBetween(first, first + 20 * 61);
+      testLog.assertExact();
     }
   }
 
-  private static long damage(OwnedLog owned, Path log, int around) throws IOException {
+  private static long corruptBatch(LeaderLogFixture testLog, Path log, int nearPosition)
+      throws IOException {
     byte[] bytes = Files.readAllBytes(log);
     int position = 0;
     int next = 0;
-    while (next <= around) {
+    while (next <= nearPosition) {
       position = next;
       next = position + 12 + ByteBuffer.wrap(bytes).getInt(position + 8);
     }
@@ -338,12 +341,13 @@ class PartitionLogRecoveryTest {
     return position;
   }
 
-  private static void deleteBlockIndex(OwnedLog owned, long baseOffset) throws IOException {
-    Files.delete(owned.file(baseOffset, ".blockindex"));
+  private static void deleteBlockIndex(LeaderLogFixture testLog, long baseOffset)
+      throws IOException {
+    Files.delete(testLog.file(baseOffset, ".blockindex"));
   }
 
-  private static void assertDamage(OwnedLog owned, Path log, long position) {
-    assertThat(owned.snapshot().damages())
+  private static void assertDamage(LeaderLogFixture testLog, Path log, long position) {
+    assertThat(testLog.snapshot().damages())
         .singleElement()
         .satisfies(
             d -> {
@@ -353,28 +357,35 @@ class PartitionLogRecoveryTest {
               assertThat(d.found()).contains("CRC-32C");
               assertThat(d.range().endOffset() - d.range().startOffset()).isEqualTo(2);
             });
-    assertThat(owned.warnings).anyMatch(warning -> warning.contains(log + " at byte " + position));
+    assertThat(testLog.warnings)
+        .anyMatch(warning -> warning.contains(log + " at byte " + position));
   }
 
-  /** Timestamps ascend, so a match before the corrupt range is unaffected by it. */
-  private static void assertOnlyAffectedLookupsFail(OwnedLog owned, Damage damage) {
+  /**
+   * Asserts that only lookups that depend on the corrupt range fail. Timestamps are increasing, so
+   * a match before that range is not affected.
+   */
+  private static void assertOnlyAffectedLookupsFail(LeaderLogFixture testLog, Damage damage) {
     LogResolver resolver = new LogResolver();
-    for (OracleRecord record : owned.records) {
+    for (OracleRecord record : testLog.records) {
       Position position = new Position.AtOrAfter(record.timestampMs());
       boolean before = record.offset() < damage.range().startOffset();
       if (before) {
         assertThat(
                 resolver.resolve(
-                    owned.snapshot(), position, IsolationLevel.READ_UNCOMMITTED, Cancellation.NONE))
-            .satisfies(answer -> assertThat(answer.outcome()).isEqualTo(Outcome.FOUND))
+                    testLog.snapshot(),
+                    position,
+                    IsolationLevel.READ_UNCOMMITTED,
+                    Cancellation.NONE))
+            .satisfies(result -> assertThat(result.outcome()).isEqualTo(Outcome.FOUND))
             .satisfies(
-                answer ->
-                    assertThat(answer.record().timestampMs()).isEqualTo(record.timestampMs()));
+                result ->
+                    assertThat(result.record().timestampMs()).isEqualTo(record.timestampMs()));
       } else {
         assertThatThrownBy(
                 () ->
                     resolver.resolve(
-                        owned.snapshot(),
+                        testLog.snapshot(),
                         position,
                         IsolationLevel.READ_UNCOMMITTED,
                         Cancellation.NONE))
@@ -387,7 +398,7 @@ class PartitionLogRecoveryTest {
         assertThat(
                 resolver
                     .resolve(
-                        owned.snapshot(),
+                        testLog.snapshot(),
                         backward,
                         IsolationLevel.READ_UNCOMMITTED,
                         Cancellation.NONE)

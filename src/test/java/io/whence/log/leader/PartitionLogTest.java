@@ -28,63 +28,63 @@ class PartitionLogTest {
   @ParameterizedTest
   @EnumSource(CompressionCodec.class)
   void append_eachCodec_isReadableAfterReopenAndCrash(CompressionCodec codec) {
-    try (OwnedLog owned = OwnedLog.open(directory, "index.interval.bytes", 100)) {
-      owned.codec = codec;
-      owned.append(500);
-      owned.append(100, 900, 200);
-      owned.append(900, 300);
-      owned.assertExact();
-      owned.reopen().assertExact();
-      owned.append(50, 1000);
-      owned.load().assertExact();
-      assertThat(owned.append(7).startOffset()).isEqualTo(8);
-      owned.reopen().assertExact();
-      assertThat(owned.warnings).isEmpty();
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "index.interval.bytes", 100)) {
+      testLog.codec = codec;
+      testLog.append(500);
+      testLog.append(100, 900, 200);
+      testLog.append(900, 300);
+      testLog.assertExact();
+      testLog.reopen().assertExact();
+      testLog.append(50, 1000);
+      testLog.load().assertExact();
+      assertThat(testLog.append(7).startOffset()).isEqualTo(8);
+      testLog.reopen().assertExact();
+      assertThat(testLog.warnings).isEmpty();
     }
   }
 
   @Test
-  void emptyLog_servesLookupsAndReopens() {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.assertExact();
-      owned.reopen().assertExact();
-      assertThat(owned.snapshot().highWatermark()).isZero();
-      assertThat(owned.append(1)).isEqualTo(new OffsetRange(0, 1));
+  void emptyLog_servesLookupsBeforeAndAfterReopen() {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.assertExact();
+      testLog.reopen().assertExact();
+      assertThat(testLog.snapshot().highWatermark()).isZero();
+      assertThat(testLog.append(1)).isEqualTo(new OffsetRange(0, 1));
     }
   }
 
   @Test
   void append_whileFlushIsBlocked_isNotVisible() {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.append(LongStream.range(0, 10).toArray());
-      owned.holdFlushes();
-      CompletableFuture<OffsetRange> waiting = owned.start(10, 11, 12);
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.append(LongStream.range(0, 10).toArray());
+      testLog.holdFlushes();
+      CompletableFuture<OffsetRange> pending = testLog.appendAsync(10, 11, 12);
 
-      assertThat(waiting).isNotDone();
-      assertThat(owned.snapshot().highWatermark()).isEqualTo(10);
-      owned.assertExact();
+      assertThat(pending).isNotDone();
+      assertThat(testLog.snapshot().highWatermark()).isEqualTo(10);
+      testLog.assertExact();
 
-      owned.releaseFlushes();
-      assertThat(waiting).isCompletedWithValue(new OffsetRange(10, 13));
-      assertThat(owned.snapshot().highWatermark()).isEqualTo(13);
+      testLog.releaseFlushes();
+      assertThat(pending).isCompletedWithValue(new OffsetRange(10, 13));
+      assertThat(testLog.snapshot().highWatermark()).isEqualTo(13);
     }
   }
 
   @Test
-  void append_manyWhileFlushIsBlocked_shareOneFlush() {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.holdFlushes();
-      List<CompletableFuture<OffsetRange>> waiting = new ArrayList<>();
+  void manyAppendsWhileFlushIsBlocked_shareOneFsync() {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.holdFlushes();
+      List<CompletableFuture<OffsetRange>> pending = new ArrayList<>();
       for (int i = 0; i < 50; i++) {
-        waiting.add(owned.start(i, i));
+        pending.add(testLog.appendAsync(i, i));
       }
-      assertThat(waiting).noneMatch(CompletableFuture::isDone);
-      owned.releaseFlushes();
+      assertThat(pending).noneMatch(CompletableFuture::isDone);
+      testLog.releaseFlushes();
 
       for (int i = 0; i < 50; i++) {
-        assertThat(waiting.get(i)).isCompletedWithValue(new OffsetRange(2 * i, 2 * i + 2));
+        assertThat(pending.get(i)).isCompletedWithValue(new OffsetRange(2 * i, 2 * i + 2));
       }
-      assertThat(owned.flushedBatches).containsExactly(50);
+      assertThat(testLog.flushedBatches).containsExactly(50);
     }
   }
 
@@ -92,156 +92,160 @@ class PartitionLogTest {
   void append_fromManyThreads_assignsContiguousOffsetsAndLosesNothing() throws Exception {
     int threads = 4;
     int appends = 100;
-    List<CompletableFuture<OffsetRange>> done = new ArrayList<>();
+    List<CompletableFuture<OffsetRange>> futures = new ArrayList<>();
     ExecutorService pool = Executors.newFixedThreadPool(threads);
-    try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 4096)) {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 4096)) {
       List<CompletableFuture<List<CompletableFuture<OffsetRange>>>> workers = new ArrayList<>();
       for (int t = 0; t < threads; t++) {
         workers.add(
             CompletableFuture.supplyAsync(
                 () -> {
-                  List<CompletableFuture<OffsetRange>> mine = new ArrayList<>();
+                  List<CompletableFuture<OffsetRange>> threadAppends = new ArrayList<>();
                   for (int i = 0; i < appends; i++) {
-                    mine.add(owned.start(7, 8));
+                    threadAppends.add(testLog.appendAsync(7, 8));
                   }
-                  return mine;
+                  return threadAppends;
                 },
                 pool));
       }
       for (var worker : workers) {
-        done.addAll(worker.get(60, TimeUnit.SECONDS));
+        futures.addAll(worker.get(60, TimeUnit.SECONDS));
       }
-      List<Long> starts = done.stream().map(f -> f.join().startOffset()).sorted().toList();
+      List<Long> starts = futures.stream().map(f -> f.join().startOffset()).sorted().toList();
       assertThat(starts)
           .isEqualTo(LongStream.range(0, threads * appends).map(i -> 2 * i).boxed().toList());
       for (long start : starts) {
-        owned.expect(new OffsetRange(start, start + 2), 7, 8);
+        testLog.expect(new OffsetRange(start, start + 2), 7, 8);
       }
-      owned.assertExact();
-      owned.load().assertExact();
+      testLog.assertExact();
+      testLog.load().assertExact();
     } finally {
       pool.shutdownNow();
     }
   }
 
   @Test
-  void snapshot_staysExactAfterAppendsRollsAndTrims() throws Exception {
-    try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
+  void snapshot_isUnaffectedByLaterAppendsRollsAndTrims() throws Exception {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024)) {
       for (int i = 0; i < 20; i++) {
-        owned.append(1000 - i, i);
+        testLog.append(1000 - i, i);
       }
-      LogSnapshot before = owned.snapshot();
-      List<OracleRecord> recordsBefore = List.copyOf(owned.records);
+      LogSnapshot before = testLog.snapshot();
+      List<OracleRecord> recordsBefore = List.copyOf(testLog.records);
       for (int i = 0; i < 40; i++) {
-        owned.append(5000 + i);
+        testLog.append(5000 + i);
       }
-      owned.trim(45);
+      testLog.trim(45);
 
-      OwnedLog.assertExact(before, recordsBefore);
-      owned.assertExact();
-      assertThat(owned.deletions).isNotEmpty();
+      LeaderLogFixture.assertExact(before, recordsBefore);
+      testLog.assertExact();
+      assertThat(testLog.deletions).isNotEmpty();
     }
   }
 
   @Test
-  void append_batchWouldExceedSegmentBytes_rolls() {
+  void append_batchWouldExceedSegmentBytes_rollsNewSegment() {
     int batch;
-    try (OwnedLog owned = OwnedLog.open(directory.resolve("a"))) {
-      owned.append(1);
-      batch = (int) owned.snapshot().sizeBytes();
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory.resolve("a"))) {
+      testLog.append(1);
+      batch = (int) testLog.snapshot().sizeBytes();
     }
-    // n batches do not fit in n * (batch size - 1) bytes.
-    try (OwnedLog owned = OwnedLog.open(directory.resolve("b"), "segment.bytes", 20 * (batch - 1));
-        OwnedLog exact = OwnedLog.open(directory.resolve("c"), "segment.bytes", 20 * batch)) {
+    // The first log's segment is slightly too small for 20 batches. The second fits exactly 20.
+    try (LeaderLogFixture testLog =
+            LeaderLogFixture.open(directory.resolve("b"), "segment.bytes", 20 * (batch - 1));
+        LeaderLogFixture exactFit =
+            LeaderLogFixture.open(directory.resolve("c"), "segment.bytes", 20 * batch)) {
       for (int i = 0; i < 20; i++) {
-        owned.append(1);
-        exact.append(1);
+        testLog.append(1);
+        exactFit.append(1);
       }
-      assertThat(owned.baseOffsets()).containsExactly(0L, 19L);
-      assertThat(exact.baseOffsets()).containsExactly(0L);
-      exact.append(1);
-      assertThat(exact.baseOffsets()).containsExactly(0L, 20L);
-      owned.reopen().assertExact();
-      exact.reopen().assertExact();
+      assertThat(testLog.baseOffsets()).containsExactly(0L, 19L);
+      assertThat(exactFit.baseOffsets()).containsExactly(0L);
+      exactFit.append(1);
+      assertThat(exactFit.baseOffsets()).containsExactly(0L, 20L);
+      testLog.reopen().assertExact();
+      exactFit.reopen().assertExact();
     }
   }
 
   @Test
   void append_largerThanSegment_isRejectedAndWritesNothing() {
-    try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
-      WhenceException failure = owned.failingAppend(new long[100]);
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024)) {
+      WhenceException failure = testLog.failingAppend(new long[100]);
 
       assertThat(failure.reason()).isEqualTo(ErrorReason.RECORD_TOO_LARGE);
       assertThat(failure.getMessage()).contains("segment.bytes");
-      owned.append(5);
-      assertThat(owned.baseOffsets()).containsExactly(0L);
-      owned.reopen().assertExact();
+      testLog.append(5);
+      assertThat(testLog.baseOffsets()).containsExactly(0L);
+      testLog.reopen().assertExact();
     }
   }
 
   @Test
   void append_overMaxMessageBytes_isRejected() {
-    try (OwnedLog owned = OwnedLog.open(directory, "max.message.bytes", 200)) {
-      owned.append(1);
-      WhenceException failure = owned.failingAppend(1, 2, 3, 4, 5, 6, 7);
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "max.message.bytes", 200)) {
+      testLog.append(1);
+      WhenceException failure = testLog.failingAppend(1, 2, 3, 4, 5, 6, 7);
 
       assertThat(failure.reason()).isEqualTo(ErrorReason.RECORD_TOO_LARGE);
       assertThat(failure.metadata()).containsEntry("limit_bytes", "200");
-      assertThat(owned.append(2).startOffset()).isEqualTo(1);
-      owned.assertExact();
+      assertThat(testLog.append(2).startOffset()).isEqualTo(1);
+      testLog.assertExact();
     }
   }
 
   @Test
-  void append_timestampBeyondSegmentMs_rollsByRecordsNotByClock() {
-    try (OwnedLog owned = OwnedLog.open(directory, "segment.ms", 1000)) {
-      owned.append(10_000);
-      owned.setClock(900_000_000);
-      owned.append(11_000);
-      owned.append(100); // An earlier timestamp does not roll.
-      assertThat(owned.baseOffsets()).containsExactly(0L);
-      owned.append(11_001);
-      assertThat(owned.baseOffsets()).containsExactly(0L, 3L);
-      owned.reopen().assertExact();
+  void append_timestampBeyondSegmentMs_rollsSegmentRegardlessOfWallClock() {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.ms", 1000)) {
+      testLog.append(10_000);
+      testLog.setClock(900_000_000);
+      testLog.append(11_000);
+      testLog.append(100); // An earlier timestamp does not roll.
+      assertThat(testLog.baseOffsets()).containsExactly(0L);
+      testLog.append(11_001);
+      assertThat(testLog.baseOffsets()).containsExactly(0L, 3L);
+      testLog.reopen().assertExact();
     }
   }
 
   @Test
   void append_emptySegmentOfAnyAge_doesNotRoll() {
-    try (OwnedLog owned = OwnedLog.open(directory, "segment.ms", 1)) {
-      owned.setClock(Long.MAX_VALUE / 2);
-      owned.append(5);
-      assertThat(owned.baseOffsets()).containsExactly(0L);
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.ms", 1)) {
+      testLog.setClock(Long.MAX_VALUE / 2);
+      testLog.append(5);
+      assertThat(testLog.baseOffsets()).containsExactly(0L);
     }
   }
 
   @Test
-  void append_offsetIndexFull_rolls() {
-    // Fits 4 offset entries or 3 time entries, one of which is reserved for the final entry.
-    try (OwnedLog growing =
-            OwnedLog.open(
+  void append_offsetOrTimeIndexFull_rollsNewSegment() {
+    // An index of 36 bytes fits 4 offset entries or 3 time entries. One time entry is reserved for
+    // the entry that is written when the segment is sealed.
+    try (LeaderLogFixture increasingTimes =
+            LeaderLogFixture.open(
                 directory.resolve("a"), "index.interval.bytes", 0, "segment.index.bytes", 36);
-        OwnedLog level =
-            OwnedLog.open(
+        LeaderLogFixture constantTimes =
+            LeaderLogFixture.open(
                 directory.resolve("b"), "index.interval.bytes", 0, "segment.index.bytes", 36)) {
       for (int i = 0; i < 10; i++) {
-        growing.append(100 + i);
-        level.append(100);
+        increasingTimes.append(100 + i);
+        constantTimes.append(100);
       }
-      assertThat(growing.baseOffsets()).containsExactly(0L, 3L, 6L, 9L);
-      assertThat(level.baseOffsets()).containsExactly(0L, 5L);
-      growing.reopen().assertExact();
-      level.reopen().assertExact();
+      assertThat(increasingTimes.baseOffsets()).containsExactly(0L, 3L, 6L, 9L);
+      assertThat(constantTimes.baseOffsets()).containsExactly(0L, 5L);
+      increasingTimes.reopen().assertExact();
+      constantTimes.reopen().assertExact();
     }
   }
 
   @Test
   void indexesOfClosedSegments_matchKafkaFormat() throws Exception {
-    try (OwnedLog owned = OwnedLog.open(directory, "index.interval.bytes", 0)) {
-      owned.append(1, 0);
-      owned.append(2);
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "index.interval.bytes", 0)) {
+      testLog.append(1, 0);
+      testLog.append(2);
     }
-    // At an interval of 0: entry (2, 2) for the second batch, and the maximum.
+    // With an index interval of 0, the second batch gets the entry (timestamp 2, offset 2). That is
+    // also the maximum timestamp, so no final entry is added.
     byte[] times =
         java.nio.file.Files.readAllBytes(directory.resolve("0".repeat(20) + ".timeindex"));
     assertThat(times).containsExactly(0, 0, 0, 0, 0, 0, 0, 2, 0, 0, 0, 2);
@@ -249,86 +253,87 @@ class PartitionLogTest {
   }
 
   @Test
-  void logAppendTime_clientTimes_areReplacedByTheClock() {
-    try (OwnedLog owned = OwnedLog.open(directory, "message.timestamp.type", "LogAppendTime")) {
-      owned.setClock(5000);
-      OffsetRange range = owned.start(4_070_908_800_000L, -1, 3).join();
+  void append_logAppendTimeTopic_replacesProducerTimestampsWithServerTime() {
+    try (LeaderLogFixture testLog =
+        LeaderLogFixture.open(directory, "message.timestamp.type", "LogAppendTime")) {
+      testLog.setClock(5000);
+      OffsetRange range = testLog.appendAsync(4_070_908_800_000L, -1, 3).join();
       for (long offset = range.startOffset(); offset < range.endOffset(); offset++) {
-        owned.records.add(
+        testLog.records.add(
             new OracleRecord(
                 offset, 5000, TimestampType.LOG_APPEND_TIME, 0, OracleRecord.Kind.DATA));
       }
-      owned.assertExact();
-      owned.reopen().assertExact();
+      testLog.assertExact();
+      testLog.reopen().assertExact();
     }
   }
 
   @Test
   void append_withoutTimestamp_usesCurrentTime() {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.setClock(777);
-      OffsetRange range = owned.start(-1).join();
-      owned.expect(range, 777);
-      owned.reopen().assertExact();
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.setClock(777);
+      OffsetRange range = testLog.appendAsync(-1).join();
+      testLog.expect(range, 777);
+      testLog.reopen().assertExact();
     }
   }
 
   @Test
   void append_timestampOutsideLimits_isRejectedWithRecordIndex() {
-    try (OwnedLog owned =
-        OwnedLog.open(
+    try (LeaderLogFixture testLog =
+        LeaderLogFixture.open(
             directory,
             "message.timestamp.before.max.ms",
             100,
             "message.timestamp.after.max.ms",
             3_600_000)) {
-      owned.setClock(1_700_000_000_000L);
+      testLog.setClock(1_700_000_000_000L);
       long now = 1_700_000_000_000L;
-      owned.append(now - 100, now + 3_600_000);
-      WhenceException nanos = owned.failingAppend(now, now, 1_700_000_000_000_000_000L);
-      WhenceException old = owned.failingAppend(now - 101);
-      WhenceException largest = owned.failingAppend(now, Long.MAX_VALUE);
+      testLog.append(now - 100, now + 3_600_000);
+      WhenceException nanos = testLog.failingAppend(now, now, 1_700_000_000_000_000_000L);
+      WhenceException old = testLog.failingAppend(now - 101);
+      WhenceException largest = testLog.failingAppend(now, Long.MAX_VALUE);
 
       assertThat(nanos.reason()).isEqualTo(ErrorReason.INVALID_TIMESTAMP);
       assertThat(nanos.metadata()).containsEntry("record_index", "2");
       assertThat(old.metadata()).containsEntry("record_index", "0");
       assertThat(largest.metadata()).containsEntry("record_index", "1");
-      assertThat(owned.snapshot().highWatermark()).isEqualTo(2);
+      assertThat(testLog.snapshot().highWatermark()).isEqualTo(2);
     }
   }
 
   @Test
-  void append_afterFlusherShutdown_stillCompletes() {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.rejecting = true;
-      assertThat(owned.start(1, 2)).isCompletedWithValue(new OffsetRange(0, 2));
+  void append_afterFlushExecutorShutsDown_stillCompletes() {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.rejecting = true;
+      assertThat(testLog.appendAsync(1, 2)).isCompletedWithValue(new OffsetRange(0, 2));
     }
   }
 
   @Test
   void append_afterClose_isRejectedAndLogStaysIntact() {
-    OwnedLog owned = OwnedLog.open(directory);
-    owned.append(1);
-    owned.close();
-    owned.close();
+    LeaderLogFixture testLog = LeaderLogFixture.open(directory);
+    testLog.append(1);
+    testLog.close();
+    testLog.close();
 
-    assertThat(owned.failingAppend(2).reason()).isEqualTo(ErrorReason.DRAINING);
-    owned.load().assertExact();
-    owned.close();
+    assertThat(testLog.failingAppend(2).reason()).isEqualTo(ErrorReason.DRAINING);
+    testLog.load().assertExact();
+    testLog.close();
   }
 
   @Test
   void close_withPendingAppends_completesThemFirst() throws Exception {
-    OwnedLog owned = OwnedLog.open(directory);
-    owned.holdFlushes();
-    CompletableFuture<OffsetRange> waiting = owned.start(1, 2);
-    CompletableFuture<Void> closing = CompletableFuture.runAsync(owned::close);
-    owned.releaseFlushes();
+    LeaderLogFixture testLog = LeaderLogFixture.open(directory);
+    testLog.holdFlushes();
+    CompletableFuture<OffsetRange> pending = testLog.appendAsync(1, 2);
+    CompletableFuture<Void> closing = CompletableFuture.runAsync(testLog::close);
+    testLog.releaseFlushes();
     closing.get(60, TimeUnit.SECONDS);
 
-    assertThat(waiting).isCompletedWithValue(new OffsetRange(0, 2));
-    owned.expect(new OffsetRange(0, 2), 1, 2);
-    owned.load().assertExact();
-    owned.close();
+    assertThat(pending).isCompletedWithValue(new OffsetRange(0, 2));
+    testLog.expect(new OffsetRange(0, 2), 1, 2);
+    testLog.load().assertExact();
+    testLog.close();
   }
 }

@@ -25,44 +25,44 @@ class PartitionLogTrimTest {
 
   @Test
   void trim_insideBatch_hidesEarlierRecords() {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.append(900, 100, 500);
-      owned.append(200, 700);
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.append(900, 100, 500);
+      testLog.append(200, 700);
 
-      assertThat(owned.trim(2)).isEqualTo(2);
-      owned.assertExact();
-      assertThat(owned.trim(1)).isEqualTo(2);
-      owned.load().assertExact();
-      owned.reopen().assertExact();
-      assertThat(owned.snapshot().logStartOffset()).isEqualTo(2);
+      assertThat(testLog.trim(2)).isEqualTo(2);
+      testLog.assertExact();
+      assertThat(testLog.trim(1)).isEqualTo(2);
+      testLog.load().assertExact();
+      testLog.reopen().assertExact();
+      assertThat(testLog.snapshot().logStartOffset()).isEqualTo(2);
     }
   }
 
   @Test
-  void trim_crashAfterCheckpoint_recoveryCompletesIt() throws IOException {
-    try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
+  void trim_crashAfterStoringNewLogStart_recoveryCompletesTheTrim() throws IOException {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024)) {
       for (int i = 0; i < 30; i++) {
-        owned.append(i);
+        testLog.append(i);
       }
       Path copy = directory.resolveSibling(directory.getFileName() + "-copy");
-      owned
+      testLog
           .log()
           .trim(
               20,
               (partition, offset) -> {
-                owned.storedStart = offset;
-                assertThat(owned.snapshot().logStartOffset()).isZero();
+                testLog.storedStart = offset;
+                assertThat(testLog.snapshot().logStartOffset()).isZero();
                 Directories.copy(directory, copy);
               });
-      try (OwnedLog killed = OwnedLog.open(copy, "segment.bytes", 1024)) {
-        killed.storedStart = 20;
-        killed.records.addAll(owned.records);
-        killed.load().assertExact();
-        assertThat(killed.snapshot().logStartOffset()).isEqualTo(20);
+      try (LeaderLogFixture crashedCopy = LeaderLogFixture.open(copy, "segment.bytes", 1024)) {
+        crashedCopy.storedStart = 20;
+        crashedCopy.records.addAll(testLog.records);
+        crashedCopy.load().assertExact();
+        assertThat(crashedCopy.snapshot().logStartOffset()).isEqualTo(20);
         // Retention must not lower the log start to a segment that the trim had yet to delete.
-        killed.retain();
-        assertThat(killed.snapshot().logStartOffset()).isGreaterThanOrEqualTo(20);
-        assertThat(killed.baseOffsets()).isEqualTo(owned.baseOffsets());
+        crashedCopy.retain();
+        assertThat(crashedCopy.snapshot().logStartOffset()).isGreaterThanOrEqualTo(20);
+        assertThat(crashedCopy.baseOffsets()).isEqualTo(testLog.baseOffsets());
       } finally {
         Directories.delete(copy);
       }
@@ -70,12 +70,12 @@ class PartitionLogTrimTest {
   }
 
   @Test
-  void trim_storeFails_changesNothing() {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.append(1, 2, 3);
+  void trim_storingNewLogStartFails_leavesLogUnchanged() {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.append(1, 2, 3);
       assertThatThrownBy(
               () ->
-                  owned
+                  testLog
                       .log()
                       .trim(
                           2,
@@ -83,194 +83,196 @@ class PartitionLogTrimTest {
                             throw new IOException("disk");
                           }))
           .isInstanceOf(IOException.class);
-      assertThat(owned.snapshot().logStartOffset()).isZero();
-      owned.assertExact();
+      assertThat(testLog.snapshot().logStartOffset()).isZero();
+      testLog.assertExact();
     }
   }
 
   @Test
   void trim_aboveHighWatermark_isRejected() {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.append(1, 2);
-      owned.holdFlushes();
-      var waiting = owned.start(3);
-      assertThatThrownBy(() -> owned.trim(3))
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.append(1, 2);
+      testLog.holdFlushes();
+      var pending = testLog.appendAsync(3);
+      assertThatThrownBy(() -> testLog.trim(3))
           .isInstanceOfSatisfying(
               WhenceException.class,
               e -> {
                 assertThat(e.reason()).isEqualTo(ErrorReason.OFFSET_OUT_OF_RANGE);
                 assertThat(e.metadata()).containsEntry("end_offset", "2");
               });
-      owned.releaseFlushes();
-      assertThat(waiting).isCompleted();
-      assertThat(owned.trim(3)).isEqualTo(3);
-      owned.expect(waiting.join(), 3);
-      owned.assertExact();
-      owned.reopen().assertExact();
-      assertThat(owned.append(4).startOffset()).isEqualTo(3);
+      testLog.releaseFlushes();
+      assertThat(pending).isCompleted();
+      assertThat(testLog.trim(3)).isEqualTo(3);
+      testLog.expect(pending.join(), 3);
+      testLog.assertExact();
+      testLog.reopen().assertExact();
+      assertThat(testLog.append(4).startOffset()).isEqualTo(3);
     }
   }
 
   @Test
   void trim_wholeSegments_defersDeletionSoOldSnapshotsStayReadable() throws IOException {
-    try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024)) {
       for (int i = 0; i < 30; i++) {
-        owned.append(100 - i);
+        testLog.append(100 - i);
       }
-      LogSnapshot before = owned.snapshot();
-      List<OracleRecord> records = List.copyOf(owned.records);
-      owned.trim(25);
-      assertThat(owned.baseOffsets().get(0)).isPositive();
-      OwnedLog.assertExact(before, records);
-      for (LogEnvironment.Deletion deletion : owned.deletions) {
+      LogSnapshot before = testLog.snapshot();
+      List<OracleRecord> records = List.copyOf(testLog.records);
+      testLog.trim(25);
+      assertThat(testLog.baseOffsets().get(0)).isPositive();
+      LeaderLogFixture.assertExact(before, records);
+      for (LogEnvironment.Deletion deletion : testLog.deletions) {
         deletion.run();
       }
-      owned.assertExact();
+      testLog.assertExact();
       try (var files = Files.list(directory)) {
         assertThat(files.map(file -> file.getFileName().toString()).toList())
             .noneMatch(name -> name.endsWith(".deleted") || name.startsWith("0".repeat(20)));
       }
       // A late reader gets an error and does not recreate the file.
-      assertThatThrownBy(() -> OwnedLog.assertExact(before, records))
+      assertThatThrownBy(() -> LeaderLogFixture.assertExact(before, records))
           .isInstanceOfSatisfying(
               WhenceException.class,
               e -> assertThat(e.reason()).isEqualTo(ErrorReason.STORAGE_ERROR));
-      assertThat(owned.file(0, ".log.deleted")).doesNotExist();
+      assertThat(testLog.file(0, ".log.deleted")).doesNotExist();
     }
   }
 
   @Test
   void load_leftoverDeletedSegments_areRemoved() throws IOException {
-    try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024)) {
       for (int i = 0; i < 30; i++) {
-        owned.append(i);
+        testLog.append(i);
       }
-      owned.trim(25);
-      assertThat(owned.file(0, ".log.deleted")).exists();
-      owned.load().assertExact();
-      assertThat(owned.file(0, ".log.deleted")).doesNotExist();
+      testLog.trim(25);
+      assertThat(testLog.file(0, ".log.deleted")).exists();
+      testLog.load().assertExact();
+      assertThat(testLog.file(0, ".log.deleted")).doesNotExist();
     }
   }
 
   @Test
   void load_logEndBelowLogStart_resumesAtLogStart() {
-    try (OwnedLog owned = OwnedLog.open(directory)) {
-      owned.append(1, 2, 3);
-      owned.storedStart = 10;
-      owned.load();
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
+      testLog.append(1, 2, 3);
+      testLog.storedStart = 10;
+      testLog.load();
 
-      assertThat(owned.snapshot().logStartOffset()).isEqualTo(10);
-      assertThat(owned.snapshot().highWatermark()).isEqualTo(10);
-      assertThat(owned.append(4).startOffset()).isEqualTo(10);
-      owned.reopen();
-      owned.records.removeIf(record -> record.offset() < 10);
-      owned.assertExact();
-      assertThat(owned.snapshot().damages()).isEmpty();
+      assertThat(testLog.snapshot().logStartOffset()).isEqualTo(10);
+      assertThat(testLog.snapshot().highWatermark()).isEqualTo(10);
+      assertThat(testLog.append(4).startOffset()).isEqualTo(10);
+      testLog.reopen();
+      testLog.records.removeIf(record -> record.offset() < 10);
+      testLog.assertExact();
+      assertThat(testLog.snapshot().damages()).isEmpty();
     }
   }
 
   @Test
-  void retention_byTime_waitsForTheLargestTimestampOfTheSegment() throws IOException {
-    try (OwnedLog owned = OwnedLog.open(directory, "retention.ms", HOUR_MS, "segment.ms", 1)) {
-      owned.setClock(NOW_MS);
-      owned.append(NOW_MS - 2 * HOUR_MS, NOW_MS - HOUR_MS / 2);
-      owned.append(NOW_MS);
-      assertThat(owned.baseOffsets()).containsExactly(0L, 2L);
+  void timeRetention_keepsSegmentUntilItsLargestTimestampExpires() throws IOException {
+    try (LeaderLogFixture testLog =
+        LeaderLogFixture.open(directory, "retention.ms", HOUR_MS, "segment.ms", 1)) {
+      testLog.setClock(NOW_MS);
+      testLog.append(NOW_MS - 2 * HOUR_MS, NOW_MS - HOUR_MS / 2);
+      testLog.append(NOW_MS);
+      assertThat(testLog.baseOffsets()).containsExactly(0L, 2L);
       // The file's modification time is ignored.
       Files.setLastModifiedTime(
-          owned.file(0, ".log"), java.nio.file.attribute.FileTime.fromMillis(0));
-      owned.retain();
-      owned.setClock(NOW_MS + HOUR_MS / 2);
-      owned.retain();
-      assertThat(owned.snapshot().logStartOffset()).isZero();
+          testLog.file(0, ".log"), java.nio.file.attribute.FileTime.fromMillis(0));
+      testLog.retain();
+      testLog.setClock(NOW_MS + HOUR_MS / 2);
+      testLog.retain();
+      assertThat(testLog.snapshot().logStartOffset()).isZero();
 
-      owned.setClock(NOW_MS + HOUR_MS / 2 + 1);
-      owned.retain();
-      assertThat(owned.snapshot().logStartOffset()).isEqualTo(2);
-      assertThat(owned.storedStart).isEqualTo(2);
-      assertThat(owned.events).contains("trimmed 2 retention");
-      owned.assertExact();
-      owned.load().assertExact();
+      testLog.setClock(NOW_MS + HOUR_MS / 2 + 1);
+      testLog.retain();
+      assertThat(testLog.snapshot().logStartOffset()).isEqualTo(2);
+      assertThat(testLog.storedStart).isEqualTo(2);
+      assertThat(testLog.events).contains("trimmed 2 retention");
+      testLog.assertExact();
+      testLog.load().assertExact();
     }
   }
 
   @Test
-  void retention_everythingTooOld_leavesAnEmptySegment() {
-    try (OwnedLog owned = OwnedLog.open(directory, "retention.ms", HOUR_MS)) {
-      owned.append(1, 2, 3);
-      owned.setClock(10 * HOUR_MS);
-      owned.retain();
+  void timeRetention_allRecordsExpired_leavesOneEmptySegment() {
+    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "retention.ms", HOUR_MS)) {
+      testLog.append(1, 2, 3);
+      testLog.setClock(10 * HOUR_MS);
+      testLog.retain();
 
-      assertThat(owned.baseOffsets()).containsExactly(3L);
-      owned.assertExact();
-      owned.load().assertExact();
-      owned.retain();
-      assertThat(owned.append(5).startOffset()).isEqualTo(3);
-      owned.reopen().assertExact();
+      assertThat(testLog.baseOffsets()).containsExactly(3L);
+      testLog.assertExact();
+      testLog.load().assertExact();
+      testLog.retain();
+      assertThat(testLog.append(5).startOffset()).isEqualTo(3);
+      testLog.reopen().assertExact();
     }
   }
 
   @Test
-  void retention_futureTimestamp_blocksOrIsIgnored() {
+  void timeRetention_futureTimestamp_blocksDeletionUnlessConfiguredToIgnore() {
     long now = NOW_MS;
-    for (String rule : List.of("block", "ignore")) {
-      try (OwnedLog owned =
-          OwnedLog.open(
-              directory.resolve(rule),
+    for (String policy : List.of("block", "ignore")) {
+      try (LeaderLogFixture testLog =
+          LeaderLogFixture.open(
+              directory.resolve(policy),
               "retention.ms",
               HOUR_MS,
               "retention.future.timestamps",
-              rule,
+              policy,
               "segment.ms",
               HOUR_MS)) {
-        owned.setClock(now);
-        owned.append(now - 3 * HOUR_MS, now + 100 * HOUR_MS, now - 2 * HOUR_MS);
-        owned.append(now + 300 * HOUR_MS);
-        assertThat(owned.baseOffsets()).hasSize(2);
-        owned.retain();
-        assertThat(owned.snapshot().logStartOffset()).isEqualTo(rule.equals("block") ? 0 : 3);
-        assertThat(owned.events.contains("blocked 0 " + (now + 100 * HOUR_MS)))
-            .isEqualTo(rule.equals("block"));
-        owned.reopen().assertExact();
+        testLog.setClock(now);
+        testLog.append(now - 3 * HOUR_MS, now + 100 * HOUR_MS, now - 2 * HOUR_MS);
+        testLog.append(now + 300 * HOUR_MS);
+        assertThat(testLog.baseOffsets()).hasSize(2);
+        testLog.retain();
+        assertThat(testLog.snapshot().logStartOffset()).isEqualTo(policy.equals("block") ? 0 : 3);
+        assertThat(testLog.events.contains("blocked 0 " + (now + 100 * HOUR_MS)))
+            .isEqualTo(policy.equals("block"));
+        testLog.reopen().assertExact();
       }
     }
   }
 
   @Test
-  void retention_bySize_deletesOldestButKeepsRetentionBytes() {
+  void sizeRetention_deletesOldestSegmentsButKeepsAtLeastRetentionBytes() {
     List<Long> starts = new ArrayList<>();
-    try (OwnedLog owned =
-        OwnedLog.open(
+    try (LeaderLogFixture testLog =
+        LeaderLogFixture.open(
             directory, "segment.bytes", 1024, "retention.bytes", 2048, "retention.ms", -1)) {
       for (int i = 0; i < 60; i++) {
-        owned.append(i);
+        testLog.append(i);
       }
-      long total = owned.snapshot().sizeBytes();
-      long first = owned.snapshot().segments().get(0).sizeBytes();
-      owned.retain();
-      long left = owned.snapshot().sizeBytes();
+      long total = testLog.snapshot().sizeBytes();
+      long first = testLog.snapshot().segments().get(0).sizeBytes();
+      testLog.retain();
+      long remainingBytes = testLog.snapshot().sizeBytes();
 
-      assertThat(left).isBetween(2048L, 2048 + first - 1).isLessThan(total);
-      owned.assertExact();
-      starts.add(owned.snapshot().logStartOffset());
-      owned.retain();
-      starts.add(owned.snapshot().logStartOffset());
-      owned.load().assertExact();
-      starts.add(owned.snapshot().logStartOffset());
+      assertThat(remainingBytes).isBetween(2048L, 2048 + first - 1).isLessThan(total);
+      testLog.assertExact();
+      starts.add(testLog.snapshot().logStartOffset());
+      testLog.retain();
+      starts.add(testLog.snapshot().logStartOffset());
+      testLog.load().assertExact();
+      starts.add(testLog.snapshot().logStartOffset());
     }
     assertThat(starts.stream().distinct()).hasSize(1);
   }
 
   @Test
-  void retention_withoutLimits_keepsAll() {
-    try (OwnedLog owned =
-        OwnedLog.open(directory, "retention.ms", -1, "retention.bytes", -1, "segment.ms", 1)) {
-      owned.append(1);
-      owned.append(100);
-      owned.setClock(Long.MAX_VALUE / 2);
-      owned.retain();
-      owned.assertExact();
-      assertThat(owned.snapshot().logStartOffset()).isZero();
+  void retention_withoutLimits_keepsAllRecords() {
+    try (LeaderLogFixture testLog =
+        LeaderLogFixture.open(
+            directory, "retention.ms", -1, "retention.bytes", -1, "segment.ms", 1)) {
+      testLog.append(1);
+      testLog.append(100);
+      testLog.setClock(Long.MAX_VALUE / 2);
+      testLog.retain();
+      testLog.assertExact();
+      assertThat(testLog.snapshot().logStartOffset()).isZero();
     }
   }
 }

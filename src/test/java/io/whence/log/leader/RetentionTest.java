@@ -26,7 +26,7 @@ class RetentionTest {
   private static final String ANY_TIME = "9223372036854775807";
 
   private final ManualClock clock = new ManualClock(NOW);
-  private OpenLog log;
+  private ManualClockLog log;
 
   @TempDir Path directory;
 
@@ -41,7 +41,7 @@ class RetentionTest {
   }
 
   @Test
-  void retain_keepsSegmentUntilItsNewestRecordExpires() {
+  void retention_keepsSegmentUntilItsNewestRecordExpires() {
     log.append(NOW - 2 * HOUR, NOW - HOUR / 2);
     log.append(NOW);
 
@@ -55,7 +55,7 @@ class RetentionTest {
   }
 
   @Test
-  void retain_everythingTooOld_leavesOneEmptySegmentAtTheEnd() {
+  void retention_allRecordsExpired_leavesOneEmptySegmentAtLogEnd() {
     log.append(NOW, NOW);
     log.append(NOW);
 
@@ -68,22 +68,22 @@ class RetentionTest {
   }
 
   @Test
-  void retain_recentUnflushedRecord_keepsItsSegment() {
+  void retention_recentUnflushedRecord_keepsItsSegment() {
     reopen("retention.ms", HOUR, "segment.bytes", 1 << 20);
     log.append(NOW);
     log.pauseDisk();
-    CompletableFuture<OffsetRange> young = log.append(NOW + HOUR);
+    CompletableFuture<OffsetRange> recentAppend = log.append(NOW + HOUR);
 
     log.retainAfter(HOUR + 1);
     log.resumeDisk();
 
-    assertThat(young).isCompletedWithValue(new OffsetRange(1, 2));
+    assertThat(recentAppend).isCompletedWithValue(new OffsetRange(1, 2));
     assertThat(log.baseOffsets()).containsExactly(0L);
     assertThat(log.log().snapshot().logStartOffset()).isZero();
   }
 
   @Test
-  void retain_emptyLastSegment_neverExpires() {
+  void retention_emptyLastSegment_isNeverDeleted() {
     log.append(NOW);
     log.retainAfter(HOUR + 1);
 
@@ -94,7 +94,7 @@ class RetentionTest {
   }
 
   @Test
-  void retain_deletedRecords_stayDeletedAfterReopen() {
+  void retention_deletedRecords_stayDeletedAfterReopen() {
     log.append(NOW);
     log.append(NOW + 5);
     log.retainAfter(HOUR + 1);
@@ -108,7 +108,7 @@ class RetentionTest {
   }
 
   @Test
-  void retain_recentFirstSegment_keepsLaterExpiredSegments() {
+  void retention_firstSegmentNotExpired_keepsLaterExpiredSegments() {
     log.append(NOW + HOUR);
     log.append(NOW);
     log.append(NOW + HOUR);
@@ -119,7 +119,7 @@ class RetentionTest {
   }
 
   @Test
-  void retain_withoutLimit_keepsEverything() {
+  void retention_withoutTimeLimit_keepsAllSegments() {
     reopen("retention.ms", -1);
     log.append(0);
 
@@ -129,7 +129,7 @@ class RetentionTest {
   }
 
   @Test
-  void retain_oldFileModificationTime_keepsRecentRecords() throws IOException {
+  void retention_oldFileModificationTime_doesNotExpireRecentRecords() throws IOException {
     log.append(NOW);
     log.append(NOW);
     for (long base : log.baseOffsets()) {
@@ -143,7 +143,7 @@ class RetentionTest {
   }
 
   @Test
-  void retain_futureRecord_blocksAndIsReported() {
+  void retention_futureTimestamp_blocksDeletionAndNotifiesListener() {
     reopen("retention.ms", HOUR, "message.timestamp.after.max.ms", ANY_TIME);
     log.append(NOW, NOW + 1_000_000 * HOUR);
     log.append(NOW);
@@ -155,7 +155,7 @@ class RetentionTest {
   }
 
   @Test
-  void retain_futureRecordIgnored_usesOtherTimestamps() {
+  void retention_configuredToIgnoreFutureTimestamps_expiresByOtherRecords() {
     reopen(
         "retention.ms",
         HOUR,
@@ -175,7 +175,7 @@ class RetentionTest {
   }
 
   @Test
-  void retain_tooManyBytes_keepsAtLeastTheLimit() {
+  void retention_logExceedsRetentionBytes_keepsAtLeastThatManyBytes() {
     log.append(NOW);
     long size = log.log().snapshot().sizeBytes();
     reopen("retention.bytes", 2 * size, "retention.ms", -1);
@@ -193,7 +193,7 @@ class RetentionTest {
   }
 
   @Test
-  void retain_noBytesAllowed_leavesOneEmptySegment() {
+  void retention_zeroRetentionBytes_leavesOneEmptySegment() {
     reopen("retention.bytes", 0, "retention.ms", -1);
     log.append(NOW);
     log.append(NOW);
@@ -206,7 +206,7 @@ class RetentionTest {
   }
 
   @Test
-  void retain_olderSnapshot_staysReadable() {
+  void retention_snapshotTakenBeforeDeletion_staysReadable() {
     log.append(NOW);
     log.append(NOW);
     LogSnapshot before = log.log().snapshot();
@@ -223,8 +223,8 @@ class RetentionTest {
     log = open(settings);
   }
 
-  private OpenLog open(Object... settings) {
-    return new OpenLog(
+  private ManualClockLog open(Object... settings) {
+    return new ManualClockLog(
         directory,
         clock,
         Stream.concat(Stream.of("segment.bytes", 1024), Stream.of(settings)).toArray());

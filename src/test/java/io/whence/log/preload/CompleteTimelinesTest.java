@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whence.log.SegmentView;
 import io.whence.log.TimelineSearch;
 import io.whence.log.index.FirstVersionFiles;
-import io.whence.log.leader.OwnedLog;
+import io.whence.log.leader.LeaderLogFixture;
 import io.whence.model.Origin;
 import io.whence.resolve.LogResolver;
 import io.whence.testkit.Seeds;
@@ -21,7 +21,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The budget for record frames, and the upgrade of timelines that lack them. */
+/**
+ * Tests how the memory budget is divided between complete and lookup-only timelines, and how
+ * version 1 timeline files are upgraded to complete timelines.
+ */
 class CompleteTimelinesTest extends PreloadFixture {
   private static final int SEGMENTS = 5;
 
@@ -32,9 +35,12 @@ class CompleteTimelinesTest extends PreloadFixture {
     closeAll();
   }
 
-  /** Heavy jitter makes the lookup form much smaller than the complete timeline. */
-  private OwnedLog closedJitteredLog() {
-    OwnedLog log = OwnedLog.open(directory.resolve("a"), "segment.bytes", 1 << 16);
+  /**
+   * Creates and closes a log with heavy timestamp jitter, which makes the lookup-only timelines
+   * much smaller than the complete ones.
+   */
+  private LeaderLogFixture closedJitteredLog() {
+    LeaderLogFixture log = LeaderLogFixture.open(directory.resolve("a"), "segment.bytes", 1 << 16);
     while (log.baseOffsets().size() < SEGMENTS) {
       long first = log.records.size();
       log.append(LongStream.range(first, first + 500).map(i -> i + random.nextInt(5000)).toArray());
@@ -45,18 +51,18 @@ class CompleteTimelinesTest extends PreloadFixture {
     return log;
   }
 
-  private static List<SegmentTimeline> timelines(OwnedLog log) {
+  private static List<SegmentTimeline> timelines(LeaderLogFixture log) {
     return log.snapshot().views().stream().map(view -> view.timeline().orElseThrow()).toList();
   }
 
-  private static List<Origin> offsetOrigins(OwnedLog log) {
+  private static List<Origin> offsetOrigins(LeaderLogFixture log) {
     return log.baseOffsets().stream()
         .map(base -> new LogResolver().resolveOffset(log.snapshot(), base, READ_UNCOMMITTED, NONE))
         .map(result -> result.origin())
         .toList();
   }
 
-  private static void assertTimestampLookupsInMemory(OwnedLog log) {
+  private static void assertTimestampLookupsInMemory(LeaderLogFixture log) {
     for (SegmentView view : log.snapshot().views()) {
       assertThat(search(log, view.index().timestamps().maxMs()))
           .isEqualTo(TimelineSearch.Result.FOUND);
@@ -64,16 +70,17 @@ class CompleteTimelinesTest extends PreloadFixture {
   }
 
   @Test
-  void smallBudget_servesAllTimestampLookupsAndCompletesTheNewest() throws InterruptedException {
-    OwnedLog log = closedJitteredLog();
-    open(all(1 << 20));
+  void smallBudget_keepsLookupOnlyTimelinesForOldSegmentsAndCompleteOnesForNew()
+      throws InterruptedException {
+    LeaderLogFixture log = closedJitteredLog();
+    open(loadAllOptions(1 << 20));
     List<SegmentTimeline> all = timelines(log);
     long budget =
         all.subList(0, 3).stream().mapToLong(SegmentTimeline::lookupSizeInBytes).sum()
             + all.subList(3, SEGMENTS).stream().mapToLong(SegmentTimeline::sizeInBytes).sum();
     closeAll();
 
-    Preload preload = open(all(budget));
+    Preload preload = open(loadAllOptions(budget));
 
     assertThat(bytesInMemory(logs)).isEqualTo(budget);
     assertTimestampLookupsInMemory(log);
@@ -95,14 +102,14 @@ class CompleteTimelinesTest extends PreloadFixture {
   }
 
   @Test
-  void reducedTimelines_afterMemoryIsFreed_areCompletedFromTheirFiles()
+  void lookupOnlyTimelines_afterMemoryIsFreed_areReloadedInFullWithoutLogScan()
       throws InterruptedException {
-    OwnedLog log = closedJitteredLog();
-    open(all(1 << 20));
+    LeaderLogFixture log = closedJitteredLog();
+    open(loadAllOptions(1 << 20));
     long budget = bytesInMemory(logs) - 1;
     closeAll();
     closedLog("b", 1, 1000);
-    Preload preload = open(all(budget));
+    Preload preload = open(loadAllOptions(budget));
     assertThat(offsetOrigins(log)).contains(Origin.LOG_SCAN);
 
     logs.remove(1).close();
@@ -116,14 +123,14 @@ class CompleteTimelinesTest extends PreloadFixture {
   }
 
   @Test
-  void firstVersionFiles_areUpgradedOnceAndLeftUnchanged()
+  void version1TimelineFiles_areUpgradedOnceWithoutModifyingOriginals()
       throws IOException, InterruptedException {
-    OwnedLog log = closedJitteredLog();
+    LeaderLogFixture log = closedJitteredLog();
     Path file = log.file(0, ".timeline");
     FirstVersionFiles.downgrade(file.getParent());
-    byte[] released = Files.readAllBytes(file);
+    byte[] version1Bytes = Files.readAllBytes(file);
 
-    Preload preload = open(all(1 << 20));
+    Preload preload = open(loadAllOptions(1 << 20));
     assertTimestampLookupsInMemory(log);
     assertThat(offsetOrigins(log)).startsWith(Origin.LOG_SCAN).endsWith(Origin.MEMORY);
     log.assertExact();
@@ -131,10 +138,12 @@ class CompleteTimelinesTest extends PreloadFixture {
     assertThat(offsetOrigins(log)).containsOnly(Origin.MEMORY);
 
     log.disk.resetReadBytes();
-    open(all(1 << 20)); // Without closing, as after a crash.
+    open(loadAllOptions(1 << 20)); // Reopen without closing, as after a crash.
     assertThat(offsetOrigins(log)).containsOnly(Origin.MEMORY);
-    assertThat(log.disk.readBytes()).as("batch headers").isLessThanOrEqualTo(SEGMENTS * 61L);
-    assertThat(file).hasBinaryContent(released);
+    assertThat(log.disk.readBytes())
+        .as("only batch headers are read")
+        .isLessThanOrEqualTo(SEGMENTS * 61L);
+    assertThat(file).hasBinaryContent(version1Bytes);
     log.assertExact();
 
     log.trim(log.baseOffsets().get(1));
@@ -142,18 +151,18 @@ class CompleteTimelinesTest extends PreloadFixture {
   }
 
   @Test
-  void upgradedFile_ofAnotherSegmentOrTruncated_isIgnored()
+  void upgradedTimelineFileThatIsMismatchedOrTruncated_isIgnored()
       throws IOException, InterruptedException {
-    OwnedLog log = closedJitteredLog();
+    LeaderLogFixture log = closedJitteredLog();
     FirstVersionFiles.downgrade(log.file(0, ".timeline").getParent());
-    open(all(1 << 20)).loadNext(NOW_MS);
+    open(loadAllOptions(1 << 20)).loadNext(NOW_MS);
     Path first = log.file(0, ".timeline.upgraded");
     Path second = log.file(log.baseOffsets().get(1), ".timeline.upgraded");
     closeAll();
     Files.write(first, Files.readAllBytes(second));
     Files.write(second, new byte[10]);
 
-    Preload preload = open(all(1 << 20));
+    Preload preload = open(loadAllOptions(1 << 20));
     log.assertExact();
     preload.loadNext(NOW_MS);
 
@@ -162,15 +171,15 @@ class CompleteTimelinesTest extends PreloadFixture {
   }
 
   @Test
-  void upgradeOfCorruptSegment_failsOnceAndKeepsTimestampLookups()
+  void timelineUpgradeOfCorruptSegment_failsOnceAndKeepsOldTimeline()
       throws IOException, InterruptedException {
-    OwnedLog log = closedJitteredLog();
+    LeaderLogFixture log = closedJitteredLog();
     FirstVersionFiles.downgrade(log.file(0, ".timeline").getParent());
     byte[] bytes = Files.readAllBytes(log.file(0, ".log"));
     bytes[100] ^= 1;
     Files.write(log.file(0, ".log"), bytes);
 
-    Preload preload = open(all(1 << 20));
+    Preload preload = open(loadAllOptions(1 << 20));
     preload.loadNext(NOW_MS);
     preload.loadNext(NOW_MS);
 

@@ -5,7 +5,7 @@ import io.whence.log.TimelineSearch;
 import io.whence.log.index.BlockIndexCache;
 import io.whence.log.index.LogMemory;
 import io.whence.log.index.PreloadEvents;
-import io.whence.log.leader.OwnedLog;
+import io.whence.log.leader.LeaderLogFixture;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -20,13 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Creates logs and preloads them. Thread safety: single-writer. */
 abstract class PreloadFixture {
-  /** Later than every record. */
+  /** A current time that is later than every record. */
   static final long NOW_MS = Long.MAX_VALUE;
 
   @TempDir Path directory;
 
   final List<String> events = Collections.synchronizedList(new ArrayList<>());
-  final List<OwnedLog> logs = new ArrayList<>();
+  final List<LeaderLogFixture> logs = new ArrayList<>();
 
   /** Records the preload events. */
   final class Listener implements PreloadEvents {
@@ -66,22 +66,26 @@ abstract class PreloadFixture {
       @Override
       public List<Log> preloadedLogs() {
         return logs.stream()
-            .map(log -> new Log(OwnedLog.PARTITION, log.snapshot(), log.log()::trimLoadedTimeline))
+            .map(
+                log ->
+                    new Log(
+                        LeaderLogFixture.PARTITION, log.snapshot(), log.log()::trimLoadedTimeline))
             .toList();
       }
     };
   }
 
   /** Creates and closes a log whose segments have ascending timestamps. */
-  OwnedLog closedLog(String name, int segments, long firstMs) {
-    OwnedLog owned = OwnedLog.open(directory.resolve(name), "segment.bytes", 1024);
-    for (int i = 0; owned.baseOffsets().size() < segments; i++) {
-      owned.append(firstMs + 10L * i, firstMs + 10L * i + 5, firstMs + 10L * i + 3);
+  LeaderLogFixture closedLog(String name, int segments, long firstMs) {
+    LeaderLogFixture testLog =
+        LeaderLogFixture.open(directory.resolve(name), "segment.bytes", 1024);
+    for (int i = 0; testLog.baseOffsets().size() < segments; i++) {
+      testLog.append(firstMs + 10L * i, firstMs + 10L * i + 5, firstMs + 10L * i + 3);
     }
-    owned.close();
-    owned.recoveryPoint = owned.records.size();
-    logs.add(owned);
-    return owned;
+    testLog.close();
+    testLog.recoveryPoint = testLog.records.size();
+    logs.add(testLog);
+    return testLog;
   }
 
   Preload open(PreloadOptions options) throws InterruptedException {
@@ -90,7 +94,7 @@ abstract class PreloadFixture {
 
   Preload open(PreloadOptions options, long nowMs) throws InterruptedException {
     Preload preload = new Preload(options, new Listener());
-    for (OwnedLog log : logs) {
+    for (LeaderLogFixture log : logs) {
       log.memory = new LogMemory(new BlockIndexCache(0), preload);
       log.load();
     }
@@ -104,18 +108,18 @@ abstract class PreloadFixture {
     return preload;
   }
 
-  static PreloadOptions all(long bytes) {
+  static PreloadOptions loadAllOptions(long bytes) {
     return new PreloadOptions(bytes, PreloadOptions.Mode.ALL, 0);
   }
 
-  static List<Long> loadedBases(OwnedLog log) {
+  static List<Long> loadedBases(LeaderLogFixture log) {
     return log.snapshot().segments().stream()
         .filter(SegmentInfo::preloaded)
         .map(SegmentInfo::baseOffset)
         .toList();
   }
 
-  static long bytesInMemory(List<OwnedLog> logs) {
+  static long bytesInMemory(List<LeaderLogFixture> logs) {
     return logs.stream()
         .flatMap(log -> log.snapshot().segments().stream())
         .filter(SegmentInfo::preloaded)
@@ -124,10 +128,10 @@ abstract class PreloadFixture {
   }
 
   void closeAll() {
-    logs.forEach(OwnedLog::close);
+    logs.forEach(LeaderLogFixture::close);
   }
 
-  static TimelineSearch.Result search(OwnedLog log, long ms) {
+  static TimelineSearch.Result search(LeaderLogFixture log, long ms) {
     return log.snapshot()
         .timelines(IsolationLevel.READ_UNCOMMITTED)
         .firstAtOrAfter(ms, new TimelineHit());

@@ -7,7 +7,7 @@ import io.whence.log.SegmentInfo;
 import io.whence.log.SegmentView;
 import io.whence.log.TimelineSearch;
 import io.whence.log.index.StoredBlocks;
-import io.whence.log.leader.OwnedLog;
+import io.whence.log.leader.LeaderLogFixture;
 import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,10 +28,10 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class PreloadTest extends PreloadFixture {
   @Test
-  void start_largeBudget_loadsAllAndReportsProgress() throws InterruptedException {
-    OwnedLog log = closedLog("a", 30, 1000);
+  void startup_largeBudget_loadsAllTimelinesAndReportsProgress() throws InterruptedException {
+    LeaderLogFixture log = closedLog("a", 30, 1000);
 
-    Preload preload = open(all(1 << 20));
+    Preload preload = open(loadAllOptions(1 << 20));
 
     PreloadStatus status = preload.status();
     assertThat(status.settled()).isTrue();
@@ -46,15 +46,15 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void start_smallBudget_loadsTheNewestSegmentsAcrossLogs() throws InterruptedException {
-    OwnedLog older = closedLog("a", 10, 1000);
-    OwnedLog newer = closedLog("b", 10, 1_000_000);
-    open(all(1 << 20));
-    long one = older.snapshot().segments().get(0).timelineBytes();
-    long budget = bytesInMemory(logs) - 4 * one;
+  void startup_smallBudget_loadsNewestTimelinesAcrossAllLogs() throws InterruptedException {
+    LeaderLogFixture older = closedLog("a", 10, 1000);
+    LeaderLogFixture newer = closedLog("b", 10, 1_000_000);
+    open(loadAllOptions(1 << 20));
+    long timelineBytes = older.snapshot().segments().get(0).timelineBytes();
+    long budget = bytesInMemory(logs) - 4 * timelineBytes;
     closeAll();
 
-    Preload preload = open(all(budget));
+    Preload preload = open(loadAllOptions(budget));
 
     assertThat(loadedBases(newer)).isEqualTo(newer.baseOffsets());
     List<Long> bases = older.baseOffsets();
@@ -69,12 +69,13 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void memoryPressure_evictsTheOldestAndReloadsThemLater() throws InterruptedException {
-    OwnedLog log = closedLog("a", 10, 1000);
-    open(all(1 << 20));
-    long needed = bytesInMemory(logs);
+  void memoryPressure_evictsOldestTimelinesAndReloadsThemWhenMemoryIsFree()
+      throws InterruptedException {
+    LeaderLogFixture log = closedLog("a", 10, 1000);
+    open(loadAllOptions(1 << 20));
+    long neededBytes = bytesInMemory(logs);
     closeAll();
-    Preload preload = open(all(needed));
+    Preload preload = open(loadAllOptions(neededBytes));
     List<Long> before = loadedBases(log);
     assertThat(before).hasSize(10);
 
@@ -85,7 +86,7 @@ class PreloadTest extends PreloadFixture {
 
     assertThat(loadedBases(log)).doesNotContain(0L).containsAll(log.baseOffsets().subList(8, 14));
     assertThat(events).contains("dropped 0");
-    assertThat(bytesInMemory(logs)).isLessThanOrEqualTo(needed);
+    assertThat(bytesInMemory(logs)).isLessThanOrEqualTo(neededBytes);
     log.assertExact();
 
     log.trim(log.baseOffsets().get(7));
@@ -98,16 +99,16 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void lazy_loadsWhatLookupsMissed() throws InterruptedException {
-    OwnedLog log = closedLog("a", 10, 1000);
+  void lazyMode_loadsTimelineOnlyAfterLookupNeedsIt() throws InterruptedException {
+    LeaderLogFixture log = closedLog("a", 10, 1000);
 
     Preload preload = open(new PreloadOptions(1 << 20, PreloadOptions.Mode.LAZY, 0));
 
     assertThat(loadedBases(log)).hasSize(1);
     assertThat(preload.status().settled()).isTrue();
     assertThat(preload.warning()).isEmpty();
-    SegmentView wanted = log.snapshot().views().get(4);
-    long ms = wanted.index().timestamps().minMs();
+    SegmentView segment = log.snapshot().views().get(4);
+    long ms = segment.index().timestamps().minMs();
     assertThat(search(log, ms)).isEqualTo(TimelineSearch.Result.NOT_LOADED);
     preload.loadNext(NOW_MS);
     assertThat(search(log, ms)).isEqualTo(TimelineSearch.Result.FOUND);
@@ -117,8 +118,8 @@ class PreloadTest extends PreloadFixture {
 
   @Test
   void recentMode_startupWaitsOnlyForRecentSegments() throws InterruptedException {
-    OwnedLog old = closedLog("a", 5, 1000);
-    OwnedLog recent = closedLog("b", 5, Duration.ofDays(3).toMillis());
+    LeaderLogFixture old = closedLog("a", 5, 1000);
+    LeaderLogFixture recent = closedLog("b", 5, Duration.ofDays(3).toMillis());
 
     Preload preload =
         open(
@@ -133,10 +134,11 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void recentMode_futureTimestamp_doesNotMakeOtherSegmentsOld() throws InterruptedException {
+  void recentMode_futureTimestampInOneLog_stillLoadsRecentSegmentsOfOthers()
+      throws InterruptedException {
     long nowMs = Duration.ofDays(3).toMillis() + 1_000;
-    OwnedLog recent = closedLog("b", 5, Duration.ofDays(3).toMillis());
-    OwnedLog future = closedLog("f", 3, Duration.ofDays(30_000).toMillis());
+    LeaderLogFixture recent = closedLog("b", 5, Duration.ofDays(3).toMillis());
+    LeaderLogFixture future = closedLog("f", 3, Duration.ofDays(30_000).toMillis());
     PreloadOptions options =
         new PreloadOptions(1 << 20, PreloadOptions.Mode.RECENT, Duration.ofDays(1).toMillis());
 
@@ -149,15 +151,15 @@ class PreloadTest extends PreloadFixture {
 
   @Test
   void reservedMemory_countsAgainstTheBudget() throws InterruptedException {
-    OwnedLog log = closedLog("a", 6, 1000);
-    Preload preload = open(all(1 << 20));
-    long all = preload.status().loadedBytes();
+    LeaderLogFixture log = closedLog("a", 6, 1000);
+    Preload preload = open(loadAllOptions(1 << 20));
+    long loadedBytes = preload.status().loadedBytes();
 
-    assertThat(preload.reserve((1 << 20) - all / 2)).isFalse();
+    assertThat(preload.reserve((1 << 20) - loadedBytes / 2)).isFalse();
     assertThat(preload.reserve(1000)).isTrue();
     preload.loadNext(NOW_MS);
 
-    assertThat(preload.status().loadedBytes()).isEqualTo(all + 1000);
+    assertThat(preload.status().loadedBytes()).isEqualTo(loadedBytes + 1000);
     assertThat(loadedBases(log)).hasSize(6);
     closeAll();
   }
@@ -165,7 +167,7 @@ class PreloadTest extends PreloadFixture {
   @Test
   void missingTimelines_areRebuiltAfterStartupUnlessTheLogIsCorrupt()
       throws IOException, InterruptedException {
-    OwnedLog log = closedLog("a", 6, 1000);
+    LeaderLogFixture log = closedLog("a", 6, 1000);
     List<Long> bases = log.snapshot().segments().stream().map(SegmentInfo::baseOffset).toList();
     Files.delete(log.file(bases.get(1), ".timeline"));
     Files.delete(log.file(bases.get(2), ".timeline"));
@@ -173,7 +175,7 @@ class PreloadTest extends PreloadFixture {
     bytes[100] ^= 1;
     Files.write(log.file(bases.get(2), ".log"), bytes);
 
-    Preload preload = open(all(1 << 20));
+    Preload preload = open(loadAllOptions(1 << 20));
 
     assertThat(preload.status().unloadedCount())
         .as("startup does not wait for a scan")
@@ -192,16 +194,17 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void load_transientDiskFailure_isRetried() throws IOException, InterruptedException {
-    OwnedLog log = closedLog("a", 3, 1000);
+  void timelineLoad_transientDiskFailure_isRetriedAfterBackoff()
+      throws IOException, InterruptedException {
+    LeaderLogFixture log = closedLog("a", 3, 1000);
     Files.delete(log.file(0, ".timeline"));
-    Preload preload = open(all(1 << 20));
+    Preload preload = open(loadAllOptions(1 << 20));
     log.disk.failsReads = true;
     preload.loadNext(NOW_MS);
     assertThat(events).contains("failed 0 STORAGE_ERROR");
     log.disk.failsReads = false;
     preload.loadNext(NOW_MS);
-    assertThat(loadedBases(log)).as("after a pause").doesNotContain(0L);
+    assertThat(loadedBases(log)).as("not retried during the backoff").doesNotContain(0L);
 
     for (int i = 0; i < 10; i++) {
       preload.loadNext(NOW_MS);
@@ -214,22 +217,23 @@ class PreloadTest extends PreloadFixture {
 
   @Test
   @Tag(Tags.SLOW)
-  void budget_underRandomAppendsTrimsAndRetention_isNeverExceeded() throws InterruptedException {
+  void randomAppendsTrimsAndRetention_neverExceedMemoryBudget() throws InterruptedException {
     long seed = System.nanoTime();
     System.out.println("PreloadTest seed=" + seed);
     Random random = new Random(seed);
     for (String name : List.of("a", "b", "c")) {
-      OwnedLog owned =
-          OwnedLog.open(directory.resolve(name), "segment.bytes", 1024, "retention.bytes", 20_000);
-      owned.append(1);
-      owned.close();
-      logs.add(owned);
+      LeaderLogFixture testLog =
+          LeaderLogFixture.open(
+              directory.resolve(name), "segment.bytes", 1024, "retention.bytes", 20_000);
+      testLog.append(1);
+      testLog.close();
+      logs.add(testLog);
     }
     long budget = 30_000;
-    Preload preload = open(all(budget));
+    Preload preload = open(loadAllOptions(budget));
     for (int i = 0; i < 300; i++) {
-      OwnedLog log = logs.get(random.nextInt(logs.size()));
-      change(log, random);
+      LeaderLogFixture log = logs.get(random.nextInt(logs.size()));
+      applyRandomChange(log, random);
       preload.loadNext(NOW_MS);
       assertThat(bytesInMemory(logs)).as("round %d", i).isLessThanOrEqualTo(budget);
       assertNewestFirst();
@@ -239,18 +243,18 @@ class PreloadTest extends PreloadFixture {
     }
     assertThat(events).anyMatch(event -> event.startsWith("dropped"));
     assertThat(events).anyMatch(event -> event.startsWith("loaded"));
-    for (OwnedLog log : logs) {
+    for (LeaderLogFixture log : logs) {
       log.reopen().assertExact();
     }
     closeAll();
   }
 
-  private static void change(OwnedLog log, Random random) {
+  private static void applyRandomChange(LeaderLogFixture log, Random random) {
     switch (random.nextInt(12)) {
       case 0 -> {
-        LogSnapshot now = log.snapshot();
-        int visible = (int) (now.highWatermark() - now.logStartOffset());
-        log.trim(now.logStartOffset() + random.nextInt(visible + 1));
+        LogSnapshot snapshot = log.snapshot();
+        int visible = (int) (snapshot.highWatermark() - snapshot.logStartOffset());
+        log.trim(snapshot.logStartOffset() + random.nextInt(visible + 1));
       }
       case 1 -> log.retain();
       default -> {
@@ -287,9 +291,9 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void results_duringEvictionsAndLoads_areExact() throws Exception {
-    OwnedLog log = closedLog("a", 20, 1000);
-    open(all(1 << 20));
+  void lookupsDuringConcurrentTimelineEvictionAndLoading_returnExactResults() throws Exception {
+    LeaderLogFixture log = closedLog("a", 20, 1000);
+    open(loadAllOptions(1 << 20));
     List<SegmentView> views = log.snapshot().views();
     AtomicBoolean done = new AtomicBoolean();
     ExecutorService pool = Executors.newFixedThreadPool(2);
@@ -324,11 +328,11 @@ class PreloadTest extends PreloadFixture {
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void start_1010Segments_readsOnlyHeadersAndTheActiveSegment() throws InterruptedException {
-    OwnedLog log = closedLog("a", 1010, 1000);
+  void startup_1010Segments_readsOnlyBatchHeadersAndActiveSegment() throws InterruptedException {
+    LeaderLogFixture log = closedLog("a", 1010, 1000);
 
     log.disk.resetReadBytes();
-    Preload preload = open(all(64 << 20));
+    Preload preload = open(loadAllOptions(64 << 20));
 
     assertThat(preload.status().loadedCount()).isEqualTo(1010);
     assertThat(log.disk.readBytes()).isLessThanOrEqualTo(1010 * 61L + 1024);

@@ -33,10 +33,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A real broker on a copy of an archive returns the same offsets, apart from its known limits. */
+/**
+ * Starts a real broker on a copy of an archive and checks that it returns the same offsets as
+ * Whence, except where Kafka's lookup is known to differ.
+ */
 @Tag(Tags.ENDURANCE)
 class ArchiveBrokerIT {
-  private static final Stamp NOTHING = new Stamp(-1, -1, -1);
+  private static final Stamp NO_MATCH = new Stamp(-1, -1, -1);
 
   @TempDir private Path archive;
 
@@ -46,11 +49,12 @@ class ArchiveBrokerIT {
       Position position,
       io.whence.model.IsolationLevel isolation,
       boolean differs,
-      KafkaFuture<ListOffsetsResultInfo> answer) {}
+      KafkaFuture<ListOffsetsResultInfo> result) {}
 
   @ParameterizedTest
   @ValueSource(strings = {"transactions", "disordered", "kill9-intact"})
-  void broker_returnsSameOffsets(String name) throws Exception {
+  void listOffsetsOnRealBroker_matchesArchiveLookupsExceptKnownDifferences(String name)
+      throws Exception {
     Fixtures.unpack(name, archive);
     ArchiveSource source = Archives.load(archive);
 
@@ -60,13 +64,13 @@ class ArchiveBrokerIT {
         Admin admin = broker.admin()) {
       for (Request request : send(admin, Fixtures.load(name))) {
         LogSnapshot log = source.snapshot(request.partition().topicPartition());
-        Stamp theirs = theirs(request);
-        Stamp ours = ours(log, request);
+        Stamp brokerResult = brokerResult(request);
+        Stamp whenceResult = whenceResult(log, request);
         if (request.differs()) {
-          assertThat(theirs).as("%s", request).isNotEqualTo(ours);
+          assertThat(brokerResult).as("%s", request).isNotEqualTo(whenceResult);
           different++;
         } else {
-          assertThat(theirs).as("%s", request).isEqualTo(ours);
+          assertThat(brokerResult).as("%s", request).isEqualTo(whenceResult);
           same++;
         }
       }
@@ -114,29 +118,29 @@ class ArchiveBrokerIT {
       spec = OffsetSpec.forTimestamp(p.targetTimestampMs());
     }
     ListOffsetsOptions options = new ListOffsetsOptions(IsolationLevel.valueOf(isolation.name()));
-    KafkaFuture<ListOffsetsResultInfo> answer =
+    KafkaFuture<ListOffsetsResultInfo> result =
         admin.listOffsets(Map.of(topicPartition, spec), options).partitionResult(topicPartition);
-    return new Request(partition, position, isolation, differs, answer);
+    return new Request(partition, position, isolation, differs, result);
   }
 
-  private static Stamp theirs(Request request) throws Exception {
-    ListOffsetsResultInfo info = request.answer().get(60, SECONDS);
+  private static Stamp brokerResult(Request request) throws Exception {
+    ListOffsetsResultInfo info = request.result().get(60, SECONDS);
     // For symbolic positions, the broker returns its current leader epoch.
     return request.position() instanceof Position.AtOrAfter
         ? new Stamp(info.offset(), info.timestamp(), info.leaderEpoch().orElse(-1))
         : new Stamp(info.offset(), -1, -1);
   }
 
-  private static Stamp ours(LogSnapshot log, Request request) {
-    Resolution answer =
+  private static Stamp whenceResult(LogSnapshot log, Request request) {
+    Resolution result =
         new LogResolver().resolve(log, request.position(), request.isolation(), Cancellation.NONE);
-    if (answer.outcome() != Outcome.FOUND) {
-      return NOTHING;
+    if (result.outcome() != Outcome.FOUND) {
+      return NO_MATCH;
     }
-    if (!(request.position() instanceof Position.AtOrAfter) || answer.record() == null) {
-      return new Stamp(answer.offset(), -1, -1);
+    if (!(request.position() instanceof Position.AtOrAfter) || result.record() == null) {
+      return new Stamp(result.offset(), -1, -1);
     }
     return new Stamp(
-        answer.offset(), answer.record().timestampMs(), answer.record().partitionLeaderEpoch());
+        result.offset(), result.record().timestampMs(), result.record().partitionLeaderEpoch());
   }
 }

@@ -35,7 +35,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Corruption fails exactly the lookups whose results could depend on it. */
+/**
+ * Corruption in an archive must fail only the lookups whose results could depend on the corrupt
+ * data.
+ */
 class ArchiveDamageTest {
   private static final TopicPartition ORDERS = new TopicPartition("orders_i100000", 0);
   private static final TopicPartition KILLED = new TopicPartition("u", 0);
@@ -44,17 +47,18 @@ class ArchiveDamageTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"kill9-corrupt", "kill9-truncated"})
-  void salvage_keepsRecordsAfterCorruption(String fixture) throws IOException {
+  void salvageMode_servesRecordsAfterCorruption(String fixture) throws IOException {
     Path archive = Fixtures.unpack(fixture, directory.resolve("archive"));
 
     ArchiveSource source = Archives.load(ArchiveOptions.of(List.of(archive)).withSalvage(true));
 
     int failed = 0;
     for (Partition partition : Fixtures.load(fixture).partitions()) {
-      SurvivingRecords left = SurvivingRecords.of(archive.resolve(partition.dir()));
+      SurvivingRecords surviving = SurvivingRecords.of(archive.resolve(partition.dir()));
       LogSnapshot log = source.snapshot(partition.topicPartition());
-      assertThat(log.highWatermark()).as(partition.dir()).isEqualTo(left.nextOffset());
-      DamageComparison comparison = new DamageComparison(log, left.records(), left.lost());
+      assertThat(log.highWatermark()).as(partition.dir()).isEqualTo(surviving.nextOffset());
+      DamageComparison comparison =
+          new DamageComparison(log, surviving.records(), surviving.lost());
       comparison.compareAll(targets(partition));
       assertThat(comparison.succeeded()).isPositive();
       failed += comparison.failed();
@@ -63,7 +67,7 @@ class ArchiveDamageTest {
   }
 
   @Test
-  void salvage_corruptFirstSegment_keepsLaterSegments() throws IOException {
+  void salvageMode_corruptFirstSegment_servesLaterSegments() throws IOException {
     Path archive = Fixtures.unpack("kill9-corrupt", directory.resolve("archive"));
     TopicPartition partition = new TopicPartition("u", 1);
 
@@ -139,27 +143,27 @@ class ArchiveDamageTest {
       long base = bases.get(random.nextInt(bases.size() - 1));
       Path log = archive.resolve(ORDERS.toString()).resolve("%020d.log".formatted(base));
       byte[] original = Files.readAllBytes(log);
-      int position = flippable(original, random);
-      compareFlipped(options, partition, log, position);
+      int position = randomDetectablePosition(original, random);
+      assertLookupsAfterCorruption(options, partition, log, position);
       Files.write(log, original);
     }
   }
 
-  private void compareFlipped(ArchiveOptions options, Partition partition, Path log, int position)
-      throws IOException {
+  private void assertLookupsAfterCorruption(
+      ArchiveOptions options, Partition partition, Path log, int position) throws IOException {
     OffsetRange lost = offsetsAt(log, position);
     FileTime time = Files.getLastModifiedTime(log);
     flip(log, position);
     // Restore the modification time, so that the cached index still appears valid.
     Files.setLastModifiedTime(log, time);
-    List<OracleRecord> left =
+    List<OracleRecord> surviving =
         Fixtures.records("ordered-plain", partition.dir()).stream()
             .filter(r -> !lost.intersects(r.offset(), r.offset() + 1))
             .toList();
 
     LogSnapshot snapshot = Archives.load(options).snapshot(ORDERS);
 
-    DamageComparison comparison = new DamageComparison(snapshot, left, List.of(lost));
+    DamageComparison comparison = new DamageComparison(snapshot, surviving, List.of(lost));
     comparison.compareAll(targets(partition));
     assertThat(comparison.succeeded()).as("byte %s of %s", position, log).isGreaterThan(50);
     assertThat(comparison.failed()).isGreaterThan(50);
@@ -167,7 +171,8 @@ class ArchiveDamageTest {
 
   @ParameterizedTest
   @CsvSource({"0, 0", "7, 1", "7, 64", "1, 128", "3, 1"})
-  void flippedBaseOffsetOutsideCrc_corruptsOnlyItsBatch(int at, int mask) throws IOException {
+  void corruptBaseOffsetNotCoveredByCrc_makesOnlyItsBatchUnreadable(int byteIndex, int mask)
+      throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     Partition partition = Fixtures.load("ordered-plain").partition(ORDERS.toString());
     Path log = archive.resolve(ORDERS.toString()).resolve("%020d.log".formatted(73));
@@ -178,68 +183,68 @@ class ArchiveDamageTest {
     }
     for (int batch : List.of(0, sizeAt(bytes, 0), last)) {
       byte[] changed = bytes.clone();
-      changed[batch + at] ^= (byte) mask;
+      changed[batch + byteIndex] ^= (byte) mask;
       Files.write(log, changed);
       long base = ByteBuffer.wrap(bytes).getLong(batch);
       OffsetRange range =
           new OffsetRange(base, base + ByteBuffer.wrap(bytes).getInt(batch + 23) + 1);
       List<OffsetRange> lost = mask == 0 ? List.of() : List.of(range);
-      List<OracleRecord> left =
+      List<OracleRecord> surviving =
           Fixtures.records("ordered-plain", partition.dir()).stream()
               .filter(r -> mask == 0 || !range.intersects(r.offset(), r.offset() + 1))
               .toList();
 
       LogSnapshot snapshot = Archives.load(archive).snapshot(ORDERS);
 
-      new DamageComparison(snapshot, left, lost).compareAll(List.of(0L, 1_700_000_000_000L));
+      new DamageComparison(snapshot, surviving, lost).compareAll(List.of(0L, 1_700_000_000_000L));
     }
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void truncatedLogAfterCleanShutdown_isCorruptUpToRecoveryPoint(boolean betweenBatches)
+  void logTruncatedAfterCleanShutdown_offsetsUpToRecoveryPointAreUnreadable(boolean betweenBatches)
       throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     Partition partition = Fixtures.load("ordered-plain").partition(ORDERS.toString());
     Path log = archive.resolve(ORDERS.toString()).resolve("%020d.log".formatted(556));
     byte[] bytes = Files.readAllBytes(log);
-    int cut = sizeAt(bytes, 0);
-    OffsetRange lost = new OffsetRange(ByteBuffer.wrap(bytes).getLong(cut), 598);
-    truncate(log, betweenBatches ? cut : cut + 70);
+    int truncatedSize = sizeAt(bytes, 0);
+    OffsetRange lost = new OffsetRange(ByteBuffer.wrap(bytes).getLong(truncatedSize), 598);
+    truncate(log, betweenBatches ? truncatedSize : truncatedSize + 70);
 
     LogSnapshot snapshot = Archives.load(archive).snapshot(ORDERS);
 
     assertThat(snapshot.highWatermark()).isEqualTo(598);
-    List<OracleRecord> left =
+    List<OracleRecord> surviving =
         Fixtures.records("ordered-plain", partition.dir()).stream()
             .filter(r -> r.offset() < lost.startOffset())
             .toList();
-    new DamageComparison(snapshot, left, List.of(lost)).compareAll(targets(partition));
+    new DamageComparison(snapshot, surviving, List.of(lost)).compareAll(targets(partition));
   }
 
   @ParameterizedTest
   @CsvSource({"0, 0, 73", "73, 0, 156", "73, 1, 156"})
-  void sealedSegmentTruncatedAtBatchBoundary_isCorruptUpToNextSegment(
+  void sealedSegmentTruncatedAtBatchBoundary_offsetsUpToNextSegmentAreUnreadable(
       long base, int batches, long next) throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     Partition partition = Fixtures.load("ordered-plain").partition(ORDERS.toString());
     Path log = archive.resolve(ORDERS.toString()).resolve("%020d.log".formatted(base));
     byte[] bytes = Files.readAllBytes(log);
-    int cut = batches == 0 ? 0 : sizeAt(bytes, 0);
-    OffsetRange lost = new OffsetRange(ByteBuffer.wrap(bytes).getLong(cut), next);
-    truncate(log, cut);
+    int truncatedSize = batches == 0 ? 0 : sizeAt(bytes, 0);
+    OffsetRange lost = new OffsetRange(ByteBuffer.wrap(bytes).getLong(truncatedSize), next);
+    truncate(log, truncatedSize);
 
     LogSnapshot snapshot = Archives.load(archive).snapshot(ORDERS);
 
-    List<OracleRecord> left =
+    List<OracleRecord> surviving =
         Fixtures.records("ordered-plain", partition.dir()).stream()
             .filter(r -> !lost.intersects(r.offset(), r.offset() + 1))
             .toList();
-    new DamageComparison(snapshot, left, List.of(lost)).compareAll(targets(partition));
+    new DamageComparison(snapshot, surviving, List.of(lost)).compareAll(targets(partition));
   }
 
   @Test
-  void renamedLastSegment_isCorruptFromEndOfPreviousSegment() throws IOException {
+  void lastSegmentRenamedToWrongBaseOffset_itsRecordsFailWithDamagedLog() throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     List<OracleRecord> records = Fixtures.records("ordered-plain", ORDERS.toString());
     Path partition = archive.resolve(ORDERS.toString());
@@ -254,7 +259,7 @@ class ArchiveDamageTest {
   }
 
   @Test
-  void crashedBroker_corruptionBelowRecoveryPoint_doesNotEndTheLog() throws IOException {
+  void uncleanShutdown_corruptionBelowRecoveryPoint_doesNotTruncateLog() throws IOException {
     Path archive = Fixtures.unpack("kill9-intact", directory.resolve("archive"));
     Partition partition = Fixtures.load("kill9-intact").partition("u-0");
     new OffsetCheckpoint(archive.resolve(OffsetCheckpoint.RECOVERY_POINT))
@@ -266,15 +271,15 @@ class ArchiveDamageTest {
     LogSnapshot log = Archives.load(archive).snapshot(KILLED);
 
     assertThat(log.highWatermark()).isEqualTo(625);
-    List<OracleRecord> left =
+    List<OracleRecord> surviving =
         Fixtures.records("kill9-intact", "u-0").stream()
             .filter(r -> !lost.intersects(r.offset(), r.offset() + 1))
             .toList();
-    new DamageComparison(log, left, List.of(lost)).compareAll(targets(partition));
+    new DamageComparison(log, surviving, List.of(lost)).compareAll(targets(partition));
   }
 
   @Test
-  void crashedBroker_corruptionAboveRecoveryPoint_endsTheLog() throws IOException {
+  void uncleanShutdown_corruptionAboveRecoveryPoint_truncatesLogThere() throws IOException {
     Path archive = Fixtures.unpack("kill9-intact", directory.resolve("archive"));
     new OffsetCheckpoint(archive.resolve(OffsetCheckpoint.RECOVERY_POINT))
         .write(Map.of(KILLED, 300L));
@@ -295,7 +300,7 @@ class ArchiveDamageTest {
   }
 
   @Test
-  void segmentDeletedOrTruncatedAfterOpening_failsOnlyItsReads() throws IOException {
+  void segmentDeletedOrTruncatedAfterOpening_failsOnlyReadsOfThatSegment() throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     List<OracleRecord> records = Fixtures.records("ordered-plain", ORDERS.toString());
     LogSnapshot log = Archives.load(archive).snapshot(ORDERS);
@@ -355,8 +360,11 @@ class ArchiveDamageTest {
         .offset();
   }
 
-  /** Returns a position outside the leader epoch fields, which no checksum covers. */
-  private static int flippable(byte[] bytes, Random random) {
+  /**
+   * Returns a random byte position at which corruption is detectable. That excludes the leader
+   * epoch fields, which no checksum covers.
+   */
+  private static int randomDetectablePosition(byte[] bytes, Random random) {
     while (true) {
       int position = random.nextInt(bytes.length);
       int inBatch = position - batchAt(bytes, position);

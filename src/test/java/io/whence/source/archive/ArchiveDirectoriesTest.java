@@ -43,134 +43,138 @@ class ArchiveDirectoriesTest {
           OffsetCheckpoint.HIGH_WATERMARK);
 
   @TempDir private Path directory;
-  private Path a;
-  private Path b;
+  private Path firstLogDir;
+  private Path secondLogDir;
 
   @BeforeEach
   void nameDirectories() {
-    a = directory.resolve("a");
-    b = directory.resolve("b");
+    firstLogDir = directory.resolve("a");
+    secondLogDir = directory.resolve("b");
   }
 
   @Test
-  void open_notALogDirectory_errorGivesPathAndReason() throws IOException {
+  void open_pathIsNotALogDirectory_errorIncludesPathAndReason() throws IOException {
     Path file = Files.writeString(directory.resolve("file"), "");
     Path empty = Files.createDirectory(directory.resolve("empty"));
-    Path partition = Fixtures.unpack("disordered", a).resolve("jitter-0");
+    Path partition = Fixtures.unpack("disordered", firstLogDir).resolve("jitter-0");
 
     assertRejected(directory.resolve("absent"), "does not exist");
     assertRejected(file, "is not a directory");
     assertRejected(empty, "contains neither meta.properties nor partitions");
     assertRejected(partition, "is a partition directory");
-    assertThatThrownBy(() -> Archives.load(a, a)).hasMessageContaining(a + ": given twice");
-    assertThatThrownBy(() -> ArchiveOptions.of(List.of(a)).withCache(a.resolve("cache")))
+    assertThatThrownBy(() -> Archives.load(firstLogDir, firstLogDir))
+        .hasMessageContaining(firstLogDir + ": given twice");
+    assertThatThrownBy(
+            () -> ArchiveOptions.of(List.of(firstLogDir)).withCache(firstLogDir.resolve("cache")))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("is inside the archive " + a);
+        .hasMessageContaining("is inside the archive " + firstLogDir);
     assertThatThrownBy(() -> ArchiveOptions.of(List.of()))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
-  void open_parentOfLogDirectory_errorSuggestsTheChild() {
-    Path nested = Fixtures.unpack("disordered", a.resolve("data-0/kafka-log0"));
+  void open_parentOfLogDirectory_errorSuggestsNestedLogDirectory() {
+    Path nested = Fixtures.unpack("disordered", firstLogDir.resolve("data-0/kafka-log0"));
 
-    assertRejected(a, "is a parent of a log directory; use " + nested);
+    assertRejected(firstLogDir, "is a parent of a log directory; use " + nested);
   }
 
   @Test
   void directoryWithoutPartitionFiles_isNotATopic() throws IOException {
-    Fixtures.unpack("disordered", a);
-    Files.createDirectory(a.resolve("backup-2024"));
-    Files.createFile(Files.createDirectory(a.resolve("logs-1")).resolve("server.log"));
+    Fixtures.unpack("disordered", firstLogDir);
+    Files.createDirectory(firstLogDir.resolve("backup-2024"));
+    Files.createFile(Files.createDirectory(firstLogDir.resolve("logs-1")).resolve("server.log"));
 
-    ArchiveSource source = Archives.load(a);
+    ArchiveSource source = Archives.load(firstLogDir);
 
     assertThat(source.topics()).extracting("name").containsExactly("jitter");
     assertThat(source.warnings()).hasSize(2).allMatch(w -> w.endsWith("no partition files"));
   }
 
-  private static void assertRejected(Path path, String rule) {
+  private static void assertRejected(Path path, String reason) {
     assertThatThrownBy(() -> Archives.load(path))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("archive directory " + path + ": " + rule)
+        .hasMessageContaining("archive directory " + path + ": " + reason)
         .hasMessageContaining("expected a log directory");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"delete-records", "consumer-offsets", "kill9-truncated"})
-  void severalLogDirectories_eachWithItsCheckpoints_areOneArchive(String fixture)
+  void partitionsSpreadOverSeveralLogDirectories_areServedAsOneArchive(String fixture)
       throws IOException {
-    Fixtures.unpack(fixture, a);
-    Files.createDirectory(b);
+    Fixtures.unpack(fixture, firstLogDir);
+    Files.createDirectory(secondLogDir);
     int moved = 0;
     for (Path partition : partitionDirs()) {
       if (moved++ % 2 == 0) {
-        Files.move(partition, b.resolve(partition.getFileName()));
+        Files.move(partition, secondLogDir.resolve(partition.getFileName()));
       }
     }
-    Files.copy(a.resolve("meta.properties"), b.resolve("meta.properties"));
-    if (new CleanShutdownMarker(a).exists()) {
-      new CleanShutdownMarker(b).write();
+    Files.copy(firstLogDir.resolve("meta.properties"), secondLogDir.resolve("meta.properties"));
+    if (new CleanShutdownMarker(firstLogDir).exists()) {
+      new CleanShutdownMarker(secondLogDir).write();
     }
     for (String name : CHECKPOINTS) {
       splitCheckpoint(name);
     }
 
-    ArchiveSource source = Archives.load(a, b);
+    ArchiveSource source = Archives.load(firstLogDir, secondLogDir);
 
-    assertThat(Archives.assertAnswersOf(fixture, source, new Random(7))).isGreaterThan(500);
+    assertThat(Archives.assertMatchesFixture(fixture, source, new Random(7))).isGreaterThan(500);
   }
 
   private List<Path> partitionDirs() throws IOException {
-    try (Stream<Path> paths = Files.list(a)) {
+    try (Stream<Path> paths = Files.list(firstLogDir)) {
       return paths.filter(Files::isDirectory).sorted().toList();
     }
   }
 
   private void splitCheckpoint(String name) throws IOException {
-    Map<TopicPartition, Long> here = new HashMap<>();
-    Map<TopicPartition, Long> there = new HashMap<>();
-    new OffsetCheckpoint(a.resolve(name))
+    Map<TopicPartition, Long> firstOffsets = new HashMap<>();
+    Map<TopicPartition, Long> secondOffsets = new HashMap<>();
+    new OffsetCheckpoint(firstLogDir.resolve(name))
         .read()
         .forEach(
             (partition, offset) ->
-                (Files.exists(a.resolve(partition.toString())) ? here : there)
+                (Files.exists(firstLogDir.resolve(partition.toString()))
+                        ? firstOffsets
+                        : secondOffsets)
                     .put(partition, offset));
-    new OffsetCheckpoint(a.resolve(name)).write(here);
-    new OffsetCheckpoint(b.resolve(name)).write(there);
+    new OffsetCheckpoint(firstLogDir.resolve(name)).write(firstOffsets);
+    new OffsetCheckpoint(secondLogDir.resolve(name)).write(secondOffsets);
   }
 
   @Test
   void cleanAndCrashedLogDirectories_areRecoveredIndependently() {
-    Fixtures.unpack("disordered", a);
-    Fixtures.unpack("kill9-corrupt", b);
+    Fixtures.unpack("disordered", firstLogDir);
+    Fixtures.unpack("kill9-corrupt", secondLogDir);
 
-    ArchiveSource source = Archives.load(a, b);
+    ArchiveSource source = Archives.load(firstLogDir, secondLogDir);
 
-    Archives.assertAnswersOf("disordered", source, new Random(7));
-    Archives.assertAnswersOf("kill9-corrupt", source, new Random(7));
+    Archives.assertMatchesFixture("disordered", source, new Random(7));
+    Archives.assertMatchesFixture("kill9-corrupt", source, new Random(7));
   }
 
   @Test
   void samePartitionInTwoDirectories_failsOnlyThatPartition() {
-    Fixtures.unpack("disordered", a);
-    Directories.copy(a.resolve("jitter-1"), b.resolve("jitter-1"));
+    Fixtures.unpack("disordered", firstLogDir);
+    Directories.copy(firstLogDir.resolve("jitter-1"), secondLogDir.resolve("jitter-1"));
 
-    ArchiveSource source = Archives.load(a, b);
+    ArchiveSource source = Archives.load(firstLogDir, secondLogDir);
 
     WhenceException failure = failure(() -> source.snapshot(new TopicPartition("jitter", 1)));
     assertThat(failure.reason()).isEqualTo(ErrorReason.DAMAGED_LOG);
     assertThat(failure)
-        .hasMessageContaining(a.resolve("jitter-1").toString())
-        .hasMessageContaining(b.resolve("jitter-1").toString())
+        .hasMessageContaining(firstLogDir.resolve("jitter-1").toString())
+        .hasMessageContaining(secondLogDir.resolve("jitter-1").toString())
         .hasMessageContaining("remove all but one");
     assertThat(source.snapshot(new TopicPartition("jitter", 0)).highWatermark()).isEqualTo(482);
     assertThat(source.warnings()).anyMatch(warning -> warning.contains("jitter-1: not served"));
   }
 
   @Test
-  void directoriesNotServed_areIgnoredWithAWarning() throws IOException {
-    Fixtures.unpack("disordered", a);
+  void deletedFutureStrayAndMisnamedDirectories_areIgnoredWithWarning() throws IOException {
+    Fixtures.unpack("disordered", firstLogDir);
     String id = "0123456789abcdef0123456789abcdef";
     List<String> names =
         List.of(
@@ -181,52 +185,53 @@ class ArchiveDirectoriesTest {
             "jitter-01",
             "jitter-99999999999");
     for (String name : names) {
-      Directories.copy(a.resolve("jitter-3"), a.resolve(name));
+      Directories.copy(firstLogDir.resolve("jitter-3"), firstLogDir.resolve(name));
     }
-    Files.createDirectory(a.resolve("remote-log-index-cache"));
-    Directories.copy(a.resolve("jitter-3"), a.resolve("__cluster_metadata-0"));
+    Files.createDirectory(firstLogDir.resolve("remote-log-index-cache"));
+    Directories.copy(firstLogDir.resolve("jitter-3"), firstLogDir.resolve("__cluster_metadata-0"));
 
-    ArchiveSource source = Archives.load(a);
+    ArchiveSource source = Archives.load(firstLogDir);
 
     assertThat(source.warnings()).hasSize(names.size());
     for (String name : names) {
-      assertThat(source.warnings()).anyMatch(w -> w.startsWith(a.resolve(name) + ": ignored"));
+      assertThat(source.warnings())
+          .anyMatch(w -> w.startsWith(firstLogDir.resolve(name) + ": ignored"));
     }
     assertThat(source.topics()).extracting("name").containsExactly("jitter");
-    Archives.assertAnswersOf("disordered", source, new Random(7));
+    Archives.assertMatchesFixture("disordered", source, new Random(7));
   }
 
   @Test
   void malformedCheckpoints_areIgnoredWithWarning() throws IOException {
-    Fixtures.unpack("delete-records", a);
+    Fixtures.unpack("delete-records", firstLogDir);
     for (String name : CHECKPOINTS) {
-      Files.writeString(a.resolve(name), "0\nmany\ndr 0 102\n");
+      Files.writeString(firstLogDir.resolve(name), "0\nmany\ndr 0 102\n");
     }
 
-    ArchiveSource source = Archives.load(a);
+    ArchiveSource source = Archives.load(firstLogDir);
 
     assertThat(source.warnings())
         .hasSize(CHECKPOINTS.size())
         .allSatisfy(
             w -> assertThat(w).contains("checkpoint").contains("ignoring this checkpoint file"));
-    // The first segment's base offset; the checkpoint had 102.
+    // The log starts at the first segment's base offset, not at the checkpoint's 102.
     assertThat(source.snapshot(new TopicPartition("dr", 0)).logStartOffset()).isZero();
   }
 
   @Test
-  void missingPartition_isUnknownAndCounted() {
-    Fixtures.unpack("disordered", a);
-    Directories.delete(a.resolve("jitter-1"));
+  void missingPartitionDirectory_isCountedButLookupFailsWithUnknownPartition() {
+    Fixtures.unpack("disordered", firstLogDir);
+    Directories.delete(firstLogDir.resolve("jitter-1"));
 
-    ArchiveSource source = Archives.load(a);
+    ArchiveSource source = Archives.load(firstLogDir);
 
     assertThat(source.topic("jitter").partitionCount()).isEqualTo(4);
     WhenceException missing = failure(() -> source.snapshot(new TopicPartition("jitter", 1)));
     assertThat(missing.reason()).isEqualTo(ErrorReason.UNKNOWN_PARTITION);
     assertThat(missing).hasMessageContaining("directory jitter-1 is not in archive 'archive'");
-    WhenceException above = failure(() -> source.snapshot(new TopicPartition("jitter", 4)));
-    assertThat(above.reason()).isEqualTo(ErrorReason.UNKNOWN_PARTITION);
-    assertThat(above).hasMessageContaining("has 4 partitions");
+    WhenceException beyondCount = failure(() -> source.snapshot(new TopicPartition("jitter", 4)));
+    assertThat(beyondCount.reason()).isEqualTo(ErrorReason.UNKNOWN_PARTITION);
+    assertThat(beyondCount).hasMessageContaining("has 4 partitions");
     WhenceException topic = failure(() -> source.snapshot(new TopicPartition("other", 0)));
     assertThat(topic.reason()).isEqualTo(ErrorReason.UNKNOWN_TOPIC);
     assertThat(failure(() -> source.topic("other")).metadata()).containsEntry("topic", "other");
@@ -234,16 +239,17 @@ class ArchiveDirectoriesTest {
 
   @Test
   void unreadableLog_failsOnlyItsPartition() throws IOException {
-    Fixtures.unpack("disordered", a);
-    Path log = a.resolve("jitter-2/00000000000000000109.log");
+    Fixtures.unpack("disordered", firstLogDir);
+    Path log = firstLogDir.resolve("jitter-2/00000000000000000109.log");
     Files.delete(log);
-    Files.createSymbolicLink(log, a.resolve("gone"));
+    Files.createSymbolicLink(log, firstLogDir.resolve("gone"));
 
-    ArchiveSource source = Archives.load(a);
+    ArchiveSource source = Archives.load(firstLogDir);
 
     WhenceException failure = failure(() -> source.snapshot(new TopicPartition("jitter", 2)));
     assertThat(failure.reason()).isEqualTo(ErrorReason.STORAGE_ERROR);
-    assertThat(failure.metadata()).containsEntry("path", a.resolve("jitter-2").toString());
+    assertThat(failure.metadata())
+        .containsEntry("path", firstLogDir.resolve("jitter-2").toString());
     assertThat(source.topic("jitter").partitionCount()).isEqualTo(4);
     assertThat(source.snapshot(new TopicPartition("jitter", 3)).highWatermark()).isEqualTo(979);
     assertThat(source.warnings()).singleElement().asString().contains("jitter-2: not served");
@@ -251,16 +257,17 @@ class ArchiveDirectoriesTest {
 
   @Test
   void malformedOrConflictingPartitionMetadata_leavesTopicWithoutId() throws IOException {
-    Fixtures.unpack("disordered", a);
-    Fixtures.unpack("ordered-plain", a.resolve("x"));
-    Path orders = a.resolve("orders-1");
-    Directories.copy(a.resolve("x/orders-1"), orders);
-    Directories.delete(a.resolve("x"));
+    Fixtures.unpack("disordered", firstLogDir);
+    Fixtures.unpack("ordered-plain", firstLogDir.resolve("x"));
+    Path orders = firstLogDir.resolve("orders-1");
+    Directories.copy(firstLogDir.resolve("x/orders-1"), orders);
+    Directories.delete(firstLogDir.resolve("x"));
     Files.writeString(orders.resolve(PartitionMetadataFile.FILE_NAME), "version: 7\n");
-    new PartitionMetadataFile(a.resolve("jitter-3").resolve(PartitionMetadataFile.FILE_NAME))
+    new PartitionMetadataFile(
+            firstLogDir.resolve("jitter-3").resolve(PartitionMetadataFile.FILE_NAME))
         .write(new TopicId(new UUID(1, 2)));
 
-    ArchiveSource source = Archives.load(a);
+    ArchiveSource source = Archives.load(firstLogDir);
 
     assertThat(source.topic("jitter").topicId()).isEmpty();
     assertThat(source.topic("orders").topicId()).isEmpty();
@@ -271,22 +278,25 @@ class ArchiveDirectoriesTest {
   }
 
   @Test
-  void topicsPattern_matchesWholeNames() {
-    Fixtures.unpack("ordered-plain", a);
+  void topicsPattern_mustMatchWholeTopicName() {
+    Fixtures.unpack("ordered-plain", firstLogDir);
 
     ArchiveSource source =
-        Archives.load(ArchiveOptions.of(List.of(a)).withTopics(Pattern.compile("orders.?i64")));
+        Archives.load(
+            ArchiveOptions.of(List.of(firstLogDir)).withTopics(Pattern.compile("orders.?i64")));
 
     assertThat(source.topics()).extracting("name").containsExactly("orders.i64");
   }
 
   @Test
-  void source_isReadyWhenLoaded() {
-    Fixtures.unpack("disordered", a);
+  void archiveSource_isReadyOnlyAfterAllPartitionsAreLoaded() {
+    Fixtures.unpack("disordered", firstLogDir);
     AtomicLong nowMs = new AtomicLong(5_000);
     ArchiveSource source =
         ArchiveSource.open(
-            "old", ArchiveOptions.of(List.of(a)), () -> Instant.ofEpochMilli(nowMs.get()));
+            "old",
+            ArchiveOptions.of(List.of(firstLogDir)),
+            () -> Instant.ofEpochMilli(nowMs.get()));
     AtomicInteger loaded = new AtomicInteger();
     AtomicInteger finished = new AtomicInteger();
 
@@ -319,9 +329,10 @@ class ArchiveDirectoriesTest {
   }
 
   @Test
-  void load_executorRejectsTasks_failsTheStage() {
-    Fixtures.unpack("disordered", a);
-    ArchiveSource source = ArchiveSource.open("old", ArchiveOptions.of(List.of(a)), Archives.CLOCK);
+  void load_executorRejectsTasks_returnsFailedFuture() {
+    Fixtures.unpack("disordered", firstLogDir);
+    ArchiveSource source =
+        ArchiveSource.open("old", ArchiveOptions.of(List.of(firstLogDir)), Archives.CLOCK);
 
     var stage =
         source.load(

@@ -28,7 +28,7 @@ class ArchiveFixturesTest {
 
   @ParameterizedTest
   @MethodSource("fixtures")
-  void everyLookup_matchesBruteForce(String fixture) {
+  void everyLookupOnBrokerFixtures_matchesBruteForceScan(String fixture) {
     Path archive = Fixtures.unpack(fixture, directory.resolve("archive"));
     ArchiveSource source = Archives.load(archive);
     long seed = System.nanoTime();
@@ -39,8 +39,8 @@ class ArchiveFixturesTest {
     for (Partition partition : Fixtures.load(fixture).partitions()) {
       LogComparison comparison = Archives.comparison(source, fixture, partition);
       comparison.bounds(partition);
-      compared += comparison.named();
-      compared += comparison.recorded(partition.queries());
+      compared += comparison.compareNamedPositions();
+      compared += comparison.compareRecordedQueries(partition.queries());
       compared += comparison.random(random, 60);
       compared += comparison.offsets(1);
     }
@@ -50,7 +50,7 @@ class ArchiveFixturesTest {
 
   @ParameterizedTest
   @MethodSource("fixtures")
-  void everyTopic_hasIdAndPartitions(String fixture) {
+  void everyTopicInBrokerFixtures_hasTopicIdAndPartitionCount(String fixture) {
     ArchiveSource source = Archives.load(Fixtures.unpack(fixture, directory.resolve("archive")));
 
     Fixture expected = Fixtures.load(fixture);
@@ -66,7 +66,7 @@ class ArchiveFixturesTest {
   @ParameterizedTest
   @MethodSource("fixtures")
   @Tag(Tags.SLOW)
-  void cachedIndexes_giveSameResultsEvenIfCorrupt(String fixture) throws IOException {
+  void indexCache_intactOrCorrupt_doesNotChangeLookupResults(String fixture) throws IOException {
     Path archive = Fixtures.unpack(fixture, directory.resolve("archive"));
     ArchiveOptions options =
         ArchiveOptions.of(List.of(archive)).withCache(directory.resolve("cache"));
@@ -74,10 +74,10 @@ class ArchiveFixturesTest {
 
     Archives.load(options);
     assertThat(cacheFiles()).isNotEmpty();
-    Archives.assertAnswersOf(fixture, Archives.load(options), random);
+    Archives.assertMatchesFixture(fixture, Archives.load(options), random);
 
     corruptCache(random);
-    Archives.assertAnswersOf(fixture, Archives.load(options), random);
+    Archives.assertMatchesFixture(fixture, Archives.load(options), random);
   }
 
   /** Truncates, corrupts and swaps the cache files. */

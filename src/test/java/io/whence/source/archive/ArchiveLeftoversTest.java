@@ -34,48 +34,48 @@ class ArchiveLeftoversTest {
   @TempDir private Path archive;
 
   @Test
-  void deletedFilesAndLock_areIgnored() throws IOException {
-    Path partition = disordered();
+  void deletedAndTemporaryFilesInArchive_areIgnored() throws IOException {
+    Path partition = unpackDisorderedFixture();
     Files.writeString(partition.resolve(FIRST + ".log.deleted"), "old");
     Files.writeString(partition.resolve("00000000000000009999.log.deleted"), "old");
     Files.writeString(partition.resolve("00000000000000009999.index.deleted"), "old");
     Files.writeString(partition.resolve("00000000000000000000.log.tmp"), "old");
     Files.writeString(archive.resolve(".lock"), "");
 
-    assertAnswersUnchanged();
+    assertResultsUnchanged();
   }
 
   @Test
   void completeSwapFile_replacesTheSegmentsItCovers() throws IOException {
-    Path partition = disordered();
+    Path partition = unpackDisorderedFixture();
     mergeFirstTwo(partition, ".log.swap");
     Files.writeString(partition.resolve(FIRST + ".log"), "noise in the place of the first");
     Files.writeString(partition.resolve(SECOND + ".log"), "and of the second");
 
-    assertAnswersUnchanged();
+    assertResultsUnchanged();
   }
 
   @Test
-  void swapOfUnfinishedCleaning_isIgnored() throws IOException {
-    Path partition = disordered();
+  void swapFileOfInterruptedLogCleaning_isIgnored() throws IOException {
+    Path partition = unpackDisorderedFixture();
     Files.writeString(partition.resolve(FIRST + ".log.swap"), "not to be used");
     Files.writeString(partition.resolve(FIRST + ".timeindex.cleaned"), "");
 
-    assertAnswersUnchanged();
+    assertResultsUnchanged();
   }
 
   @Test
-  void swapBeforeUnfinishedCleaning_isUsed() throws IOException {
-    Path partition = disordered();
+  void swapFileBelowFirstCleanedFile_replacesItsSegments() throws IOException {
+    Path partition = unpackDisorderedFixture();
     mergeFirstTwo(partition, ".log.swap");
     Files.writeString(partition.resolve(FIRST + ".log"), "noise");
     Files.writeString(partition.resolve("00000000000000000183.log.cleaned"), "unfinished");
 
-    assertAnswersUnchanged();
+    assertResultsUnchanged();
   }
 
   @Test
-  void randomModificationTimes_doNotAffectResults() throws IOException {
+  void randomFileModificationTimes_doNotAffectLookups() throws IOException {
     for (String fixture : List.of("ordered-plain", "no-timestamp-mtime")) {
       Path directory = Fixtures.unpack(fixture, archive.resolve(fixture));
       Random random = new Random(29);
@@ -86,7 +86,7 @@ class ArchiveLeftoversTest {
         }
       }
 
-      Archives.assertAnswersOf(fixture, Archives.load(directory), random);
+      Archives.assertMatchesFixture(fixture, Archives.load(directory), random);
     }
   }
 
@@ -105,7 +105,7 @@ class ArchiveLeftoversTest {
   }
 
   @Test
-  void emptyLog_isEmpty() throws IOException {
+  void partitionWithEmptyOrNoSegment_isServedAsEmptyLog() throws IOException {
     write(log("empty-0"), 0);
     Files.createFile(log("nothing-0").resolve(LeaderEpochCheckpoint.FILE_NAME));
 
@@ -114,7 +114,7 @@ class ArchiveLeftoversTest {
   }
 
   @Test
-  void targetBetweenSegments_resolvesToNextSegment() throws IOException {
+  void timestampBetweenSegments_resolvesToFirstRecordOfNextSegment() throws IOException {
     Path partition = log("case22-0");
     write(partition, 0, batch(0).record(0).record(10).build());
     write(partition, 2, batch(2).record(40).record(50).build());
@@ -126,7 +126,7 @@ class ArchiveLeftoversTest {
   }
 
   @Test
-  void offsetGapsBetweenSegments_areNotCorruption() throws IOException {
+  void offsetGapsBetweenSegments_areNotReportedAsCorruption() throws IOException {
     Path partition = log("gap-0");
     write(partition, 5, batch(5).record(10).record(20).build(), batch(9).record(15).build());
     write(partition, 100, batch(120).record(40).record(30).build());
@@ -147,21 +147,21 @@ class ArchiveLeftoversTest {
     comparison.offsets(1);
   }
 
-  private Path disordered() {
+  private Path unpackDisorderedFixture() {
     return Fixtures.unpack("disordered", archive).resolve("jitter-0");
   }
 
-  private void assertAnswersUnchanged() {
+  private void assertResultsUnchanged() {
     ArchiveSource source = Archives.load(archive);
-    assertThat(Archives.assertAnswersOf("disordered", source, new Random(3))).isPositive();
+    assertThat(Archives.assertMatchesFixture("disordered", source, new Random(3))).isPositive();
     assertThat(source.warnings()).isEmpty();
   }
 
   private static void mergeFirstTwo(Path partition, String suffix) throws IOException {
-    ByteArrayOutputStream both = new ByteArrayOutputStream();
-    both.write(Files.readAllBytes(partition.resolve(FIRST + ".log")));
-    both.write(Files.readAllBytes(partition.resolve(SECOND + ".log")));
-    Files.write(partition.resolve(FIRST + suffix), both.toByteArray());
+    ByteArrayOutputStream merged = new ByteArrayOutputStream();
+    merged.write(Files.readAllBytes(partition.resolve(FIRST + ".log")));
+    merged.write(Files.readAllBytes(partition.resolve(SECOND + ".log")));
+    Files.write(partition.resolve(FIRST + suffix), merged.toByteArray());
   }
 
   /** Creates a partition directory in a cleanly shut down archive without checkpoints. */
@@ -195,7 +195,7 @@ class ArchiveLeftoversTest {
   }
 
   private static void compareAll(LogComparison comparison, long fromMs, long toMs) {
-    comparison.named();
+    comparison.compareNamedPositions();
     for (long targetMs = fromMs - 1; targetMs <= toMs; targetMs++) {
       comparison.position(new AtOrAfter(targetMs), IsolationLevel.READ_UNCOMMITTED);
       comparison.position(new AtOrBefore(targetMs), IsolationLevel.READ_COMMITTED);

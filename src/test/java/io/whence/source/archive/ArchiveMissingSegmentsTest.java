@@ -52,7 +52,8 @@ class ArchiveMissingSegmentsTest {
     "556, 598, false",
     "0, 598, false"
   })
-  void missingLogFiles_areUnreadable(long start, long end, boolean clean) throws IOException {
+  void missingSegmentFiles_theirOffsetsAreReportedAsUnreadable(long start, long end, boolean clean)
+      throws IOException {
     if (!clean) {
       simulateCrash();
     }
@@ -62,15 +63,15 @@ class ArchiveMissingSegmentsTest {
   }
 
   @Test
-  void lastSegmentMissingWithItsIndexes_isDetectedByTheHighWatermark() throws IOException {
+  void lastSegmentAndItsIndexesMissing_isDetectedFromHighWatermarkCheckpoint() throws IOException {
     simulateCrash();
-    delete(556, 598, SegmentNames.OF_SEGMENT);
+    delete(556, 598, SegmentNames.SEGMENT_SUFFIXES);
 
     assertThat(assertMissing(556, 598)).contains("log end offset 598", "found 556");
   }
 
   @Test
-  void lastSegmentMissingWithoutCheckpoints_isDetectedByItsIndex() throws IOException {
+  void lastSegmentMissingWithoutCheckpoints_isDetectedFromItsIndexFile() throws IOException {
     simulateCrash();
     Files.delete(archive.resolve(OffsetCheckpoint.HIGH_WATERMARK));
     delete(556, 598, List.of(SegmentNames.LOG));
@@ -79,7 +80,7 @@ class ArchiveMissingSegmentsTest {
   }
 
   @Test
-  void staleHighWatermarkOfTheEmbeddedSource_isIgnored() throws IOException {
+  void staleHighWatermarkCheckpointOfEmbeddedSource_isIgnored() throws IOException {
     simulateCrash();
     checkpoint(OffsetCheckpoint.HIGH_WATERMARK, 9_000);
     Files.createFile(archive.resolve(TopicsFile.FILE_NAME));
@@ -88,7 +89,8 @@ class ArchiveMissingSegmentsTest {
   }
 
   @Test
-  void partialBatchBelowTheHighWatermark_doesNotShortenTheLog() throws IOException {
+  void partialBatchBelowHighWatermark_isReportedAsCorruptWithoutLoweringLogEnd()
+      throws IOException {
     simulateCrash();
     Path last = SegmentNames.path(partition, 556, SegmentNames.LOG);
     Files.write(last, Arrays.copyOf(Files.readAllBytes(last), 70));
@@ -100,7 +102,7 @@ class ArchiveMissingSegmentsTest {
   }
 
   @Test
-  void crashDuringRetentionWithALaggingHighWatermark_isComplete() throws IOException {
+  void brokerCrashedDuringRetention_noSegmentIsReportedMissing() throws IOException {
     simulateCrash();
     checkpoint(OffsetCheckpoint.HIGH_WATERMARK, 300);
     Files.move(
@@ -110,18 +112,18 @@ class ArchiveMissingSegmentsTest {
   }
 
   @Test
-  void tieredSegments_areAbsentButNotDeleted() throws IOException {
+  void segmentsOnlyInTieredStorage_areReportedAsMissingInsteadOfDeleted() throws IOException {
     checkpoint(OffsetCheckpoint.LOG_START_OFFSET, 0);
-    delete(0, 238, SegmentNames.OF_SEGMENT);
+    delete(0, 238, SegmentNames.SEGMENT_SUFFIXES);
 
     assertThat(assertMissing(0, 238)).contains("below offset 238", "remote (tiered) storage");
   }
 
   @Test
-  void retentionAfterTheLastCheckpoint_isComplete() throws IOException {
+  void segmentsDeletedByRetentionAfterLastCheckpoint_areNotReportedMissing() throws IOException {
     simulateCrash();
     checkpoint(OffsetCheckpoint.LOG_START_OFFSET, 10);
-    delete(0, 238, SegmentNames.OF_SEGMENT);
+    delete(0, 238, SegmentNames.SEGMENT_SUFFIXES);
     new LeaderEpochCheckpoint(partition.resolve(LeaderEpochCheckpoint.FILE_NAME))
         .write(List.of(new EpochEntry(0, 238)));
 
@@ -129,8 +131,8 @@ class ArchiveMissingSegmentsTest {
   }
 
   @Test
-  void middleSegmentMissingWithItsIndexes_isReportedUnlessCompacted() throws IOException {
-    delete(73, 156, SegmentNames.OF_SEGMENT);
+  void middleSegmentAndItsIndexesMissing_warnsUnlessRangeWasCompacted() throws IOException {
+    delete(73, 156, SegmentNames.SEGMENT_SUFFIXES);
     assertThat(Archives.load(archive).warnings())
         .singleElement()
         .asString()
@@ -173,9 +175,9 @@ class ArchiveMissingSegmentsTest {
     assertThat(log.bounds(IsolationLevel.READ_UNCOMMITTED)).isEqualTo(new LogBounds(0, 598));
     assertThat(log.damages()).extracting(Damage::range).containsExactly(lost);
     List<OracleRecord> all = Fixtures.records(FIXTURE, ORDERS.toString());
-    List<OracleRecord> left =
+    List<OracleRecord> surviving =
         all.stream().filter(r -> r.offset() < start || r.offset() >= end).toList();
-    new DamageComparison(log, left, List.of(lost))
+    new DamageComparison(log, surviving, List.of(lost))
         .compareAll(Stream.of(0, 100, 300, 570).map(i -> all.get(i).timestampMs()).toList());
     assertThat(source.warnings()).singleElement().asString().contains(ORDERS.toString());
     return source.warnings().get(0);

@@ -43,7 +43,7 @@ class ArchivePartitionCountTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"00000000000000000000.log", "00000000000000000293-0000000001.checkpoint"})
-  void partitionOnAnotherBroker_isCountedFromTheMetadataLog(String file) throws IOException {
+  void partitionOnAnotherBroker_isCountedFromKraftMetadataLog(String file) throws IOException {
     Path logs = brokerWithOneOfTwoPartitions();
     Files.move(logs.resolve(SEGMENT), logs.resolve(METADATA).resolve(file));
 
@@ -54,7 +54,7 @@ class ArchivePartitionCountTest {
   }
 
   @Test
-  void metadata_isMatchedByTopicIdOrElseByName() throws IOException {
+  void partitionCountInMetadataLog_isMatchedByTopicIdOrByNameIfIdIsAbsent() throws IOException {
     Path logs = brokerWithOneOfTwoPartitions();
     Path idFile = logs.resolve("orders-0").resolve(PartitionMetadataFile.FILE_NAME);
 
@@ -66,7 +66,7 @@ class ArchivePartitionCountTest {
   }
 
   @Test
-  void corruptMetadataLog_isOnlyAWarning() throws IOException {
+  void corruptMetadataLog_producesWarningButArchiveLoads() throws IOException {
     Path logs = brokerWithOneOfTwoPartitions();
     Files.writeString(logs.resolve(SEGMENT), "noise".repeat(100));
 

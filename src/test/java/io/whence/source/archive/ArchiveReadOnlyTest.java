@@ -34,7 +34,7 @@ class ArchiveReadOnlyTest {
 
     setPermissions(archive, "r-xr-xr-x", "r--r--r--");
     try {
-      Archives.assertAnswersOf(fixture, Archives.load(options), new Random(1));
+      Archives.assertMatchesFixture(fixture, Archives.load(options), new Random(1));
       Archives.load(options.withSalvage(true));
       assertThat(contents(archive)).isEqualTo(before);
     } finally {
@@ -43,7 +43,7 @@ class ArchiveReadOnlyTest {
   }
 
   @Test
-  void unchangedArchive_cacheIsNotRewritten() throws IOException {
+  void reloadingUnchangedArchive_doesNotRewriteIndexCache() throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     Path cache = directory.resolve("cache");
     ArchiveOptions options = ArchiveOptions.of(List.of(archive)).withCache(cache);
@@ -56,7 +56,7 @@ class ArchiveReadOnlyTest {
   }
 
   @Test
-  void unwritableCache_onlyWarns() throws IOException {
+  void unwritableIndexCache_producesWarningButLookupsSucceed() throws IOException {
     Path archive = Fixtures.unpack("disordered", directory.resolve("archive"));
     Path file = Files.writeString(directory.resolve("file"), "not a directory");
 
@@ -66,7 +66,7 @@ class ArchiveReadOnlyTest {
     assertThat(source.warnings())
         .hasSize(4)
         .allSatisfy(warning -> assertThat(warning).contains("could not be written"));
-    Archives.assertAnswersOf("disordered", source, new Random(1));
+    Archives.assertMatchesFixture("disordered", source, new Random(1));
   }
 
   /** Returns length, modification time and checksum of every file and directory by name. */

@@ -32,7 +32,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Transactions whose state the segments alone do not determine. */
+/**
+ * Tests archived transactions, including those whose state cannot be determined from the segments
+ * alone.
+ */
 class ArchiveTransactionsTest {
   private static final long PRODUCER = 7;
 
@@ -40,7 +43,7 @@ class ArchiveTransactionsTest {
   private Path partition;
 
   @BeforeEach
-  void makePartition() throws IOException {
+  void createPartition() throws IOException {
     new CleanShutdownMarker(archive).write();
     partition = Files.createDirectory(archive.resolve("t-0"));
   }
@@ -58,7 +61,8 @@ class ArchiveTransactionsTest {
   }
 
   @Test
-  void transactionOpenBeforeFirstSegment_abortedAfterSnapshot_isStable() throws IOException {
+  void transactionOpenBeforeFirstSegmentAndAbortedLater_doesNotHoldBackLastStableOffset()
+      throws IOException {
     write(
         5,
         batch(5).producer(PRODUCER, 0).transactional().record(100).build(),
@@ -88,7 +92,7 @@ class ArchiveTransactionsTest {
   }
 
   @Test
-  void transactionOpenWithinSegments_snapshotDoesNotChangeLastStableOffset() throws IOException {
+  void transactionBeginningInExistingSegment_lastStableOffsetIsItsFirstOffset() throws IOException {
     write(
         0,
         batch(0).record(100).build(),
@@ -99,7 +103,7 @@ class ArchiveTransactionsTest {
   }
 
   @Test
-  void corruptMarker_failsReadCommittedLookupsThatDependOnIt() throws IOException {
+  void corruptTransactionMarker_failsReadCommittedLookupsThatDependOnIt() throws IOException {
     byte[] marker = abort(2, PRODUCER, 0, 900);
     marker[marker.length - 1] ^= 1;
     write(
@@ -121,7 +125,7 @@ class ArchiveTransactionsTest {
   }
 
   @Test
-  void transactionOutcome_comesFromProducersNextMarker() throws IOException {
+  void transactionOutcome_isDeterminedByNextMarkerOfSameProducer() throws IOException {
     write(
         0,
         batch(0).producer(PRODUCER, 0).transactional().record(100).build(),
@@ -164,19 +168,19 @@ class ArchiveTransactionsTest {
   private static List<String> outcomes(LogSnapshot log, long fromOffset) {
     List<String> outcomes = new ArrayList<>();
     BlockCursor blocks = log.blocks(IsolationLevel.READ_UNCOMMITTED, Cancellation.NONE);
-    boolean more = blocks.moveToOffset(fromOffset);
-    while (more) {
+    boolean hasBlock = blocks.moveToOffset(fromOffset);
+    while (hasBlock) {
       blocks.readRecords(
           (batch, record) ->
               record.offset() < fromOffset
                   || outcomes.add(record.offset() + " " + log.transactionOutcome(batch)));
-      more = blocks.moveToNext();
+      hasBlock = blocks.moveToNext();
     }
     return outcomes;
   }
 
   @Test
-  void corruptMarker_doesNotAffectOtherProducers() throws IOException {
+  void corruptTransactionMarker_doesNotAffectTransactionsOfOtherProducers() throws IOException {
     byte[] marker = commit(3, 8, 0, 900);
     marker[marker.length - 1] ^= 1;
     write(
@@ -227,7 +231,10 @@ class ArchiveTransactionsTest {
     Files.write(partition.resolve("%020d.log".formatted(baseOffset)), log.toByteArray());
   }
 
-  /** Writes a producer snapshot with one producer; first offset -1 for no open transaction. */
+  /**
+   * Writes a producer state snapshot with one producer. A first offset of -1 means that it has no
+   * open transaction.
+   */
   private Path snapshot(long offset, long producerId, long firstOffset) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(56);
     bytes.putShort((short) 1).putInt(0).putInt(1);

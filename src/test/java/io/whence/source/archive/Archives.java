@@ -57,14 +57,14 @@ final class Archives {
    *
    * @return the number of comparisons
    */
-  static int assertAnswersOf(String fixture, ArchiveSource source, Random random) {
+  static int assertMatchesFixture(String fixture, ArchiveSource source, Random random) {
     int compared = 0;
     Fixture expected = Fixtures.load(fixture);
     for (Partition partition : expected.partitions()) {
       LogComparison comparison = comparison(source, fixture, partition);
       comparison.bounds(partition);
-      compared += comparison.named();
-      compared += comparison.recorded(partition.queries());
+      compared += comparison.compareNamedPositions();
+      compared += comparison.compareRecordedQueries(partition.queries());
       compared += comparison.random(random, 5);
     }
     return compared;

@@ -33,14 +33,14 @@ import java.util.function.Supplier;
  * could change it, and {@code DAMAGED_LOG} otherwise:
  *
  * <pre>
- * lookup          result                    fails if something is lost in
- * at_or_after     offset h; nothing         [log start, h); [log start, end)
- * at_or_before    offset h; nothing         (h, end); [log start, end)
+ * lookup          result                    fails if a record is lost in
+ * at_or_after     offset h; no match        [log start, h); [log start, end)
+ * at_or_before    offset h; no match        (h, end); [log start, end)
  * all_after       boundary b                [b, end)
  * max_timestamp   any                       [log start, end)
  * window          any                       [log start, end)
- * offset o        offset h; nothing         [o, h); [o, end)
- * earliest        log start                 never; without a record if [log start, h) is
+ * offset o        offset h; no match        [o, h); [o, end)
+ * earliest        log start                 never; a loss before h only omits the record
  * latest          end                       never
  * </pre>
  */
@@ -56,20 +56,18 @@ final class DamageComparison {
   private int succeeded;
   private int failed;
 
-  DamageComparison(LogSnapshot log, List<OracleRecord> left, List<OffsetRange> lost) {
+  DamageComparison(LogSnapshot log, List<OracleRecord> surviving, List<OffsetRange> lost) {
     this.log = log;
     this.lost = lost;
     this.start = log.logStartOffset();
     this.end = log.highWatermark();
-    this.oracle = new BruteForce(left, start, end, end);
+    this.oracle = new BruteForce(surviving, start, end, end);
   }
 
-  /** Returns the number of lookups that succeeded. */
   int succeeded() {
     return succeeded;
   }
 
-  /** Returns the number of lookups that failed. */
   int failed() {
     return failed;
   }
@@ -78,11 +76,11 @@ final class DamageComparison {
     assertThat(
             log.damages().stream().map(Damage::range).filter(DamageComparison::isNonEmpty).toList())
         .isEqualTo(lost);
-    named();
+    compareNamedPositions();
     for (long target : targets) {
-      position(new AtOrAfter(target));
-      position(new AtOrBefore(target));
-      position(new AllAfter(target));
+      comparePosition(new AtOrAfter(target));
+      comparePosition(new AtOrBefore(target));
+      comparePosition(new AllAfter(target));
       TimeWindow window = new TimeWindow(target, Math.max(target, target + 5_000));
       expect(
           "" + window,
@@ -98,8 +96,8 @@ final class DamageComparison {
     }
   }
 
-  private void named() {
-    position(new MaxTimestamp());
+  private void compareNamedPositions() {
+    comparePosition(new MaxTimestamp());
     Resolution earliest = RESOLVER.resolve(log, new Earliest(), ISOLATION, Cancellation.NONE);
     Resolution expected = oracle.resolve(new Earliest(), ISOLATION);
     assertThat(earliest.offset()).isEqualTo(start);
@@ -112,7 +110,7 @@ final class DamageComparison {
         .isEqualTo(end);
   }
 
-  private void position(Position position) {
+  private void comparePosition(Position position) {
     Batches.requireConsistent(log, position, ISOLATION);
     Resolution expected = oracle.resolve(position, ISOLATION);
     boolean found = expected.outcome() == Outcome.FOUND;

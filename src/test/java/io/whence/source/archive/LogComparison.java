@@ -32,20 +32,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asserts that a log and its oracle give the same results. Not thread-safe.
  *
- * @param what identifies the log in assertion messages
+ * @param label identifies the log in assertion messages
  */
-record LogComparison(String what, LogSnapshot log, BruteForce oracle) {
+record LogComparison(String label, LogSnapshot log, BruteForce oracle) {
   private static final LogResolver RESOLVER = new LogResolver();
 
-  /** Compares the bounds with what a broker serves. */
+  /** Compares the log's bounds with those that a broker reported for the fixture. */
   void bounds(Partition partition) {
-    assertThat(log.logStartOffset()).as(what).isEqualTo(partition.logStartOffset());
-    assertThat(log.highWatermark()).as(what).isEqualTo(partition.highWatermark());
-    assertThat(log.lastStableOffset()).as(what).isEqualTo(partition.lastStableOffset());
+    assertThat(log.logStartOffset()).as(label).isEqualTo(partition.logStartOffset());
+    assertThat(log.highWatermark()).as(label).isEqualTo(partition.highWatermark());
+    assertThat(log.lastStableOffset()).as(label).isEqualTo(partition.lastStableOffset());
   }
 
   /** Compares the symbolic positions and returns the number of comparisons. */
-  int named() {
+  int compareNamedPositions() {
     for (IsolationLevel isolation : IsolationLevel.values()) {
       position(new Earliest(), isolation);
       position(new Latest(), isolation);
@@ -55,29 +55,29 @@ record LogComparison(String what, LogSnapshot log, BruteForce oracle) {
   }
 
   /** Compares timestamp lookups with the recorded results and with the oracle. */
-  int recorded(List<Query> queries) {
+  int compareRecordedQueries(List<Query> queries) {
     for (Query query : queries) {
       for (IsolationLevel isolation : IsolationLevel.values()) {
-        recorded(query, isolation);
+        compareRecordedQueries(query, isolation);
       }
     }
     return queries.size() * IsolationLevel.values().length;
   }
 
-  private void recorded(Query query, IsolationLevel isolation) {
+  private void compareRecordedQueries(Query query, IsolationLevel isolation) {
     Answer expected = query.answers().get(isolation);
     long target = query.timestampMs();
-    String as = what + " " + isolation + " " + query;
+    String description = label + " " + isolation + " " + query;
     assertThat(stamp(position(new AtOrAfter(target), isolation)))
-        .as(as)
+        .as(description)
         .isEqualTo(expected.firstAtOrAfter());
     assertThat(stamp(position(new AtOrBefore(target), isolation)))
-        .as(as)
+        .as(description)
         .isEqualTo(expected.lastAtOrBefore());
     Resolution allAfter = position(new AllAfter(target), isolation);
-    assertThat(allAfter.boundaryOffset()).as(as).isEqualTo(expected.suffixSafeOffset());
+    assertThat(allAfter.boundaryOffset()).as(description).isEqualTo(expected.suffixSafeOffset());
     if (allAfter.outcome() == Outcome.FOUND) {
-      assertThat(allAfter.offset()).as(as).isEqualTo(expected.suffixSafeOffset());
+      assertThat(allAfter.offset()).as(description).isEqualTo(expected.suffixSafeOffset());
     }
   }
 
@@ -101,26 +101,26 @@ record LogComparison(String what, LogSnapshot log, BruteForce oracle) {
   private static long target(List<OracleRecord> records, Random random) {
     int kind = random.nextInt(12);
     if (records.isEmpty() || kind == 0) {
-      long[] odd = {0, 1, -1, -2, Long.MIN_VALUE, Long.MAX_VALUE, 1_700_000_000_000L};
-      return odd[random.nextInt(odd.length)];
+      long[] edgeCases = {0, 1, -1, -2, Long.MIN_VALUE, Long.MAX_VALUE, 1_700_000_000_000L};
+      return edgeCases[random.nextInt(edgeCases.length)];
     }
     long near = records.get(random.nextInt(records.size())).timestampMs();
     return kind < 9 ? near + random.nextInt(3) - 1 : near + random.nextInt(200_001) - 100_000;
   }
 
   Resolution position(Position position, IsolationLevel isolation) {
-    Resolution answer = RESOLVER.resolve(log, position, isolation, Cancellation.NONE);
-    assertThat(BruteForce.comparable(answer))
-        .as("%s %s %s", what, position, isolation)
+    Resolution result = RESOLVER.resolve(log, position, isolation, Cancellation.NONE);
+    assertThat(BruteForce.comparable(result))
+        .as("%s %s %s", label, position, isolation)
         .isEqualTo(oracle.resolve(position, isolation));
-    return answer;
+    return result;
   }
 
   void window(TimeWindow window, IsolationLevel isolation) {
     assertThat(
             BruteForce.comparable(
                 RESOLVER.resolveWindow(log, window, isolation, Cancellation.NONE)))
-        .as("%s %s %s", what, window, isolation)
+        .as("%s %s %s", label, window, isolation)
         .isEqualTo(oracle.resolveWindow(window, isolation));
   }
 
@@ -137,7 +137,7 @@ record LogComparison(String what, LogSnapshot log, BruteForce oracle) {
         assertThat(
                 BruteForce.comparable(
                     RESOLVER.resolveOffset(log, offset, isolation, Cancellation.NONE)))
-            .as("%s offset %s %s", what, offset, isolation)
+            .as("%s offset %s %s", label, offset, isolation)
             .isEqualTo(expected(offset, visible, next, isolation));
         compared++;
       }
@@ -145,7 +145,10 @@ record LogComparison(String what, LogSnapshot log, BruteForce oracle) {
     return compared;
   }
 
-  /** Replaces the oracle here, which would scan all records for every offset. */
+  /**
+   * Computes the expected result directly, because the oracle would scan all records for every
+   * offset.
+   */
   private OffsetResolution expected(
       long offset, List<OracleRecord> visible, int next, IsolationLevel isolation) {
     boolean startCut = offset < log.logStartOffset();
@@ -164,10 +167,10 @@ record LogComparison(String what, LogSnapshot log, BruteForce oracle) {
         Origin.LOG_SCAN);
   }
 
-  private static @Nullable Stamp stamp(Resolution answer) {
-    return answer.record() == null
+  private static @Nullable Stamp stamp(Resolution result) {
+    return result.record() == null
         ? null
         : new Stamp(
-            answer.offset(), answer.record().timestampMs(), answer.record().partitionLeaderEpoch());
+            result.offset(), result.record().timestampMs(), result.record().partitionLeaderEpoch());
   }
 }

@@ -49,17 +49,17 @@ final class SurvivingRecords {
   }
 
   private void readSegment(Path file) throws IOException {
-    reach(Long.parseLong(file.getFileName().toString().replace(".log", "")));
+    advanceTo(Long.parseLong(file.getFileName().toString().replace(".log", "")));
     byte[] bytes = Files.readAllBytes(file);
-    int at = 0;
-    while (at + DefaultRecordBatch.RECORD_BATCH_OVERHEAD <= bytes.length) {
-      at += readBatch(bytes, at);
+    int position = 0;
+    while (position + DefaultRecordBatch.RECORD_BATCH_OVERHEAD <= bytes.length) {
+      position += readBatch(bytes, position);
     }
   }
 
-  /** Returns the number of bytes to advance. */
-  private int readBatch(byte[] bytes, int at) {
-    ByteBuffer buffer = ByteBuffer.wrap(bytes, at, bytes.length - at).slice();
+  /** Reads the batch at a position if it is valid, and returns the number of bytes to advance. */
+  private int readBatch(byte[] bytes, int position) {
+    ByteBuffer buffer = ByteBuffer.wrap(bytes, position, bytes.length - position).slice();
     long size = buffer.getInt(8) + 12L;
     if (buffer.get(16) != 2
         || size < DefaultRecordBatch.RECORD_BATCH_OVERHEAD
@@ -71,7 +71,7 @@ final class SurvivingRecords {
     if (!batch.isValid() || batch.baseOffset() < nextOffset) {
       return 1;
     }
-    reach(batch.baseOffset());
+    advanceTo(batch.baseOffset());
     batch.forEach(
         record ->
             records.add(
@@ -84,7 +84,7 @@ final class SurvivingRecords {
     return (int) size;
   }
 
-  private void reach(long offset) {
+  private void advanceTo(long offset) {
     if (offset > nextOffset) {
       lost.add(new OffsetRange(nextOffset, offset));
     }

@@ -21,8 +21,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Collectors;
 
 /**
- * Appends and trims from several threads until it is killed, and prints each acknowledged
- * operation.
+ * A child process for crash tests. It appends and trims from several threads until it is killed,
+ * and prints each acknowledged operation.
  */
 final class AppendingServer {
   static final List<TopicPartition> PARTITIONS =
@@ -116,13 +116,13 @@ final class AppendingServer {
     long start = source.snapshot(partition).logStartOffset();
     long end = source.snapshot(partition).highWatermark();
     if (end > start) {
-      long to = source.trim(partition, start + random.nextLong(end - start) / 2);
-      print("trimmed", partition, String.valueOf(to));
+      long newLogStart = source.trim(partition, start + random.nextLong(end - start) / 2);
+      print("trimmed", partition, String.valueOf(newLogStart));
     }
   }
 
-  private static void print(String what, TopicPartition partition, String details) {
+  private static void print(String operation, TopicPartition partition, String details) {
     System.out.print(
-        what + " " + partition.topic() + " " + partition.partition() + " " + details + "\n");
+        operation + " " + partition.topic() + " " + partition.partition() + " " + details + "\n");
   }
 }

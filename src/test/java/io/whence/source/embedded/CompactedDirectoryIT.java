@@ -31,11 +31,11 @@ import org.junit.jupiter.api.io.TempDir;
 class CompactedDirectoryIT {
   private static final String NAME = "__consumer_offsets";
   private static final int BATCHES = 150;
-  private static final int KEPT = 6;
+  private static final int RETAIN_EVERY = 6;
 
   private final DataDir dir = new DataDir();
   private final Random random = new Random(3);
-  @TempDir private Path given;
+  @TempDir private Path tempDirectory;
 
   @AfterEach
   void stop() {
@@ -43,28 +43,28 @@ class CompactedDirectoryIT {
   }
 
   @Test
-  void compactedLogs_areReadByKafka() throws IOException {
+  void compactedLogs_areReadableByKafkaClassesAndDumpLogTool() throws IOException {
     CompressionCodec[] codecs = CompressionCodec.values();
     Map<String, String> config = new HashMap<>(DataDir.ANY_TIME);
     config.putAll(Map.of("segment.bytes", "4000", "index.interval.bytes", "300"));
-    try (EmbeddedSource source = dir.open(given)) {
+    try (EmbeddedSource source = dir.open(tempDirectory)) {
       InternalTopic topic = source.createInternalTopic(NAME, codecs.length, config);
       for (CompressionCodec codec : codecs) {
         write(topic, codec);
         int before = topic.snapshot(codec.ordinal()).segments().size();
         long removed =
-            topic.compact(codec.ordinal(), (batch, record) -> record.offset() % KEPT == 0);
+            topic.compact(codec.ordinal(), (batch, record) -> record.offset() % RETAIN_EVERY == 0);
         assertThat(removed).isPositive();
         topic.compact(codec.ordinal(), (batch, record) -> true);
         assertThat(topic.snapshot(codec.ordinal()).segments().size()).isLessThan(before);
       }
     }
-    try (EmbeddedSource source = dir.open(given)) {
+    try (EmbeddedSource source = dir.open(tempDirectory)) {
       for (CompressionCodec codec : codecs) {
         assertSameRecords(source, new TopicPartition(NAME, codec.ordinal()));
       }
     }
-    for (Path partition : list(given, "-[0-9]+")) {
+    for (Path partition : list(tempDirectory, "-[0-9]+")) {
       dump(partition);
     }
   }
@@ -88,9 +88,10 @@ class CompactedDirectoryIT {
   }
 
   private void assertSameRecords(EmbeddedSource source, TopicPartition partition) {
-    List<OracleRecord> byKafka = KafkaRecords.read(given.resolve(partition.toString()));
-    assertThat(byKafka).hasSizeGreaterThan(BATCHES / KEPT);
-    ExactResults.assertExact(source.snapshot(partition), byKafka, random);
+    List<OracleRecord> kafkaRecords =
+        KafkaRecords.read(tempDirectory.resolve(partition.toString()));
+    assertThat(kafkaRecords).hasSizeGreaterThan(BATCHES / RETAIN_EVERY);
+    ExactResults.assertExact(source.snapshot(partition), kafkaRecords, random);
   }
 
   private static void dump(Path partition) throws IOException {

@@ -19,17 +19,20 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Opens hand-built directories as a crash would leave them during topic creation or deletion. */
+/**
+ * Opens data directories that were constructed to look like the result of a crash during topic
+ * creation or deletion.
+ */
 class EmbeddedCrashTest {
   private static final TopicPartition T0 = new TopicPartition("t", 0);
 
   private final DataDir dir = new DataDir();
-  @TempDir private Path given;
+  @TempDir private Path tempDirectory;
   private Path path;
 
   @BeforeEach
-  void place() {
-    path = given.resolve("data");
+  void setDataPath() {
+    path = tempDirectory.resolve("data");
   }
 
   @AfterEach
@@ -40,18 +43,19 @@ class EmbeddedCrashTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"", "partition.metadata.tmp", "partition.metadata", "leader-epoch-checkpoint"})
-  void create_crashBeforeTheTopicsFile_leavesNoTopicAndNoDirectory(String last) throws IOException {
+  void createTopic_crashBeforeTopicsFileIsWritten_leavesNoTopicOrDirectory(String lastWrittenFile)
+      throws IOException {
     try (EmbeddedSource source = dir.open(path)) {
       source.createTopic("t", 2, Map.of());
     }
-    Path unfinished = given.resolve("unfinished");
+    Path unfinished = tempDirectory.resolve("unfinished");
     Directories.copy(path.resolve("t-0"), unfinished);
     dir.open(path).close();
     try (EmbeddedSource source = dir.open(path)) {
       source.deleteTopic("t", Optional.empty());
     }
     Directories.copy(unfinished, path.resolve("t-0"));
-    keepUpTo(path.resolve("t-0"), last);
+    keepFilesUpTo(path.resolve("t-0"), lastWrittenFile);
 
     try (EmbeddedSource source = dir.open(path)) {
       assertThat(source.topics()).isEmpty();
@@ -66,46 +70,47 @@ class EmbeddedCrashTest {
     }
   }
 
-  private static void keepUpTo(Path directory, String last) throws IOException {
+  private static void keepFilesUpTo(Path directory, String lastWrittenFile) throws IOException {
     List<String> order = List.of("partition.metadata", "leader-epoch-checkpoint");
     try (var files = Files.list(directory)) {
       for (Path file : files.toList()) {
         String name = file.getFileName().toString();
         boolean isLog = name.endsWith(".log");
-        boolean isKept = order.contains(name) && order.indexOf(name) <= order.indexOf(last);
-        if (!(isLog && last.equals("leader-epoch-checkpoint")) && !isKept) {
+        boolean isKept =
+            order.contains(name) && order.indexOf(name) <= order.indexOf(lastWrittenFile);
+        if (!(isLog && lastWrittenFile.equals("leader-epoch-checkpoint")) && !isKept) {
           Files.delete(file);
         }
       }
     }
-    if (last.endsWith(".tmp")) {
-      Files.writeString(directory.resolve(last), "half");
+    if (lastWrittenFile.endsWith(".tmp")) {
+      Files.writeString(directory.resolve(lastWrittenFile), "half");
     }
   }
 
   @Test
-  void create_crashAfterTopicsFileIsWritten_keepsTheTopic() throws IOException {
+  void createTopic_crashAfterTopicsFileIsWritten_keepsTheTopic() throws IOException {
     try (EmbeddedSource source = dir.open(path)) {
       source.createTopic("t", 2, Map.of());
-      Directories.copy(path, given.resolve("killed"));
+      Directories.copy(path, tempDirectory.resolve("killed"));
     }
-    try (EmbeddedSource source = dir.open(given.resolve("killed"))) {
+    try (EmbeddedSource source = dir.open(tempDirectory.resolve("killed"))) {
       assertThat(source.topics()).extracting(TopicInfo::partitionCount).containsExactly(2);
     }
   }
 
   @Test
-  void delete_crashAfterMarkingTopic_isFinishedOnRestart() throws IOException {
-    String deleting = markDeleted();
-    Files.writeString(path.resolve("whence-topics"), deleting);
+  void deleteTopic_crashAfterMarkingTopicDeleted_deletionCompletesOnRestart() throws IOException {
+    String topicsFile = markDeleted();
+    Files.writeString(path.resolve("whence-topics"), topicsFile);
 
     assertDeletedAndRecreatable();
   }
 
   @Test
-  void delete_crashWhileRemovingDirectory_isFinishedOnRestart() throws IOException {
-    String deleting = markDeleted();
-    Files.writeString(path.resolve("whence-topics"), deleting);
+  void deleteTopic_crashWhileRemovingDirectories_deletionCompletesOnRestart() throws IOException {
+    String topicsFile = markDeleted();
+    Files.writeString(path.resolve("whence-topics"), topicsFile);
     Directories.delete(path.resolve("t-1"));
     try (var files = Files.list(path.resolve("t-0"))) {
       for (Path file : files.toList()) {
@@ -118,16 +123,20 @@ class EmbeddedCrashTest {
   }
 
   @Test
-  void delete_crashBeforeRemovingMark_isFinishedOnRestart() throws IOException {
-    String deleting = markDeleted();
-    Files.writeString(path.resolve("whence-topics"), deleting);
+  void deleteTopic_crashBeforeRemovingDeletionMarker_deletionCompletesOnRestart()
+      throws IOException {
+    String topicsFile = markDeleted();
+    Files.writeString(path.resolve("whence-topics"), topicsFile);
     Directories.delete(path.resolve("t-0"));
     Directories.delete(path.resolve("t-1"));
 
     assertDeletedAndRecreatable();
   }
 
-  /** Creates a trimmed two-partition topic. Returns a topics file that marks it as deleted. */
+  /**
+   * Creates a two-partition topic and trims it. Returns the contents of a topics file that marks
+   * the topic as deleted.
+   */
   private String markDeleted() throws IOException {
     try (EmbeddedSource source = dir.open(path)) {
       source.createTopic("t", 2, Map.of());

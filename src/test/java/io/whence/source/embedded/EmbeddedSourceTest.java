@@ -34,7 +34,7 @@ class EmbeddedSourceTest {
   private static final TopicPartition T0 = new TopicPartition("t", 0);
 
   private final DataDir dir = new DataDir();
-  @TempDir private Path given;
+  @TempDir private Path tempDirectory;
 
   @AfterEach
   void stop() {
@@ -42,8 +42,8 @@ class EmbeddedSourceTest {
   }
 
   @Test
-  void topic_createdAndWritten_survivesReopen() throws IOException {
-    Path path = given.resolve("a").resolve("b");
+  void createdTopicAndItsRecords_surviveReopen() throws IOException {
+    Path path = tempDirectory.resolve("a").resolve("b");
     TopicInfo created;
     try (EmbeddedSource source = dir.open(path)) {
       created = source.createTopic("t", 3, Map.of("segment.bytes", "2048"));
@@ -63,21 +63,21 @@ class EmbeddedSourceTest {
   }
 
   @Test
-  void topic_recreatedAfterTrimAndCheckpoint_hasNewIdAndNoOldState() throws IOException {
-    try (EmbeddedSource source = dir.open(given)) {
-      TopicId old = source.createTopic("t", 1, Map.of()).id();
+  void topicDeletedAndRecreated_hasNewIdAndNoOffsetsOfOldTopic() throws IOException {
+    try (EmbeddedSource source = dir.open(tempDirectory)) {
+      TopicId oldId = source.createTopic("t", 1, Map.of()).id();
       DataDir.append(source, "t", 0, 1, 2, 3);
       source.trim(T0, 2);
     }
     // Closing also checkpointed the old topic's recovery point.
-    try (EmbeddedSource source = dir.open(given)) {
+    try (EmbeddedSource source = dir.open(tempDirectory)) {
       var before = source.snapshot(T0);
-      TopicId old = source.topic("t").id();
-      assertThat(source.deleteTopic("t", Optional.of(old)).id()).isEqualTo(old);
-      assertThat(given.resolve("t-0")).doesNotExist();
+      TopicId oldId = source.topic("t").id();
+      assertThat(source.deleteTopic("t", Optional.of(oldId)).id()).isEqualTo(oldId);
+      assertThat(tempDirectory.resolve("t-0")).doesNotExist();
       assertFails(ErrorReason.UNKNOWN_TOPIC, () -> source.snapshot(T0));
-      TopicInfo fresh = source.createTopic("t", 1, Map.of());
-      assertThat(fresh.id()).isNotEqualTo(old);
+      TopicInfo recreated = source.createTopic("t", 1, Map.of());
+      assertThat(recreated.id()).isNotEqualTo(oldId);
       assertEmpty(source);
       DataDir.append(source, "t", 0, 500, 600, 700);
       // A reader of the old topic must not be given records of the new one.
@@ -95,7 +95,7 @@ class EmbeddedSourceTest {
           List.of(OracleRecord.data(0, 1), OracleRecord.data(1, 2), OracleRecord.data(2, 3)),
           new Random(1));
     }
-    try (EmbeddedSource source = dir.open(given)) {
+    try (EmbeddedSource source = dir.open(tempDirectory)) {
       assertThat(source.snapshot(T0).logStartOffset()).isZero();
       assertThat(source.snapshot(T0).highWatermark()).isEqualTo(3);
       assertThat(source.snapshot(T0).damages()).isEmpty();
@@ -103,8 +103,8 @@ class EmbeddedSourceTest {
   }
 
   @Test
-  void createTopic_alreadyExists_isRejectedWithTopicId() throws IOException {
-    try (EmbeddedSource source = dir.open(given)) {
+  void createTopic_alreadyExists_failsWithTopicExistsAndReportsItsId() throws IOException {
+    try (EmbeddedSource source = dir.open(tempDirectory)) {
       TopicInfo created = source.createTopic("t", 1, Map.of());
       WhenceException failure =
           assertFails(ErrorReason.TOPIC_EXISTS, () -> source.createTopic("t", 2, Map.of()));
@@ -116,18 +116,18 @@ class EmbeddedSourceTest {
   @ValueSource(ints = {0, -1, 10_001, Integer.MAX_VALUE})
   void createTopic_invalidPartitionCount_isRejectedWithoutSideEffects(int count)
       throws IOException {
-    try (EmbeddedSource source = dir.open(given)) {
+    try (EmbeddedSource source = dir.open(tempDirectory)) {
       assertFails(ErrorReason.INVALID_ARGUMENT, () -> source.createTopic("t", count, Map.of()));
       source.createTopic("u", 1, Map.of());
     }
-    try (EmbeddedSource source = dir.open(given)) {
+    try (EmbeddedSource source = dir.open(tempDirectory)) {
       assertThat(source.topics()).extracting(TopicInfo::name).containsExactly("u");
     }
   }
 
   @Test
   void createTopic_invalidConfig_isRejected() throws IOException {
-    try (EmbeddedSource source = dir.open(given)) {
+    try (EmbeddedSource source = dir.open(tempDirectory)) {
       assertFails(
           ErrorReason.INVALID_ARGUMENT,
           () -> source.createTopic("t", 1, Map.of("segment.bytes", "many")));
@@ -141,18 +141,18 @@ class EmbeddedSourceTest {
 
   @Test
   void deleteTopic_wrongTopicId_failsWithStaleTopic() throws IOException {
-    try (EmbeddedSource source = dir.open(given)) {
+    try (EmbeddedSource source = dir.open(tempDirectory)) {
       source.createTopic("t", 1, Map.of());
-      TopicId other = new TopicId(new UUID(1, 2));
-      assertFails(ErrorReason.STALE_TOPIC, () -> source.deleteTopic("t", Optional.of(other)));
+      TopicId wrongId = new TopicId(new UUID(1, 2));
+      assertFails(ErrorReason.STALE_TOPIC, () -> source.deleteTopic("t", Optional.of(wrongId)));
       assertThat(source.topics()).hasSize(1);
       assertFails(ErrorReason.UNKNOWN_TOPIC, () -> source.deleteTopic("v", Optional.empty()));
     }
   }
 
   @Test
-  void unknownPartition_errorGivesPartitionCount() throws IOException {
-    try (EmbeddedSource source = dir.open(given)) {
+  void unknownPartition_errorIncludesPartitionCount() throws IOException {
+    try (EmbeddedSource source = dir.open(tempDirectory)) {
       source.createTopic("t", 2, Map.of());
       WhenceException failure =
           assertFails(
@@ -162,13 +162,13 @@ class EmbeddedSourceTest {
   }
 
   @Test
-  void trim_insideBatch_survivesAKill() throws IOException {
-    EmbeddedSource source = dir.open(given);
+  void trimInsideBatch_logStartOffsetSurvivesCrash() throws IOException {
+    EmbeddedSource source = dir.open(tempDirectory);
     source.createTopic("t", 1, Map.of());
     DataDir.append(source, "t", 0, 1, 2, 3);
     assertThat(source.trim(T0, 2)).isEqualTo(2);
-    Path killed = given.resolveSibling(given.getFileName() + "-killed");
-    Directories.copy(given, killed);
+    Path killed = tempDirectory.resolveSibling(tempDirectory.getFileName() + "-killed");
+    Directories.copy(tempDirectory, killed);
     source.close();
     try (EmbeddedSource reopened = dir.open(killed)) {
       assertThat(reopened.snapshot(T0).logStartOffset()).isEqualTo(2);
@@ -179,21 +179,21 @@ class EmbeddedSourceTest {
   }
 
   @Test
-  void open_twice_failsNamingLockAndPath(@TempDir Path logs) throws IOException {
-    try (EmbeddedSource source = dir.open(given)) {
-      assertThatThrownBy(() -> dir.open(given))
+  void open_directoryAlreadyOpen_failsWithPathOfLockFile(@TempDir Path logs) throws IOException {
+    try (EmbeddedSource source = dir.open(tempDirectory)) {
+      assertThatThrownBy(() -> dir.open(tempDirectory))
           .isInstanceOf(IOException.class)
-          .hasMessageContaining(given.resolve(".lock").toString());
-      // The failed second attempt must not have released the first one's lock.
-      KillHarness other =
-          new KillHarness(Opener.class, List.of(given.toString()), logs.resolve("err"));
-      assertThat(other.killAfterLines(2, Duration.ofSeconds(60)).lines())
+          .hasMessageContaining(tempDirectory.resolve(".lock").toString());
+      // The failed attempt must not have released the lock of the open source.
+      KillHarness childProcess =
+          new KillHarness(Opener.class, List.of(tempDirectory.toString()), logs.resolve("err"));
+      assertThat(childProcess.killAfterLines(2, Duration.ofSeconds(60)).lines())
           .singleElement()
           .asString()
-          .contains("another process", given.resolve(".lock").toString());
+          .contains("another process", tempDirectory.resolve(".lock").toString());
       source.createTopic("t", 1, Map.of());
     }
-    try (EmbeddedSource source = dir.open(given)) {
+    try (EmbeddedSource source = dir.open(tempDirectory)) {
       assertThat(source.topics()).hasSize(1);
     }
   }
@@ -212,22 +212,23 @@ class EmbeddedSourceTest {
 
   @Test
   void open_brokerLogDirectory_isRejected() throws IOException {
-    Files.writeString(given.resolve("meta.properties"), "version=1\n");
-    assertThatThrownBy(() -> dir.open(given))
+    Files.writeString(tempDirectory.resolve("meta.properties"), "version=1\n");
+    assertThatThrownBy(() -> dir.open(tempDirectory))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining(given.toString())
+        .hasMessageContaining(tempDirectory.toString())
         .hasMessageContaining("--archive");
-    assertThat(given.resolve(".lock")).doesNotExist();
+    assertThat(tempDirectory.resolve(".lock")).doesNotExist();
   }
 
   @Test
-  void open_unwritableDirectory_errorGivesPath() throws IOException {
-    Path file = Files.writeString(given.resolve("file"), "");
+  void open_unwritableDirectory_errorIncludesPath() throws IOException {
+    Path file = Files.writeString(tempDirectory.resolve("file"), "");
     assertThatThrownBy(() -> dir.open(file))
         .isInstanceOf(IOException.class)
         .hasMessageContaining(file.toString())
         .hasMessageContaining("data directory");
-    Path blocked = Files.createDirectories(given.resolve("dir").resolve(".lock")).getParent();
+    Path blocked =
+        Files.createDirectories(tempDirectory.resolve("dir").resolve(".lock")).getParent();
     assertThatThrownBy(() -> dir.open(blocked))
         .isInstanceOf(IOException.class)
         .hasMessageContaining(blocked + ": must be writable");
@@ -243,26 +244,27 @@ class EmbeddedSourceTest {
         "0\n1\nt AAAAAAAAAAAAAAAAAAAAAA 1 no.such=1\n",
         "0\n1\nt AAAAAAAAAAAAAAAAAAAAAA 1 segment.bytes\n"
       })
-  void open_corruptTopicsFile_errorGivesPathAndLine(String text) throws IOException {
-    Path file = Files.writeString(given.resolve("whence-topics"), text);
+  void open_corruptTopicsFile_errorIncludesPathAndLineNumber(String text) throws IOException {
+    Path file = Files.writeString(tempDirectory.resolve("whence-topics"), text);
     for (int attempt = 0; attempt < 2; attempt++) {
-      assertThatThrownBy(() -> dir.open(given)).hasMessageContaining(file + " at line 3");
+      assertThatThrownBy(() -> dir.open(tempDirectory)).hasMessageContaining(file + " at line 3");
     }
     assertThat(Files.readString(file)).isEqualTo(text);
   }
 
   @Test
-  void open_duplicateTopicInFile_errorGivesSecondLine() throws IOException {
+  void open_duplicateTopicInTopicsFile_errorPointsToDuplicateLine() throws IOException {
     String line = "t AAAAAAAAAAAAAAAAAAAAAA 1 -\n";
-    Path file = Files.writeString(given.resolve("whence-topics"), "0\n2\n" + line + line);
-    assertThatThrownBy(() -> dir.open(given)).hasMessageContaining(file + " at line 4");
+    Path file = Files.writeString(tempDirectory.resolve("whence-topics"), "0\n2\n" + line + line);
+    assertThatThrownBy(() -> dir.open(tempDirectory)).hasMessageContaining(file + " at line 4");
   }
 
   @Test
-  void open_unknownDirectoryWithRecords_isKeptAndBlocksItsTopicName() throws IOException {
-    Path foreign = Files.createDirectories(given.resolve("x-0"));
+  void open_unknownPartitionDirectoryWithRecords_keepsItAndRejectsTopicOfThatName()
+      throws IOException {
+    Path foreign = Files.createDirectories(tempDirectory.resolve("x-0"));
     Path log = Files.write(foreign.resolve("0".repeat(20) + ".log"), new byte[100]);
-    try (EmbeddedSource source = dir.open(given)) {
+    try (EmbeddedSource source = dir.open(tempDirectory)) {
       assertThat(source.warnings()).singleElement().asString().contains(foreign.toString());
       WhenceException failure =
           assertFails(ErrorReason.STORAGE_ERROR, () -> source.createTopic("x", 1, Map.of()));
@@ -274,11 +276,11 @@ class EmbeddedSourceTest {
 
   @Test
   void close_writesCleanShutdownMarkerAndRejectsChanges() throws IOException {
-    EmbeddedSource source = dir.open(given);
+    EmbeddedSource source = dir.open(tempDirectory);
     source.createTopic("t", 1, Map.of());
-    assertThat(given.resolve(".kafka_cleanshutdown")).doesNotExist();
+    assertThat(tempDirectory.resolve(".kafka_cleanshutdown")).doesNotExist();
     source.close();
-    assertThat(given.resolve(".kafka_cleanshutdown")).exists();
+    assertThat(tempDirectory.resolve(".kafka_cleanshutdown")).exists();
     assertFails(ErrorReason.DRAINING, () -> source.createTopic("u", 1, Map.of()));
     assertFails(ErrorReason.DRAINING, () -> source.deleteTopic("t", Optional.empty()));
   }

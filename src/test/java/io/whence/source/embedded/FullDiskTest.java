@@ -30,17 +30,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real write failures, from a full tmpfs and from a file size limit. */
+/** Tests real write failures, caused by a full tmpfs and by a file size limit. */
 class FullDiskTest {
   private static final TopicPartition T0 = new TopicPartition("t", 0);
   private static final int LIMIT_BLOCKS = 512;
 
-  @TempDir private Path given;
+  @TempDir private Path tempDirectory;
 
   @Test
   @Tag(Tags.ROOT)
   void diskFull_rejectsAppendsServesReadsAndRecoversWhenSpaceIsFreed() throws Exception {
-    Path mount = Files.createDirectories(given.resolve("mount"));
+    Path mount = Files.createDirectories(tempDirectory.resolve("mount"));
     try (Tmpfs tmpfs = Tmpfs.mount(mount, 2)) {
       fillAndFree(tmpfs.directory());
     }
@@ -51,11 +51,14 @@ class FullDiskTest {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String child = "ulimit -f " + LIMIT_BLOCKS + " && exec \"$0\" -cp \"$1\" \"$2\" \"$3\"";
     String path = System.getProperty("java.class.path");
-    assertThat(run("sh", "-c", child, java, path, Child.class.getName(), given.toString()))
+    assertThat(run("sh", "-c", child, java, path, Child.class.getName(), tempDirectory.toString()))
         .isZero();
   }
 
-  /** Fills files up to their limit and reads back what was acknowledged. */
+  /**
+   * A child process that appends until it reaches the file size limit, and then verifies the
+   * acknowledged records.
+   */
   static final class Child {
     public static void main(String[] args) throws IOException {
       Path data = Path.of(args[0], "data");
@@ -76,39 +79,39 @@ class FullDiskTest {
   private static void fillAndFree(Path mount) throws IOException {
     List<OracleRecord> records = new ArrayList<>();
     Path filler = Files.write(mount.resolve("filler"), new byte[512 << 10]);
-    Path rest = mount.resolve("rest");
+    Path lastFiller = mount.resolve("rest");
     try (DataDir dir = new DataDir()) {
       try (EmbeddedSource source = dir.open(mount.resolve("data"))) {
         source.createTopic("t", 1, Map.of("segment.bytes", "200000"));
         fill(source, records);
         ExactResults.assertExact(source.snapshot(T0), records, new Random(1));
-        fillDisk(rest);
+        fillDisk(lastFiller);
         assertFull(() -> source.createTopic("u", 3, Map.of()));
         assertThat(source.topics()).extracting(TopicInfo::name).containsExactly("t");
-        // Freeing space must work on a full disk, by using the reserve.
+        // Trimming must work on a full disk, by releasing the reserved disk space.
         assertThat(source.trim(T0, 1)).isEqualTo(1);
         ExactResults.assertExact(source.snapshot(T0), records, new Random(2));
 
-        Files.delete(rest);
+        Files.delete(lastFiller);
         Files.delete(filler);
         append(source, records);
         source.createTopic("u", 3, Map.of());
         fill(source, records);
-        fillDisk(rest);
+        fillDisk(lastFiller);
       } catch (IOException e) {
         // Close cannot write its checkpoints, but acknowledged data is already durable.
         assertThat(e).hasMessageContaining("No space left");
       }
-      Files.delete(rest);
+      Files.delete(lastFiller);
       try (EmbeddedSource source = dir.open(mount.resolve("data"))) {
         ExactResults.assertExact(source.snapshot(T0), records, new Random(3));
         assertThat(source.trim(T0, 100)).isEqualTo(100);
         ExactResults.assertExact(source.snapshot(T0), records, new Random(4));
       }
       try (EmbeddedSource source = dir.open(mount.resolve("data"))) {
-        fillDisk(rest);
+        fillDisk(lastFiller);
         source.deleteTopic("t", Optional.empty());
-        Files.delete(rest);
+        Files.delete(lastFiller);
         assertThat(source.topics()).extracting(TopicInfo::name).containsExactly("u");
       }
     }
@@ -159,7 +162,8 @@ class FullDiskTest {
   }
 
   private static int run(String... command) throws IOException, InterruptedException {
-    // A pipe, because the size limit would also apply to an inherited build log.
+    // Send the output to a pipe, because the file size limit would also apply to an inherited build
+    // log.
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
     process.getInputStream().transferTo(System.out);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class InParallelTest {
   private final ExecutorService executor = Executors.newFixedThreadPool(2);
-  private final Set<Integer> done = ConcurrentHashMap.newKeySet();
+  private final Set<Integer> finishedItems = ConcurrentHashMap.newKeySet();
 
   @AfterEach
   void stop() throws InterruptedException {
@@ -26,17 +26,17 @@ class InParallelTest {
   }
 
   @Test
-  void forEach_oneFails_othersFinishBeforeItThrows() {
+  void forEach_oneTaskFails_throwsOnlyAfterOtherTasksFinish() {
     CountDownLatch failed = new CountDownLatch(1);
     assertThatThrownBy(
             () -> InParallel.forEach(List.of(1, 2, 3), executor, item -> work(item, failed)))
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("broken");
-    assertThat(done).containsExactlyInAnyOrder(2, 3);
+    assertThat(finishedItems).containsExactlyInAnyOrder(2, 3);
   }
 
   @Test
-  void forEach_severalFail_throwsFirstWithOthersSuppressed() {
+  void forEach_severalTasksFail_throwsFirstFailureWithOthersSuppressed() {
     assertThatThrownBy(
             () ->
                 InParallel.forEach(
@@ -51,11 +51,11 @@ class InParallelTest {
   }
 
   @Test
-  void forEach_executorIsShutDown_isRejected() {
+  void forEach_executorIsShutDown_throwsRejectedExecution() {
     executor.shutdown();
-    assertThatThrownBy(() -> InParallel.forEach(List.of(1), executor, done::add))
+    assertThatThrownBy(() -> InParallel.forEach(List.of(1), executor, finishedItems::add))
         .isInstanceOf(RejectedExecutionException.class);
-    assertThat(done).isEmpty();
+    assertThat(finishedItems).isEmpty();
   }
 
   /** Item 1 fails immediately; the others wait for that failure. */
@@ -66,7 +66,7 @@ class InParallelTest {
     }
     try {
       if (failed.await(60, TimeUnit.SECONDS)) {
-        done.add(item);
+        finishedItems.add(item);
       }
     } catch (InterruptedException e) {
       throw new IOException(e);

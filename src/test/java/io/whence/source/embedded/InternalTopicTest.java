@@ -35,7 +35,7 @@ class InternalTopicTest {
           CompressionCodec.NONE);
 
   private final DataDir dir = new DataDir();
-  @TempDir private Path given;
+  @TempDir private Path tempDirectory;
 
   @AfterEach
   void stop() {
@@ -43,8 +43,8 @@ class InternalTopicTest {
   }
 
   @Test
-  void topic_createdAndWritten_survivesReopen() throws IOException {
-    try (EmbeddedSource source = dir.open(given)) {
+  void internalTopicAndItsRecords_surviveReopen() throws IOException {
+    try (EmbeddedSource source = dir.open(tempDirectory)) {
       assertThat(source.internalTopic(NAME)).isEmpty();
       InternalTopic topic = source.createInternalTopic(NAME, 3, Map.of("retention.ms", "-1"));
       assertThat(topic.partitionCount()).isEqualTo(3);
@@ -52,7 +52,7 @@ class InternalTopicTest {
           .isEqualTo(new OffsetRange(0, 1));
       assertConflict(topic);
     }
-    try (EmbeddedSource source = dir.open(given)) {
+    try (EmbeddedSource source = dir.open(tempDirectory)) {
       InternalTopic topic = source.internalTopic(NAME).orElseThrow();
       assertThat(topic.snapshot(2).highWatermark()).isEqualTo(1);
       assertThat(topic.snapshot(1).highWatermark()).isZero();
@@ -70,23 +70,24 @@ class InternalTopicTest {
   }
 
   @Test
-  void create_alreadyExists_returnsExistingTopic() throws IOException {
-    try (EmbeddedSource source = dir.open(given)) {
+  void createInternalTopic_alreadyExists_returnsExistingTopic() throws IOException {
+    try (EmbeddedSource source = dir.open(tempDirectory)) {
       source.createInternalTopic(NAME, 2, Map.of("segment.bytes", "2048"));
       TopicInfo created = source.topic(NAME);
 
-      InternalTopic again = source.createInternalTopic(NAME, 50, Map.of());
+      InternalTopic existing = source.createInternalTopic(NAME, 50, Map.of());
 
-      assertThat(again.partitionCount()).isEqualTo(2);
+      assertThat(existing.partitionCount()).isEqualTo(2);
       assertThat(source.topic(NAME)).isEqualTo(created);
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {NAME, "__transaction_state"})
-  void clientWrite_isRejectedWithAlternative(String name) throws IOException {
+  void clientWriteToInternalTopic_isRejectedWithSuggestedAlternative(String name)
+      throws IOException {
     TopicPartition partition = new TopicPartition(name, 0);
-    try (EmbeddedSource source = dir.open(given)) {
+    try (EmbeddedSource source = dir.open(tempDirectory)) {
       assertRejected(name, () -> source.createTopic(name, 1, Map.of()));
       assertThat(source.topics()).isEmpty();
       source.createInternalTopic(name, 1, Map.of()).append(0, BATCH, 0);
@@ -114,8 +115,8 @@ class InternalTopicTest {
   }
 
   @Test
-  void nonInternalName_isRejected() throws IOException {
-    try (EmbeddedSource source = dir.open(given)) {
+  void internalTopicMethods_rejectNameOfRegularTopic() throws IOException {
+    try (EmbeddedSource source = dir.open(tempDirectory)) {
       assertThatThrownBy(() -> source.internalTopic("t")).hasMessageContaining("'t'");
       assertThatThrownBy(() -> source.createInternalTopic("t", 1, Map.of()))
           .isInstanceOf(IllegalArgumentException.class);
@@ -124,14 +125,14 @@ class InternalTopicTest {
   }
 
   @Test
-  void create_fiftyPartitions_isQuick() throws IOException {
-    try (EmbeddedSource source = dir.open(given)) {
+  void createInternalTopic_fiftyPartitions_finishesWithin20Seconds() throws IOException {
+    try (EmbeddedSource source = dir.open(tempDirectory)) {
       long start = System.nanoTime();
       source.createInternalTopic(NAME, 50, Map.of());
-      Duration took = Duration.ofNanos(System.nanoTime() - start);
+      Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
 
-      System.out.println("50 partitions made in " + took.toMillis() + " ms");
-      assertThat(took).isLessThan(Duration.ofSeconds(20));
+      System.out.println("50 partitions made in " + elapsed.toMillis() + " ms");
+      assertThat(elapsed).isLessThan(Duration.ofSeconds(20));
     }
   }
 }

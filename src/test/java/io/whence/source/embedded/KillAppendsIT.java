@@ -32,12 +32,15 @@ class KillAppendsIT {
   private static final int ROUNDS = Integer.getInteger("whence.kill.rounds", 20);
   private static final int ROUNDS_PER_DIRECTORY = 10;
 
-  /** With only a time limit, a slow machine would kill the server before it did any work. */
+  /**
+   * The server is killed after a random number of output lines, up to this limit. With only a time
+   * limit, a slow machine would kill it before it did any work.
+   */
   private static final int MAX_LINES = 80;
 
   private static final long MAX_NANOS = Duration.ofMillis(100).toNanos();
 
-  @TempDir private Path given;
+  @TempDir private Path tempDirectory;
 
   /** The acknowledged contents of a partition. */
   private static final class Acknowledged {
@@ -54,16 +57,16 @@ class KillAppendsIT {
     long appends = 0;
     long trims = 0;
     for (int round = 0; round < ROUNDS; round++) {
-      Path data = given.resolve("data-" + round / ROUNDS_PER_DIRECTORY);
+      Path data = tempDirectory.resolve("data-" + round / ROUNDS_PER_DIRECTORY);
       if (round % ROUNDS_PER_DIRECTORY == 0) {
         acknowledged.clear();
-        Directories.delete(given.resolve("data-" + (round / ROUNDS_PER_DIRECTORY - 1)));
+        Directories.delete(tempDirectory.resolve("data-" + (round / ROUNDS_PER_DIRECTORY - 1)));
       }
       KillHarness child =
           new KillHarness(
               AppendingServer.class,
               List.of(data.toString(), String.valueOf(random.nextLong())),
-              given.resolve("errors"));
+              tempDirectory.resolve("errors"));
       KillHarness.Round killed =
           child.killAfterLines(
               1 + random.nextInt(MAX_LINES), Duration.ofNanos(random.nextLong(MAX_NANOS)));
@@ -80,31 +83,37 @@ class KillAppendsIT {
     assertThat(appends).isPositive();
   }
 
-  /** Reads {@code appended <topic> <partition> <start> <times>} or {@code trimmed <...> <to>}. */
+  /**
+   * Parses a line of the server's output: {@code appended <topic> <partition> <startOffset>
+   * <timestamps>} or {@code trimmed <topic> <partition> <logStartOffset>}.
+   */
   private static void recordAcknowledgement(
       String line, Map<TopicPartition, Acknowledged> acknowledged) {
     List<String> words = List.of(line.split(" "));
     if (words.size() < 4) {
-      return; // "ready"
+      return; // The "ready" line.
     }
     TopicPartition partition = new TopicPartition(words.get(1), Integer.parseInt(words.get(2)));
-    Acknowledged known = acknowledged.computeIfAbsent(partition, p -> new Acknowledged());
+    Acknowledged expected = acknowledged.computeIfAbsent(partition, p -> new Acknowledged());
     long offset = Long.parseLong(words.get(3));
     if (words.get(0).equals("trimmed")) {
-      known.trimmedTo = Math.max(known.trimmedTo, offset);
+      expected.trimmedTo = Math.max(expected.trimmedTo, offset);
       return;
     }
     for (String timestamp : words.get(4).split(",")) {
-      Long other = known.timestamps.put(offset, Long.parseLong(timestamp));
-      assertThat(other).as("offset %s assigned twice", offset).isNull();
+      Long previous = expected.timestamps.put(offset, Long.parseLong(timestamp));
+      assertThat(previous).as("offset %s assigned twice", offset).isNull();
       offset++;
     }
   }
 
-  /** Opens a copy, so that the next child process recovers the directory as the kill left it. */
+  /**
+   * Verifies a copy of the directory, so that the next child process still has to recover the
+   * original from the kill.
+   */
   private void check(Path data, Map<TopicPartition, Acknowledged> acknowledged, Random random)
       throws IOException {
-    Path copy = given.resolve("copy");
+    Path copy = tempDirectory.resolve("copy");
     Directories.copy(data, copy);
     try (DataDir dir = new DataDir();
         EmbeddedSource source = dir.open(copy)) {
@@ -141,16 +150,18 @@ class KillAppendsIT {
   }
 
   private static void checkAcknowledged(
-      LogSnapshot log, List<OracleRecord> records, Acknowledged known) {
-    assertThat(log.logStartOffset()).isGreaterThanOrEqualTo(known.trimmedTo);
-    assertThat(log.highWatermark()).isGreaterThanOrEqualTo(known.trimmedTo);
-    Map<Long, Long> found = new HashMap<>();
-    records.forEach(record -> found.put(record.offset(), record.timestampMs()));
-    known
+      LogSnapshot log, List<OracleRecord> records, Acknowledged expected) {
+    assertThat(log.logStartOffset()).isGreaterThanOrEqualTo(expected.trimmedTo);
+    assertThat(log.highWatermark()).isGreaterThanOrEqualTo(expected.trimmedTo);
+    Map<Long, Long> timestampsByOffset = new HashMap<>();
+    records.forEach(record -> timestampsByOffset.put(record.offset(), record.timestampMs()));
+    expected
         .timestamps
         .tailMap(log.logStartOffset())
         .forEach(
             (offset, timestampMs) ->
-                assertThat(found.get(offset)).as("offset %s", offset).isEqualTo(timestampMs));
+                assertThat(timestampsByOffset.get(offset))
+                    .as("offset %s", offset)
+                    .isEqualTo(timestampMs));
   }
 }

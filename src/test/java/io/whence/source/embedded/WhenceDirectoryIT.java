@@ -60,12 +60,12 @@ class WhenceDirectoryIT {
 
   private final Random random = new Random(11);
   private final DataDir dir = new DataDir();
-  @TempDir private Path given;
+  @TempDir private Path tempDirectory;
 
   @Test
-  void directoryAfterShutdownOrKill_brokerReturnsSameOffsets() throws Exception {
-    Path clean = given.resolve("clean");
-    Path killed = given.resolve("killed");
+  void brokerStartedOnWhenceDataDirectory_returnsSameOffsetsAsWhence() throws Exception {
+    Path clean = tempDirectory.resolve("clean");
+    Path killed = tempDirectory.resolve("killed");
     Map<TopicPartition, LogSnapshot> logs = new LinkedHashMap<>();
     Map<TopicPartition, LogSnapshot> killedLogs = new LinkedHashMap<>();
     dir.nowMs.set(BASE_MS + 1000);
@@ -170,17 +170,20 @@ class WhenceDirectoryIT {
     List<Path> logs = files(clean, ".log");
     List<Path> indexes = files(clean, ".index");
     List<Path> timeIndexes = files(clean, ".timeindex");
-    List<Path> written = logs.stream().filter(WhenceDirectoryIT::hasBytes).toList();
-    assertThat(indexes).hasSameSizeAs(written);
-    assertThat(timeIndexes).hasSameSizeAs(written);
+    List<Path> nonEmptyLogs = logs.stream().filter(WhenceDirectoryIT::hasBytes).toList();
+    assertThat(indexes).hasSameSizeAs(nonEmptyLogs);
+    assertThat(timeIndexes).hasSameSizeAs(nonEmptyLogs);
     assertNoErrors(KafkaTools.dumpLog(List.of("--deep-iteration"), logs.toArray(Path[]::new)));
     for (List<Path> files : List.of(indexes, timeIndexes)) {
-      Path[] given = files.stream().filter(WhenceDirectoryIT::hasBytes).toArray(Path[]::new);
-      assertThat(given).isNotEmpty();
-      assertNoErrors(KafkaTools.dumpLog(List.of("--verify-index-only"), given));
-      assertNoErrors(KafkaTools.dumpLog(List.of(), given));
-      assertThat(KafkaTools.dumpLog(List.of("--index-sanity-check"), given).split("passed", -1))
-          .hasSize(given.length + 1);
+      Path[] nonEmptyFiles =
+          files.stream().filter(WhenceDirectoryIT::hasBytes).toArray(Path[]::new);
+      assertThat(nonEmptyFiles).isNotEmpty();
+      assertNoErrors(KafkaTools.dumpLog(List.of("--verify-index-only"), nonEmptyFiles));
+      assertNoErrors(KafkaTools.dumpLog(List.of(), nonEmptyFiles));
+      assertThat(
+              KafkaTools.dumpLog(List.of("--index-sanity-check"), nonEmptyFiles)
+                  .split("passed", -1))
+          .hasSize(nonEmptyFiles.length + 1);
     }
   }
 
@@ -205,7 +208,7 @@ class WhenceDirectoryIT {
     CompressionCodec[] codecs = CompressionCodec.values();
     try (KafkaBroker broker = KafkaBroker.start(Map.of("log.index.interval.bytes", "500"));
         Admin admin = broker.admin();
-        EmbeddedSource source = dir.open(given.resolve("own"))) {
+        EmbeddedSource source = dir.open(tempDirectory.resolve("own"))) {
       KafkaTopics.create(admin, "t", codecs.length);
       Map<String, String> config = new HashMap<>(DataDir.ANY_TIME);
       config.put("segment.bytes", "30000");

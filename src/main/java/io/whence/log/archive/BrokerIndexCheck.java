@@ -12,13 +12,13 @@ import java.util.OptionalLong;
  * emptied, or truncated at a batch boundary, otherwise looks compacted. The indexes are trusted for
  * nothing else. Read-only and stateless.
  */
-final class IndexWitness {
+final class BrokerIndexCheck {
   private static final int OFFSET_ENTRY_BYTES = 8;
   private static final int OFFSET_IN_OFFSET_ENTRY = 0;
   private static final int TIME_ENTRY_BYTES = 12;
   private static final int OFFSET_IN_TIME_ENTRY = 8;
 
-  private IndexWitness() {}
+  private BrokerIndexCheck() {}
 
   /**
    * Returns the highest offset within a gap that one of the segment's indexes refers to.
@@ -38,7 +38,7 @@ final class IndexWitness {
   record OffsetGap(long baseOffset, long startOffset, long endOffset) {}
 
   private static long highest(
-      OffsetGap gap, Path log, String suffix, int entryBytes, int offsetAt) {
+      OffsetGap gap, Path log, String suffix, int entryBytes, int offsetFieldPosition) {
     String name = String.valueOf(log.getFileName());
     Path file =
         log.resolveSibling(name.substring(0, name.length() - SegmentNames.LOG.length()) + suffix);
@@ -49,12 +49,14 @@ final class IndexWitness {
       }
       entries = ByteBuffer.wrap(Files.readAllBytes(file));
     } catch (IOException e) {
-      return -1; // An unreadable index is no evidence.
+      return -1; // An unreadable index cannot show that records are missing.
     }
     long highest = -1;
-    for (int at = 0; at + entryBytes <= entries.limit(); at += entryBytes) {
-      int relative = entries.getInt(at + offsetAt);
-      boolean unused = entries.getLong(at) == 0; // A killed broker's indexes end in zeros.
+    for (int position = 0; position + entryBytes <= entries.limit(); position += entryBytes) {
+      int relative = entries.getInt(position + offsetFieldPosition);
+      boolean unused =
+          entries.getLong(position)
+              == 0; // After an unclean shutdown, preallocated index files end in zeros.
       long offset = gap.baseOffset() + relative;
       if (!unused && offset >= gap.startOffset() && offset < gap.endOffset()) {
         highest = Math.max(highest, offset);

@@ -27,20 +27,22 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files that are not what their names suggest: special files and older message formats. */
-class ArchiveOddFilesTest {
+/**
+ * Tests archives that contain special files, such as named pipes, or messages in formats v0 and v1.
+ */
+class ArchiveUnusualFilesTest {
   private static final TopicPartition ORDERS = new TopicPartition("orders_i100000", 0);
   private static final TopicPartition KILLED = new TopicPartition("u", 0);
 
   @TempDir private Path directory;
 
   @Test
-  void namedPipes_areNeverOpened() throws IOException, InterruptedException {
+  void namedPipesInArchive_doNotBlockLoading() throws IOException, InterruptedException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     Path partition = archive.resolve(ORDERS.toString());
-    pipe(partition.resolve("%020d.snapshot".formatted(598)));
-    pipe(partition.resolve("partition.metadata"));
-    pipe(archive.resolve("orders-0/00000000000000000000.log"));
+    createNamedPipe(partition.resolve("%020d.snapshot".formatted(598)));
+    createNamedPipe(partition.resolve("partition.metadata"));
+    createNamedPipe(archive.resolve("orders-0/00000000000000000000.log"));
 
     ArchiveSource source =
         assertTimeoutPreemptively(Duration.ofSeconds(20), () -> Archives.load(archive));
@@ -52,14 +54,15 @@ class ArchiveOddFilesTest {
     assertThat(failure.reason()).isEqualTo(ErrorReason.STORAGE_ERROR);
   }
 
-  private static void pipe(Path path) throws IOException, InterruptedException {
+  private static void createNamedPipe(Path path) throws IOException, InterruptedException {
     Files.deleteIfExists(path);
     assertThat(new ProcessBuilder("mkfifo", path.toString()).start().waitFor()).isZero();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
-  void olderMessageFormat_failsAsUnsupportedWithLocation(int magic) throws IOException {
+  void logEndingInV0OrV1Message_failsWithUnsupportedFormatAndFilePosition(int magic)
+      throws IOException {
     Path archive = Fixtures.unpack("kill9-intact", directory.resolve("archive"));
     Path log = archive.resolve("u-3/00000000000000000000.log");
     int end = (int) Files.size(log);
@@ -81,7 +84,7 @@ class ArchiveOddFilesTest {
 
   @ParameterizedTest
   @CsvSource({"0, false", "1, false", "1, true"})
-  void olderFormatBeforeAnUpgrade_failsOnlyDependentResults(int magic, boolean sameSegment)
+  void v0OrV1MessagesBeforeFormatUpgrade_failOnlyLookupsThatNeedThem(int magic, boolean sameSegment)
       throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     Path partition = archive.resolve(ORDERS.toString());

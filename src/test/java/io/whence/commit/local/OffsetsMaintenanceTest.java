@@ -26,10 +26,13 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Expiry and compaction with concurrent commits, and with more offsets than fit in one batch. */
-class OffsetsUpkeepTest {
+/**
+ * Tests offset expiry and compaction with concurrent commits, and with more offsets than fit into
+ * one batch.
+ */
+class OffsetsMaintenanceTest {
   private static final String GROUP = "billing";
-  private static final int NUMBER = OffsetsTopic.partitionFor(GROUP, 50);
+  private static final int OFFSETS_PARTITION = OffsetsTopic.partitionFor(GROUP, 50);
 
   @TempDir private Path path;
 
@@ -46,32 +49,32 @@ class OffsetsUpkeepTest {
   }
 
   @Test
-  void commitBetweenScanAndCompaction_isKept() throws IOException {
+  void commitBetweenCompactionScanAndRewrite_isRetained() throws IOException {
     try (GroupsDir dir = GroupsDir.open(path).withTopic(TOPIC, 1, 1_000)) {
       dir.reopen(smallSegments(dir));
       dir.commit(GROUP, entry(0, 1));
       InternalTopic topic = dir.source.internalTopic(OffsetsTopic.NAME).orElseThrow();
       OffsetsCompaction keeper =
-          OffsetsCompaction.of(topic.snapshot(NUMBER), 10, 1_000, dir.clock.millis());
+          OffsetsCompaction.of(topic.snapshot(OFFSETS_PARTITION), 10, 1_000, dir.clock.millis());
       for (int i = 2; i <= 100; i++) {
         dir.commit(GROUP, entry(0, i));
       }
-      assertThat(topic.snapshot(NUMBER).segments().size()).isGreaterThan(3);
-      topic.compact(NUMBER, keeper);
+      assertThat(topic.snapshot(OFFSETS_PARTITION).segments().size()).isGreaterThan(3);
+      topic.compact(OFFSETS_PARTITION, keeper);
       dir.reopen();
       assertThat(dir.committed(GROUP, 0)).isEqualTo(100);
     }
   }
 
   @Test
-  void pendingCommit_preventsExpiry() {
+  void commitAwaitingFsync_preventsOffsetFromExpiring() {
     Deque<Runnable> flushes = new ArrayDeque<>();
-    boolean[] held = {false};
+    boolean[] flushesPaused = {false};
     try (GroupsDir dir =
         GroupsDir.open(
             path,
             flush -> {
-              if (held[0]) {
+              if (flushesPaused[0]) {
                 flushes.add(flush);
               } else {
                 flush.run();
@@ -80,11 +83,11 @@ class OffsetsUpkeepTest {
       dir.withTopic(TOPIC, 1, 1_000);
       dir.commit(GROUP, entry(0, 5));
       dir.clock.advance(Duration.ofDays(7).toMillis());
-      held[0] = true;
+      flushesPaused[0] = true;
       CommitReply reply = dir.offsets.commit(request(GROUP, entry(0, 5)), Cancellation.NONE);
       CompletionStage<Integer> expired = dir.offsets.expire();
       assertThat(reply.durable().toCompletableFuture()).isNotDone();
-      held[0] = false;
+      flushesPaused[0] = false;
       while (!flushes.isEmpty()) {
         flushes.remove().run();
       }
@@ -95,7 +98,7 @@ class OffsetsUpkeepTest {
   }
 
   @Test
-  void groupLargerThanSegment_isCommittedExpiredAndDeleted() {
+  void groupLargerThanOneSegment_canBeCommittedExpiredAndDeleted() {
     try (GroupsDir dir = GroupsDir.open(path).withTopic(TOPIC, 3_000, 0)) {
       dir.reopen(smallSegments(dir));
       List<CommitEntry> entries = new ArrayList<>();
@@ -104,13 +107,13 @@ class OffsetsUpkeepTest {
         entries.add(allowing(entry(i, 1), false, true));
         partitions.add(new TopicPartition(TOPIC, i));
       }
-      CommitRequest all = request(GROUP, entries.toArray(CommitEntry[]::new));
-      dir.commit(all);
+      CommitRequest commitAll = request(GROUP, entries.toArray(CommitEntry[]::new));
+      dir.commit(commitAll);
       assertThat(dir.offsets.group(GROUP).orElseThrow().partitions()).isEqualTo(partitions);
       dir.clock.advance(Duration.ofDays(7).toMillis());
       assertThat(dir.offsets.expire().toCompletableFuture().join()).isEqualTo(3_000);
       assertThat(dir.offsets.group(GROUP)).isEmpty();
-      dir.commit(all);
+      dir.commit(commitAll);
       assertThat(dir.offsets.deleteGroup(GROUP, Cancellation.NONE).toCompletableFuture().join())
           .isEqualTo(3_000);
       assertThat(dir.offsets.groups()).isEmpty();
@@ -118,7 +121,7 @@ class OffsetsUpkeepTest {
   }
 
   @Test
-  void clockStepsBack_requestIdsExpireAfterOneWindow() {
+  void clockStepsBack_requestIdsStillExpireAfterDeduplicationWindow() {
     try (GroupsDir dir = GroupsDir.open(path).withTopic(TOPIC, 1, 1_000)) {
       dir.clock.advance(Duration.ofDays(365).toMillis());
       dir.commit(request(GROUP, "future", entry(0, 1)));
@@ -133,12 +136,12 @@ class OffsetsUpkeepTest {
   }
 
   @Test
-  void dryRun_doesNotCreateOffsetsTopic() {
+  void dryRunCommit_doesNotCreateOffsetsTopic() {
     try (GroupsDir dir = GroupsDir.open(path).withTopic(TOPIC, 1, 10)) {
-      CommitRequest dry =
+      CommitRequest dryRun =
           new CommitRequest(
               GROUP, List.of(entry(0, 5)), "", false, true, "tester", ChangeCause.COMMIT);
-      assertThat(dir.commit(dry).results().get(0).now()).isEqualTo(5);
+      assertThat(dir.commit(dryRun).results().get(0).now()).isEqualTo(5);
       assertThat(dir.source.internalTopic(OffsetsTopic.NAME)).isEmpty();
     }
   }

@@ -37,8 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks the leader log against bugs that users reported in other projects. */
-class OwnLogReportsTest {
+/** Regression tests for the leader log, based on bugs that users reported in other projects. */
+class LeaderLogRegressionTest {
   private static final long NOW = 1_700_000_000_000L;
   private static final long HOUR = 3_600_000;
 
@@ -47,28 +47,28 @@ class OwnLogReportsTest {
   @TempDir Path directory;
 
   @Test
-  void latest_excludesUnflushedRecords() {
-    try (OpenLog log = open()) {
+  void latestOffset_excludesRecordsThatAreNotYetFsynced() {
+    try (ManualClockLog log = open()) {
       for (int i = 0; i < 10; i++) {
         log.append(NOW);
       }
       log.pauseDisk();
-      CompletableFuture<OffsetRange> waiting = log.append(NOW + 1, NOW + 2, NOW + 3);
+      CompletableFuture<OffsetRange> pending = log.append(NOW + 1, NOW + 2, NOW + 3);
 
       assertThat(resolve(log, new Latest()).offset()).isEqualTo(10);
       assertThat(resolve(log, new AtOrAfter(NOW + 1)).outcome()).isEqualTo(Outcome.AFTER_END);
-      assertThat(waiting).isNotDone();
+      assertThat(pending).isNotDone();
 
       log.resumeDisk();
       assertThat(resolve(log, new Latest()).offset()).isEqualTo(13);
       assertThat(resolve(log, new AtOrAfter(NOW + 1)).offset()).isEqualTo(10);
-      assertThat(waiting).isCompletedWithValue(new OffsetRange(10, 13));
+      assertThat(pending).isCompletedWithValue(new OffsetRange(10, 13));
     }
   }
 
   @Test
-  void allRecordsExpired_earliestEqualsLatest() {
-    try (OpenLog log = open("retention.ms", HOUR)) {
+  void allRecordsExpired_earliestOffsetEqualsLatestOffset() {
+    try (ManualClockLog log = open("retention.ms", HOUR)) {
       for (int i = 0; i < 10; i++) {
         log.append(NOW);
       }
@@ -77,60 +77,61 @@ class OwnLogReportsTest {
 
       assertThat(resolve(log, new Earliest()).offset()).isEqualTo(10);
       assertThat(resolve(log, new Latest()).offset()).isEqualTo(10);
-      Resolution answer = resolve(log, new AtOrAfter(0));
-      assertThat(answer.outcome()).isEqualTo(Outcome.EMPTY);
-      assertThat(answer.bounds().endOffset()).isEqualTo(10);
-      assertThat(answer.startCut()).isTrue();
+      Resolution result = resolve(log, new AtOrAfter(0));
+      assertThat(result.outcome()).isEqualTo(Outcome.EMPTY);
+      assertThat(result.bounds().endOffset()).isEqualTo(10);
+      assertThat(result.startCut()).isTrue();
     }
   }
 
   @Test
-  void noMatch_returnedEndOffsetDoesNotSkipLaterRecord() {
-    try (OpenLog log = open()) {
+  void lookupAfterLastRecord_returnsEndOffsetThatNextAppendReceives() {
+    try (ManualClockLog log = open()) {
       for (int i = 0; i < 10; i++) {
         log.append(NOW);
       }
-      Resolution answer = resolve(log, new AtOrAfter(NOW + 1));
+      Resolution result = resolve(log, new AtOrAfter(NOW + 1));
       log.append(NOW + 1);
 
-      assertThat(answer.outcome()).isEqualTo(Outcome.AFTER_END);
-      assertThat(answer.bounds().endOffset()).isEqualTo(10);
+      assertThat(result.outcome()).isEqualTo(Outcome.AFTER_END);
+      assertThat(result.bounds().endOffset()).isEqualTo(10);
       assertThat(resolve(log, new AtOrAfter(NOW + 1)).offset()).isEqualTo(10);
     }
   }
 
   @ParameterizedTest
   @ValueSource(ints = {1, 1000})
-  void timeIndex_paddedWithZeros_isRebuiltAndDeletesNothing(int entries) throws IOException {
-    try (OpenLog log = open("retention.ms", HOUR)) {
+  void timeIndexPaddedWithZeros_isRebuiltAndRetentionDeletesNoSegment(int entries)
+      throws IOException {
+    try (ManualClockLog log = open("retention.ms", HOUR)) {
       log.append(NOW);
       log.append(NOW + 5);
     }
     Path timeIndex = SegmentNames.path(directory, 0, SegmentNames.TIME_INDEX);
-    byte[] whole = Files.readAllBytes(timeIndex);
+    byte[] originalIndex = Files.readAllBytes(timeIndex);
     Files.write(timeIndex, new byte[12 * entries], StandardOpenOption.APPEND);
 
-    try (OpenLog log = open("retention.ms", HOUR)) {
+    try (ManualClockLog log = open("retention.ms", HOUR)) {
       log.retainAfter(HOUR);
 
       assertThat(log.baseOffsets()).containsExactly(0L, 1L);
       assertThat(resolve(log, new AtOrAfter(NOW + 1)).offset()).isEqualTo(1);
-      assertThat(Files.readAllBytes(timeIndex)).isEqualTo(whole);
+      assertThat(Files.readAllBytes(timeIndex)).isEqualTo(originalIndex);
       assertThat(log.events()).singleElement().asString().contains(".timeindex");
     }
   }
 
   @Test
   void open_oneIndexCorrupt_scansOnlyThatSegment() throws IOException {
-    try (OpenLog log = open()) {
+    try (ManualClockLog log = open()) {
       for (int i = 0; i < 20; i++) {
         log.append(NOW + i);
       }
     }
-    flip(SegmentNames.path(directory, 0, BlockIndexFile.SUFFIX), 60);
-    flip(SegmentNames.path(directory, 7, SegmentNames.LOG), 200);
+    corruptByte(SegmentNames.path(directory, 0, BlockIndexFile.SUFFIX), 60);
+    corruptByte(SegmentNames.path(directory, 7, SegmentNames.LOG), 200);
 
-    try (OpenLog log = open()) {
+    try (ManualClockLog log = open()) {
       // The corrupt segment was not read, so its corruption is undetected.
       assertThat(log.log().snapshot().damages()).isEmpty();
       assertThat(resolve(log, new AtOrAfter(NOW)).offset()).isZero();
@@ -143,18 +144,21 @@ class OwnLogReportsTest {
   }
 
   @Test
-  void open_afterCrash_scansOnlyAfterTheCheckpoint(@TempDir Path elsewhere) throws IOException {
+  void open_afterCrash_scansOnlyAfterTheCheckpoint(@TempDir Path crashDirectory)
+      throws IOException {
     Path copy =
-        elsewhere.resolve(directory.getFileName()); // Indexes identify their partition by it.
-    try (OpenLog log = open("segment.bytes", 1 << 20)) {
+        crashDirectory.resolve(
+            directory.getFileName()); // Keep the directory name, because the index files use it to
+    // identify their partition.
+    try (ManualClockLog log = open("segment.bytes", 1 << 20)) {
       for (int i = 0; i < 100; i++) {
         log.append(NOW + i);
       }
       Directories.copy(directory, copy); // Copying an open log simulates a crash.
     }
-    flip(SegmentNames.path(copy, 0, SegmentNames.LOG), 200);
+    corruptByte(SegmentNames.path(copy, 0, SegmentNames.LOG), 200);
 
-    try (OpenLog log = new OpenLog(copy, clock)) {
+    try (ManualClockLog log = new ManualClockLog(copy, clock)) {
       assertThat(log.log().snapshot().damages()).isEmpty();
       assertThat(resolve(log, new Latest()).offset()).isEqualTo(100);
       assertThat(resolve(log, new AtOrAfter(NOW + 99)).offset()).isEqualTo(99);
@@ -163,33 +167,33 @@ class OwnLogReportsTest {
 
   @Test
   void corruptionFoundOnOpen_isReportedOnEveryReopen() throws IOException {
-    try (OpenLog log = open("segment.bytes", 1 << 20)) {
+    try (ManualClockLog log = open("segment.bytes", 1 << 20)) {
       for (int i = 0; i < 3; i++) {
         log.append(NOW + i);
       }
     }
-    flip(SegmentNames.path(directory, 0, SegmentNames.LOG), 200);
+    corruptByte(SegmentNames.path(directory, 0, SegmentNames.LOG), 200);
     Files.delete(SegmentNames.path(directory, 0, BlockIndexFile.SUFFIX));
 
-    for (int time = 0; time < 3; time++) {
-      try (OpenLog log = open("segment.bytes", 1 << 20)) {
-        assertThat(log.log().snapshot().damages()).as("time %d", time).hasSize(1);
+    for (int attempt = 0; attempt < 3; attempt++) {
+      try (ManualClockLog log = open("segment.bytes", 1 << 20)) {
+        assertThat(log.log().snapshot().damages()).as("reopen %d", attempt).hasSize(1);
         assertThatThrownBy(() -> resolve(log, new AtOrAfter(NOW)))
             .isInstanceOf(WhenceException.class);
-        log.append(NOW + 10 + time);
+        log.append(NOW + 10 + attempt);
       }
     }
   }
 
   @Test
-  void logAppendTime_futureProducerTimestamp_isIgnored() {
+  void logAppendTimeTopic_ignoresFutureProducerTimestamp() {
     long in2099 = 4_070_908_800_000L;
-    try (OpenLog log = open("message.timestamp.type", "LogAppendTime")) {
+    try (ManualClockLog log = open("message.timestamp.type", "LogAppendTime")) {
       log.append(in2099, in2099 + 1);
 
-      Resolution answer = resolve(log, new AtOrAfter(NOW - 1000));
-      assertThat(answer.offset()).isZero();
-      assertThat(Objects.requireNonNull(answer.record()).timestampMs()).isEqualTo(NOW);
+      Resolution result = resolve(log, new AtOrAfter(NOW - 1000));
+      assertThat(result.offset()).isZero();
+      assertThat(Objects.requireNonNull(result.record()).timestampMs()).isEqualTo(NOW);
       assertThat(resolve(log, new AtOrAfter(NOW + 1)).outcome()).isEqualTo(Outcome.AFTER_END);
       TimestampHealth times = log.log().snapshot().segments().get(0).timestamps();
       assertThat(times.minTimestampMs()).hasValue(NOW);
@@ -199,7 +203,7 @@ class OwnLogReportsTest {
 
   @Test
   void append_timestampInNanoseconds_isRejectedWithRecordIndex() {
-    try (OpenLog log = open()) {
+    try (ManualClockLog log = open()) {
       CompletableFuture<OffsetRange> append = log.append(NOW, 1_700_000_000_000_000_000L);
 
       assertThat(append).isCompletedExceptionally();
@@ -214,7 +218,7 @@ class OwnLogReportsTest {
               });
       assertThat(resolve(log, new Latest()).offset()).isZero();
     }
-    try (OpenLog log = open("message.timestamp.after.max.ms", Long.MAX_VALUE)) {
+    try (ManualClockLog log = open("message.timestamp.after.max.ms", Long.MAX_VALUE)) {
       log.append(NOW, 1_700_000_000_000_000_000L);
       assertThat(resolve(log, new AtOrAfter(NOW + 1)).offset()).isEqualTo(1);
     }
@@ -222,20 +226,20 @@ class OwnLogReportsTest {
 
   @Test
   void append_batchExceedsRemainingSpace_rollsSegment() {
-    try (OpenLog log = open()) {
+    try (ManualClockLog log = open()) {
       assertThat(log.append(NOW, NOW, NOW)).isCompletedWithValue(new OffsetRange(0, 3));
       assertThat(log.append(NOW)).isCompletedWithValue(new OffsetRange(3, 4));
 
       assertThat(log.baseOffsets()).containsExactly(0L, 3L);
     }
-    try (OpenLog log = open()) {
+    try (ManualClockLog log = open()) {
       assertThat(TestLogs.offsets(log.log().snapshot())).isEqualTo(List.of(0L, 1L, 2L, 3L));
     }
   }
 
   @Test
-  void roll_byTime_usesRecordTimestampsNotTheClock() {
-    try (OpenLog log = open("segment.bytes", 1 << 20, "segment.ms", HOUR)) {
+  void timeBasedRoll_usesRecordTimestampsInsteadOfWallClock() {
+    try (ManualClockLog log = open("segment.bytes", 1 << 20, "segment.ms", HOUR)) {
       log.append(NOW);
       clock.advance(10 * HOUR);
       log.append(NOW + HOUR);
@@ -248,19 +252,19 @@ class OwnLogReportsTest {
   }
 
   @Test
-  void roll_bySize_fillsASegmentToTheLastByte() {
+  void sizeBasedRoll_fillsSegmentToExactlySegmentBytes() {
     long size;
-    try (OpenLog log = open()) {
+    try (ManualClockLog log = open()) {
       log.append(NOW);
       size = log.log().snapshot().sizeBytes();
     }
-    try (OpenLog log = open(directory.resolve("full"), "segment.bytes", 10 * size)) {
+    try (ManualClockLog log = open(directory.resolve("full"), "segment.bytes", 10 * size)) {
       for (int i = 0; i < 11; i++) {
         log.append(NOW);
       }
       assertThat(log.baseOffsets()).containsExactly(0L, 10L);
     }
-    try (OpenLog log = open(directory.resolve("short"), "segment.bytes", 10 * size - 1)) {
+    try (ManualClockLog log = open(directory.resolve("short"), "segment.bytes", 10 * size - 1)) {
       for (int i = 0; i < 11; i++) {
         log.append(NOW);
       }
@@ -268,10 +272,13 @@ class OwnLogReportsTest {
     }
   }
 
-  private OpenLog open(Object... settings) {
-    return settings.length > 0 && settings[0] instanceof Path other
-        ? new OpenLog(created(other), clock, Arrays.copyOfRange(settings, 1, settings.length))
-        : new OpenLog(directory, clock, withSmallSegments(settings));
+  private ManualClockLog open(Object... settings) {
+    return settings.length > 0 && settings[0] instanceof Path otherDirectory
+        ? new ManualClockLog(
+            createDirectory(otherDirectory),
+            clock,
+            Arrays.copyOfRange(settings, 1, settings.length))
+        : new ManualClockLog(directory, clock, withSmallSegments(settings));
   }
 
   private static Object[] withSmallSegments(Object[] settings) {
@@ -280,19 +287,19 @@ class OwnLogReportsTest {
     return all;
   }
 
-  private static Path created(Path other) {
+  private static Path createDirectory(Path otherDirectory) {
     try {
-      return Files.createDirectories(other);
+      return Files.createDirectories(otherDirectory);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static Resolution resolve(OpenLog log, Position position) {
+  private static Resolution resolve(ManualClockLog log, Position position) {
     return new LogResolver().resolve(log.log().snapshot(), position, READ_UNCOMMITTED, NONE);
   }
 
-  private static void flip(Path file, long position) throws IOException {
+  private static void corruptByte(Path file, long position) throws IOException {
     try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
       bytes.seek(position);
       int old = bytes.read();

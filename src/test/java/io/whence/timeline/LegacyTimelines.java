@@ -3,10 +3,13 @@ package io.whence.timeline;
 import java.nio.ByteBuffer;
 
 /** Creates timelines in the format of earlier releases. */
-public final class EarlierTimelines {
-  private EarlierTimelines() {}
+public final class LegacyTimelines {
+  private LegacyTimelines() {}
 
-  /** Keeps only the staircases, without record frames or holes. */
+  /**
+   * Returns a copy that has only the running timestamp maxima and minima, as in the files of the
+   * first release.
+   */
   public static SegmentTimeline staircasesOnly(SegmentTimeline timeline) {
     Timeline part = timeline.compacted().parts().get(0).toStaircases();
     ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + part.writtenBytes());

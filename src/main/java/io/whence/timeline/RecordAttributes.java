@@ -8,8 +8,9 @@ import java.util.Arrays;
  * The timestamp type and leader epoch of records, run-length encoded by offset. Thread safety:
  * immutable.
  */
-final class RecordMarks {
-  static final RecordMarks NONE = new RecordMarks(new long[0], new int[0], new boolean[0]);
+final class RecordAttributes {
+  static final RecordAttributes NONE =
+      new RecordAttributes(new long[0], new int[0], new boolean[0]);
 
   private static final int OVERHEAD_BYTES = 96;
   private static final int RUN_BYTES = Long.BYTES + Integer.BYTES + 1;
@@ -22,12 +23,12 @@ final class RecordMarks {
 
   private final int runCount;
 
-  /** The values of a single run, which save reading the arrays. */
+  /** The values of the only run, if there is just one. They avoid reading the arrays. */
   private final int onlyLeaderEpoch;
 
   private final TimestampType onlyType;
 
-  private RecordMarks(long[] offsets, int[] leaderEpochs, boolean[] logAppendTime) {
+  private RecordAttributes(long[] offsets, int[] leaderEpochs, boolean[] logAppendTime) {
     this.offsets = offsets;
     this.leaderEpochs = leaderEpochs;
     this.logAppendTime = logAppendTime;
@@ -41,7 +42,7 @@ final class RecordMarks {
   }
 
   /** Appends a run that starts at an offset. */
-  RecordMarks plus(long offset, TimestampType type, int leaderEpoch) {
+  RecordAttributes plus(long offset, TimestampType type, int leaderEpoch) {
     boolean appendTime = type == TimestampType.LOG_APPEND_TIME;
     int count = offsets.length;
     if (count > 0
@@ -55,11 +56,11 @@ final class RecordMarks {
     allOffsets[count] = offset;
     allEpochs[count] = leaderEpoch;
     allTypes[count] = appendTime;
-    return new RecordMarks(allOffsets, allEpochs, allTypes);
+    return new RecordAttributes(allOffsets, allEpochs, allTypes);
   }
 
-  /** Appends the marks of later records. */
-  RecordMarks plus(RecordMarks next) {
+  /** Appends the attributes of later records. */
+  RecordAttributes plus(RecordAttributes next) {
     int count = offsets.length;
     int skipped =
         count > 0
@@ -75,15 +76,15 @@ final class RecordMarks {
     System.arraycopy(next.offsets, skipped, allOffsets, count, added);
     System.arraycopy(next.leaderEpochs, skipped, allEpochs, count, added);
     System.arraycopy(next.logAppendTime, skipped, allTypes, count, added);
-    return new RecordMarks(allOffsets, allEpochs, allTypes);
+    return new RecordAttributes(allOffsets, allEpochs, allTypes);
   }
 
-  /** Returns the last run alone. */
-  RecordMarks last() {
+  /** Returns a copy that contains only the last run. */
+  RecordAttributes last() {
     int count = offsets.length;
     return count < 2
         ? this
-        : new RecordMarks(
+        : new RecordAttributes(
             Arrays.copyOfRange(offsets, count - 1, count),
             Arrays.copyOfRange(leaderEpochs, count - 1, count),
             Arrays.copyOfRange(logAppendTime, count - 1, count));
@@ -98,8 +99,11 @@ final class RecordMarks {
     return runCount == 1 ? onlyLeaderEpoch : leaderEpochs[run(offset)];
   }
 
-  /** Returns whether all records here and in {@code other} have the same marks. */
-  boolean isUniformWith(RecordMarks other) {
+  /**
+   * Returns whether all records here and in {@code other} have the same timestamp type and leader
+   * epoch.
+   */
+  boolean isUniformWith(RecordAttributes other) {
     return runCount == 1
         && other.runCount == 1
         && onlyLeaderEpoch == other.onlyLeaderEpoch
@@ -135,7 +139,7 @@ final class RecordMarks {
     }
   }
 
-  static RecordMarks readFrom(ByteBuffer in) {
+  static RecordAttributes readFrom(ByteBuffer in) {
     int count = in.getInt();
     if (count < 0 || (long) count * RUN_BYTES > in.remaining()) {
       throw new IllegalArgumentException("run count " + count);
@@ -148,6 +152,6 @@ final class RecordMarks {
       leaderEpochs[run] = in.getInt();
       logAppendTime[run] = in.get() == 1;
     }
-    return new RecordMarks(offsets, leaderEpochs, logAppendTime);
+    return new RecordAttributes(offsets, leaderEpochs, logAppendTime);
   }
 }

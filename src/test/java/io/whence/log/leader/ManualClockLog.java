@@ -22,10 +22,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** A leader log with a manual clock and pausable flushes. Not thread-safe. */
-public final class OpenLog implements LogEvents, AutoCloseable {
+public final class ManualClockLog implements LogEvents, AutoCloseable {
   public static final TopicPartition PARTITION = new TopicPartition("t", 0);
 
-  /** Value bytes per batch. Two batches exceed the minimum segment size of 1,024 bytes. */
+  /**
+   * The number of value bytes per batch. Two batches exceed the minimum segment size of 1,024
+   * bytes.
+   */
   private static final int VALUE_BYTES = 600;
 
   private static final int CHECKPOINT_BYTES = 4096;
@@ -36,8 +39,8 @@ public final class OpenLog implements LogEvents, AutoCloseable {
   private final Deque<Runnable> flushes = new ArrayDeque<>();
   private boolean diskPaused;
 
-  /** Opens a log with alternating setting names and values. */
-  public OpenLog(Path directory, ManualClock clock, Object... settings) {
+  /** Opens a log. {@code settings} alternates between setting names and values. */
+  public ManualClockLog(Path directory, ManualClock clock, Object... settings) {
     this.clock = clock;
     Map<String, String> config = new HashMap<>();
     for (int i = 0; i < settings.length; i += 2) {

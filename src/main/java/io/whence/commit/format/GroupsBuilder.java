@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  * Builds groups from the records of the offsets topic, in log order. The last record of a key wins,
  * and a tombstone deletes the key. Not thread-safe.
  */
-final class OffsetsFold {
-  private final Map<String, Draft> groups = new HashMap<>();
+final class GroupsBuilder {
+  private final Map<String, MutableGroup> groups = new HashMap<>();
   private final Map<String, String> topics = new HashMap<>();
   private final Map<TopicId, TopicId> topicIds = new HashMap<>();
 
-  /** A group's state during replay. */
-  private static final class Draft {
+  /** A group's mutable state during replay. */
+  private static final class MutableGroup {
     private final TreeMap<String, TreeMap<Integer, CommittedOffset>> offsets = new TreeMap<>();
     private final Map<String, String> members = new HashMap<>();
     private GroupState state = GroupState.SIMPLE;
@@ -40,15 +40,15 @@ final class OffsetsFold {
     if (key instanceof OffsetsKey.Offset offset) {
       addOffset(position, offset, value, headers);
     } else if (key instanceof OffsetsKey.ClassicGroup classic) {
-      draft(classic.group()).state = value == null ? GroupState.SIMPLE : classicState(value);
+      mutableGroup(classic.group()).state = value == null ? GroupState.SIMPLE : classicState(value);
     } else if (key instanceof OffsetsKey.ConsumerGroup consumer) {
-      draft(consumer.group()).state =
+      mutableGroup(consumer.group()).state =
           value == null ? GroupState.SIMPLE : new GroupState(GroupKind.CONSUMER, 0, -1);
     } else if (key instanceof OffsetsKey.StreamsGroup streams) {
-      draft(streams.group()).state =
+      mutableGroup(streams.group()).state =
           value == null ? GroupState.SIMPLE : new GroupState(GroupKind.STREAMS, 0, -1);
     } else if (key instanceof OffsetsKey.ConsumerMember member) {
-      Map<String, String> members = draft(member.group()).members;
+      Map<String, String> members = mutableGroup(member.group()).members;
       if (value == null) {
         members.remove(member.member());
       } else {
@@ -57,8 +57,8 @@ final class OffsetsFold {
     }
   }
 
-  private Draft draft(String group) {
-    return groups.computeIfAbsent(group, name -> new Draft());
+  private MutableGroup mutableGroup(String group) {
+    return groups.computeIfAbsent(group, name -> new MutableGroup());
   }
 
   private static GroupState classicState(byte[] value) {
@@ -85,20 +85,20 @@ final class OffsetsFold {
       return;
     }
     CommittedOffset committed = committed(position, parsed, headers);
-    draft(key.group())
+    mutableGroup(key.group())
         .offsets
         .computeIfAbsent(topics.computeIfAbsent(key.topic(), name -> name), name -> new TreeMap<>())
         .put(key.partition(), committed);
   }
 
   private void remove(OffsetsKey.Offset key) {
-    Draft draft = groups.get(key.group());
-    TreeMap<Integer, CommittedOffset> ofTopic =
-        draft == null ? null : draft.offsets.get(key.topic());
-    if (draft != null && ofTopic != null) {
-      ofTopic.remove(key.partition());
-      if (ofTopic.isEmpty()) {
-        draft.offsets.remove(key.topic());
+    MutableGroup mutableGroup = groups.get(key.group());
+    TreeMap<Integer, CommittedOffset> topicOffsets =
+        mutableGroup == null ? null : mutableGroup.offsets.get(key.topic());
+    if (mutableGroup != null && topicOffsets != null) {
+      topicOffsets.remove(key.partition());
+      if (topicOffsets.isEmpty()) {
+        mutableGroup.offsets.remove(key.topic());
       }
     }
   }
@@ -115,7 +115,7 @@ final class OffsetsFold {
         value.metadata(),
         value.commitTimeMs(),
         value.expiryMs(),
-        id == null ? null : topicIds.computeIfAbsent(id, same -> same),
+        id == null ? null : topicIds.computeIfAbsent(id, firstInstance -> firstInstance),
         note.map(ChangeNote::fence).orElse(-1L),
         changePosition);
   }
@@ -124,18 +124,18 @@ final class OffsetsFold {
   Map<String, Group> groups() {
     Map<String, Group> result = new HashMap<>();
     groups.forEach(
-        (name, draft) -> {
-          if (!draft.offsets.isEmpty()) {
-            result.put(name, Group.of(name, stateOf(draft), draft.offsets));
+        (name, mutableGroup) -> {
+          if (!mutableGroup.offsets.isEmpty()) {
+            result.put(name, Group.of(name, stateOf(mutableGroup), mutableGroup.offsets));
           }
         });
     return result;
   }
 
-  private static GroupState stateOf(Draft draft) {
-    GroupKind kind = draft.state.kind();
+  private static GroupState stateOf(MutableGroup mutableGroup) {
+    GroupKind kind = mutableGroup.state.kind();
     return kind == GroupKind.CONSUMER || kind == GroupKind.STREAMS
-        ? new GroupState(kind, draft.members.size(), -1)
-        : draft.state;
+        ? new GroupState(kind, mutableGroup.members.size(), -1)
+        : mutableGroup.state;
   }
 }

@@ -44,7 +44,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * A leader log under test, with its expected records. The test controls the clock, disk faults and
  * flushes. Not thread-safe.
  */
-public final class OwnedLog implements AutoCloseable {
+public final class LeaderLogFixture implements AutoCloseable {
   public static final TopicPartition PARTITION = new TopicPartition("t", 0);
 
   public final FaultyDisk disk = new FaultyDisk();
@@ -56,7 +56,7 @@ public final class OwnedLog implements AutoCloseable {
   public final List<LogEnvironment.Deletion> deletions = new ArrayList<>();
   final Path directory;
 
-  /** Runs after each segment that is marked as deleted. */
+  /** Runs each time that a segment is marked as deleted. */
   Runnable afterDeletion = () -> {};
 
   public long recoveryPoint;
@@ -67,25 +67,25 @@ public final class OwnedLog implements AutoCloseable {
   private final LogConfig config;
   private final AtomicLong nowMs = new AtomicLong(1_000_000);
   private final Deque<Runnable> heldFlushes = new ArrayDeque<>();
-  private boolean holding;
+  private boolean flushesHeld;
   boolean rejecting;
   private PartitionLog log;
 
-  private OwnedLog(Path directory, LogConfig config) {
+  private LeaderLogFixture(Path directory, LogConfig config) {
     this.directory = directory;
     this.config = config;
   }
 
-  /** Opens a log with alternating setting names and values. */
-  public static OwnedLog open(Path directory, Object... settings) {
+  /** Opens a log. {@code settings} alternates between setting names and values. */
+  public static LeaderLogFixture open(Path directory, Object... settings) {
     Map<String, String> config = new HashMap<>();
     config.put("message.timestamp.after.max.ms", String.valueOf(Long.MAX_VALUE));
     for (int i = 0; i < settings.length; i += 2) {
       config.put(String.valueOf(settings[i]), String.valueOf(settings[i + 1]));
     }
-    OwnedLog owned = new OwnedLog(directory, LogConfig.of(config));
-    owned.load();
-    return owned;
+    LeaderLogFixture testLog = new LeaderLogFixture(directory, LogConfig.of(config));
+    testLog.load();
+    return testLog;
   }
 
   /** Returns a memory configuration with an unlimited timeline budget. */
@@ -106,7 +106,7 @@ public final class OwnedLog implements AutoCloseable {
   }
 
   /** Opens the log without closing it first, as after a crash. */
-  public OwnedLog load() {
+  public LeaderLogFixture load() {
     LogEvents listener = new Listener();
     InstantSource clock = () -> Instant.ofEpochMilli(nowMs.get());
     LogEnvironment environment =
@@ -128,7 +128,7 @@ public final class OwnedLog implements AutoCloseable {
     afterDeletion.run();
   }
 
-  public OwnedLog reopen() {
+  public LeaderLogFixture reopen() {
     close();
     return load();
   }
@@ -137,7 +137,7 @@ public final class OwnedLog implements AutoCloseable {
     if (rejecting) {
       throw new RejectedExecutionException("stopping");
     }
-    if (holding) {
+    if (flushesHeld) {
       heldFlushes.add(flush);
     } else {
       flush.run();
@@ -146,18 +146,18 @@ public final class OwnedLog implements AutoCloseable {
 
   /** Queues flushes until {@link #releaseFlushes}. */
   public void holdFlushes() {
-    holding = true;
+    flushesHeld = true;
   }
 
   public void releaseFlushes() {
-    holding = false;
+    flushesHeld = false;
     while (!heldFlushes.isEmpty()) {
       heldFlushes.remove().run();
     }
   }
 
-  /** Starts an append of records with these timestamps; negative for none. */
-  public CompletableFuture<OffsetRange> start(long... timestampsMs) {
+  /** Starts an append of records with the given timestamps. A negative value means no timestamp. */
+  public CompletableFuture<OffsetRange> appendAsync(long... timestampsMs) {
     List<SourceRecord> batch =
         Arrays.stream(timestampsMs)
             .mapToObj(ms -> new SourceRecord(ms, null, new byte[20], List.of()))
@@ -167,7 +167,7 @@ public final class OwnedLog implements AutoCloseable {
 
   /** Appends a batch, which must succeed, and adds its records to the expected ones. */
   public OffsetRange append(long... timestampsMs) {
-    OffsetRange range = start(timestampsMs).join();
+    OffsetRange range = appendAsync(timestampsMs).join();
     expect(range, timestampsMs);
     return range;
   }
@@ -186,8 +186,9 @@ public final class OwnedLog implements AutoCloseable {
   }
 
   /**
-   * Clears the disk faults and reopens cleanly. If both a write and its truncation fail, a crash
-   * can resurrect the rejected batch, which no log can prevent.
+   * Clears the disk faults and reopens the log after a clean shutdown. A simulated crash would be
+   * wrong here: if both a write and its truncation fail, the rejected batch can reappear after a
+   * crash, and no log can prevent that.
    */
   void healAndReopen() {
     disk.heal();
@@ -196,7 +197,7 @@ public final class OwnedLog implements AutoCloseable {
 
   /** Appends a batch that must fail. */
   WhenceException failingAppend(long... timestampsMs) {
-    return failureOf(start(timestampsMs));
+    return failureOf(appendAsync(timestampsMs));
   }
 
   static WhenceException failureOf(CompletableFuture<OffsetRange> append) {
