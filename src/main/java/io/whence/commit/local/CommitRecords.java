@@ -32,14 +32,14 @@ final class CommitRecords {
    * @throws WhenceException {@code RECORD_TOO_LARGE}
    */
   static void requireSize(CommitRequest request, CommitValidation validation) {
-    long common =
+    long bytesPerRecord =
         FIXED_BYTES
             + MAX_UTF8_BYTES * (request.group().length() + request.writer().length())
             + MAX_UTF8_BYTES * request.requestId().length();
     long bytes = 0;
     for (CommitValidation.Write write : validation.writes()) {
       bytes +=
-          common
+          bytesPerRecord
               + write.partition().topic().length()
               + MAX_UTF8_BYTES * write.committed().metadata().length();
     }
@@ -99,7 +99,10 @@ final class CommitRecords {
     return records;
   }
 
-  /** Builds the keys of one group, encoding a topic name once per run of its partitions. */
+  /**
+   * Builds the record keys of one group. Consecutive partitions of the same topic reuse the encoded
+   * topic name.
+   */
   private static final class Keys {
     private final byte[] group;
     private String topic = "";

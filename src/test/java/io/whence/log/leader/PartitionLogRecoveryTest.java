@@ -365,18 +365,15 @@ class PartitionLogRecoveryTest {
    * Asserts that only lookups that depend on the corrupt range fail. Timestamps are increasing, so
    * a match before that range is not affected.
    */
-  private static void assertOnlyAffectedLookupsFail(LeaderLogFixture testLog, Damage damage) {
+  private static void assertOnlyAffectedLookupsFail(LeaderLogFixture log, Damage damage) {
     LogResolver resolver = new LogResolver();
-    for (OracleRecord record : testLog.records) {
+    for (OracleRecord record : log.records) {
       Position position = new Position.AtOrAfter(record.timestampMs());
       boolean before = record.offset() < damage.range().startOffset();
       if (before) {
         assertThat(
                 resolver.resolve(
-                    testLog.snapshot(),
-                    position,
-                    IsolationLevel.READ_UNCOMMITTED,
-                    Cancellation.NONE))
+                    log.snapshot(), position, IsolationLevel.READ_UNCOMMITTED, Cancellation.NONE))
             .satisfies(result -> assertThat(result.outcome()).isEqualTo(Outcome.FOUND))
             .satisfies(
                 result ->
@@ -385,7 +382,7 @@ class PartitionLogRecoveryTest {
         assertThatThrownBy(
                 () ->
                     resolver.resolve(
-                        testLog.snapshot(),
+                        log.snapshot(),
                         position,
                         IsolationLevel.READ_UNCOMMITTED,
                         Cancellation.NONE))
@@ -398,7 +395,7 @@ class PartitionLogRecoveryTest {
         assertThat(
                 resolver
                     .resolve(
-                        testLog.snapshot(),
+                        log.snapshot(),
                         backward,
                         IsolationLevel.READ_UNCOMMITTED,
                         Cancellation.NONE)
