@@ -7,11 +7,12 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import io.whence.decode.Decoded;
+import io.whence.decode.EventTime;
 import io.whence.log.StoredRecord;
-import io.whence.model.RecordStamp;
 import io.whence.record.SourceRecord;
 import io.whence.service.request.BadRequests;
 import io.whence.service.request.FieldPath;
+import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.ExportRecordsResponse;
 import io.whence.v1.ReadRecord;
@@ -31,6 +32,7 @@ final class ExportFilter {
 
   private final ExportRecordsRequest request;
   private final RecordMapper mapper;
+  private final EventTimes eventTimes;
   private final byte[] key;
   private final Object keyDocument;
 
@@ -38,10 +40,13 @@ final class ExportFilter {
   private final String substring;
 
   private long undecodableOmitted;
+  private long withoutEventTime;
+  private String withoutEventTimeExample = "";
 
-  ExportFilter(ExportRecordsRequest request, RecordMapper mapper) {
+  ExportFilter(ExportRecordsRequest request, RecordMapper mapper, EventTimes eventTimes) {
     this.request = request;
     this.mapper = mapper;
+    this.eventTimes = eventTimes;
     key = request.getKey().toByteArray();
     keyDocument = mapper.decodes() ? parseKey(request.getKey().toStringUtf8()) : "";
     substring = request.getContains().toString(ISO_8859_1);
@@ -65,8 +70,9 @@ final class ExportFilter {
     }
   }
 
-  boolean decodes() {
-    return mapper.decodes();
+  /** Returns whether {@link #match} can wait for the Schema Registry. */
+  boolean mayWait() {
+    return mapper.decodes() || eventTimes.isEnabled();
   }
 
   /** Adds what the filter did since the previous response. */
@@ -74,13 +80,29 @@ final class ExportFilter {
     response
         .setDecoded(mapper.decodes())
         .setHeadersFiltered(request.getHeadersCount() > 0)
-        .setUndecodableOmittedCount(undecodableOmitted);
+        .setUndecodableOmittedCount(undecodableOmitted)
+        .setEventTimeApplied(eventTimes.isEnabled())
+        .setWithoutEventTimeCount(withoutEventTime)
+        .setWithoutEventTimeExample(withoutEventTimeExample);
     undecodableOmitted = 0;
+    withoutEventTime = 0;
+    withoutEventTimeExample = "";
   }
 
   /** Returns the record's message, or null if it does not match. */
-  @Nullable ReadRecord match(StoredRecord record) {
-    if (!isInWindow(record.stamp()) || !hasHeaders(record)) {
+  @Nullable ReadRecord match(int rangeIndex, StoredRecord record) {
+    if (!hasHeaders(record)) {
+      return null;
+    }
+    ExportRange range = request.getRanges(rangeIndex);
+    Optional<EventTime> eventTime = eventTimes.of(range.getTopic(), record);
+    boolean inWindow =
+        isInWindow(
+            eventTime.isPresent() ? eventTime.get().timestampMs() : record.stamp().timestampMs());
+    // A record without an event time is reported only if it passes the other filters.
+    EventTime.Unusable problem =
+        eventTime.orElse(null) instanceof EventTime.Unusable unusable ? unusable : null;
+    if (!inWindow && problem == null) {
       return null;
     }
     Optional<Decoded> decodedKey = mapper.key(record);
@@ -96,7 +118,16 @@ final class ExportFilter {
         return null;
       }
     }
-    return RecordMapper.message(record, decodedKey, decodedValue);
+    if (problem != null && withoutEventTime++ == 0) {
+      withoutEventTimeExample =
+          "%s partition %s offset %s: %s"
+              .formatted(
+                  range.getTopic(),
+                  range.getPartition(),
+                  record.stamp().offset(),
+                  problem.description());
+    }
+    return inWindow ? RecordMapper.message(record, decodedKey, decodedValue, eventTime) : null;
   }
 
   private void countOmitted(Optional<Decoded> compared) {
@@ -105,12 +136,12 @@ final class ExportFilter {
     }
   }
 
-  private boolean isInWindow(RecordStamp stamp) {
-    if (!stamp.hasTimestamp()) {
+  private boolean isInWindow(long timestampMs) {
+    if (timestampMs < 0) {
       return !request.hasFromMs() && !request.hasToMs();
     }
-    return stamp.timestampMs() >= request.getFromMs()
-        && (!request.hasToMs() || stamp.timestampMs() < request.getToMs());
+    return timestampMs >= request.getFromMs()
+        && (!request.hasToMs() || timestampMs < request.getToMs());
   }
 
   private boolean hasHeaders(StoredRecord record) {

@@ -70,11 +70,12 @@ public final class ExportHandler {
     Map<String, Optional<TopicId>> ids = topicIds(request, source);
     RecordMapper mapper =
         RecordMapper.of(request.getDecode(), request.getKeepRawKeys(), source, scope);
+    EventTimes eventTimes = new EventTimes(request.getEventTime(), ids.keySet(), source, scope);
     audit(source, ranges, scope);
     RecordScan scan = source.scan(ranges, isolation, scope.cancellation());
     return new ExportResponses(
         scan,
-        new ExportFilter(request, mapper),
+        new ExportFilter(request, mapper, eventTimes),
         limit,
         () -> ids.forEach((topic, id) -> SameTopic.require(source, topic, id)));
   }

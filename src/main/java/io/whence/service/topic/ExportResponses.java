@@ -56,9 +56,9 @@ final class ExportResponses implements AutoCloseable {
     return response.build();
   }
 
-  /** Any record can wait for the registry, so decoding checks the time for each one. */
+  /** Any record can wait for the registry, so such an export checks the time for each one. */
   private boolean isFull() {
-    return responseBytes >= RESPONSE_BYTES || (filter.decodes() && isOverdue());
+    return responseBytes >= RESPONSE_BYTES || (filter.mayWait() && isOverdue());
   }
 
   private boolean isOverdue() {
@@ -75,7 +75,7 @@ final class ExportResponses implements AutoCloseable {
             new Chunk(chunk.rangeIndex(), records.subList(i, records.size()), chunk.nextOffset());
         return result.setNextOffset(record.stamp().offset()).build();
       }
-      ReadRecord match = filter.match(record);
+      ReadRecord match = filter.match(chunk.rangeIndex(), record);
       if (match != null) {
         result.addRecords(match);
         responseBytes += match.getSerializedSize();

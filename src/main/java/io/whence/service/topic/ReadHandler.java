@@ -49,6 +49,8 @@ public final class ReadHandler {
     Optional<TopicId> topicId = source.topic(request.getTopic()).topicId();
     RecordMapper mapper =
         RecordMapper.of(request.getDecode(), request.getKeepRawKeys(), source, scope);
+    EventTimes eventTimes =
+        new EventTimes(request.getEventTime(), List.of(partition.topic()), source, scope);
     ReadYourWrites.confirm(
             source, partition.topic(), List.of(partition.partition()), scope.cancellation())
         .requireConfirmed(partition);
@@ -62,14 +64,18 @@ public final class ReadHandler {
             request.getTopic(),
             topicId,
             () -> source.read(log, range, scope.cancellation()));
+    audit(source, range, records.size(), scope);
+    return response(records, bounds, mapper, eventTimes, range, scope);
+  }
+
+  private static void audit(LogSource source, ReadRange range, int records, CallScope scope) {
     scope
         .access()
-        .audit("read", Resource.topic(source.name(), partition.topic()))
-        .with("partition", partition.partition())
-        .with("offset", offset)
-        .with("records", records.size())
+        .audit("read", Resource.topic(source.name(), range.partition().topic()))
+        .with("partition", range.partition().partition())
+        .with("offset", range.offset())
+        .with("records", records)
         .write();
-    return response(records, bounds, mapper, maxBytes, scope);
   }
 
   private static long offset(ReadRequest request, TopicPartition partition, LogBounds bounds) {
@@ -103,19 +109,24 @@ public final class ReadHandler {
       List<StoredRecord> records,
       LogBounds bounds,
       RecordMapper mapper,
-      int maxBytes,
+      EventTimes eventTimes,
+      ReadRange range,
       CallScope scope) {
+    String topic = range.partition().topic();
     ReadResponse.Builder response =
         ReadResponse.newBuilder()
             .setBounds(Protos.bounds(bounds))
             .setNextOffset(bounds.endOffset())
-            .setDecoded(mapper.decodes());
+            .setDecoded(mapper.decodes())
+            .setEventTime(eventTimes.field(topic));
     long bytes = 0;
     for (StoredRecord stored : records) {
       scope.cancellation().check();
-      ReadRecord record = RecordMapper.message(stored, mapper.key(stored), mapper.value(stored));
+      ReadRecord record =
+          RecordMapper.message(
+              stored, mapper.key(stored), mapper.value(stored), eventTimes.of(topic, stored));
       bytes += record.getSerializedSize();
-      if (mapper.decodes() && bytes > maxBytes && response.getRecordsCount() > 0) {
+      if (mapper.decodes() && bytes > range.maxBytes() && response.getRecordsCount() > 0) {
         break;
       }
       response.addRecords(record).setNextOffset(stored.stamp().offset() + 1);

@@ -2,6 +2,7 @@ package io.whence.service.topic;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.whence.decode.Decoded;
+import io.whence.decode.EventTime;
 import io.whence.decode.RecordDecoder;
 import io.whence.decode.SchemaId;
 import io.whence.log.StoredRecord;
@@ -20,8 +21,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts stored records to messages, decoded if the request asks for it. Decoding can wait for
- * the registry, so use it on a worker. Thread safety: thread-safe.
+ * Converts stored records to messages, decoded if the request sets {@code decode}. Decoding can
+ * wait for the registry, so use it on a worker. Thread safety: thread-safe.
  */
 final class RecordMapper {
   private final @Nullable RecordDecoder decoder;
@@ -73,7 +74,10 @@ final class RecordMapper {
 
   /** Wraps the arrays without copying, because they are never modified. */
   static ReadRecord message(
-      StoredRecord stored, Optional<Decoded> decodedKey, Optional<Decoded> decodedValue) {
+      StoredRecord stored,
+      Optional<Decoded> decodedKey,
+      Optional<Decoded> decodedValue,
+      Optional<EventTime> eventTime) {
     ReadRecord.Builder record = ReadRecord.newBuilder().setInfo(Protos.record(stored.stamp()));
     byte[] key = stored.key();
     if (key != null) {
@@ -83,9 +87,16 @@ final class RecordMapper {
     if (value != null) {
       record.setValue(UnsafeByteOperations.unsafeWrap(value));
     }
-    stored.headers().forEach(header -> record.addHeaders(header(header)));
+    for (SourceRecord.Header header : stored.headers()) {
+      record.addHeaders(header(header));
+    }
     decodedKey.map(RecordMapper::data).ifPresent(record::setDecodedKey);
     decodedValue.map(RecordMapper::data).ifPresent(record::setDecodedValue);
+    if (eventTime.orElse(null) instanceof EventTime.Unusable problem) {
+      record.setEventTimeProblem(problem.description());
+    } else if (eventTime.isPresent()) {
+      record.setEventTimeMs(eventTime.get().timestampMs());
+    }
     return record.build();
   }
 

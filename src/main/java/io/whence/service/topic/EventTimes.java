@@ -1,0 +1,59 @@
+package io.whence.service.topic;
+
+import io.whence.decode.EventTime;
+import io.whence.decode.EventTimeExtractor;
+import io.whence.decode.EventTimeSpec;
+import io.whence.log.StoredRecord;
+import io.whence.service.call.CallScope;
+import io.whence.service.request.BadRequests;
+import io.whence.service.request.FieldPath;
+import io.whence.source.LogSource;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Reads the event times of one request's records, from the field that the request names or else the
+ * one that the source indexes. This can wait for the registry. Thread safety: thread-safe.
+ */
+final class EventTimes {
+  private final Map<String, EventTimeExtractor> extractors = new HashMap<>();
+
+  EventTimes(String requested, Collection<String> topics, LogSource source, CallScope scope) {
+    Optional<EventTimeSpec> named =
+        requested.isEmpty() ? Optional.empty() : Optional.of(parse(requested));
+    for (String topic : topics) {
+      named
+          .or(() -> source.eventTime().map(setting -> setting.of(topic)))
+          .ifPresent(
+              spec -> extractors.put(topic, new EventTimeExtractor(spec, scope.decoder(source))));
+    }
+  }
+
+  private static EventTimeSpec parse(String text) {
+    try {
+      return EventTimeSpec.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw BadRequests.invalid(FieldPath.of("event_time"), text, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Returns whether the records have event times. */
+  boolean isEnabled() {
+    return !extractors.isEmpty();
+  }
+
+  /** Returns the field of a topic's event times, or an empty string. */
+  String field(String topic) {
+    EventTimeExtractor extractor = extractors.get(topic);
+    return extractor == null ? "" : extractor.spec().toString();
+  }
+
+  Optional<EventTime> of(String topic, StoredRecord record) {
+    EventTimeExtractor extractor = extractors.get(topic);
+    return extractor == null
+        ? Optional.empty()
+        : Optional.of(extractor.extract(record.key(), record.value(), record.headers()));
+  }
+}
