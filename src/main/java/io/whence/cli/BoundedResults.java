@@ -1,6 +1,7 @@
 package io.whence.cli;
 
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.ScanSize;
 import io.whence.cli.output.TopicWords;
 import io.whence.v1.BoundedResult;
 import io.whence.v1.OffsetRange;
@@ -13,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Finds and explains the results whose scan stopped at the budget. */
+/** Finds and explains the results whose scan stopped early. */
 final class BoundedResults {
   private BoundedResults() {}
 
@@ -47,22 +48,36 @@ final class BoundedResults {
     if (all.isEmpty()) {
       return;
     }
-    long unsearched =
+    long unsearched = all.stream().mapToLong(BoundedResults::unsearchedOffsets).sum();
+    double bytes =
         all.stream()
-            .map(BoundedResult::getUnsearched)
-            .mapToLong(range -> range.getEndOffset() - range.getStartOffset())
+            .mapToDouble(
+                bounded ->
+                    (double) bounded.getRemainingBytes()
+                        * (double) unsearchedOffsets(bounded)
+                        / (double) Math.max(1, bounded.getRemainingOffsets()))
             .sum();
+    boolean atMaxLateness = all.stream().allMatch(BoundedResult::getMaxLatenessReached);
+    boolean countsUnknown = all.stream().anyMatch(BoundedResult::getCountsUnknown);
     output.note(
-        "bounded result: the scan stopped early in "
+        "bounded result: the scan stopped "
+            + (atMaxLateness && unsearched > 0 ? "at --max-lateness in " : "early in ")
             + TopicWords.count(all.size(), "partition")
             + (unsearched == 0
                 ? ". The offsets are exact."
                 : ", leaving "
-                    + TopicWords.count(unsearched, "offset")
-                    + " unsearched for late records. The offsets are exact if timestamps are in order.")
-            + (all.stream().anyMatch(BoundedResult::getCountsUnknown)
-                ? " Some counts are unknown."
-                : "")
-            + " Use --exact to finish the scan, or raise --scan-budget.");
+                    + ScanSize.of(unsearched, bytes)
+                    + " unsearched for late records. The offsets are exact if "
+                    + (atMaxLateness
+                        ? "no record is later than that."
+                        : "timestamps are in order."))
+            + (countsUnknown ? " Some counts are unknown." : "")
+            + (atMaxLateness && !countsUnknown
+                ? ""
+                : " Use --exact to finish the scan, or raise --scan-budget."));
+  }
+
+  private static long unsearchedOffsets(BoundedResult bounded) {
+    return bounded.getUnsearched().getEndOffset() - bounded.getUnsearched().getStartOffset();
   }
 }

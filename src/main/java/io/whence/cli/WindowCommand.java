@@ -3,11 +3,13 @@ package io.whence.cli;
 import io.whence.cli.csv.LookupCsv;
 import io.whence.cli.options.Client;
 import io.whence.cli.options.ExactnessOptions;
+import io.whence.cli.options.LatenessOption;
 import io.whence.cli.options.QueryOptions;
 import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.TimeOptions;
 import io.whence.cli.options.Window;
 import io.whence.cli.options.WindowOptions;
+import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
 import io.whence.cli.output.HelpLayout;
@@ -42,13 +44,16 @@ final class WindowCommand implements Callable<Integer> {
   @Mixin private QueryOptions query = new QueryOptions();
   @Mixin private TimeOptions times = new TimeOptions();
   @Mixin private ExactnessOptions exactness = new ExactnessOptions();
-
+  @Mixin private LatenessOption lateness = new LatenessOption();
   @Mixin private WindowOptions period = new WindowOptions();
 
   @Override
   public Integer call() {
     Window window = period.parse(times);
     TimeDisplay display = times.display();
+    if (lateness.millis().isPresent() && exactness.exact()) {
+      throw new BadInputException("--exact", "--exact and --max-lateness are mutually exclusive");
+    }
     try (Client client = server.connect()) {
       ResolveWindowRequest request = request(client, window);
       long startNanos = System.nanoTime();
@@ -112,6 +117,9 @@ final class WindowCommand implements Callable<Integer> {
             .setScan(exactness.options(output))
             .setIsolationLevel(query.isolationLevel())
             .setAllowUnusualTime(window.allowUnusualTime());
+    lateness
+        .millis()
+        .ifPresent(ms -> request.setMaxLatenessMs(ms).getScanBuilder().setAllowBounded(true));
     for (TopicPartitions scope : query.scopes(client, server.source())) {
       request.addQueries(
           WindowQuery.newBuilder()

@@ -19,11 +19,15 @@ public record Bounded<T>(T value, @Nullable ScanRemainder remainder) {
    *     change the result; null if only the counts are unknown
    * @param countsUnknown whether a window's record counts could not be determined
    * @param remainingOffsets how many offsets must still be scanned for an exact result
+   * @param remainingBytes an estimate of their size, or 0 if nothing was fetched
+   * @param maxLatenessReached whether the search covered the request's maximum lateness
    * @param resumeToken lets a repeated request continue the scan where it stopped
    */
   public record ScanRemainder(
       @Nullable OffsetRange unsearched,
       boolean countsUnknown,
       long remainingOffsets,
+      long remainingBytes,
+      boolean maxLatenessReached,
       ByteBuffer resumeToken) {}
 }

@@ -7,6 +7,7 @@ import io.whence.model.WhenceException;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -41,6 +42,9 @@ public final class RemoteLog {
   private final Map<Long, Brokers.Listed> listed = new HashMap<>();
   private final Set<Long> wantedTimestamps = new LinkedHashSet<>();
   private final Map<Scan.Spec, Scan> scans = new LinkedHashMap<>();
+
+  /** Scans that no lookup has requested yet. They use the fetches of others, and cause none. */
+  private final Set<Scan> passive = new HashSet<>();
 
   private @Nullable LogBounds bounds;
   private @Nullable WhenceException failure;
@@ -98,13 +102,12 @@ public final class RemoteLog {
 
   /** Returns a scan once it has completed or stopped. The range is clamped to the bounds. */
   Scan scan(Scan.Purpose purpose, long from, long to, TimeFilter filter) {
-    Scan.Spec spec =
-        new Scan.Spec(
-            purpose,
-            Math.max(from, bounds().logStartOffset()),
-            Math.min(to, bounds().endOffset()),
-            filter);
-    Scan scan = scans.computeIfAbsent(spec, this::start);
+    return scan(purpose, from, to, filter, Scan.Horizon.NONE);
+  }
+
+  Scan scan(Scan.Purpose purpose, long from, long to, TimeFilter filter, Scan.Horizon horizon) {
+    Scan scan = scans.computeIfAbsent(spec(purpose, from, to, filter, horizon), this::start);
+    passive.remove(scan);
     feed(scan);
     if (failure != null && failure.reason().isRetriable() && !scan.isProbe()) {
       scan.stop(failure.getMessage());
@@ -113,6 +116,27 @@ public final class RemoteLog {
       throw pending(() -> !scan.isPending());
     }
     return scan;
+  }
+
+  /** Lets a count that will probably be requested later use the batches that probes fetch. */
+  void anticipateCount(long from, long to, TimeFilter filter) {
+    Scan.Spec spec = spec(Scan.Purpose.COUNT, from, to, filter, Scan.Horizon.NONE);
+    if (!scans.containsKey(spec)) {
+      Scan scan = start(spec);
+      scans.put(spec, scan);
+      passive.add(scan);
+      feed(scan);
+    }
+  }
+
+  private Scan.Spec spec(
+      Scan.Purpose purpose, long from, long to, TimeFilter filter, Scan.Horizon horizon) {
+    return new Scan.Spec(
+        purpose,
+        Math.max(from, bounds().logStartOffset()),
+        Math.min(to, bounds().endOffset()),
+        filter,
+        horizon);
   }
 
   private Scan start(Scan.Spec spec) {
@@ -168,18 +192,18 @@ public final class RemoteLog {
   Optional<Scan> nextScan() {
     return failure != null
         ? Optional.empty()
-        : scans.values().stream().filter(Scan::isPending).min(PRIORITY);
+        : scans.values().stream()
+            .filter(scan -> scan.isPending() && !passive.contains(scan))
+            .min(PRIORITY);
   }
 
   int minFetchBytes() {
     return minFetchBytes;
   }
 
-  /** Extrapolates the size of the rest of a scan from the batches fetched so far. */
-  double estimateBytes(Scan scan) {
-    return (double) scan.remainingOffsets()
-        * (double) sampledBytes
-        / (double) Math.max(1, sampledOffsets);
+  /** Extrapolates the size of a number of offsets from the batches fetched so far. */
+  double estimateBytes(long offsets) {
+    return (double) offsets * (double) sampledBytes / (double) Math.max(1, sampledOffsets);
   }
 
   /**

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Plans one request's broker reads in rounds and enforces its scan budget. Probes go first, because
- * they are small and yield the offsets. Counts follow if they appear to fit, and searches for late
- * records share the rest. Thread safety: one thread at a time.
+ * they are small and yield the offsets. Counts follow, and then searches for late records, each
+ * only if it appears to fit. Thread safety: one thread at a time.
  */
 public final class RemoteReads {
   static final int MAX_ROUND_BYTES = 16 << 20;
@@ -32,6 +32,12 @@ public final class RemoteReads {
    */
   private static final int SAMPLE_DIVISOR = 16;
 
+  /**
+   * Most late records are close to their window, so a search that cannot finish still gets this
+   * fraction of the budget.
+   */
+  private static final int NEARBY_DIVISOR = 32;
+
   private final ScanLimits limits;
   private final Brokers.Limits source;
   private final Cancellation cancellation;
@@ -42,6 +48,7 @@ public final class RemoteReads {
   private final long budget;
 
   private long spent;
+  private long searchedBytes;
   private long probedBytes;
   private int roundBytes = 2 * SCAN_FETCH_BYTES;
   private long roundStartNanos;
@@ -49,7 +56,7 @@ public final class RemoteReads {
 
   private record Need(RemoteLog log, Scan scan) {
     double estimate() {
-      return log.estimateBytes(scan);
+      return log.estimateBytes(scan.expectedOffsets());
     }
 
     Scan.Purpose purpose() {
@@ -112,8 +119,11 @@ public final class RemoteReads {
     }
     addFetches(round, probes(needs), roundBytes);
     if (round.isEmpty() && !needs.isEmpty()) {
-      long limit = spent <= budget / SAMPLE_DIVISOR ? budget / SAMPLE_DIVISOR + 1 : budget;
-      addFetches(round, admit(needs), (int) Math.min(roundBytes, limit - spent));
+      Scan.Purpose first =
+          needs.stream().map(Need::purpose).min(Comparator.naturalOrder()).orElseThrow();
+      long sample = sampleBytesLeft(first);
+      long limit = Math.min(budget - spent, sample > 0 ? sample : roundBytes);
+      addFetches(round, admit(needs, first), (int) Math.min(roundBytes, limit));
     }
     roundStartNanos = System.nanoTime();
     return source.memory().tryAcquire(round.requestedBytes())
@@ -148,22 +158,33 @@ public final class RemoteReads {
         : free.sorted(Comparator.comparingLong(need -> -need.scan().remainingOffsets())).toList();
   }
 
+  /** Returns how much more the scans of a purpose may fetch, whether or not they can finish. */
+  private long sampleBytesLeft(Scan.Purpose purpose) {
+    return switch (purpose) {
+      case FIRST, PROBE -> budget - spent;
+      case COUNT -> budget / SAMPLE_DIVISOR + 1 - spent;
+      // A client that resumes a search intends to finish it in later requests.
+      case SEARCH ->
+          limits.resumed() == null ? budget / NEARBY_DIVISOR + 1 - searchedBytes : budget - spent;
+    };
+  }
+
   /** Returns the budgeted scans to continue, in order, and stops those that cannot finish. */
-  private List<Need> admit(List<Need> needs) {
+  private List<Need> admit(List<Need> needs, Scan.Purpose first) {
     if (spent >= budget) {
       return stop(needs, overBudget());
     }
     if (elapsedNanos() > Math.min(availableNanos / 2, MAX_SCAN_NANOS)) {
       return stop(needs, "the scan ran out of time");
     }
-    Scan.Purpose first =
-        needs.stream().map(Need::purpose).min(Comparator.naturalOrder()).orElseThrow();
     List<Need> due = needs.stream().filter(need -> need.purpose() == first).toList();
-    if (first != Scan.Purpose.COUNT || spent <= budget / SAMPLE_DIVISOR) {
+    if (sampleBytesLeft(first) > 0) {
       return due.stream().sorted(Comparator.comparingInt(need -> need.scan().fetches())).toList();
     }
     double left = (double) (budget - spent);
-    boolean allMayFit = due.stream().mapToDouble(Need::estimate).sum() <= 2 * left;
+    // An abandoned count can fail its lookup, so it gets the benefit of the doubt.
+    double tolerance = first == Scan.Purpose.COUNT ? 2 : 1;
+    boolean allMayFit = due.stream().mapToDouble(Need::estimate).sum() <= tolerance * left;
     List<Need> affordable =
         due.stream()
             .filter(need -> allMayFit || need.estimate() <= left / due.size())
@@ -204,6 +225,8 @@ public final class RemoteReads {
         fetched -> {
           probedBytes += free ? fetched.bytes().remaining() : 0;
           spent += free ? 0 : fetched.bytes().remaining();
+          searchedBytes +=
+              scan.spec().purpose() == Scan.Purpose.SEARCH ? fetched.bytes().remaining() : 0;
           stalled |= !log.received(scan, fetched);
         },
         failure -> {

@@ -12,6 +12,7 @@ import io.whence.model.TimeWindow;
 import io.whence.model.WhenceException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -174,7 +175,7 @@ public final class RemoteSearch {
     TimeFilter filter = new TimeFilter(0, timestampMs);
     long split = timestampMs == Long.MAX_VALUE ? end() : offsetAtOrAfter(timestampMs + 1);
     Optional<RecordStamp> inOrder = lastBefore(split, filter);
-    Scan late = scanToEnd(split, filter);
+    Scan late = searchLate(split, filter, Scan.Horizon.NONE);
     return new Bounded<>(
         late.summary().lastMatch().or(() -> inOrder), remainder(List.of(late), late, false));
   }
@@ -186,16 +187,21 @@ public final class RemoteSearch {
    */
   public Bounded<RemoteWindow> window(TimeWindow window, boolean continues) {
     TimeFilter filter = new TimeFilter(window.fromMs(), window.toMs() - 1);
-
+    boolean resumed = log.limits().resumed() != null;
+    // ListOffsets goes first, because a round trip between two scans drops the batches they share.
+    long expectedSplit = log.limits().allowBounded() ? lowerBound(window.toMs()) : 0;
+    Scan.Horizon horizon = horizon(window);
     Optional<RecordStamp> first = firstAtOrAfter(0, window.fromMs());
     long start = first.map(RecordStamp::offset).orElse(end());
+    if (!resumed && start < expectedSplit) {
+      log.anticipateCount(start, expectedSplit, filter);
+    }
     // A bounded result scans the in-order part separately, because only the counts need it.
     long split = log.limits().allowBounded() ? offsetAtOrAfter(window.toMs()) : start;
     Optional<RecordStamp> last = lastIn(start, split, filter);
-    Scan.Purpose purpose =
-        log.limits().resumed() == null ? Scan.Purpose.COUNT : Scan.Purpose.SEARCH;
-    Scan inOrder = log.scan(purpose, start, split, filter);
-    Scan late = scanToEnd(split, filter);
+    Scan inOrder =
+        log.scan(resumed ? Scan.Purpose.SEARCH : Scan.Purpose.COUNT, start, split, filter);
+    Scan late = searchLate(split, filter, horizon);
     RecordSummary before = inOrder.summary();
     RecordSummary after = late.summary();
     RemoteWindow found =
@@ -212,14 +218,24 @@ public final class RemoteSearch {
     return new Bounded<>(found, remainder(List.of(inOrder, late), late, countsUnknown));
   }
 
+  /** A record of the window that follows the horizon would exceed the maximum lateness. */
+  private Scan.Horizon horizon(TimeWindow window) {
+    OptionalLong latenessMs = log.limits().maxLatenessMs();
+    if (latenessMs.isEmpty() || latenessMs.getAsLong() > Long.MAX_VALUE - window.toMs()) {
+      return Scan.Horizon.NONE;
+    }
+    long maxMs = window.toMs() - 1 + latenessMs.getAsLong();
+    return new Scan.Horizon(maxMs, boundAfter(maxMs));
+  }
+
   /** Uses a fetched record, because ListOffsets can match a much earlier transaction marker. */
   private long offsetAtOrAfter(long timestampMs) {
     return firstAtOrAfter(0, timestampMs).map(RecordStamp::offset).orElse(end());
   }
 
-  private Scan scanToEnd(long from, TimeFilter filter) {
+  private Scan searchLate(long from, TimeFilter filter, Scan.Horizon horizon) {
     if (log.limits().allowBounded()) {
-      return log.scan(Scan.Purpose.SEARCH, from, end(), filter);
+      return log.scan(Scan.Purpose.SEARCH, from, end(), filter, horizon);
     }
     Scan scan = log.scan(Scan.Purpose.COUNT, from, end(), filter);
     require(scan);
@@ -235,6 +251,9 @@ public final class RemoteSearch {
             late.isComplete() ? null : new OffsetRange(late.position(), end()),
             countsUnknown,
             remaining,
+            (long) log.estimateBytes(remaining),
+            log.limits().maxLatenessMs().isPresent()
+                && (late.reachedHorizon() || late.isComplete()),
             ResumeTokens.encode(log.target(), scans));
   }
 

@@ -15,6 +15,7 @@ final class Scan {
   private final RecordSummary summary;
   private long position;
   private int fetches;
+  private boolean reachedHorizon;
   private @Nullable String stopReason;
 
   /** What a scan is for, in order of scheduling priority. */
@@ -29,8 +30,17 @@ final class Scan {
     SEARCH
   }
 
-  /** Identifies a scan of {@code [from, to)}. */
-  record Spec(Purpose purpose, long from, long to, TimeFilter filter) {}
+  /** Identifies a scan of {@code [from, to)}, which stops early at its horizon. */
+  record Spec(Purpose purpose, long from, long to, TimeFilter filter, Horizon horizon) {}
+
+  /**
+   * Stops a scan at the first record with a timestamp above {@code maxMs}.
+   *
+   * @param minOffset a lower bound of that record's offset, used only for estimates
+   */
+  record Horizon(long maxMs, long minOffset) {
+    static final Horizon NONE = new Horizon(Long.MAX_VALUE, Long.MAX_VALUE);
+  }
 
   Scan(Spec spec, long position, RecordSummary summary) {
     this.spec = spec;
@@ -54,6 +64,16 @@ final class Scan {
     return Math.max(0, spec.to() - position);
   }
 
+  /** Returns how many offsets probably remain before the scan completes or reaches its horizon. */
+  long expectedOffsets() {
+    long beforeHorizon = spec.horizon().minOffset() - position;
+    return beforeHorizon < 0 ? remainingOffsets() : Math.min(remainingOffsets(), beforeHorizon);
+  }
+
+  boolean reachedHorizon() {
+    return reachedHorizon;
+  }
+
   int fetches() {
     return fetches;
   }
@@ -63,7 +83,7 @@ final class Scan {
   }
 
   boolean isPending() {
-    return !isComplete() && stopReason == null;
+    return !isComplete() && !reachedHorizon && stopReason == null;
   }
 
   boolean isProbe() {
@@ -85,6 +105,9 @@ final class Scan {
   void accept(RecordStamp record) {
     if (record.offset() >= spec.to()) {
       position = spec.to();
+    } else if (record.offset() >= position && record.timestampMs() > spec.horizon().maxMs()) {
+      position = record.offset();
+      reachedHorizon = true;
     } else if (record.offset() >= position) {
       boolean matches = spec.filter().matches(record.timestampMs());
       summary.add(record, matches);
@@ -95,6 +118,8 @@ final class Scan {
   /** Records that a fetch has supplied every visible record below an offset. */
   void advanceTo(long offset) {
     fetches++;
-    position = Math.max(position, Math.min(offset, spec.to()));
+    if (!reachedHorizon) {
+      position = Math.max(position, Math.min(offset, spec.to()));
+    }
   }
 }

@@ -10,16 +10,27 @@ import org.jspecify.annotations.Nullable;
  * @param allowBounded whether a lookup may return a {@link Bounded} result that is inexact
  * @param resumed the progress of earlier requests, if the client continues them
  * @param polling whether the source's budget also limits probes, as it must for background work
+ * @param maxLatenessMs how far past a window's end to search for late records; empty for no limit
  */
 public record ScanLimits(
-    OptionalLong maxBytes, boolean allowBounded, @Nullable ResumeTokens resumed, boolean polling) {
+    OptionalLong maxBytes,
+    boolean allowBounded,
+    @Nullable ResumeTokens resumed,
+    boolean polling,
+    OptionalLong maxLatenessMs) {
   public static final long DEFAULT_BYTES = 64L << 20;
   public static final long MAX_BYTES = 1L << 30;
   public static final ScanLimits DEFAULT = new ScanLimits(OptionalLong.empty(), false, null);
-  public static final ScanLimits POLL = new ScanLimits(OptionalLong.of(0), false, null, true);
+  public static final ScanLimits POLL =
+      new ScanLimits(OptionalLong.of(0), false, null, true, OptionalLong.empty());
 
   /** Creates the limits of a client's request. */
   public ScanLimits(OptionalLong maxBytes, boolean allowBounded, @Nullable ResumeTokens resumed) {
-    this(maxBytes, allowBounded, resumed, false);
+    this(maxBytes, allowBounded, resumed, false, OptionalLong.empty());
+  }
+
+  /** Returns these limits with a bound on lateness, which implies a bounded result. */
+  public ScanLimits withMaxLatenessMs(long latenessMs) {
+    return new ScanLimits(maxBytes, true, resumed, polling, OptionalLong.of(latenessMs));
   }
 }

@@ -101,10 +101,42 @@ class RemoteReadsTest {
             result -> {
               assertThat(result.value().range()).isEqualTo(new OffsetRange(100, 200));
               assertThat(result.value().recordCount()).isEqualTo(100);
-              assertThat(result.remainder().unsearched().startOffset()).isBetween(300L, 1000L);
+              assertThat(result.remainder().unsearched().startOffset()).isBetween(210L, 500L);
               assertThat(result.remainder().unsearched().endOffset()).isEqualTo(2000);
+              assertThat(result.remainder().remainingBytes()).isBetween(1_500_000L, 1_900_000L);
+              assertThat(result.remainder().maxLatenessReached()).isFalse();
             });
-    assertThat(broker.fetchedBytes).isBetween(8_000_000L, 9_000_000L);
+    // The windows hold 1.6 MB. The search for late records cannot finish, so it only samples.
+    assertThat(broker.fetchedBytes).isLessThan(3_000_000L);
+  }
+
+  @Test
+  void boundedWindowWithinTheBudget_isExact() {
+    var windows =
+        run(40_000_000, true, log -> log.window(new LogResolver(), new TimeWindow(T, T + 100)));
+
+    assertThat(ALL.stream().map(windows).map(Bounded::remainder)).containsOnlyNulls();
+  }
+
+  @Test
+  void maxLateness_endsTheSearchAtTheFirstRecordBeyondIt() {
+    ScanLimits limits =
+        new ScanLimits(OptionalLong.of(8_000_000), false, null).withMaxLatenessMs(150);
+    var windows =
+        ViewOracle.run(
+            source,
+            ALL,
+            LEVEL,
+            limits,
+            log -> log.window(new LogResolver(), new TimeWindow(T + 100, T + 200)));
+
+    assertThat(ALL.stream().map(windows).map(Bounded::remainder))
+        .allSatisfy(
+            remainder -> {
+              assertThat(remainder.unsearched()).isEqualTo(new OffsetRange(350, 2000));
+              assertThat(remainder.maxLatenessReached()).isTrue();
+            });
+    assertThat(broker.fetchedBytes).isLessThan(5_500_000L);
   }
 
   @Test

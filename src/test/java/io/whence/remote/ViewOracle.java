@@ -101,6 +101,7 @@ public final class ViewOracle {
       long one = time();
       long other = time();
       check(new TimeWindow(Math.min(one, other), Math.max(one, other)));
+      checkLateness(new TimeWindow(Math.min(one, other), Math.max(one, other)));
       checkOffset(Math.max(0, any().offset() + random.nextInt(5) - 2));
     }
   }
@@ -158,6 +159,31 @@ public final class ViewOracle {
       assertThat(BruteForce.comparable(found)).as("%s %s", window, isolation).isEqualTo(expected);
     } else {
       assertThat(found.range()).isEqualTo(expected.range());
+    }
+  }
+
+  /** The search must cover every record before the first one that is beyond the lateness. */
+  private void checkLateness(TimeWindow window) {
+    long latenessMs = Math.abs(any().timestampMs() / 2 - any().timestampMs() / 2);
+    Bounded<WindowResolution> result =
+        run(
+            ScanLimits.DEFAULT.withMaxLatenessMs(latenessMs),
+            log -> log.window(new LogResolver(), window));
+    Bounded.ScanRemainder remainder = result.remainder();
+    BruteForce searched = remainder == null ? oracle : without(remainder);
+    assertThat(result.value().range())
+        .as("%s, lateness %s", window, latenessMs)
+        .isEqualTo(searched.resolveWindow(window, isolation).range());
+    if (remainder != null) {
+      assertThat(remainder.maxLatenessReached()).isTrue();
+      assertThat(
+              oracle.visible(isolation).stream()
+                  .filter(
+                      r ->
+                          r.isTimed() && r.timestampMs() - Math.max(0, window.toMs()) >= latenessMs)
+                  .findFirst()
+                  .map(OracleRecord::offset))
+          .contains(remainder.unsearched().startOffset());
     }
   }
 

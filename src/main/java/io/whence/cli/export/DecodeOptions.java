@@ -19,8 +19,7 @@ final class DecodeOptions {
       names = "--schema-registry",
       paramLabel = "URL",
       description =
-          "Registry for --decode without a server. Default: schema.registry.url in"
-              + " --command-config.")
+          "Schema Registry without a server. Default: schema.registry.url in --command-config.")
   private @Nullable String registry;
 
   @Option(
@@ -55,10 +54,12 @@ final class DecodeOptions {
     }
   }
 
-  /** Opens a connection that can decode if that was requested. */
-  Client connect(ServerOptions server) {
-    if (registry != null && !decode) {
-      throw new BadInputException("--schema-registry", "--schema-registry requires --decode");
+  /** Opens a connection that can decode, for --decode or for an event time in keys or values. */
+  Client connect(ServerOptions server, boolean forEventTime) {
+    if (registry != null && !decode && !forEventTime) {
+      throw new BadInputException(
+          "--schema-registry",
+          "--schema-registry requires --decode, or --event-time with a key or value field");
     }
     Client client = server.connect();
     try {
@@ -68,8 +69,12 @@ final class DecodeOptions {
             "--schema-registry requires --bootstrap-server or --dir; omit it to use the registry in"
                 + " the server's configuration");
       }
-      if (decode) {
-        client.local().ifPresent(channel -> channel.useRegistry(Optional.ofNullable(registry)));
+      if ((decode || forEventTime) && client.local().isPresent()) {
+        boolean configured = client.local().get().useRegistry(Optional.ofNullable(registry));
+        if (decode && !configured) {
+          throw new BadInputException(
+              "--decode", "--decode needs a registry; add --schema-registry URL");
+        }
       }
       return client;
     } catch (BadInputException e) {

@@ -84,7 +84,8 @@ final class Destination implements AutoCloseable {
       Client client, String source, DestinationOptions options, OutputOptions output) {
     try {
       client.local().ifPresent(LocalChannel::allowAppends);
-      DescribeTopicRequest request = describe(source, options.topic).setCheckWritable(true).build();
+      DescribeTopicRequest request =
+          TopicSummaries.request(source, options.topic).setCheckWritable(true).build();
       Destination destination =
           new Destination(client, client.log(log -> log.describeTopic(request)), options, output);
       destination.warnOfSettings();
@@ -96,10 +97,6 @@ final class Destination implements AutoCloseable {
       }
       throw e;
     }
-  }
-
-  static DescribeTopicRequest.Builder describe(String source, String topic) {
-    return DescribeTopicRequest.newBuilder().setSource(source).setTopic(topic).addPartitions(0);
   }
 
   /** A negative or unknown setting is unlimited. */
@@ -282,12 +279,8 @@ final class Destination implements AutoCloseable {
 
   /** Appends go by name, so a topic that was recreated has lost the earlier copies. */
   void requireSameTopic() {
-    DescribeTopicRequest request = describe(topic.getSource(), topic.getTopic()).build();
-    if (!client
-        .log(log -> log.describeTopic(request))
-        .getTopic()
-        .getTopicId()
-        .equals(topic.getTopicId())) {
+    TopicSummary current = TopicSummaries.of(client, topic.getSource(), topic.getTopic());
+    if (!current.getTopicId().equals(topic.getTopicId())) {
       throw new BadInputException(
           "--to-topic",
           topic.getTopic() + " was recreated during the replay; replay again from the start");

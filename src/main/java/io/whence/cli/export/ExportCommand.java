@@ -9,6 +9,7 @@ import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.TimeDisplay;
+import io.whence.cli.output.TopicWords;
 import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.IsolationLevel;
@@ -68,11 +69,12 @@ public final class ExportCommand implements Callable<Integer> {
     if (!selection.filters.hasKey()) {
       decoding.warnIfKeyFormatUnused(format == RecordPrinter.Format.raw || base64, output());
     }
-    try (Client client = decoding.connect(server)) {
+    try (Client client = selection.connect(server)) {
       ExportPlan plan = selection.plan(client, server.source(), isolation, window);
       ExportRecordsRequest request =
           selection.request(server.source(), isolation, plan.fromMs, plan.toMs);
       long records = export(client, plan, request);
+      note(summary(records, plan, isolation));
       PartitionSet held =
           merge || records < selection.limit()
               ? selection.heldBack(client, request, plan)
@@ -95,12 +97,28 @@ public final class ExportCommand implements Callable<Integer> {
     }
   }
 
+  private static String summary(long records, ExportPlan plan, IsolationLevel isolation) {
+    return "exported "
+        + TopicWords.count(records, "record")
+        + plan.clock()
+        + (isolation == IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED
+            ? ", read committed"
+            : ", read uncommitted (--read-committed omits aborted records)");
+  }
+
   private long export(Client client, ExportPlan plan, ExportRecordsRequest filters)
       throws IOException, InterruptedException {
     TimeDisplay times =
         format == RecordPrinter.Format.csv ? selection.times.display() : TimeDisplay.UTC;
     RecordPrinter printer =
-        new RecordPrinter(out, format, selection.filters.decoding, base64, times, output());
+        new RecordPrinter(
+            out,
+            format,
+            selection.filters.decoding,
+            base64,
+            !plan.eventTimes.isEmpty(),
+            times,
+            output());
     ExportProgress progress = new ExportProgress(output());
     RecordSink direct =
         (range, record) -> {
@@ -114,9 +132,9 @@ public final class ExportCommand implements Callable<Integer> {
           new ExportReader(
               client, merge ? sorter : direct, printer, progress, merge ? Long.MAX_VALUE : limit);
       try {
-        search(reader, filters, plan.earlier, "earlier");
+        search(reader, filters, plan, plan.earlier);
         reader.read(filters, plan.ranges);
-        search(reader, filters, plan.later, "later");
+        search(reader, filters, plan, plan.later);
       } catch (CallFailedException e) {
         // With --merge, nothing is printed until every record has been read.
         if (!merge && reader.records() > 0) {
@@ -126,23 +144,16 @@ public final class ExportCommand implements Callable<Integer> {
       }
       sorter.drainTo(printer);
       printer.finish();
-      selection.reportUndecodable(reader);
+      reader.reportOmissions(filters, output());
       return reader.records();
     }
   }
 
   private void search(
-      ExportReader reader, ExportRecordsRequest filters, List<ExportRange> ranges, String side)
+      ExportReader reader, ExportRecordsRequest filters, ExportPlan plan, List<ExportRange> ranges)
       throws IOException, InterruptedException {
-    if (!ranges.isEmpty() && !reader.reachedLimit()) {
-      long offsets =
-          ranges.stream().mapToLong(range -> range.getEndOffset() - range.getStartOffset()).sum();
-      note(
-          "searching "
-              + offsets
-              + " "
-              + side
-              + " offsets for late records; --allow-bounded skips this");
+    if (!reader.reachedLimit()) {
+      selection.announceSearch(plan, ranges);
       reader.read(filters, ranges);
     }
   }

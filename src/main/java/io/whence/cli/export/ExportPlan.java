@@ -1,16 +1,21 @@
 package io.whence.cli.export;
 
 import io.whence.cli.output.PartitionSet;
+import io.whence.cli.output.ScanSize;
 import io.whence.cli.output.Tally;
+import io.whence.v1.BoundedResult;
 import io.whence.v1.ExportRange;
+import io.whence.v1.LogBounds;
 import io.whence.v1.OffsetRange;
 import io.whence.v1.WindowAnswer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
 /** The offsets that can hold a window's records. Thread safety: single-writer. */
@@ -39,8 +44,17 @@ final class ExportPlan {
   final long fromMs;
   final long toMs;
 
-  /** The number of unsearched offsets that --allow-bounded omits. */
-  long skippedOffsets;
+  /** The fields that the window's times refer to. Empty if they are record timestamps. */
+  final Set<String> eventTimes = new TreeSet<>();
+
+  /** Whether the window is in an event time that the source does not index. */
+  boolean otherClock;
+
+  /** The offsets that a bounded export does not search. */
+  final List<ExportRange> skipped = new ArrayList<>();
+
+  /** The server's estimate of the download per offset, by partition. */
+  private final Map<ExportRange, Double> bytesPerOffset = new HashMap<>();
 
   private final boolean allowBounded;
 
@@ -64,6 +78,23 @@ final class ExportPlan {
     return fromMs == 0 && toMs == Long.MAX_VALUE;
   }
 
+  /** Returns " by event time FIELD", or an empty string for record timestamps. */
+  String clock() {
+    return eventTimes.isEmpty() ? "" : " by event time " + String.join(" and ", eventTimes);
+  }
+
+  /** Describes the number of offsets in ranges, and their size if it is known. */
+  String size(List<ExportRange> part) {
+    long offsets = 0;
+    double bytes = 0;
+    for (ExportRange range : part) {
+      long length = range.getEndOffset() - range.getStartOffset();
+      offsets += length;
+      bytes += (double) length * bytesPerOffset.getOrDefault(partition(range), 0.0);
+    }
+    return ScanSize.of(offsets, bytes);
+  }
+
   /** Returns the partitions in which retention may have deleted matches at or above an offset. */
   PartitionSet trimmed(long fromOffset) {
     PartitionSet trimmed = new PartitionSet();
@@ -78,7 +109,7 @@ final class ExportPlan {
 
   /** Restricts each partition to the offsets from its {@code start} up to {@code end}. */
   void clip(ToLongFunction<ExportRange> start, long end) {
-    for (List<ExportRange> list : List.of(earlier, ranges, later, unstable)) {
+    for (List<ExportRange> list : List.of(earlier, ranges, later, unstable, skipped)) {
       List<ExportRange> before = List.copyOf(list);
       list.clear();
       for (ExportRange range : before) {
@@ -110,25 +141,34 @@ final class ExportPlan {
     if (answer.getStartCut()) {
       cut.add(partition);
     }
-    logStarts.put(partition, answer.getBounds().getLogStartOffset());
+    LogBounds bounds = answer.getBounds();
+    logStarts.put(partition, bounds.getLogStartOffset());
+    BoundedResult bounded = answer.getBounded();
+    bytesPerOffset.put(
+        partition,
+        (double) bounded.getRemainingBytes() / (double) Math.max(1, bounded.getRemainingOffsets()));
     OffsetRange found = answer.getRange();
-    OffsetRange rest = answer.getBounded().getUnsearched();
+    // Under another clock, any offset can hold a record of the window.
+    OffsetRange rest =
+        otherClock
+            ? OffsetRange.newBuilder()
+                .setStartOffset(bounds.getLogStartOffset())
+                .setEndOffset(bounds.getEndOffset())
+                .build()
+            : bounded.getUnsearched();
     long start = found.getStartOffset();
     long end = found.getEndOffset();
     addRange(ranges, partition, start, Math.min(end, readableEnd));
     long restEnd = Math.min(rest.getEndOffset(), readableEnd);
-    addUnsearched(earlier, partition, rest.getStartOffset(), Math.min(restEnd, start));
-    addUnsearched(later, partition, Math.max(rest.getStartOffset(), end), restEnd);
+    addRange(
+        allowBounded ? skipped : earlier,
+        partition,
+        rest.getStartOffset(),
+        Math.min(restEnd, start));
+    addRange(
+        allowBounded ? skipped : later, partition, Math.max(rest.getStartOffset(), end), restEnd);
     addRange(
         unstable, partition, readableEnd, allowBounded ? end : Math.max(end, rest.getEndOffset()));
-  }
-
-  private void addUnsearched(List<ExportRange> list, ExportRange partition, long start, long end) {
-    if (allowBounded) {
-      skippedOffsets += Math.max(0, end - start);
-    } else {
-      addRange(list, partition, start, end);
-    }
   }
 
   private static void addRange(

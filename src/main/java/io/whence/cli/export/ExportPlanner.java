@@ -1,8 +1,9 @@
 package io.whence.cli.export;
 
+import com.google.common.math.LongMath;
 import io.whence.cli.options.Client;
 import io.whence.cli.options.ScanBudgetOption;
-import io.whence.v1.DescribeTopicRequest;
+import io.whence.cli.output.BadInputException;
 import io.whence.v1.ExportRange;
 import io.whence.v1.IsolationLevel;
 import io.whence.v1.LatestPosition;
@@ -15,7 +16,9 @@ import io.whence.v1.ScanOptions;
 import io.whence.v1.TimePoint;
 import io.whence.v1.TimestampAnswer;
 import io.whence.v1.TimestampQueryResult;
+import io.whence.v1.TopicSummary;
 import io.whence.v1.WindowAnswer;
+import io.whence.v1.WindowQuery;
 import io.whence.v1.WindowQueryResult;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
@@ -34,27 +38,24 @@ final class ExportPlanner {
 
   private final Client client;
   private final ResolveWindowRequest request;
-  private final Map<String, String> topicIds = new HashMap<>();
+  private final SearchOptions search;
+  private final Map<String, TopicSummary> topics = new HashMap<>();
 
   /** The keys identify partitions and have no offsets. */
   private final Map<ExportRange, WindowAnswer> answers = new LinkedHashMap<>();
 
-  ExportPlanner(Client client, ResolveWindowRequest request) {
+  ExportPlanner(Client client, ResolveWindowRequest request, SearchOptions search) {
     this.client = client;
+    this.search = search;
     this.request = request;
   }
 
-  ExportPlan plan(boolean allowBounded) throws InterruptedException {
+  ExportPlan plan() throws InterruptedException {
     // Read the IDs first, so that the offsets cannot belong to an earlier topic of the same name.
     request
         .getQueriesList()
-        .forEach(query -> topicIds.computeIfAbsent(query.getTopic(), this::topicId));
-    List<WindowQueryResult> results = resolve(request.toBuilder());
-    ExportPlan plan =
-        new ExportPlan(results.get(0).getFromMs(), results.get(0).getToMs(), allowBounded);
-    collect(results, plan);
-    retry(plan);
-    useWholeLogs(plan);
+        .forEach(query -> topics.computeIfAbsent(query.getTopic(), this::describe));
+    ExportPlan plan = locate();
     answers.forEach(
         (partition, answer) -> {
           if (answer.hasError()) {
@@ -77,6 +78,66 @@ final class ExportPlanner {
     return plan;
   }
 
+  /** Resolves the times at which the window's records can be stored, and creates an empty plan. */
+  private ExportPlan locate() throws InterruptedException {
+    OptionalLong latenessMs = search.lateness.millis();
+    boolean otherClock = selectsByOtherClock();
+    ResolveWindowRequest.Builder located = request.toBuilder();
+    WindowQueryResult window = null;
+    if (otherClock || latenessMs.isPresent()) {
+      // local_only converts the times without downloading records.
+      window = resolve(request.toBuilder().clearMaxStalenessMs().setLocalOnly(true)).get(0);
+      long fromMs = window.getFromMs();
+      long marginMs = latenessMs.orElse(Long.MAX_VALUE);
+      setTimes(
+          located,
+          Math.max(0, otherClock ? LongMath.saturatedSubtract(fromMs, marginMs) : fromMs),
+          LongMath.saturatedAdd(Math.max(0, window.getToMs()), marginMs));
+    }
+    List<WindowQueryResult> results = resolve(located);
+    WindowQueryResult searched = results.get(0);
+    window = Objects.requireNonNullElse(window, searched);
+    ExportPlan plan =
+        new ExportPlan(
+            window.getFromMs(), window.getToMs(), search.allowBounded || latenessMs.isPresent());
+    plan.otherClock = otherClock;
+    topics.values().stream()
+        .map(topic -> otherClock ? search.eventTime() : topic.getEventTime())
+        .filter(field -> !field.isEmpty())
+        .forEach(plan.eventTimes::add);
+    collect(results, plan);
+    retry(searched, plan);
+    useWholeLogs(ExportPlan.isUnbounded(searched.getFromMs(), searched.getToMs()), plan);
+    return plan;
+  }
+
+  /** Returns whether --event-time names a field that the source's lookups do not use. */
+  private boolean selectsByOtherClock() {
+    String field = search.eventTime();
+    if (field.isEmpty()
+        || topics.values().stream().allMatch(topic -> topic.getEventTime().equals(field))) {
+      return false;
+    }
+    for (TopicSummary topic : topics.values()) {
+      if (!topic.getEventTime().isEmpty() && search.lateness.millis().isPresent()) {
+        throw new BadInputException(
+            "--max-lateness",
+            "--max-lateness with --event-time needs record timestamps, but source %s indexes %s by %s; remove one of the options, or use another source"
+                .formatted(topic.getSource(), topic.getTopic(), topic.getEventTime()));
+      }
+    }
+    return true;
+  }
+
+  private static void setTimes(ResolveWindowRequest.Builder window, long fromMs, long toMs) {
+    window.setAllowUnusualTime(true);
+    for (WindowQuery.Builder query : window.getQueriesBuilderList()) {
+      query
+          .setFrom(TimePoint.newBuilder().setEpochMs(fromMs))
+          .setTo(TimePoint.newBuilder().setEpochMs(toMs));
+    }
+  }
+
   private List<WindowQueryResult> resolve(ResolveWindowRequest.Builder window) {
     // The export reads the records itself, so a scan would download them twice.
     window
@@ -97,7 +158,7 @@ final class ExportPlanner {
   }
 
   /** Retries failed partitions for as long as each attempt resolves some of them. */
-  private void retry(ExportPlan plan) throws InterruptedException {
+  private void retry(WindowQueryResult searched, ExportPlan plan) throws InterruptedException {
     int previous = Integer.MAX_VALUE;
     while (true) {
       Map<String, List<Integer>> pending =
@@ -108,29 +169,27 @@ final class ExportPlanner {
       }
       previous = count;
       Thread.sleep(BACKOFF_MS);
-      ResolveWindowRequest.Builder next =
-          request.toBuilder().clearQueries().setAllowUnusualTime(true);
+      ResolveWindowRequest.Builder next = request.toBuilder().clearQueries();
       pending.forEach(
           (topic, partitions) ->
-              next.addQueriesBuilder()
-                  .setTopic(topic)
-                  .addAllPartitions(partitions)
-                  .setFrom(TimePoint.newBuilder().setEpochMs(plan.fromMs))
-                  .setTo(TimePoint.newBuilder().setEpochMs(plan.toMs)));
+              next.addQueriesBuilder().setTopic(topic).addAllPartitions(partitions));
+      setTimes(next, searched.getFromMs(), searched.getToMs());
       collect(resolve(next), plan);
     }
   }
 
-  private void useWholeLogs(ExportPlan plan) {
+  private void useWholeLogs(boolean unbounded, ExportPlan plan) {
     // An unbounded export includes records without a timestamp, which are in no window.
     Predicate<WindowAnswer> whole =
-        answer -> needsScan(answer) || (plan.isUnbounded() && !answer.hasError());
+        answer -> needsScan(answer) || (unbounded && !answer.hasError());
     Map<String, List<Integer>> unresolved = select(whole);
     answers.values().removeIf(whole);
     bounds(unresolved, IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED, plan)
         .forEach(
             (partition, bounds) -> {
-              plan.wholeLogs.add(partition.getTopic(), partition.getPartition());
+              if (!unbounded) {
+                plan.wholeLogs.add(partition.getTopic(), partition.getPartition());
+              }
               answers.put(partition, wholeLog(bounds));
             });
   }
@@ -200,18 +259,12 @@ final class ExportPlanner {
   private ExportRange key(String topic, int partition) {
     return ExportRange.newBuilder()
         .setTopic(topic)
-        .setTopicId(topicIds.getOrDefault(topic, ""))
+        .setTopicId(topics.getOrDefault(topic, TopicSummary.getDefaultInstance()).getTopicId())
         .setPartition(partition)
         .build();
   }
 
-  private String topicId(String topic) {
-    DescribeTopicRequest describe =
-        DescribeTopicRequest.newBuilder()
-            .setSource(request.getSource())
-            .setTopic(topic)
-            .addPartitions(0)
-            .build();
-    return client.log(stub -> stub.describeTopic(describe)).getTopic().getTopicId();
+  private TopicSummary describe(String topic) {
+    return TopicSummaries.of(client, request.getSource(), topic);
   }
 }

@@ -3,6 +3,8 @@ package io.whence.cli.export;
 import io.grpc.Status;
 import io.whence.cli.options.Client;
 import io.whence.cli.output.CallFailedException;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TopicWords;
 import io.whence.v1.ExportChunk;
 import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;
@@ -39,6 +41,8 @@ final class ExportReader {
   private final List<ExportRange> unread = new ArrayList<>();
   private long records;
   private long undecodableOmitted;
+  private long withoutEventTime;
+  private String withoutEventTimeExample = "";
   private long responses;
   private long lastResponseNanos;
   private double offsets;
@@ -57,9 +61,22 @@ final class ExportReader {
     return records;
   }
 
-  /** Returns how many records failed a filter only on their bytes, because decoding failed. */
-  long undecodableOmitted() {
-    return undecodableOmitted;
+  /** Warns about the records that the filters could not evaluate. */
+  void reportOmissions(ExportRecordsRequest filters, OutputOptions warnings) {
+    if (undecodableOmitted > 0) {
+      warnings.warn(
+          "matches may be missing: "
+              + TopicWords.count(undecodableOmitted, "record")
+              + " could not be decoded; to see why, export with --decode and no filter");
+    }
+    if (withoutEventTime > 0) {
+      warnings.warn(
+          "%s %s without a usable event time; the first is %s"
+              .formatted(
+                  filters.hasToMs() ? "left out" : "included",
+                  TopicWords.count(withoutEventTime, "record"),
+                  withoutEventTimeExample));
+    }
   }
 
   boolean reachedLimit() {
@@ -113,7 +130,14 @@ final class ExportReader {
     if (request.getHeadersCount() > 0 && !response.getHeadersFiltered()) {
       throw DecodeOptions.unsupportedByServer("--header");
     }
+    if (!request.getEventTime().isEmpty() && !response.getEventTimeApplied()) {
+      throw DecodeOptions.unsupportedByServer("--event-time");
+    }
     undecodableOmitted += response.getUndecodableOmittedCount();
+    if (withoutEventTime == 0) {
+      withoutEventTimeExample = response.getWithoutEventTimeExample();
+    }
+    withoutEventTime += response.getWithoutEventTimeCount();
     try {
       for (ExportChunk chunk : response.getChunksList()) {
         ExportRange range = unread.get(chunk.getRangeIndex());

@@ -7,7 +7,6 @@ import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.Failure;
 import io.whence.cli.output.OutputOptions;
-import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.ExportRange;
 import java.io.IOException;
 import java.io.InputStream;
@@ -98,10 +97,8 @@ final class FileInput implements ReplayInput {
 
   /** A file does not record its topic's partition count, but the topic often still exists. */
   private void comparePartitionCount(String topic, Destination destination) {
-    DescribeTopicRequest describe = Destination.describe(source, topic).build();
     try {
-      destination.requireSamePartitionCount(
-          client.log(log -> log.describeTopic(describe)).getTopic());
+      destination.requireSamePartitionCount(TopicSummaries.of(client, source, topic));
     } catch (CallFailedException e) {
       throw new BadInputException(
           "--partition-by",

@@ -25,6 +25,8 @@ import io.whence.v1.ReadRequest;
 import io.whence.v1.ReadResponse;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -81,7 +83,7 @@ public final class ReadCommand implements Callable<Integer> {
     ReadRequest request = request();
     decoding.warnIfKeyFormatUnused(
         base64 || output.json() || output.format() == Format.raw, output);
-    try (Client client = decoding.connect(server)) {
+    try (Client client = decoding.connect(server, false)) {
       ReadResponse response = read(client, request);
       if (!output.json() && !output.isTable()) {
         printAll(client, request, response);
@@ -143,7 +145,8 @@ public final class ReadCommand implements Callable<Integer> {
   private void printAll(Client client, ReadRequest request, ReadResponse first) throws IOException {
     RecordPrinter.Format format = RecordPrinter.Format.valueOf(output.format().name());
     RecordPrinter printer =
-        new RecordPrinter(out, format, decoding, base64, zone.display(), output);
+        new RecordPrinter(
+            out, format, decoding, base64, !first.getEventTime().isEmpty(), zone.display(), output);
     ExportRange partition =
         ExportRange.newBuilder().setTopic(target.topic()).setPartition(target.partition()).build();
     ReadResponse page = first;
@@ -165,29 +168,20 @@ public final class ReadCommand implements Callable<Integer> {
   }
 
   private void printTable(ReadResponse response, TimeDisplay times) {
-    TextTable records =
-        new TextTable(
-            TextTable.right("offset"),
-            TextTable.left("time (" + times.zoneName() + ")"),
-            TextTable.left("key"),
-            TextTable.left("value"),
-            TextTable.right("headers"));
-    RecordStyle style = new RecordStyle(decoding.keyFormat(), base64, false);
+    boolean eventTimes = !response.getEventTime().isEmpty();
+    List<TextTable.Column> columns = new ArrayList<>();
+    columns.add(TextTable.right("offset"));
+    columns.add(TextTable.left((eventTimes ? "record time (" : "time (") + times.zoneName() + ")"));
+    if (eventTimes) {
+      columns.add(TextTable.left("event time"));
+    }
+    columns.addAll(
+        List.of(TextTable.left("key"), TextTable.left("value"), TextTable.right("headers")));
+    TextTable records = new TextTable(columns.toArray(TextTable.Column[]::new));
     DecodeFailures failures = new DecodeFailures();
     for (ReadRecord record : response.getRecordsList()) {
-      ByteString key = record.getKey();
-      ByteString value = record.getValue();
       failures.add(target.topic(), target.partition(), record);
-      records.add(
-          record.getInfo().getOffset(),
-          Cells.time(record.getInfo(), times),
-          record.hasKey()
-              ? contents(key, style.ofKey(key), record.getDecodedKey(), KEY_COLUMNS)
-              : Cells.none(),
-          record.hasValue()
-              ? contents(value, style.of(value), record.getDecodedValue(), VALUE_COLUMNS)
-              : Cells.none(),
-          record.getHeadersCount() == 0 ? "" : record.getHeadersCount());
+      records.add(row(record, eventTimes, times));
     }
     output.table(records);
     output.line("");
@@ -197,7 +191,32 @@ public final class ReadCommand implements Callable<Integer> {
                 response.getBounds().getLogStartOffset(),
                 response.getBounds().getEndOffset(),
                 response.getNextOffset()));
+    if (eventTimes) {
+      output.line("  event time: " + DisplayText.printable(response.getEventTime()));
+    }
     failures.report(output);
+  }
+
+  private Object[] row(ReadRecord record, boolean eventTimes, TimeDisplay times) {
+    RecordStyle style = new RecordStyle(decoding.keyFormat(), base64, false);
+    ByteString key = record.getKey();
+    ByteString value = record.getValue();
+    List<Object> cells = new ArrayList<>();
+    cells.add(record.getInfo().getOffset());
+    cells.add(Cells.time(record.getInfo(), times));
+    if (eventTimes) {
+      cells.add(record.hasEventTimeMs() ? times.text(record.getEventTimeMs()) : Cells.none());
+    }
+    cells.add(
+        record.hasKey()
+            ? contents(key, style.ofKey(key), record.getDecodedKey(), KEY_COLUMNS)
+            : Cells.none());
+    cells.add(
+        record.hasValue()
+            ? contents(value, style.of(value), record.getDecodedValue(), VALUE_COLUMNS)
+            : Cells.none());
+    cells.add(record.getHeadersCount() == 0 ? "" : record.getHeadersCount());
+    return cells.toArray();
   }
 
   private Cell contents(ByteString bytes, ByteFormat encoding, DecodedData decoded, int columns) {

@@ -46,6 +46,7 @@ final class RecordPrinter implements RecordSink, Flushable {
   private final Format format;
   private final RecordStyle style;
   private final boolean decoded;
+  private final boolean eventTimes;
   private final TimeDisplay csvTimes;
   private final OutputOptions output;
   private byte[] scratch = new byte[0];
@@ -55,6 +56,7 @@ final class RecordPrinter implements RecordSink, Flushable {
       Format format,
       DecodeOptions decoding,
       boolean base64,
+      boolean eventTimes,
       TimeDisplay csvTimes,
       OutputOptions output)
       throws IOException {
@@ -63,12 +65,14 @@ final class RecordPrinter implements RecordSink, Flushable {
     this.format = format;
     this.decoded = decoding.decodes();
     this.style = new RecordStyle(decoding.keyFormat(), base64, format == Format.jsonl && !decoded);
+    this.eventTimes = eventTimes;
     this.csvTimes = csvTimes;
     this.output = output;
     if (format == Format.csv) {
       writeLine(
           "topic,partition,offset,timestamp,time,key,key_encoding,value,value_encoding,headers"
-              + (decoded ? ",key_schema_id,value_schema_id,error" : ""));
+              + (decoded ? ",key_schema_id,value_schema_id,error" : "")
+              + (eventTimes ? ",event_timestamp,event_time,event_time_error" : ""));
     }
   }
 
@@ -101,12 +105,12 @@ final class RecordPrinter implements RecordSink, Flushable {
     lines.writeStringField("topic", range.getTopic());
     lines.writeNumberField("partition", range.getPartition());
     lines.writeNumberField("offset", info.getOffset());
-    if (info.hasTimestampMs()) {
-      lines.writeNumberField("timestamp", info.getTimestampMs());
-      lines.writeStringField("time", TIME.format(Instant.ofEpochMilli(info.getTimestampMs())));
-    } else {
-      lines.writeNullField("timestamp");
-      lines.writeNullField("time");
+    writeTime("timestamp", "time", info.hasTimestampMs(), info.getTimestampMs());
+    if (eventTimes) {
+      writeTime("eventTimestamp", "eventTime", record.hasEventTimeMs(), record.getEventTimeMs());
+      if (!record.hasEventTimeMs()) {
+        lines.writeStringField("eventTimeError", record.getEventTimeProblem());
+      }
     }
     writeData("key", record.hasKey(), record.getKey(), record.getDecodedKey());
     writeData("value", record.hasValue(), record.getValue(), record.getDecodedValue());
@@ -114,6 +118,17 @@ final class RecordPrinter implements RecordSink, Flushable {
     writeHeaders(lines, record);
     lines.writeEndObject();
     lines.writeRaw('\n');
+  }
+
+  private void writeTime(String numberField, String textField, boolean present, long epochMs)
+      throws IOException {
+    if (present) {
+      lines.writeNumberField(numberField, epochMs);
+      lines.writeStringField(textField, TIME.format(Instant.ofEpochMilli(epochMs)));
+    } else {
+      lines.writeNullField(numberField);
+      lines.writeNullField(textField);
+    }
   }
 
   private void writeData(String name, boolean present, ByteString bytes, DecodedData data)
@@ -181,10 +196,7 @@ final class RecordPrinter implements RecordSink, Flushable {
     RecordInfo info = record.getInfo();
     StringJoiner row = new StringJoiner(",");
     row.add(cell(range.getTopic())).add(range.getPartition() + "," + info.getOffset());
-    row.add(
-        info.hasTimestampMs()
-            ? info.getTimestampMs() + "," + cell(csvTimes.text(info.getTimestampMs()))
-            : ",");
+    row.add(timeCells(info.hasTimestampMs(), info.getTimestampMs()));
     ByteString key = record.getKey();
     ByteString value = record.getValue();
     row.add(record.hasKey() ? cells(key, style.ofKey(key), record.getDecodedKey()) : ",null");
@@ -198,7 +210,15 @@ final class RecordPrinter implements RecordSink, Flushable {
       row.add(schema(record.getDecodedKey())).add(schema(record.getDecodedValue()));
       row.add(cell(DecodeFailures.of(record)));
     }
+    if (eventTimes) {
+      row.add(timeCells(record.hasEventTimeMs(), record.getEventTimeMs()));
+      row.add(cell(record.getEventTimeProblem()));
+    }
     writeLine(row.toString());
+  }
+
+  private String timeCells(boolean present, long epochMs) {
+    return present ? epochMs + "," + cell(csvTimes.text(epochMs)) : ",";
   }
 
   /** Returns the cells for the data and its encoding. */

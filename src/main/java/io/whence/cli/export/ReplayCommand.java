@@ -76,7 +76,7 @@ public final class ReplayCommand implements Callable<Integer> {
     }
     rejectUnusedOptions();
     Window window = selection.validate();
-    try (Client client = selection.filters.decoding.connect(server);
+    try (Client client = selection.connect(server);
         Destination destination = target.open(server, client, output());
         ReplayInput input =
             file == null

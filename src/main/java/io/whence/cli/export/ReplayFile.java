@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the JSON Lines of an undecoded export. It also accepts what editors and jq make of them:
- * indented records, one enclosing array, a byte order mark and UTF-16. It rejects any field that it
- * would otherwise ignore, because that is probably a failed edit. Thread safety: single-writer.
+ * indented records, one enclosing array, a byte order mark and UTF-16. It rejects unknown fields,
+ * because they are probably failed edits. Thread safety: single-writer.
  */
 final class ReplayFile {
   private static final JsonFactory PARSERS =
@@ -123,6 +123,8 @@ final class ReplayFile {
         }
       }
       case "time" -> fields.timeMs = isNull() ? null : time();
+      // Export derives these from the key, value or headers.
+      case "eventTimestamp", "eventTime", "eventTimeError" -> parser.skipChildren();
       case "key" -> bytes(field).ifPresent(fields.data::setKey);
       case "value" -> {
         fields.hasValue = true;

@@ -2,13 +2,13 @@ package io.whence.cli.export;
 
 import io.whence.cli.options.Client;
 import io.whence.cli.options.QueryOptions;
+import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.TimeOptions;
 import io.whence.cli.options.Window;
 import io.whence.cli.options.WindowOptions;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.PartitionSet;
-import io.whence.cli.output.TopicWords;
 import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.IsolationLevel;
@@ -35,6 +35,7 @@ final class Selection {
   @Mixin private WindowOptions period = new WindowOptions();
   @Mixin final TimeOptions times = new TimeOptions();
   @Mixin final FilterOptions filters = new FilterOptions();
+  @Mixin private SearchOptions search = new SearchOptions();
 
   @Spec(Spec.Target.MIXEE)
   private @Nullable CommandSpec spec;
@@ -60,10 +61,10 @@ final class Selection {
   @Option(names = "--limit", paramLabel = "N", description = "Stop after N records.")
   private long limit = Long.MAX_VALUE;
 
-  @Option(
-      names = "--allow-bounded",
-      description = "Without an index, do not search the rest of the log for late records.")
-  private boolean allowBounded;
+  /** Opens a connection that can decode if the options need that. */
+  Client connect(ServerOptions server) {
+    return filters.decoding.connect(server, search.readsPayloads());
+  }
 
   long limit() {
     return limit;
@@ -84,6 +85,7 @@ final class Selection {
               + ", because the end is exclusive");
     }
     filters.request();
+    search.lateness.millis();
     Window window = period.parse(times);
     window.notes().forEach(output()::warn);
     return window;
@@ -116,12 +118,12 @@ final class Selection {
               .setFrom(window.from())
               .setTo(window.to()));
     }
-    ExportPlan plan = new ExportPlanner(client, request.build()).plan(allowBounded);
+    ExportPlan plan = new ExportPlanner(client, request.build(), search).plan();
     if (window.computed()) {
       window.statement(plan.fromMs, plan.toMs, times.display()).ifPresent(output()::warn);
     }
-    reportGaps(plan, window);
     plan.clip(partition -> startOffset(), toOffset);
+    reportGaps(plan, window);
     if (last != null) {
       ExportRecordsRequest matches = request(source, isolation, plan.fromMs, plan.toMs);
       Map<ExportRange, Long> starts =
@@ -136,7 +138,11 @@ final class Selection {
   /** Returns the request for a resolved window, without ranges. */
   ExportRecordsRequest request(String source, IsolationLevel isolation, long fromMs, long toMs) {
     ExportRecordsRequest.Builder request =
-        filters.request().setSource(source).setIsolationLevel(isolation);
+        filters
+            .request()
+            .setSource(source)
+            .setIsolationLevel(isolation)
+            .setEventTime(search.eventTime());
     if (!ExportPlan.isUnbounded(fromMs, toMs)) {
       request.setFromMs(fromMs).setToMs(toMs);
     }
@@ -156,12 +162,30 @@ final class Selection {
     if (!trimmed.isEmpty() && (fromOffset != null || !window.startsAtEarliest())) {
       output.warn("retention may have deleted records of this window in " + trimmed);
     }
-    if (!plan.wholeLogs.isEmpty() && !plan.isUnbounded()) {
+    if (!plan.wholeLogs.isEmpty()) {
       output.warn(
           "reading all of " + plan.wholeLogs + ", because locating the window needs a scan");
     }
-    if (plan.skippedOffsets > 0) {
-      output.warn(plan.skippedOffsets + " offsets are not searched for late records");
+    if (!plan.skipped.isEmpty()) {
+      output.warn("bounded result: " + plan.size(plan.skipped) + " not searched for late records");
+    } else if (plan.otherClock && !plan.isUnbounded() && search.lateness.millis().isEmpty()) {
+      output.warn(
+          "reading all "
+              + plan.size(plan.ranges)
+              + ", because Kafka cannot search by event time; --max-lateness 1h reads only an hour"
+              + " around the window");
+    }
+  }
+
+  /** Reports what the search of these ranges for late records costs, and how to avoid it. */
+  void announceSearch(ExportPlan plan, List<ExportRange> ranges) {
+    if (!ranges.isEmpty()) {
+      output()
+          .warn(
+              "searching "
+                  + plan.size(ranges)
+                  + " outside the window for late records; --max-lateness 1h limits this search,"
+                  + " and --allow-bounded skips it");
     }
   }
 
@@ -199,16 +223,6 @@ final class Selection {
           (range, record) -> filters.mismatch(record).ifPresent(hints::add),
           SAMPLE_RECORDS);
       hints.stream().findFirst().ifPresent(output()::warn);
-    }
-  }
-
-  void reportUndecodable(ExportReader reader) {
-    if (reader.undecodableOmitted() > 0) {
-      output()
-          .warn(
-              "matches may be missing: "
-                  + TopicWords.count(reader.undecodableOmitted(), "record")
-                  + " could not be decoded; to see why, export with --decode and no filter");
     }
   }
 

@@ -28,7 +28,7 @@ final class TimestampSorter implements RecordSink, Closeable {
   private static final int OBJECT_BYTES = 256;
 
   private static final Comparator<Entry> ORDER =
-      Comparator.<Entry>comparingLong(entry -> entry.record().getInfo().getTimestampMs())
+      Comparator.<Entry>comparingLong(entry -> timeMs(entry.record()))
           .thenComparing(entry -> entry.range().getTopic())
           .thenComparingInt(entry -> entry.range().getPartition())
           .thenComparingLong(entry -> entry.record().getInfo().getOffset());
@@ -47,6 +47,13 @@ final class TimestampSorter implements RecordSink, Closeable {
   TimestampSorter(long memoryBytes, long limit) {
     this.memoryBytes = memoryBytes;
     this.limit = limit;
+  }
+
+  /** Returns the time by which the record was selected, or 0 if it has none. */
+  private static long timeMs(ReadRecord record) {
+    return record.hasEventTimeMs() || !record.getEventTimeProblem().isEmpty()
+        ? record.getEventTimeMs()
+        : record.getInfo().getTimestampMs();
   }
 
   @Override

@@ -4,13 +4,14 @@ import io.whence.cli.options.Client;
 import io.whence.cli.options.Window;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.PartitionSet;
-import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.IsolationLevel;
 import io.whence.v1.ReadRecord;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Replays what an export with the same options would print. Thread safety: single-writer. */
 record TopicInput(
@@ -21,9 +22,16 @@ record TopicInput(
     IsolationLevel isolation,
     OutputOptions output)
     implements ReplayInput {
+  /**
+   * Includes the source's clock, because two sources can serve the same topic with different ones.
+   */
   @Override
   public String fingerprint() {
-    return isolation.name();
+    return selection.query.scopes(client, source).stream()
+        .map(scope -> TopicSummaries.of(client, source, scope.getTopic()).getEventTime())
+        .distinct()
+        .sorted()
+        .collect(Collectors.joining("", isolation.name(), ""));
   }
 
   @Override
@@ -40,14 +48,17 @@ record TopicInput(
     List<ExportRange> spans = plan.spans();
     if (destination.comparesPartitionCounts()) {
       for (String topic : spans.stream().map(ExportRange::getTopic).distinct().toList()) {
-        DescribeTopicRequest describe = Destination.describe(source, topic).build();
-        destination.requireSamePartitionCount(
-            client.log(log -> log.describeTopic(describe)).getTopic());
+        destination.requireSamePartitionCount(TopicSummaries.of(client, source, topic));
       }
     }
     for (ExportRange span : spans) {
       destination.requirePartition(span.getPartition(), span.getTopic());
     }
+    if (!plan.eventTimes.isEmpty()) {
+      output.warn("selecting" + plan.clock() + "; the copies do not get it as their timestamp");
+    }
+    selection.announceSearch(
+        plan, Stream.concat(plan.earlier.stream(), plan.later.stream()).toList());
     return new ReplayState(identity, plan.fromMs, plan.toMs, spans);
   }
 
@@ -80,7 +91,7 @@ record TopicInput(
         new ExportReader(
             client, copies, sink, new ExportProgress(output), selection.limit() - earlier);
     reader.read(request, ranges);
-    selection.reportUndecodable(reader);
+    reader.reportOmissions(request, output);
     if (earlier + reader.records() == 0) {
       selection.reportNoMatch(client, request, ranges);
     }

@@ -117,17 +117,14 @@ public final class LocalChannel extends Channel implements AutoCloseable {
 
   /**
    * Enables decoding, with this registry or that of the client file. Call it before any request.
+   *
+   * @return false if neither names a registry
    */
-  public void useRegistry(Optional<String> url) {
+  public boolean useRegistry(Optional<String> url) {
     try {
-      sources.decodeWith(
-          new RecordDecoder(
-              RegistrySettings.of(url, clientSettings)
-                  .orElseThrow(
-                      () ->
-                          new BadInputException(
-                              "--decode",
-                              "--decode needs a registry; add --schema-registry URL"))));
+      Optional<RegistrySettings> registry = RegistrySettings.of(url, clientSettings);
+      registry.map(RecordDecoder::new).ifPresent(sources::decodeWith);
+      return registry.isPresent();
     } catch (IllegalArgumentException e) {
       throw new BadInputException(
           url.isPresent() ? "--schema-registry" : ClientFile.OPTION,

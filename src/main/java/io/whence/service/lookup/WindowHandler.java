@@ -5,6 +5,7 @@ import io.whence.lookup.LookupOptions;
 import io.whence.lookup.PartitionLookups;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TimeWindow;
+import io.whence.remote.ScanLimits;
 import io.whence.resolve.PartitionResolver;
 import io.whence.service.call.CallScope;
 import io.whence.service.encoding.EncodedMessage;
@@ -38,7 +39,7 @@ public final class WindowHandler {
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
     List<TimeWindow> windows = windows(request, scope.serverTimeMs());
     LookupOptions options =
-        PeerReplicas.options(scope, isolation, ScanProtos.limits(request.getScan()))
+        PeerReplicas.options(scope, isolation, scanLimits(request))
             .withLocalOnly(request.getLocalOnly());
     MetadataCheck check = MetadataCheck.RECENT;
     if (request.hasMaxStalenessMs()) {
@@ -57,6 +58,18 @@ public final class WindowHandler {
             lookups ->
                 new WindowLookup(resolver, scope, lookups, isolation)
                     .run(request.getQueriesList(), windows));
+  }
+
+  private static ScanLimits scanLimits(ResolveWindowRequest request) {
+    ScanLimits limits = ScanProtos.limits(request.getScan());
+    long latenessMs = request.getMaxLatenessMs();
+    if (latenessMs < 0) {
+      throw BadRequests.invalid(
+          FieldPath.of("max_lateness_ms"),
+          latenessMs,
+          latenessMs + " is negative; omit it to search the whole log");
+    }
+    return request.hasMaxLatenessMs() ? limits.withMaxLatenessMs(latenessMs) : limits;
   }
 
   private static List<TimeWindow> windows(ResolveWindowRequest request, long serverTimeMs) {

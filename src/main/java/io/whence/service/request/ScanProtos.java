@@ -55,6 +55,8 @@ public final class ScanProtos {
         BoundedResult.newBuilder()
             .setCountsUnknown(remainder.countsUnknown())
             .setRemainingOffsets(remainder.remainingOffsets())
+            .setRemainingBytes(remainder.remainingBytes())
+            .setMaxLatenessReached(remainder.maxLatenessReached())
             .setResumeToken(ByteString.copyFrom(remainder.resumeToken().duplicate()));
     Optional.ofNullable(remainder.unsearched())
         .map(Protos::range)

@@ -61,8 +61,9 @@ class ExportPlannerTest extends CommandFixture {
               client,
               ResolveWindowRequest.newBuilder()
                   .addQueries(WindowQuery.newBuilder().setTopic("t"))
-                  .build())
-          .plan(false);
+                  .build(),
+              new SearchOptions())
+          .plan();
     }
   }
 

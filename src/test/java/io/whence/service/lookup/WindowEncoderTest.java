@@ -63,6 +63,8 @@ class WindowEncoderTest {
                       new OffsetRange(1, 5),
                       true,
                       number(),
+                      number(),
+                      random.nextBoolean(),
                       ByteBuffer.allocate(random.nextInt(300))));
       encoder.answer(partition, found, stalenessMs, compactionMs);
       var expected = WindowProtos.answer(partition, found, stalenessMs).toBuilder();

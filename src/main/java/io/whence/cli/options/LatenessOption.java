@@ -1,0 +1,41 @@
+package io.whence.cli.options;
+
+import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.DisplayText;
+import io.whence.time.DurationParser;
+import java.time.Duration;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Bounds the search for late records. Filled once by the parser. */
+public final class LatenessOption {
+  private static final String NAME = "--max-lateness";
+  private static final Duration LONGEST = Duration.ofDays(36_500);
+
+  @Option(
+      names = NAME,
+      paramLabel = "SPAN",
+      description =
+          "Without an index, search only for records that are at most this late, such as 1h."
+              + " Downloads less, and marks the result as bounded.")
+  private @Nullable String span;
+
+  /** Returns the bound in milliseconds, or empty if there is none. */
+  public OptionalLong millis() {
+    String text = span;
+    if (text == null) {
+      return OptionalLong.empty();
+    }
+    return OptionalLong.of(
+        TimeText.checked(NAME, text.strip().equals("0") ? "0s" : text, DurationParser::parse)
+            .filter(duration -> duration.compareTo(LONGEST) <= 0)
+            .orElseThrow(
+                () ->
+                    new BadInputException(
+                        NAME,
+                        "%s '%s': expected a duration of up to 100 years, such as 10m or 1h"
+                            .formatted(NAME, DisplayText.cut(text, 80))))
+            .toMillis());
+  }
+}
