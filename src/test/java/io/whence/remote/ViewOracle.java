@@ -164,7 +164,7 @@ public final class ViewOracle {
 
   /** The search must cover every record before the first one that is beyond the lateness. */
   private void checkLateness(TimeWindow window) {
-    long latenessMs = Math.abs(any().timestampMs() / 2 - any().timestampMs() / 2);
+    long latenessMs = Math.abs(any().timestampMs() / 2 - window.toMs() / 2);
     Bounded<WindowResolution> result =
         run(
             ScanLimits.DEFAULT.withMaxLatenessMs(latenessMs),

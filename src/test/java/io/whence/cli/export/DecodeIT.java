@@ -99,7 +99,7 @@ class DecodeIT {
     String connection = serverless ? direct() : served("k");
     CliRun export = CliRun.of("export mixed --decode" + connection);
 
-    assertThat(export.err()).isEmpty();
+    assertThat(export.err()).hasLineCount(1).startsWith("whence: exported ");
     assertThat(export.lines()).hasSameSizeAs(SAMPLES);
     for (int i = 0; i < SAMPLES.size(); i++) {
       Sample sample = SAMPLES.get(i);
@@ -147,7 +147,7 @@ class DecodeIT {
     CliRun typed = run("export accounts --decode --key-format long");
     assertThat(typed.out())
         .contains("\"key\":{\"long\":\"20000000\"},\"value\":{\"base64\":\"AQI=\"}");
-    assertThat(typed.err()).isEmpty();
+    assertThat(typed.err()).hasLineCount(1).startsWith("whence: exported ");
     assertThat(run("export accounts --base64 --format raw").lines())
         .containsExactly("PTErMSwieCI=", "AQI=");
     assertThat(run("export accounts --format csv --key-format long").lines())
