@@ -99,7 +99,7 @@ final class GroupFailures {
       case GROUP_ACTIVE -> "the group has active members; stop the consumers first";
       case UNKNOWN_GROUP -> "not found in the cluster";
       case INVALID_ARGUMENT -> "the broker rejected the group ID as invalid";
-      case UNSUPPORTED -> "the brokers do not support this request; upgrade them";
+      case UNSUPPORTED -> "the brokers are too old for this request, or the service lacks it";
       default -> "the broker rejected the request";
     };
   }

@@ -16,6 +16,7 @@ final class GroupProducers {
       CacheBuilder.newBuilder().maximumSize(MAX_GROUPS).build();
   private final ProtocolClient client;
   private final String prefix;
+  private volatile boolean omitMemberIds;
 
   GroupProducers(ProtocolClient client, String prefix) {
     this.client = client;
@@ -24,9 +25,18 @@ final class GroupProducers {
 
   /** Call this only from a task in the group's queue. */
   GroupProducer of(String group) {
+    GroupProducer producer =
+        producers
+            .asMap()
+            .computeIfAbsent(group, key -> new GroupProducer(client, prefix + group, group));
+    if (omitMemberIds) {
+      producer.omitMemberId();
+    }
+    return producer;
+  }
 
-    return producers
-        .asMap()
-        .computeIfAbsent(group, key -> new GroupProducer(client, prefix + group, group));
+  /** Applies {@link GroupProducer#omitMemberId} to the later commits of all groups. */
+  void omitMemberIds() {
+    omitMemberIds = true;
   }
 }

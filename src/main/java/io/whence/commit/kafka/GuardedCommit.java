@@ -62,7 +62,7 @@ final class GuardedCommit {
   private @Nullable CommitDecision inDoubt;
 
   private int faults;
-  private boolean rejectedWhileEmpty;
+  private int rejectionsWhileEmpty;
   private boolean committed;
 
   GuardedCommit(GuardedCommits context, List<PendingCommit> commits, Deadline deadline) {
@@ -230,6 +230,10 @@ final class GuardedCommit {
         rejected =
             producer.sendOffsets(
                 decisions.stream().map(CommitDecision::offsets).toList(), deadline);
+        if (producer.omitsMemberId()) {
+          // A consumer that joins after this check waits in OffsetFetch for the transaction.
+          context.members().requireNone(group, deadline);
+        }
       }
       if (!rejected.isEmpty()
           || !combined.holdsFor(context.reads().latest(group, combined.partitions(), deadline))) {
@@ -244,7 +248,6 @@ final class GuardedCommit {
       }
       return true;
     } catch (RuntimeException e) {
-
       if (!isFenced(e)) {
         producer.abort(deadline);
       }
@@ -255,19 +258,22 @@ final class GuardedCommit {
   }
 
   /**
-   * Fails unless the last member may just have left. Before Kafka 3.3, the coordinator rejects an
-   * unknown member ID even for an empty group. No API version indicates this, so a second rejection
-   * is the evidence.
+   * Fails if the group has members. Otherwise, the last member may just have left. However,
+   * Redpanda and Kafka before 3.3 reject an unknown member ID even for an empty group. No API
+   * version indicates this, so the second rejection switches to commits without a member ID.
    */
   private void membershipRejected() {
     Optional<WhenceException> explained = context.members().explainRejection(group, deadline);
     if (explained.isPresent()) {
       throw explained.get();
     }
-    if (rejectedWhileEmpty) {
-      throw new UnsupportedVersionException("requires Kafka 3.3 or later");
+    rejectionsWhileEmpty++;
+    if (rejectionsWhileEmpty == 2) {
+      producer.omitMemberId();
+      context.producers().omitMemberIds();
+    } else if (rejectionsWhileEmpty > 2) {
+      throw new UnsupportedVersionException("the coordinator accepts them only from group members");
     }
-    rejectedWhileEmpty = true;
   }
 
   private void end(CommitDecision combined) {
@@ -309,7 +315,8 @@ final class GuardedCommit {
     ErrorReason reason = KafkaErrors.GROUP.reason(failure);
     if (isFenced(failure)) {
       fencedBackoff.pause(deadline);
-    } else if (reason == ErrorReason.GROUP_ACTIVE || reason == ErrorReason.UNKNOWN_GROUP) {
+    } else if (failure instanceof KafkaException
+        && (reason == ErrorReason.GROUP_ACTIVE || reason == ErrorReason.UNKNOWN_GROUP)) {
       membershipRejected();
     } else if (failure instanceof RetriableException
         && !(failure instanceof TimeoutException)

@@ -87,7 +87,11 @@ final class TransactionSupport {
         ? required(
             ErrorReason.NOT_AUTHORIZED,
             "grant Write on transactional IDs with prefix '" + prefix + "'")
-        : required(ErrorReason.UNSUPPORTED, "upgrade the brokers (" + failure.getMessage() + ")");
+        : required(
+            ErrorReason.UNSUPPORTED,
+            "the brokers do not support them ("
+                + failure.getMessage()
+                + "), so use a server without --cluster, which falls back to non-atomic commits");
   }
 
   private WhenceException required(ErrorReason reason, String remedy) {

@@ -51,6 +51,7 @@ public final class GroupProducer {
   private final String transactionalId;
   private final Route coordinator;
 
+  private String memberId = MEMBER_ID;
   private boolean initialized;
   private boolean version2;
   private long producerId;
@@ -69,6 +70,18 @@ public final class GroupProducer {
 
   public boolean isInitialized() {
     return initialized;
+  }
+
+  /**
+   * Sends no member ID from now on. The coordinator then accepts offsets for a group with members,
+   * so the caller must check the membership between {@link #sendOffsets} and {@link #commit}.
+   */
+  public void omitMemberId() {
+    memberId = "";
+  }
+
+  public boolean omitsMemberId() {
+    return memberId.isEmpty();
   }
 
   /** Requires another {@link #init} before the next transaction. */
@@ -142,7 +155,7 @@ public final class GroupProducer {
                 .setProducerId(producerId)
                 .setProducerEpoch(epoch)
                 .setGroupId(group)
-                .setMemberId(MEMBER_ID)
+                .setMemberId(memberId)
                 .setTopics(topics(offsets)),
             version2);
     return retry(
