@@ -9,10 +9,15 @@ import java.util.Optional;
  * decide where to send a request, never whether a result is correct. Thread-safe; no method blocks.
  */
 public interface Cluster {
-  /** Followed by the cluster name. */
+  /** Followed by the cluster name, this is the default name of the state topic. */
   String STATE_TOPIC_PREFIX = "__whence-state-";
 
   String name();
+
+  /** Returns the Kafka topic through which the nodes share reset plans and commit results. */
+  default String stateTopic() {
+    return STATE_TOPIC_PREFIX + name();
+  }
 
   Member self();
 

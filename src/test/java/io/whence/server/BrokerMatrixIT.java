@@ -72,6 +72,7 @@ class BrokerMatrixIT {
           checkAll(client, data);
           Files.writeString(home.resolve("whence.log"), server.log());
           assertThat(failures).as("%s, with logs in %s", release, home).isEmpty();
+          assertThat(ManualTable.row(release.toString())).isEqualTo(cells);
           assertThat(server.log().lines()).noneMatch(line -> line.contains(" ERROR "));
         }
       }

@@ -66,6 +66,17 @@ record MatrixReads(Client client, String source, MatrixData data) {
         lookup(TOPIC, atOrAfter(1)),
         answer -> answer.getOrigin() == Origin.ORIGIN_BROKER,
         source.equals("unindexed"));
+    positions();
+    tieredBoundaries();
+  }
+
+  /** Returns whether a lookup near the start of the topic is served from the index. */
+  boolean isIndexed() {
+    return lookup(TOPIC, atOrAfter(1)).stream()
+        .allMatch(answer -> answer.hasRecord() && answer.getOrigin() != Origin.ORIGIN_BROKER);
+  }
+
+  void positions() {
     assertOffset(atOrAfter(50), 50);
     assertOffset(atOrAfter(180), 120);
     assertOffset(Position.newBuilder().setAtOrBefore(at(60)), 150);
@@ -74,7 +85,6 @@ record MatrixReads(Client client, String source, MatrixData data) {
     assertOffset(Position.newBuilder().setLatest(LatestPosition.newBuilder()), data.endOffset());
     assertEach(
         lookup(TOPIC, atOrAfter(600)), TimestampAnswer::getOutcome, Outcome.OUTCOME_AFTER_END);
-    tieredBoundaries();
   }
 
   private void tieredBoundaries() {

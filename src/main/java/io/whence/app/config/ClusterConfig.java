@@ -10,6 +10,12 @@ public interface ClusterConfig {
   Optional<String> name();
 
   /**
+   * Kafka topic for reset plans and commit results; the same on all nodes. The name must contain
+   * {@code whence}. Default: {@code __whence-state-NAME}.
+   */
+  Optional<String> stateTopic();
+
+  /**
    * Unique ID that determines this node's partitions; keep it across restarts. Default: the
    * advertised address.
    */

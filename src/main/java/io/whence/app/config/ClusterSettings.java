@@ -1,5 +1,6 @@
 package io.whence.app.config;
 
+import io.whence.cluster.Cluster;
 import io.whence.model.Durations;
 import io.whence.source.kafka.membership.ClusterOptions;
 import io.whence.source.kafka.replica.StartPoint;
@@ -16,6 +17,10 @@ import java.util.stream.Stream;
 /** Validates {@code whence.cluster.*} and applies its defaults. */
 public final class ClusterSettings {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");
+
+  /** Requiring "whence" keeps a mistaken setting from writing to an application's topic. */
+  private static final Pattern STATE_TOPIC = Pattern.compile("(?=.*whence)[A-Za-z0-9._-]{1,249}");
+
   private static final Pattern LABEL = Pattern.compile("[A-Za-z0-9._:\\[\\]-]{1,255}");
   private static final Pattern ADDRESS =
       Pattern.compile("([A-Za-z0-9._-]{1,249}|\\[[0-9A-Fa-f:.]{2,45}]):([1-9][0-9]{0,4})");
@@ -35,8 +40,12 @@ public final class ClusterSettings {
     String address = address(config).orElseThrow();
     String key = "whence.kafka." + source;
     StartPoint start = StartSetting.parse(kafka.start());
+    String stateTopic =
+        cluster.stateTopic().orElse(Cluster.STATE_TOPIC_PREFIX + cluster.name().get());
     Map<String, String> shared =
         Map.of(
+            "whence.cluster.state-topic",
+            stateTopic,
             key + ".topics",
             kafka.topics().orElse(".*"),
             key + ".exclude",
@@ -51,6 +60,7 @@ public final class ClusterSettings {
     return Optional.of(
         new ClusterOptions(
             cluster.name().get(),
+            stateTopic,
             cluster.nodeId().orElse(address),
             address,
             cluster.zone().orElse(""),
@@ -81,7 +91,12 @@ public final class ClusterSettings {
   static List<String> problems(WhenceConfig config) {
     ClusterConfig cluster = config.cluster();
     if (cluster.name().isEmpty()) {
-      return cluster.advertise().or(cluster::nodeId).or(cluster::zone).isPresent()
+      return cluster
+              .advertise()
+              .or(cluster::nodeId)
+              .or(cluster::zone)
+              .or(cluster::stateTopic)
+              .isPresent()
           ? List.of(
               "whence.cluster.name: required by the other cluster settings; add --cluster NAME")
           : List.of();
@@ -95,6 +110,9 @@ public final class ClusterSettings {
             check(
                 !config.kafka().isEmpty(),
                 "name: a cluster needs a Kafka source; add --kafka NAME=HOST:PORT"),
+            check(
+                matches(STATE_TOPIC, cluster.stateTopic()),
+                "state-topic: use a valid topic name that contains 'whence', such as whence-state"),
             check(matches(LABEL, cluster.nodeId()), "node-id" + label),
             check(matches(LABEL, cluster.zone()), "zone" + label),
             check(

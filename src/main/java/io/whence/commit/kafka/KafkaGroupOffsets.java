@@ -149,7 +149,10 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
       KafkaGroupOptions options, SharingOptions shared, RenewedAdmin admin, ProtocolClient client) {
     StateTopicSetup setup =
         new StateTopicSetup(
-            admin, options.source(), shared.cluster().name(), limits(options, shared).longest());
+            admin,
+            options.source(),
+            shared.cluster().stateTopic(),
+            limits(options, shared).longest());
     return new StateTopic(
         setup, client, options.clock(), options.executor(), options.requestTimeout(), shared);
   }

@@ -20,9 +20,12 @@ final class TopicFilter {
 
   private final String source;
   private final KafkaOptions.Topics patterns;
+  private final Optional<String> stateTopic;
   private volatile Map<String, String> exclusions = Map.of();
 
-  TopicFilter(String source, KafkaOptions.Topics patterns) {
+  /** {@code stateTopic} is present in cluster mode. */
+  TopicFilter(String source, KafkaOptions.Topics patterns, Optional<String> stateTopic) {
+    this.stateTopic = stateTopic;
     this.source = source;
     this.patterns = patterns;
   }
@@ -56,6 +59,9 @@ final class TopicFilter {
         || topic.name().equals(REMOTE_LOG_METADATA)
         || topic.name().startsWith(Cluster.STATE_TOPIC_PREFIX)) {
       return Optional.of("it is internal to Kafka");
+    }
+    if (stateTopic.filter(topic.name()::equals).isPresent()) {
+      return Optional.of("it is the state topic of this Whence cluster");
     }
     if (patterns.exclude().matcher(topic.name()).matches()) {
       return Optional.of("it matches whence.kafka." + source + ".exclude");

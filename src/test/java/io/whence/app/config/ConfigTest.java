@@ -56,6 +56,8 @@ class ConfigTest {
   @ParameterizedTest
   @CsvSource({
     "name, a/b",
+    "state-topic, orders",
+    "state-topic, whence/state",
     "node-id, a b",
     "zone, a=b",
     "advertise, host",

@@ -39,6 +39,7 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.ServiceProfile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -52,6 +53,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.admin.FeatureUpdate;
@@ -60,6 +62,9 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -385,6 +390,79 @@ class ClusterCommitsIT {
     KafkaGroupOffsets second = kafka.node("moving", "whence-", InstantSource.system(), null);
     assertThat(reply(second, request).replayed()).isFalse();
     assertThat(reply(first, request).replayed()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"settings", "replicas"})
+  void topicPolicy_stateTopicIsCreatedWithOnlyItsRetention(String restricted) throws Exception {
+    try (KafkaGroupOffsets node =
+        kafka.node(
+            restricted,
+            restricted.equals("settings")
+                ? ServiceProfile.MSK_SERVERLESS
+                : ServiceProfile.CONFLUENT_CLOUD)) {
+      CommitRequest request = named(request(restricted, write(0, 1)), "r");
+
+      assertThat(reply(node, request).replayed()).isFalse();
+      assertThat(reply(node, request).replayed()).isTrue();
+    }
+    var topic = new ConfigResource(ConfigResource.Type.TOPIC, "__whence-state-" + restricted);
+    assertThat(kafka.admin.describeConfigs(List.of(topic)).all().get().get(topic).entries())
+        .filteredOn(entry -> entry.source().name().equals("DYNAMIC_TOPIC_CONFIG"))
+        .extracting(entry -> entry.name() + "=" + entry.value())
+        .containsExactly("retention.ms=3600000");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"name", "policy"})
+  void stateTopicRejected_errorIsFinalAndNamesTheTopicToCreate(String cause) throws Exception {
+    ServiceProfile service =
+        cause.equals("name")
+            ? ServiceProfile.EVENT_HUBS
+            : ServiceProfile.MSK.rejectingTopics(
+                topic -> true, new PolicyViolationException("use the portal"));
+    try (KafkaGroupOffsets node = kafka.node(cause, service)) {
+      assertFails(ErrorReason.UNSUPPORTED, () -> commit(node, request(cause, write(0, 1))));
+      Awaitility.await().until(() -> !node.warnings().isEmpty());
+      assertThat(node.warnings())
+          .singleElement()
+          .asString()
+          .contains(
+              "'__whence-state-" + cause + "' cannot be created",
+              "retention.ms of at least 3600000",
+              "whence.cluster.state-topic");
+
+      KafkaTopics.create(kafka.admin, "__whence-state-" + cause, 1);
+      Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> node.warnings().isEmpty());
+    }
+  }
+
+  @Test
+  void coordinatorRejectsUnknownMembers_consumerThatJoinsDuringTheWriteAbortsTheCommit()
+      throws Exception {
+    AtomicBoolean joinAtNextWrite = new AtomicBoolean();
+    try (var consumer = kafka.consumer("joining", Map.of())) {
+      ServiceProfile service =
+          ServiceProfile.REDPANDA.rejecting(
+              request -> {
+                if (request.apiKey() == ApiKeys.TXN_OFFSET_COMMIT
+                    && joinAtNextWrite.getAndSet(false)) {
+                  consumer.subscribe(List.of(Writes.TOPIC));
+                  while (consumer.assignment().isEmpty()) {
+                    consumer.poll(Duration.ofMillis(20));
+                  }
+                }
+                return false;
+              },
+              new PolicyViolationException("never returned"));
+      try (KafkaGroupOffsets node = kafka.node("test", service)) {
+        commit(node, request("joining", write(0, 1)));
+        joinAtNextWrite.set(true);
+
+        assertFails(ErrorReason.GROUP_ACTIVE, () -> commit(node, request("joining", write(0, 2))));
+        assertThat(committed(owner, "joining", 0)).isEqualTo(1);
+      }
+    }
   }
 
   @Test

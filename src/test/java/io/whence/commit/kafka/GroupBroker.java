@@ -19,6 +19,9 @@ import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaCoordinators;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.ServiceProfile;
+import io.whence.testkit.ServiceRelay;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -131,11 +134,30 @@ final class GroupBroker implements AutoCloseable {
    */
   KafkaGroupOffsets node(
       String name, String transactionPrefix, InstantSource clock, @Nullable CommitTransport owner) {
+    return node(name, transactionPrefix, clock, owner, Map.of());
+  }
+
+  /** Opens the only node of a Whence cluster, which reaches the broker through a relay. */
+  KafkaGroupOffsets node(String name, ServiceProfile service) throws IOException {
+    ServiceRelay relay = new ServiceRelay(service, broker);
+    opened.add(relay);
+    Map<String, Object> client = Map.of("bootstrap.servers", relay.bootstrapServers());
+    return node(name, "whence-cluster-", InstantSource.system(), null, client);
+  }
+
+  private KafkaGroupOffsets node(
+      String name,
+      String transactionPrefix,
+      InstantSource clock,
+      @Nullable CommitTransport owner,
+      Map<String, Object> moreSettings) {
     Member self = new Member("self", "127.0.0.1:1", "", "");
     Map<String, Object> view =
         Map.of(
             "name",
             name,
+            "stateTopic",
+            Cluster.STATE_TOPIC_PREFIX + name,
             "self",
             self,
             "members",
@@ -153,7 +175,7 @@ final class GroupBroker implements AutoCloseable {
     return open(
         Duration.ofSeconds(30),
         transactionPrefix,
-        Map.of(),
+        moreSettings,
         clock,
         Optional.of(new SharingOptions(members, owner, Duration.ofMinutes(10), Thread::new)));
   }
@@ -165,7 +187,7 @@ final class GroupBroker implements AutoCloseable {
       InstantSource clock,
       Optional<SharingOptions> sharing) {
     Map<String, Object> settings = new HashMap<>(moreSettings);
-    settings.put("bootstrap.servers", broker.bootstrapServers());
+    settings.putIfAbsent("bootstrap.servers", broker.bootstrapServers());
     KafkaGroupOffsets offsets =
         KafkaGroupOffsets.open(
             new KafkaGroupOptions(

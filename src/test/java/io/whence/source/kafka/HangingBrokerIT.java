@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -77,7 +78,7 @@ class HangingBrokerIT {
     return await()
         .atMost(RETRY_LIMIT)
         .ignoreExceptionsMatching(e -> e.getCause() instanceof TimeoutException)
-        .until(() -> client.topics(new TopicFilter("prod", all)), topics -> true);
+        .until(() -> client.topics(new TopicFilter("prod", all, Optional.empty())), topics -> true);
   }
 
   @Test

@@ -147,6 +147,7 @@ class MembershipIT {
     ClusterOptions options =
         new ClusterOptions(
             topic,
+            "whence-state",
             name.substring(0, 1),
             name + ".invalid:9000",
             "",

@@ -1,9 +1,9 @@
 package io.whence.commit.kafka.cluster;
 
-import io.whence.cluster.Cluster;
 import io.whence.commit.format.OffsetsTopic;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
+import io.whence.kafka.KafkaErrors;
 import io.whence.kafka.KafkaText;
 import io.whence.kafka.RenewedAdmin;
 import io.whence.kafka.protocol.commit.PartitionClient;
@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.admin.Config;
@@ -26,9 +27,12 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
+import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jboss.logging.Logger;
 
 /**
@@ -48,10 +52,10 @@ public final class StateTopicSetup {
   private final AtomicBoolean replicasChecked = new AtomicBoolean();
 
   /** {@code lifetime} is the longest time that a value must remain readable. */
-  public StateTopicSetup(RenewedAdmin admin, String source, String cluster, Duration lifetime) {
+  public StateTopicSetup(RenewedAdmin admin, String source, String topic, Duration lifetime) {
     this.admin = admin;
     this.source = source;
-    this.topic = Cluster.STATE_TOPIC_PREFIX + cluster;
+    this.topic = topic;
     this.lifetime = lifetime;
   }
 
@@ -64,55 +68,99 @@ public final class StateTopicSetup {
   }
 
   void run(Deadline deadline) {
+    TopicDescription described;
     try {
-      TopicDescription described = describe(topic, deadline);
-      if (!replicasChecked.getAndSet(true) && replicas(described) < wantedReplicas(deadline)) {
-        LOG.warnf(
-            "the state topic has too few replicas, so a broker outage can block commits; add some with kafka-reassign-partitions.sh: source=%s topic=%s",
-            source, topic);
-      }
-      Set<AclOperation> allowed = described.authorizedOperations();
-      if (allowed == null || allowed.isEmpty()) {
-        return;
-      }
-      if (!allowed.containsAll(Set.of(AclOperation.READ, AclOperation.WRITE))) {
-        throw new TopicAuthorizationException(Set.of(topic));
-      }
-      if (allowed.contains(AclOperation.DESCRIBE_CONFIGS)) {
-        checkRetention(deadline);
-      }
+      described = describe(topic, deadline);
     } catch (UnknownTopicOrPartitionException e) {
       create(deadline);
+      return;
+    } catch (InvalidTopicException e) {
+      throw cannotCreate(e);
+    }
+    if (!replicasChecked.getAndSet(true) && replicas(described) < wantedReplicas(deadline)) {
+      LOG.warnf(
+          "the state topic has too few replicas, so a broker outage can block commits; add some with kafka-reassign-partitions.sh: source=%s topic=%s",
+          source, topic);
+    }
+    Set<AclOperation> allowed = described.authorizedOperations();
+    if (allowed != null
+        && !allowed.isEmpty()
+        && !allowed.containsAll(Set.of(AclOperation.READ, AclOperation.WRITE))) {
+      throw new TopicAuthorizationException(Set.of(topic));
+    }
+    if (allowed == null || allowed.isEmpty() || allowed.contains(AclOperation.DESCRIBE_CONFIGS)) {
+      checkRetention(deadline);
     }
   }
 
+  /**
+   * Managed services restrict topic settings and the replication factor. Only the retention is
+   * required for correctness, so a rejected request is repeated with less and less.
+   */
   private void create(Deadline deadline) {
-    int replicas = wantedReplicas(deadline);
-    String retentionMs = Long.toString(Math.max(MIN_RETENTION.toMillis(), 2 * lifetime.toMillis()));
-    String segmentMs = Long.toString(SEGMENT_AGE.toMillis());
-    NewTopic created =
-        new NewTopic(topic, 1, (short) replicas)
-            .configs(
-                Map.of(
-                    TopicConfig.CLEANUP_POLICY_CONFIG,
-                    "compact,delete",
-                    TopicConfig.RETENTION_MS_CONFIG,
-                    retentionMs,
-                    TopicConfig.RETENTION_BYTES_CONFIG,
-                    "-1",
-                    TopicConfig.DELETE_RETENTION_MS_CONFIG,
-                    retentionMs,
-                    TopicConfig.SEGMENT_MS_CONFIG,
-                    segmentMs,
-                    TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
-                    Integer.toString(2 * PartitionClient.BATCH_BYTES),
-                    TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG,
-                    replicas < REPLICATION_FACTOR ? "1" : "2"));
-    try {
-      AdminFutures.await(admin.client().createTopics(List.of(created)).all(), deadline);
-    } catch (TopicExistsException e) {
-      // Another node created it first.
+    short replicas = (short) wantedReplicas(deadline);
+    Map<String, String> required = Map.of(TopicConfig.RETENTION_MS_CONFIG, retentionMs());
+    Optional<KafkaException> rejection =
+        tryCreate(new NewTopic(topic, 1, replicas).configs(preferredSettings(replicas)), deadline);
+    if (rejection.isEmpty()) {
+      return;
     }
+    for (Optional<Short> factor : List.of(Optional.of(replicas), Optional.<Short>empty())) {
+      if (tryCreate(new NewTopic(topic, Optional.of(1), factor).configs(required), deadline)
+          .isEmpty()) {
+        LOG.warnf(
+            "the brokers rejected the state topic's settings (%s), so it uses their defaults except for retention.ms; check that its min.insync.replicas is at least 2: source=%s topic=%s",
+            KafkaText.of(rejection.get()), source, topic);
+        return;
+      }
+    }
+    throw cannotCreate(rejection.get());
+  }
+
+  /** Returns the brokers' rejection of the name or the settings, and throws other failures. */
+  private Optional<KafkaException> tryCreate(NewTopic wanted, Deadline deadline) {
+    try {
+      AdminFutures.await(admin.client().createTopics(List.of(wanted)).all(), deadline);
+      return Optional.empty();
+    } catch (TopicExistsException e) {
+      return Optional.empty(); // Another node created it first.
+    } catch (InvalidReplicationFactorException e) {
+      throw e; // Brokers are down. Falling back would leave the topic with too few replicas.
+    } catch (KafkaException e) {
+      ErrorReason reason = KafkaErrors.TOPIC_CHANGE.reason(e);
+      if (reason != ErrorReason.UNSUPPORTED && reason != ErrorReason.INVALID_ARGUMENT) {
+        throw e;
+      }
+      return Optional.of(e);
+    }
+  }
+
+  private Map<String, String> preferredSettings(int replicas) {
+    return Map.ofEntries(
+        Map.entry(TopicConfig.CLEANUP_POLICY_CONFIG, "compact,delete"),
+        Map.entry(TopicConfig.RETENTION_MS_CONFIG, retentionMs()),
+        Map.entry(TopicConfig.RETENTION_BYTES_CONFIG, "-1"),
+        Map.entry(TopicConfig.DELETE_RETENTION_MS_CONFIG, retentionMs()),
+        Map.entry(TopicConfig.SEGMENT_MS_CONFIG, Long.toString(SEGMENT_AGE.toMillis())),
+        Map.entry(
+            TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
+            Integer.toString(2 * PartitionClient.BATCH_BYTES)),
+        Map.entry(
+            TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, replicas < REPLICATION_FACTOR ? "1" : "2"));
+  }
+
+  private String retentionMs() {
+    return Long.toString(Math.max(MIN_RETENTION.toMillis(), 2 * lifetime.toMillis()));
+  }
+
+  private WhenceException cannotCreate(KafkaException rejection) {
+    return failure(
+        ErrorReason.UNSUPPORTED,
+        "cannot be created ("
+            + KafkaText.of(rejection)
+            + "); create it with one partition and a retention.ms of at least "
+            + retentionMs()
+            + ", or choose another name with whence.cluster.state-topic");
   }
 
   /** Brokers that are down are not listed, but the offsets topic still has its replicas on them. */
@@ -131,7 +179,15 @@ public final class StateTopicSetup {
   }
 
   private TopicDescription describe(String name, Deadline deadline) {
-    var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
+    try {
+      return describe(name, true, deadline);
+    } catch (UnsupportedVersionException e) {
+      return describe(name, false, deadline); // Authorized operations need Metadata v8.
+    }
+  }
+
+  private TopicDescription describe(String name, boolean withOperations, Deadline deadline) {
+    var options = new DescribeTopicsOptions().includeAuthorizedOperations(withOperations);
     return Objects.requireNonNull(
         AdminFutures.await(
                 admin.client().describeTopics(List.of(name), options).allTopicNames(), deadline)
@@ -140,10 +196,16 @@ public final class StateTopicSetup {
 
   private void checkRetention(Deadline deadline) {
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-    Config config =
-        Objects.requireNonNull(
-            AdminFutures.await(admin.client().describeConfigs(List.of(resource)).all(), deadline)
-                .get(resource));
+    Config config;
+    try {
+      config =
+          Objects.requireNonNull(
+              AdminFutures.await(admin.client().describeConfigs(List.of(resource)).all(), deadline)
+                  .get(resource));
+    } catch (AuthorizationException | UnsupportedVersionException e) {
+      LOG.debug("cannot read the retention of the state topic", e);
+      return;
+    }
     ConfigEntry retention = config.get(TopicConfig.RETENTION_MS_CONFIG);
     long retentionMs = retention == null ? -1 : Long.parseLong(retention.value());
     if (retentionMs >= 0 && retentionMs < lifetime.toMillis()) {
@@ -159,6 +221,13 @@ public final class StateTopicSetup {
       return failure(
           ErrorReason.NOT_AUTHORIZED,
           "is not accessible; grant Read and Write on it, and Create unless it exists");
+    }
+    if (cause instanceof UnsupportedVersionException) {
+      return failure(
+          ErrorReason.UNSUPPORTED,
+          "needs a request that the brokers lack ("
+              + KafkaText.of(cause)
+              + "); use a server without --cluster");
     }
     return failure(
         cause instanceof AuthenticationException

@@ -122,6 +122,11 @@ public final class ClusterMembership implements Cluster {
   }
 
   @Override
+  public String stateTopic() {
+    return options.stateTopic();
+  }
+
+  @Override
   public Member self() {
     return self;
   }

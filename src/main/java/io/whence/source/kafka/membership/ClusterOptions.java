@@ -12,6 +12,7 @@ import java.util.Map;
  */
 public record ClusterOptions(
     String name,
+    String stateTopic,
     String nodeId,
     String address,
     String zone,
