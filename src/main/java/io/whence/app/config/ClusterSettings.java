@@ -91,16 +91,20 @@ public final class ClusterSettings {
   static List<String> problems(WhenceConfig config) {
     ClusterConfig cluster = config.cluster();
     if (cluster.name().isEmpty()) {
-      return cluster
-              .advertise()
-              .or(cluster::nodeId)
-              .or(cluster::zone)
-              .or(cluster::stateTopic)
-              .isPresent()
+      return hasOtherSettings(cluster)
           ? List.of(
               "whence.cluster.name: required by the other cluster settings; add --cluster NAME")
           : List.of();
     }
+    return problemsInCluster(config, cluster);
+  }
+
+  private static boolean hasOtherSettings(ClusterConfig cluster) {
+    return Stream.of(cluster.advertise(), cluster.nodeId(), cluster.zone(), cluster.stateTopic())
+        .anyMatch(Optional::isPresent);
+  }
+
+  private static List<String> problemsInCluster(WhenceConfig config, ClusterConfig cluster) {
     Optional<String> address = address(config);
     String label = ": use 1 to 255 letters, digits and . _ : [ ] -";
     return Stream.of(

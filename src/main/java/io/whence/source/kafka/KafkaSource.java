@@ -160,8 +160,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.topics =
         new KafkaTopicCache(
             name, options.directory(), environment(), this::partition, resolver, demand::includes);
-    this.filter =
-        new TopicFilter(name, options.topics(), membership.map(ClusterOptions::stateTopic));
+    this.filter = new TopicFilter(name, options.topics(), membership);
     this.topicIds = new TopicIdSupport(name, topics, fetchers::fetchesByName);
     this.refresh = newRefresh();
     this.compactions = new Compactions(name, topics::partitions, admin, options, bandwidth);

@@ -4,6 +4,7 @@ import io.whence.cluster.Cluster;
 import io.whence.model.TopicName;
 import io.whence.model.WhenceException;
 import io.whence.source.ExcludedTopic;
+import io.whence.source.kafka.membership.ClusterOptions;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,9 +24,8 @@ final class TopicFilter {
   private final Optional<String> stateTopic;
   private volatile Map<String, String> exclusions = Map.of();
 
-  /** {@code stateTopic} is present in cluster mode. */
-  TopicFilter(String source, KafkaOptions.Topics patterns, Optional<String> stateTopic) {
-    this.stateTopic = stateTopic;
+  TopicFilter(String source, KafkaOptions.Topics patterns, Optional<ClusterOptions> cluster) {
+    this.stateTopic = cluster.map(ClusterOptions::stateTopic);
     this.source = source;
     this.patterns = patterns;
   }
