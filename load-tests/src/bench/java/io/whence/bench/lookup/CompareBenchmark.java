@@ -1,8 +1,10 @@
 package io.whence.bench.lookup;
 
 import io.whence.bench.Machine;
+import io.whence.bench.report.Medians;
 import io.whence.bench.report.Report;
 import io.whence.bench.report.Section;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -72,8 +74,8 @@ final class CompareBenchmark implements Callable<Integer> {
   @Option(names = "--write-docs")
   private boolean writeDocs;
 
-  @Option(names = "--from")
-  private Path from = Path.of("");
+  @Option(names = "--from", split = ",")
+  private List<Path> from = List.of();
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -90,7 +92,7 @@ final class CompareBenchmark implements Callable<Integer> {
   public Integer call() throws Exception {
     List<Measurement> wanted = wanted();
     requireDirectory();
-    Report report = from.toString().isEmpty() ? measure(wanted) : Report.read(from);
+    Report report = from.isEmpty() ? measure(wanted) : readRuns();
     Machine.progress("finished; all checked results are correct");
     report.lines().forEach(System.out::println);
     if (!json.toString().isEmpty()) {
@@ -100,6 +102,17 @@ final class CompareBenchmark implements Callable<Integer> {
       report.writeDocs();
     }
     return 0;
+  }
+
+  private Report readRuns() throws IOException {
+    List<Report> runs = new ArrayList<>();
+    for (Path file : from) {
+      if (!Files.isRegularFile(file)) {
+        throw new ParameterException(spec.commandLine(), "--from: no such file: " + file);
+      }
+      runs.add(Report.read(file));
+    }
+    return Medians.of(runs);
   }
 
   private List<Measurement> wanted() {

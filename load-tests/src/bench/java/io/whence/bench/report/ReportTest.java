@@ -34,6 +34,22 @@ class ReportTest {
   }
 
   @Test
+  void severalRuns_giveTheMedianOfEachCellAndTheRangeOfRatios() {
+    Report medians = Medians.of(List.of(run(3.0, 12.4), run(1.0, 9.0), run(2.0, 10.0)));
+
+    assertThat(medians.sections().get(0).tables().get(0).rows())
+        .containsExactly(List.of("window", 2.0, 10.0, "9.0 to 12"));
+  }
+
+  private static Report run(double ms, double speedup) {
+    Table table =
+        new Table(
+            "Latency", List.of("call", "ms", "speedup"), List.of(List.of("window", ms, speedup)));
+    return new Report(
+        List.of(new Section("speed", Map.of(), List.of(table), List.of(), List.of())));
+  }
+
+  @Test
   void missingFile_readsAsAnEmptyReport() throws Exception {
     assertThat(Report.read(directory.resolve("none.json")).sections()).isEmpty();
   }

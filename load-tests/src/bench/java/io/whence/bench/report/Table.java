@@ -48,7 +48,7 @@ public record Table(String title, List<String> columns, List<List<Object>> rows)
         title, columns, rows.stream().map(row -> row.stream().map(Table::round).toList()).toList());
   }
 
-  private static Object round(Object value) {
+  static Object round(Object value) {
     return value instanceof Double figure
         ? BigDecimal.valueOf(figure).round(new MathContext(2))
         : value;
