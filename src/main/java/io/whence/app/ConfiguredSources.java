@@ -5,6 +5,7 @@ import io.whence.app.config.ClusterSettings;
 import io.whence.app.config.EventTimeSettings;
 import io.whence.app.config.KafkaConfig;
 import io.whence.app.config.WhenceConfig;
+import io.whence.commit.lag.LagMonitors;
 import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
 import io.whence.ops.GroupMetrics;
@@ -27,6 +28,7 @@ class ConfiguredSources implements SourcePlan {
   private final LogMemory memory;
   private final KafkaMetrics kafkaMetrics;
   private final Peers peers;
+  private final LagMonitors lag;
 
   ConfiguredSources(
       WhenceConfig config,
@@ -35,7 +37,9 @@ class ConfiguredSources implements SourcePlan {
       GroupMetrics groupMetrics,
       LogMemory memory,
       KafkaMetrics kafkaMetrics,
-      Peers peers) {
+      Peers peers,
+      LagMonitors lag) {
+    this.lag = lag;
     this.peers = peers;
     this.config = config;
     this.clock = clock;
@@ -63,7 +67,7 @@ class ConfiguredSources implements SourcePlan {
   private SourceLifecycle followed(String name, KafkaConfig kafka) {
     Path directory = kafka.dir().orElseGet(() -> besideData("-kafka").resolve(name));
     Following shared =
-        new Following(clock, events, memory, kafkaMetrics, peers, config.access().readOnly());
+        new Following(clock, events, memory, kafkaMetrics, peers, lag, config.access().readOnly());
     return new KafkaLifecycle(
             name,
             kafka,

@@ -1,5 +1,6 @@
 package io.whence.app;
 
+import io.whence.commit.lag.LagMonitors;
 import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
 import io.whence.ops.KafkaMetrics;
@@ -17,4 +18,5 @@ record Following(
     LogMemory memory,
     KafkaMetrics metrics,
     Peers peers,
+    LagMonitors lag,
     boolean readOnly) {}

@@ -11,7 +11,7 @@ import io.whence.commit.GroupOffsets;
 import io.whence.commit.kafka.KafkaGroupOffsets;
 import io.whence.commit.kafka.KafkaGroupOptions;
 import io.whence.commit.kafka.cluster.SharingOptions;
-import io.whence.commit.lag.LagReader;
+import io.whence.commit.lag.LagMonitor;
 import io.whence.commit.lag.LagSurvey;
 import io.whence.decode.EventTimeSetting;
 import io.whence.decode.RecordDecoder;
@@ -19,6 +19,7 @@ import io.whence.decode.RegistrySettings;
 import io.whence.kafka.ClientProperties;
 import io.whence.kafka.ClientSecurity;
 import io.whence.ops.KafkaMetrics;
+import io.whence.ops.LagBoard;
 import io.whence.service.group.PeerCommits;
 import io.whence.service.peer.Peers;
 import io.whence.service.routing.PeerReplicas;
@@ -58,6 +59,7 @@ final class KafkaLifecycle implements SourceLifecycle {
   private final GroupsConfig groupsConfig;
   private final KafkaMetrics metrics;
   private final Peers peers;
+  private final LagMonitor lag;
   private final boolean readOnly;
   private final Path directory;
   private final Optional<ClusterOptions> membership;
@@ -92,6 +94,7 @@ final class KafkaLifecycle implements SourceLifecycle {
     this.groupsConfig = groupsConfig;
     this.metrics = shared.metrics();
     this.peers = shared.peers();
+    this.lag = shared.lag().of(name);
     this.readOnly = shared.readOnly();
     NamedThreads threads = new NamedThreads("whence-kafka-" + name);
     this.scheduler = new PeriodicThread(threads);
@@ -171,11 +174,18 @@ final class KafkaLifecycle implements SourceLifecycle {
         new LagSurvey(
             opened,
             () -> offsets.groups(wanted.asMatchPredicate().and(owned)),
-            new LagReader(),
-            resources.clock(),
+            offsets::describe,
+            lag,
             () -> PeerReplicas.perSearch(peers));
     return LagPoller.start(
-        name, survey, metrics.lags(name, config.lagMaxSeries()), config.lagInterval());
+        name, survey, metrics.lags(name, config.lagMaxSeries(), lagGauges()), config.lagInterval());
+  }
+
+  private LagBoard.Gauges lagGauges() {
+    if (config.eventTime().isEmpty()) {
+      return LagBoard.Gauges.RECORD_TIME;
+    }
+    return commitName.equals(name) ? LagBoard.Gauges.EVENT_TIME : LagBoard.Gauges.ONLY_EVENT_TIME;
   }
 
   private Optional<EventTimeIndex> eventIndex() throws Exception {

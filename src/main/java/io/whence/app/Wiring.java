@@ -8,6 +8,7 @@ import io.whence.app.config.LimitsConfig;
 import io.whence.app.config.PreloadConfig;
 import io.whence.app.threads.EventLoopExecutor;
 import io.whence.app.threads.Workers;
+import io.whence.commit.lag.LagMonitors;
 import io.whence.commit.reset.PlanLimits;
 import io.whence.commit.reset.ResetPlans;
 import io.whence.grpc.HealthWatches;
@@ -97,8 +98,18 @@ class Wiring {
   @Produces
   @Singleton
   Operations operations(
-      PartitionResolver resolver, Watches watches, ResetPlans plans, InstantSource clock) {
-    return new Operations(resolver, watches, plans, clock);
+      PartitionResolver resolver,
+      Watches watches,
+      ResetPlans plans,
+      LagMonitors lag,
+      InstantSource clock) {
+    return new Operations(resolver, watches, plans, lag, clock);
+  }
+
+  @Produces
+  @Singleton
+  LagMonitors lagMonitors(InstantSource clock) {
+    return new LagMonitors(clock);
   }
 
   @Produces

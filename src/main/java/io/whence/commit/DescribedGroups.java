@@ -1,5 +1,6 @@
 package io.whence.commit;
 
+import io.smallrye.mutiny.Uni;
 import java.util.Optional;
 
 /** The result of {@link GroupOffsets#describe}. Reading it never waits for a broker. */
@@ -10,4 +11,10 @@ public interface DescribedGroups {
    * if that group could not be described.
    */
   Optional<Membership> membership(String name);
+
+  /** Emits a result in which no group has a known membership. */
+  static Uni<DescribedGroups> none() {
+    DescribedGroups none = name -> Optional.empty();
+    return Uni.createFrom().item(none);
+  }
 }

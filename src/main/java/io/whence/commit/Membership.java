@@ -4,8 +4,10 @@ import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -68,6 +70,14 @@ public record Membership(GroupKind kind, State state, List<Member> members) {
   /** Returns whether the group is known to have no members, including joining ones. */
   public boolean isInactive() {
     return state == State.EMPTY || state == State.DEAD;
+  }
+
+  /** Returns the member of each assigned partition. */
+  public Map<TopicPartition, Member> owners() {
+    Map<TopicPartition, Member> owners = new HashMap<>();
+    members.forEach(
+        member -> member.assignment().forEach(partition -> owners.put(partition, member)));
+    return owners;
   }
 
   /** Returns the topics that no member reads. Only a stable group's assignment shows this. */

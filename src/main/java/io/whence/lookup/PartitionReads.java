@@ -156,6 +156,8 @@ public final class PartitionReads {
     return localFailure instanceof WhenceException known
         && switch (known.reason()) {
           case NOT_FOLLOWED, NOT_READY -> true;
+          // A replica needs the Read ACL, but ListOffsets needs only Describe.
+          case NOT_AUTHORIZED -> true;
           case STORAGE_FULL, STORAGE_ERROR -> source.cluster().isPresent();
           default -> false;
         };

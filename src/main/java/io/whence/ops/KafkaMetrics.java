@@ -99,7 +99,7 @@ public class KafkaMetrics {
   }
 
   /** Registers a source's lag metrics, with at most {@code maxSeries} group-topic pairs. */
-  public LagBoard lags(String source, int maxSeries) {
-    return new LagBoard(source, maxSeries, registry);
+  public LagBoard lags(String source, int maxSeries, LagBoard.Gauges gauges) {
+    return new LagBoard(source, maxSeries, gauges, registry);
   }
 }

@@ -1,5 +1,6 @@
 package io.whence.ops;
 
+import com.google.common.math.LongMath;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -7,12 +8,15 @@ import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.whence.commit.lag.LagPollResult;
+import io.whence.commit.lag.LagTrend;
 import io.whence.commit.lag.TopicLag;
-import io.whence.model.UnreadRecords;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
@@ -26,11 +30,25 @@ public final class LagBoard implements AutoCloseable {
   private static final Series OVERFLOW = new Series(OTHER, OTHER);
   private static final double MS_PER_SECOND = 1_000;
 
+  /** The value of each gauge that has a series per group and topic. NaN removes the series. */
+  private static final Map<LagMetric, ToDoubleFunction<TopicLag>> VALUES =
+      Map.of(
+          LagMetric.OFFSETS, lag -> known(lag.offsets()),
+          LagMetric.MESSAGES, lag -> known(lag.messages()),
+          LagMetric.SECONDS, lag -> seconds(lag.stalenessMs()),
+          LagMetric.EVENT_SECONDS, lag -> seconds(lag.stalenessMs()),
+          LagMetric.TREND, lag -> trend(lag.forecast().trend()),
+          LagMetric.CATCH_UP, lag -> seconds(lag.forecast().catchUpMs()),
+          LagMetric.RETENTION_MARGIN, lag -> seconds(lag.forecast().retentionMarginMs()),
+          LagMetric.ASSIGNED_PARTITIONS, lag -> known(lag.assignment().partitions()),
+          LagMetric.UNCOMMITTED_PARTITIONS,
+              lag -> ifUncommitted(lag, lag.assignment().uncommitted()),
+          LagMetric.UNCOMMITTED_OFFSETS,
+              lag -> ifUncommitted(lag, lag.assignment().uncommittedOffsets()));
+
   private final int maxSeries;
   private final MeterRegistry registry;
-  private final MultiGauge offsets;
-  private final MultiGauge messages;
-  private final MultiGauge seconds;
+  private final Map<LagMetric, MultiGauge> gauges = new EnumMap<>(LagMetric.class);
   private final Timer polls;
   private final Counter failedPolls;
   private final List<Meter> meters;
@@ -40,8 +58,25 @@ public final class LagBoard implements AutoCloseable {
 
   private volatile int folded;
   private volatile int unknownPartitions;
+  private volatile int unreadablePartitions;
   private volatile int failedGroups;
   private boolean closed;
+
+  /** Selects the gauges per group and topic. */
+  public enum Gauges {
+    RECORD_TIME,
+    EVENT_TIME,
+    /** For a second source on one cluster, whose other gauges would be duplicates. */
+    ONLY_EVENT_TIME;
+
+    private boolean includes(LagMetric metric) {
+      return switch (this) {
+        case RECORD_TIME -> metric != LagMetric.EVENT_SECONDS;
+        case EVENT_TIME -> metric != LagMetric.SECONDS;
+        case ONLY_EVENT_TIME -> metric == LagMetric.EVENT_SECONDS;
+      };
+    }
+  }
 
   private record Series(String group, String topic) {
     Tags tags() {
@@ -53,20 +88,26 @@ public final class LagBoard implements AutoCloseable {
    * A series keeps one instance across polls, because a scrape could miss a re-registered gauge.
    */
   private static final class Values {
-    private volatile double offsets;
-    private volatile double messages;
-    private volatile double seconds = Double.NaN;
+    private volatile TopicLag lag;
+
+    Values(TopicLag lag) {
+      this.lag = lag;
+    }
   }
 
   LagBoard(String source, int maxSeries, MeterRegistry registry) {
+    this(source, maxSeries, Gauges.RECORD_TIME, registry);
+  }
+
+  LagBoard(String source, int maxSeries, Gauges selected, MeterRegistry registry) {
     if (maxSeries < 1) {
       throw new IllegalArgumentException("maxSeries: " + maxSeries);
     }
     this.maxSeries = maxSeries;
     this.registry = registry;
-    offsets = multiGauge(LagMetric.OFFSETS, source);
-    messages = multiGauge(LagMetric.MESSAGES, source);
-    seconds = multiGauge(LagMetric.SECONDS, source);
+    VALUES.keySet().stream()
+        .filter(selected::includes)
+        .forEach(metric -> gauges.put(metric, multiGauge(metric, source)));
     polls = LagMetric.POLL.timer(registry, source);
     failedPolls = LagMetric.FAILED_POLLS.counter(registry, source);
     meters =
@@ -75,6 +116,7 @@ public final class LagBoard implements AutoCloseable {
             failedPolls,
             LagMetric.FOLDED.gauge(registry, () -> folded, source),
             LagMetric.UNKNOWN_PARTITIONS.gauge(registry, () -> unknownPartitions, source),
+            LagMetric.UNREADABLE_PARTITIONS.gauge(registry, () -> unreadablePartitions, source),
             LagMetric.FAILED_GROUPS.gauge(registry, () -> failedGroups, source));
   }
 
@@ -94,6 +136,7 @@ public final class LagBoard implements AutoCloseable {
   public void show(LagPollResult findings, long nanos) {
     polls.record(nanos, TimeUnit.NANOSECONDS);
     unknownPartitions = findings.unknownPartitions();
+    unreadablePartitions = findings.unreadablePartitions();
     failedGroups = findings.failedGroups();
     show(findings.lags());
   }
@@ -102,6 +145,7 @@ public final class LagBoard implements AutoCloseable {
   public void failed() {
     failedPolls.increment();
     unknownPartitions = 0;
+    unreadablePartitions = 0;
     failedGroups = 0;
     show(List.of());
   }
@@ -122,12 +166,10 @@ public final class LagBoard implements AutoCloseable {
     }
     folded = now.size();
     if (!now.isEmpty()) {
-      set(next, OVERFLOW, sum(now.values()));
+      set(next, OVERFLOW, now.values().stream().reduce(LagBoard::sum).orElseThrow());
     }
     published = next;
-    publish(offsets, values -> values.offsets);
-    publish(messages, values -> values.messages);
-    publish(seconds, values -> values.seconds);
+    gauges.forEach((metric, gauge) -> publish(gauge, Objects.requireNonNull(VALUES.get(metric))));
   }
 
   /**
@@ -152,40 +194,68 @@ public final class LagBoard implements AutoCloseable {
   }
 
   private void set(Map<Series, Values> next, Series series, TopicLag lag) {
-    Values values = published.getOrDefault(series, new Values());
-    values.offsets = (double) lag.offsets();
-    values.messages = lag.messages() < 0 ? Double.NaN : (double) lag.messages();
-    values.seconds =
-        lag.stalenessMs().isPresent() ? lag.stalenessMs().getAsLong() / MS_PER_SECOND : Double.NaN;
+    Values values = published.getOrDefault(series, new Values(lag));
+    values.lag = lag;
     next.put(series, values);
   }
 
-  private static TopicLag sum(Iterable<TopicLag> lags) {
-    long offsetCount = 0;
-    long messageCount = 0;
-    long waitingMs = -1;
-    for (TopicLag lag : lags) {
-      offsetCount = saturatedSum(offsetCount, lag.offsets());
-      messageCount =
-          messageCount < 0 || lag.messages() < 0
-              ? UnreadRecords.UNCOUNTED
-              : saturatedSum(messageCount, lag.messages());
-      waitingMs = Math.max(waitingMs, lag.waitingMs());
-    }
-    return new TopicLag(OTHER, OTHER, offsetCount, messageCount, waitingMs);
+  private static double known(long value) {
+    return value < 0 ? Double.NaN : (double) value;
   }
 
-  private static long saturatedSum(long a, long b) {
-    return a + b < 0 ? Long.MAX_VALUE : a + b;
+  private static double seconds(OptionalLong ms) {
+    return ms.isPresent() ? (double) ms.getAsLong() / MS_PER_SECOND : Double.NaN;
+  }
+
+  /** Uses the numbers of the API's LagTrend. */
+  private static double trend(LagTrend trend) {
+    return switch (trend) {
+      case UNKNOWN -> Double.NaN;
+      case CATCHING_UP -> 1;
+      case STEADY -> 2;
+      case FALLING_BEHIND -> 3;
+      case STALLED -> 4;
+    };
+  }
+
+  private static double ifUncommitted(TopicLag lag, long value) {
+    return lag.assignment().uncommitted() == 0 ? Double.NaN : (double) value;
+  }
+
+  /** A pair without any committed offset contributes only its assignment. */
+  private static TopicLag sum(TopicLag a, TopicLag b) {
+    TopicLag.Assignment assignment =
+        new TopicLag.Assignment(
+            (int) knownSum(a.assignment().partitions(), b.assignment().partitions()),
+            a.assignment().uncommitted() + b.assignment().uncommitted(),
+            knownSum(a.assignment().uncommittedOffsets(), b.assignment().uncommittedOffsets()));
+    if (a.offsets() < 0 || b.offsets() < 0) {
+      TopicLag lag = a.offsets() < 0 ? b : a;
+      return new TopicLag(
+          OTHER, OTHER, lag.offsets(), lag.messages(), lag.waitingMs(), lag.forecast(), assignment);
+    }
+    return new TopicLag(
+        OTHER,
+        OTHER,
+        knownSum(a.offsets(), b.offsets()),
+        knownSum(a.messages(), b.messages()),
+        Math.max(a.waitingMs(), b.waitingMs()),
+        a.forecast().worst(b.forecast()),
+        assignment);
+  }
+
+  /** Returns -1 if either value is unknown, and saturates instead of overflowing. */
+  private static long knownSum(long a, long b) {
+    return a < 0 || b < 0 ? -1 : LongMath.saturatedAdd(a, b);
   }
 
   /** Keeps existing rows registered and removes those without a value. */
-  private void publish(MultiGauge gauge, ToDoubleFunction<Values> value) {
+  private void publish(MultiGauge gauge, ToDoubleFunction<TopicLag> value) {
     List<MultiGauge.Row<?>> rows = new ArrayList<>();
     published.forEach(
         (series, values) -> {
-          if (!Double.isNaN(value.applyAsDouble(values))) {
-            rows.add(MultiGauge.Row.of(series.tags(), values, value));
+          if (!Double.isNaN(value.applyAsDouble(values.lag))) {
+            rows.add(MultiGauge.Row.of(series.tags(), values, row -> value.applyAsDouble(row.lag)));
           }
         });
     gauge.register(rows, false);

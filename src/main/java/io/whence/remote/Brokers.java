@@ -15,6 +15,9 @@ public interface Brokers {
   /** The ListOffsets timestamp for the log end. */
   long LATEST = -1;
 
+  /** The ListOffsets timestamp for the log start. */
+  long EARLIEST = -2;
+
   /** The ListOffsets timestamp for the largest timestamp. Brokers that lack it find nothing. */
   long MAX_TIMESTAMP = -3;
 
@@ -38,9 +41,18 @@ public interface Brokers {
   /** A partition of one incarnation of a topic, at an isolation level. */
   record Target(TopicPartition partition, TopicId topicId, IsolationLevel isolation) {}
 
-  /** A ListOffsets result. The offset is negative if the broker found nothing. */
-  record Listed(long offset, long timestampMs) {
+  /**
+   * A ListOffsets result.
+   *
+   * @param offset negative if the broker found nothing
+   * @param leaderEpoch the current epoch for {@link #LATEST}; negative if unknown
+   */
+  record Listed(long offset, long timestampMs, int leaderEpoch) {
     public static final Listed NONE = new Listed(-1, -1);
+
+    public Listed(long offset, long timestampMs) {
+      this(offset, timestampMs, -1);
+    }
   }
 
   /**

@@ -28,6 +28,9 @@ public final class RemoteLog {
 
   static final int MAX_PROBES = 1024;
 
+  /** The error metadata key that names the topic ACL that a fetch lacked. */
+  static final String MISSING_ACL = "missing_acl";
+
   /** Holds one batch of the Java producer's default size. */
   private static final int FIRST_FETCH_BYTES = 20 << 10;
 
@@ -48,6 +51,9 @@ public final class RemoteLog {
 
   private @Nullable LogBounds bounds;
   private @Nullable WhenceException failure;
+
+  /** Set without the Read ACL. Only scans fail, because ListOffsets needs just Describe. */
+  private @Nullable WhenceException readDenied;
 
   /** Kept until the next round, because a lookup often continues where its last scan ended. */
   private @Nullable Chunk chunk;
@@ -109,6 +115,10 @@ public final class RemoteLog {
     Scan scan = scans.computeIfAbsent(spec(purpose, from, to, filter, horizon), this::start);
     passive.remove(scan);
     feed(scan);
+    if (readDenied != null && !scan.isComplete()) {
+      scan.stop(readDenied.getMessage());
+      throw readDenied;
+    }
     if (failure != null && failure.reason().isRetriable() && !scan.isProbe()) {
       scan.stop(failure.getMessage());
     }
@@ -174,17 +184,49 @@ public final class RemoteLog {
           });
     }
     Brokers.Listed end = listed.get(Brokers.LATEST);
-    if (bounds == null && end != null) {
+    if (bounds != null || end == null) {
+      return;
+    }
+    if (readDenied == null) {
       // Unlike ListOffsets, a fetch also verifies the topic ID and read access.
       round.fetch(
           this,
           end.offset(),
           1,
-          fetched ->
-              bounds =
-                  new LogBounds(
-                      fetched.logStartOffset(), Math.max(fetched.logStartOffset(), end.offset())),
-          this::fail);
+          fetched -> setBounds(fetched.logStartOffset(), end.offset()),
+          this::boundsFetchFailed);
+    } else {
+      round.listOffset(this, Brokers.EARLIEST, start -> setBounds(start.offset(), end.offset()));
+    }
+  }
+
+  private void setBounds(long start, long end) {
+    bounds = new LogBounds(start, Math.max(start, end));
+  }
+
+  private void boundsFetchFailed(WhenceException cause) {
+    if (cause.reason() == ErrorReason.NOT_AUTHORIZED) {
+      readDenied =
+          error(
+              ErrorReason.NOT_AUTHORIZED,
+              "cannot be fetched: "
+                  + cause.getMessage()
+                  + ". Record counts and timestamps need the Read ACL on the topic",
+              MISSING_ACL,
+              "Read");
+    } else {
+      fail(cause);
+    }
+  }
+
+  /** Returns whether Kafka has denied a fetch, which is known once the bounds are. */
+  boolean lacksReadAcl() {
+    return readDenied != null;
+  }
+
+  void requireReadAccess() {
+    if (readDenied != null) {
+      throw readDenied;
     }
   }
 

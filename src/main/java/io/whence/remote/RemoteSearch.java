@@ -51,6 +51,19 @@ public final class RemoteSearch {
     return isIncomplete(failure) || failure.reason() == ErrorReason.LEADER_UNAVAILABLE;
   }
 
+  /** Returns whether a lookup failed for lack of the Read ACL, although the bounds are known. */
+  public static boolean isReadDenied(WhenceException failure) {
+    return failure.metadata().containsKey(RemoteLog.MISSING_ACL);
+  }
+
+  public boolean lacksReadAcl() {
+    return log.lacksReadAcl();
+  }
+
+  RemoteLog log() {
+    return log;
+  }
+
   public LogBounds bounds() {
     return log.bounds();
   }
@@ -257,7 +270,7 @@ public final class RemoteSearch {
             ResumeTokens.encode(log.target(), scans));
   }
 
-  private RecordSummary require(Scan scan) {
+  RecordSummary require(Scan scan) {
     if (!scan.isComplete()) {
       throw log.error(
           unindexed,

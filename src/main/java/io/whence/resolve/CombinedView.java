@@ -19,8 +19,9 @@ import io.whence.model.UnreadRecords;
 import io.whence.model.WhenceException;
 import io.whence.model.WindowResolution;
 import io.whence.remote.Bounded;
-import io.whence.remote.RecordSummary;
 import io.whence.remote.RemoteSearch;
+import io.whence.remote.UnreadCache;
+import io.whence.remote.UnreadSearch;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -41,6 +42,7 @@ public final class CombinedView implements LogView {
   private final IsolationLevel isolation;
   private final Cancellation cancellation;
   private OptionalLong missedFromMs = OptionalLong.empty();
+  private @Nullable UnreadSearch unreadSearch;
 
   /**
    * Creates a view with at least one part.
@@ -67,10 +69,11 @@ public final class CombinedView implements LogView {
 
   /**
    * Returns the earliest time that lookups needed and the index lacked: {@link Long#MAX_VALUE} if
-   * they named no time, and empty if the index sufficed.
+   * they named no time, and empty if the index sufficed or could not be built for lack of the Read
+   * ACL.
    */
   public OptionalLong missedFromMs() {
-    return missedFromMs;
+    return remote != null && remote.lacksReadAcl() ? OptionalLong.empty() : missedFromMs;
   }
 
   @Override
@@ -94,10 +97,11 @@ public final class CombinedView implements LogView {
       return new PositionResolver(search).resolve(position);
     } catch (WhenceException e) {
       if (!(position instanceof Position.Earliest)
-          || e.reason() != ErrorReason.LEADER_UNAVAILABLE) {
+          || (e.reason() != ErrorReason.LEADER_UNAVAILABLE && !RemoteSearch.isReadDenied(e))) {
         throw e;
       }
-      // The oldest record may be in slow remote storage, but its offset is known.
+      // The oldest record may be in slow remote storage or need the Read ACL, but its offset is
+      // known.
       return new Resolution(
           Outcome.FOUND, bounds.logStartOffset(), null, 0, bounds, false, Origin.BROKER);
     }
@@ -178,27 +182,32 @@ public final class CombinedView implements LogView {
 
   @Override
   public UnreadRecords unread(long from) {
-    return lookup(
-        log -> RESOLVER.unread(log, from, isolation, cancellation),
-        search -> combinedUnread(search, from));
+    return unread(from, null);
   }
 
-  private UnreadRecords combinedUnread(CombinedSearch search, long from) {
-    RecordStamp first = search.firstFrom(from).orElse(null);
-    Optional<RecordSummary> head =
-        withinBudget(
-            () ->
-                remote()
-                    .summarize(first == null ? Long.MAX_VALUE : first.offset(), Long.MAX_VALUE));
+  @Override
+  public UnreadRecords unread(long from, UnreadCache.@Nullable View cache) {
+    return lookup(
+        log -> RESOLVER.unread(log, from, isolation, cancellation),
+        search -> combinedUnread(search, from, cache));
+  }
+
+  private UnreadRecords combinedUnread(
+      CombinedSearch search, long from, UnreadCache.@Nullable View cache) {
+    if (unreadSearch == null) {
+      unreadSearch = new UnreadSearch(remote());
+    }
+    UnreadRecords head = unreadSearch.unread(from, cache);
     UnreadRecords tail =
         local == null
             ? UnreadRecords.NONE
             : RESOLVER.unread(local, Math.max(from, local.firstOffset()), isolation, cancellation);
-    if (head.isPresent()) {
+    RecordStamp first = head.first() == null ? tail.first() : head.first();
+    if (head.recordCount() != UnreadRecords.UNCOUNTED) {
       return new UnreadRecords(
-          head.get().times().recordCount() + tail.recordCount(),
+          head.recordCount() + tail.recordCount(),
           first,
-          Math.max(head.get().maxMs(), tail.maxTimestampMs()));
+          Math.max(head.maxTimestampMs(), tail.maxTimestampMs()));
     }
     return new UnreadRecords(
         UnreadRecords.UNCOUNTED, first, remote().mayScan() ? largestUnreadMs(search, from) : -1);

@@ -12,8 +12,10 @@ import io.whence.model.TimeWindow;
 import io.whence.model.UnreadRecords;
 import io.whence.model.WindowResolution;
 import io.whence.remote.Bounded;
+import io.whence.remote.UnreadCache;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One request's view of a partition at one isolation level. A method that needs a broker or a peer
@@ -54,6 +56,11 @@ public interface LogView {
 
   /** Summarizes the records from an offset. Beyond the scan budget, they are not counted. */
   UnreadRecords unread(long from);
+
+  /** Like {@link #unread(long)}, with a cache for a view that fetches from the brokers. */
+  default UnreadRecords unread(long from, UnreadCache.@Nullable View cache) {
+    return unread(from);
+  }
 
   /** Returns the end offset of a leader epoch, if a replica knows it. */
   OptionalLong epochEnd(int leaderEpoch);

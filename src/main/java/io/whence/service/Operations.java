@@ -10,7 +10,7 @@ import static io.whence.auth.Permission.WRITE;
 import com.google.protobuf.Message;
 import io.smallrye.mutiny.Uni;
 import io.whence.auth.Permission;
-import io.whence.commit.lag.LagReader;
+import io.whence.commit.lag.LagMonitors;
 import io.whence.commit.reset.ResetPlanner;
 import io.whence.commit.reset.ResetPlans;
 import io.whence.resolve.PartitionResolver;
@@ -138,6 +138,16 @@ public final class Operations {
 
   public Operations(
       PartitionResolver resolver, Watches watches, ResetPlans plans, InstantSource clock) {
+    this(resolver, watches, plans, new LagMonitors(clock), clock);
+  }
+
+  /** Creates the operations of a server whose lag pollers use the same monitors. */
+  public Operations(
+      PartitionResolver resolver,
+      Watches watches,
+      ResetPlans plans,
+      LagMonitors lag,
+      InstantSource clock) {
     Workspaces workspaces = new Workspaces();
     peerRoutes =
         Stream.concat(lookupRoutes(resolver, watches, workspaces), otherPeerRoutes().stream())
@@ -158,7 +168,7 @@ public final class Operations {
     resolveOffset = lookup("ResolveOffset", LOOKUP, new OffsetHandler(resolver)::handle);
     fetchOffset = lookup("FetchOffset", LOOKUP, FetchHandler::fetch);
     listGroups = lookup("ListGroups", LOOKUP, GroupListing::list);
-    getGroupLag = lookup("GetGroupLag", LOOKUP, new LagHandler(new LagReader())::handle);
+    getGroupLag = lookup("GetGroupLag", LOOKUP, new LagHandler(lag)::handle);
     planReset =
         lookup("PlanReset", RESET, new PlanResetHandler(new ResetPlanner(clock), plans)::handle);
     listTopics = lookup("ListTopics", LOOKUP, TopicHandlers::list);

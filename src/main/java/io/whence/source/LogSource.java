@@ -14,6 +14,7 @@ import io.whence.model.WhenceException;
 import io.whence.remote.Brokers;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,6 +77,23 @@ public interface LogSource {
   /** Emits the topics that Kafka has now, for {@link #checkTopics}. Call it on a worker. */
   default Uni<List<String>> listTopicNames(BrokerWait wait) {
     return Uni.createFrom().item(List.of());
+  }
+
+  /**
+   * Emits the settings of existing topics under Kafka's names. They are empty if Kafka denies
+   * DescribeConfigs, and a topic is omitted if they cannot be read now. It does not block.
+   */
+  default Uni<Map<String, Map<String, String>>> topicConfigs(
+      Collection<String> topics, BrokerWait wait) {
+    Map<String, Map<String, String>> configs = new HashMap<>();
+    for (String name : topics) {
+      try {
+        configs.put(name, topic(name).config());
+      } catch (WhenceException e) {
+        wait.cancellation().check(); // Otherwise the topic was just deleted.
+      }
+    }
+    return Uni.createFrom().item(configs);
   }
 
   /** Starts checking a topic's metadata in the background. It does not block. */

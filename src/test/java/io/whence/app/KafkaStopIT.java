@@ -11,6 +11,7 @@ import io.quarkus.runtime.configuration.MemorySizeConverter;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import io.whence.app.config.WhenceConfig;
+import io.whence.commit.lag.LagMonitors;
 import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
 import io.whence.ops.KafkaMetrics;
@@ -57,6 +58,7 @@ class KafkaStopIT {
             LogMemory.defaults(),
             metrics,
             Peers.NONE,
+            new LagMonitors(InstantSource.system()),
             false),
         Optional.empty());
   }

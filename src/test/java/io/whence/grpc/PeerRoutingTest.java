@@ -5,9 +5,10 @@ import static io.whence.grpc.TestNodes.T;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.commit.Commits;
+import io.whence.commit.DescribedGroups;
 import io.whence.commit.Group;
 import io.whence.commit.GroupsRead;
-import io.whence.commit.lag.LagReader;
+import io.whence.commit.lag.LagMonitor;
 import io.whence.commit.lag.LagSurvey;
 import io.whence.commit.lag.TopicLag;
 import io.whence.grpc.TestNodes.TestNode;
@@ -241,11 +242,12 @@ class PeerRoutingTest {
         new LagSurvey(
             entry.a,
             () -> new GroupsRead(List.of(group), List.of()),
-            new LagReader(),
-            () -> Instant.ofEpochMilli(T + 500),
+            (names, wait) -> DescribedGroups.none(),
+            new LagMonitor(() -> Instant.ofEpochMilli(T + 500)),
             () -> PeerReplicas.perSearch(entry.peers));
 
     assertThat(survey.poll(Cancellation.NONE).lags())
+        .usingRecursiveFieldByFieldElementComparatorIgnoringFields("forecast")
         .containsExactly(new TopicLag("g", "t", 95, 95, 490));
 
     cluster.firstLog = LogSnapshot.unindexed("a", 0, 100, 100);

@@ -22,6 +22,7 @@ import io.whence.model.TopicPartition;
 import io.whence.ops.CallMetrics;
 import io.whence.ops.GroupMetrics;
 import io.whence.ops.KafkaMetrics;
+import io.whence.ops.LagBoard;
 import io.whence.ops.LogMetrics;
 import io.whence.ops.PeerMetrics;
 import io.whence.source.SourceHealth;
@@ -241,7 +242,7 @@ class OperationsTest {
     Runnable unused =
         kafkaMetrics.watch("prod", () -> true, () -> SourceHealth.of(State.READY, ""));
     kafkaMetrics
-        .lags("prod", 10)
+        .lags("prod", 10, LagBoard.Gauges.RECORD_TIME)
         .show(new LagPollResult(List.of(new TopicLag("g", "orders", 1, 1, 1)), 0, 0, ""), 1);
   }
 

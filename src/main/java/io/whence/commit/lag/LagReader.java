@@ -4,8 +4,12 @@ import io.whence.commit.CommittedOffset;
 import io.whence.model.LogBounds;
 import io.whence.model.TopicId;
 import io.whence.model.UnreadRecords;
+import io.whence.model.WhenceException;
+import io.whence.remote.RemoteSearch;
+import io.whence.remote.UnreadCache;
 import io.whence.resolve.LogView;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes a group's lag in a partition from the committed offset and the records alone, without
@@ -21,11 +25,20 @@ public final class LagReader {
    *
    * @param topicId the ID of the log's topic, if known
    * @param nowMs the time at which staleness is measured, in epoch milliseconds
-   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if a corrupt range could contain an
-   *     unread record
+   * @throws WhenceException {@code DAMAGED_LOG} if a corrupt range could contain an unread record
    */
   public PartitionLag lag(
       Optional<CommittedOffset> committed, Optional<TopicId> topicId, LogView log, long nowMs) {
+    return lag(committed, topicId, log, nowMs, null);
+  }
+
+  /** Computes the lag with a cache for the records that must be fetched from the brokers. */
+  PartitionLag lag(
+      Optional<CommittedOffset> committed,
+      Optional<TopicId> topicId,
+      LogView log,
+      long nowMs,
+      UnreadCache.@Nullable View cache) {
     if (committed.isEmpty()) {
       return new PartitionLag(LagStatus.NO_OFFSET, -1, log.bounds(), UnreadRecords.NONE, nowMs);
     }
@@ -35,9 +48,25 @@ public final class LagReader {
       return new PartitionLag(
           LagStatus.STALE_TOPIC, offset, log.bounds(), UnreadRecords.NONE, nowMs);
     }
-    UnreadRecords unread = log.unread(offset);
+    UnreadRecords unread = UnreadRecords.UNKNOWN;
+    WhenceException recordsError = null;
+    try {
+      unread = log.unread(offset, cache);
+    } catch (WhenceException e) {
+      if (!RemoteSearch.isIncomplete(e) && !RemoteSearch.isReadDenied(e)) {
+        throw e;
+      }
+      recordsError = e;
+    }
     LogBounds bounds = log.bounds();
-    return new PartitionLag(status(offset, bounds, unread), offset, bounds, unread, nowMs);
+    return new PartitionLag(
+        status(offset, bounds, unread),
+        offset,
+        bounds,
+        unread,
+        nowMs,
+        topicId.orElse(null),
+        recordsError);
   }
 
   private static LagStatus status(long offset, LogBounds bounds, UnreadRecords unread) {

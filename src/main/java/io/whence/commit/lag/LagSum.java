@@ -1,6 +1,7 @@
 package io.whence.commit.lag;
 
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The total lag of several partitions. Sums saturate at {@link Long#MAX_VALUE}, so they are never
@@ -18,8 +19,27 @@ public final class LagSum {
   private int aheadOfEnd;
   private int failed;
   private int uncounted;
+  private int known;
+  private int unreadable;
+  private int uncommitted;
+  private long uncommittedOffsets;
+  private @Nullable LagForecast forecast;
 
-  public void add(PartitionLag lag) {
+  /** Adds a partition with its forecast, and whether it is assigned to a member of the group. */
+  public void add(PartitionLag lag, LagForecast partitionForecast, boolean assigned) {
+    add(lag);
+    if (lag.status().isKnown() || lag.status() == LagStatus.FAILED) {
+      forecast = forecast == null ? partitionForecast : forecast.worst(partitionForecast);
+    }
+    if (assigned && lag.status() == LagStatus.NO_OFFSET) {
+      uncommitted++;
+      uncommittedOffsets = saturatedAdd(uncommittedOffsets, lag.backlogOffsets().orElse(0));
+    }
+  }
+
+  void add(PartitionLag lag) {
+    known += lag.status().isKnown() ? 1 : 0;
+    unreadable += lag.recordsError() == null ? 0 : 1;
     partitionCount++;
     countStatus(lag);
     uncounted += lag.status().isKnown() && lag.recordLag().isEmpty() ? 1 : 0;
@@ -62,14 +82,16 @@ public final class LagSum {
     return recordLag;
   }
 
-  /** Returns the largest staleness; empty if no partition has one. */
+  /** Returns the largest staleness; empty if no partition has one, or any is unreadable. */
   public OptionalLong maxStalenessMs() {
-    return maxStalenessMs < 0 ? OptionalLong.empty() : OptionalLong.of(maxStalenessMs);
+    return maxStalenessMs < 0 || unreadable > 0
+        ? OptionalLong.empty()
+        : OptionalLong.of(maxStalenessMs);
   }
 
-  /** Returns the largest span; empty if no partition has one. */
+  /** Returns the largest span; empty if no partition has one, or any is unreadable. */
   public OptionalLong maxSpanMs() {
-    return maxSpanMs < 0 ? OptionalLong.empty() : OptionalLong.of(maxSpanMs);
+    return maxSpanMs < 0 || unreadable > 0 ? OptionalLong.empty() : OptionalLong.of(maxSpanMs);
   }
 
   public int partitionsWithoutOffset() {
@@ -96,6 +118,30 @@ public final class LagSum {
   /** Returns how many partitions are missing from {@link #recordLag} because of the scan budget. */
   public int partitionsUncounted() {
     return uncounted;
+  }
+
+  int partitionsKnown() {
+    return known;
+  }
+
+  /** Returns the number of partitions whose first unread record could not be fetched. */
+  public int partitionsUnreadable() {
+    return unreadable;
+  }
+
+  /** Returns the number of assigned partitions without a committed offset. */
+  public int partitionsUncommitted() {
+    return uncommitted;
+  }
+
+  /** Returns the number of offsets in the {@link #partitionsUncommitted}. */
+  public long uncommittedOffsets() {
+    return uncommittedOffsets;
+  }
+
+  /** Returns the worst forecast of any partition. */
+  public LagForecast forecast() {
+    return forecast == null ? LagForecast.UNKNOWN : forecast;
   }
 
   private static long saturatedAdd(long sum, long more) {

@@ -3,7 +3,10 @@ package io.whence.commit.lag;
 import io.whence.commit.CommittedOffset;
 import io.whence.model.LogBounds;
 import io.whence.model.RecordStamp;
+import io.whence.model.TopicId;
 import io.whence.model.UnreadRecords;
+import io.whence.model.WhenceException;
+import io.whence.remote.RemoteSearch;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -15,19 +18,32 @@ import org.jspecify.annotations.Nullable;
  * @param logBounds the bounds that the lag was computed from; null if no log was read
  * @param unread the unread records; none if the lag is unknown
  * @param nowMs the time at which staleness is measured, in epoch milliseconds
+ * @param topicId the ID of the log's topic; null if unknown
+ * @param recordsError why not even the first unread record could be fetched; null if it could
  */
 public record PartitionLag(
     LagStatus status,
     long committed,
     @Nullable LogBounds logBounds,
     UnreadRecords unread,
-    long nowMs) {
+    long nowMs,
+    @Nullable TopicId topicId,
+    @Nullable WhenceException recordsError) {
 
   /** A known lag requires a committed offset and log bounds. */
   public PartitionLag {
     if (status.isKnown() && (committed < 0 || logBounds == null)) {
       throw new IllegalArgumentException(status + " with offset " + committed + " in " + logBounds);
     }
+  }
+
+  public PartitionLag(
+      LagStatus status,
+      long committed,
+      @Nullable LogBounds logBounds,
+      UnreadRecords unread,
+      long nowMs) {
+    this(status, committed, logBounds, unread, nowMs, null, null);
   }
 
   /** Returns an unknown lag, with {@code status} as the reason. */
@@ -57,6 +73,18 @@ public record PartitionLag(
         logBounds == null
             ? 0
             : Math.max(0, logBounds.endOffset() - Math.max(committed, logBounds.logStartOffset())));
+  }
+
+  /** Returns the number of offsets in the log if none is committed, and otherwise empty. */
+  public OptionalLong backlogOffsets() {
+    return logBounds != null && status == LagStatus.NO_OFFSET
+        ? OptionalLong.of(logBounds.endOffset() - logBounds.logStartOffset())
+        : none();
+  }
+
+  /** Returns whether only the offset lag is known, because Kafka denied the Fetch request. */
+  public boolean lacksReadAcl() {
+    return recordsError != null && RemoteSearch.isReadDenied(recordsError);
   }
 
   /** Returns the number of unread records; empty if the lag is unknown or they were not counted. */

@@ -6,17 +6,51 @@ import java.util.OptionalLong;
 /**
  * A group's lag in one topic, over the partitions whose lag is known. Thread safety: immutable.
  *
- * @param offsets the total offset lag
+ * @param offsets the total offset lag; negative if no partition's lag is known
  * @param messages the number of unread records, or {@link UnreadRecords#UNCOUNTED}
- * @param waitingMs the largest age of a partition's first unread record; negative if none of these
- *     records has a timestamp
+ * @param waitingMs the largest age of a partition's first unread record; negative if unknown
  */
-public record TopicLag(String group, String topic, long offsets, long messages, long waitingMs) {
+public record TopicLag(
+    String group,
+    String topic,
+    long offsets,
+    long messages,
+    long waitingMs,
+    LagForecast forecast,
+    Assignment assignment) {
+
+  /**
+   * The partitions that are assigned to the group's members.
+   *
+   * @param partitions their number; negative if the group could not be described
+   * @param uncommitted the number of those without a committed offset
+   * @param uncommittedOffsets the offsets that the partitions without a committed offset hold
+   */
+  public record Assignment(int partitions, int uncommitted, long uncommittedOffsets) {
+    public static final Assignment NONE = new Assignment(0, 0, 0);
+  }
 
   public TopicLag {
     if (messages < UnreadRecords.UNCOUNTED) {
       throw new IllegalArgumentException("messages: " + messages);
     }
+  }
+
+  /** Creates the lag of a stopped group whose forecast is unknown. */
+  public TopicLag(String group, String topic, long offsets, long messages, long waitingMs) {
+    this(group, topic, offsets, messages, waitingMs, LagForecast.UNKNOWN, Assignment.NONE);
+  }
+
+  static TopicLag of(String group, String topic, LagSum sum, int assignedPartitions) {
+    boolean known = sum.partitionsKnown() > 0;
+    return new TopicLag(
+        group,
+        topic,
+        known ? sum.offsetLag() : -1,
+        known && sum.partitionsUncounted() == 0 ? sum.recordLag() : UnreadRecords.UNCOUNTED,
+        sum.maxStalenessMs().orElse(-1),
+        sum.forecast(),
+        new Assignment(assignedPartitions, sum.partitionsUncommitted(), sum.uncommittedOffsets()));
   }
 
   /** Returns {@link #waitingMs}, or empty if it is unknown. */

@@ -1,7 +1,7 @@
 /**
- * Computes consumer lag in records and in time.
+ * Computes consumer lag in records and in time, and its trend.
  *
- * <p>Entry point: {@link io.whence.commit.lag.LagReader}.
+ * <p>Entry point: {@link io.whence.commit.lag.LagMonitor}.
  */
 @NullMarked
 package io.whence.commit.lag;

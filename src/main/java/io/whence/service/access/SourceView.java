@@ -138,6 +138,12 @@ final class SourceView implements LogSource {
   }
 
   @Override
+  public Uni<Map<String, Map<String, String>>> topicConfigs(
+      Collection<String> topics, BrokerWait wait) {
+    return source.topicConfigs(topics.stream().filter(this::isVisible).toList(), wait);
+  }
+
+  @Override
   public void checkTopicSoon(String topic) {
     if (isVisible(topic)) {
       source.checkTopicSoon(topic);

@@ -2,9 +2,13 @@ package io.whence.service.group;
 
 import io.smallrye.mutiny.Uni;
 import io.whence.commit.CommittedOffset;
+import io.whence.commit.DescribedGroups;
 import io.whence.commit.FetchedGroups;
 import io.whence.commit.Group;
-import io.whence.commit.lag.LagReader;
+import io.whence.commit.GroupOffsets;
+import io.whence.commit.lag.LagForecast;
+import io.whence.commit.lag.LagMonitor;
+import io.whence.commit.lag.LagMonitors;
 import io.whence.commit.lag.LagStatus;
 import io.whence.commit.lag.LagSum;
 import io.whence.commit.lag.PartitionLag;
@@ -36,20 +40,23 @@ import io.whence.v1.GroupQuery;
 import io.whence.v1.PartitionError;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Handles GetGroupLag. Groups fail independently. Thread safety: thread-safe. */
 public final class LagHandler {
-  private final LagReader reader;
+  private final LagMonitors monitors;
 
-  public LagHandler(LagReader reader) {
-    this.reader = reader;
+  public LagHandler(LagMonitors monitors) {
+    this.monitors = monitors;
   }
 
   public Uni<GetGroupLagResponse> handle(GetGroupLagRequest request, CallScope scope) {
@@ -60,29 +67,78 @@ public final class LagHandler {
     LookupOptions options =
         PeerReplicas.options(scope, isolation, ScanProtos.exactLimits(request.getScan()))
             .withoutIndexRequests();
-    List<GroupQuery> queries = request.getQueriesList();
-    boolean allowBounded = request.getScan().getAllowBounded();
-    return scope
-        .groupOffsets(source)
-        .fetch(queries.stream().map(GroupQuery::getGroup).toList(), scope.brokerWait())
+    GroupOffsets offsets = scope.groupOffsets(source);
+    List<String> names =
+        request.getQueriesList().stream().map(GroupQuery::getGroup).distinct().toList();
+    Uni<DescribedGroups> members =
+        request.getIncludeMembers()
+            ? offsets.describe(names, scope.brokerWait())
+            : DescribedGroups.none();
+    return members
         .chain(
-            groups ->
-                PartitionLookups.open(
-                        source,
-                        options,
-                        MetadataCheck.CURRENT,
-                        LagPartitions.topics(queries, groups))
-                    .map(lookups -> new Call(scope, lookups, allowBounded))
-                    .chain(call -> call.respond(call.select(queries, groups))));
+            described ->
+                offsets
+                    .fetch(names, scope.brokerWait())
+                    .chain(
+                        fetched ->
+                            measure(
+                                request, scope, source, options, new Groups(fetched, described))))
+        .chain(new ShareGroupLag(request, scope)::addTo);
+  }
+
+  private Uni<GetGroupLagResponse> measure(
+      GetGroupLagRequest request,
+      CallScope scope,
+      LogSource source,
+      LookupOptions options,
+      Groups groups) {
+    LagMonitor monitor = monitors.of(source.name());
+    long readAtMs = monitor.nowMs();
+    Set<String> topics =
+        LagPartitions.topics(request.getQueriesList(), groups.offsets, groups::members);
+    return PartitionLookups.open(source, options, MetadataCheck.CURRENT, topics)
+        .chain(
+            lookups ->
+                monitor
+                    .measure(source, topics, options.isolation(), readAtMs, scope.brokerWait())
+                    .map(measurement -> new Call(request, scope, lookups, measurement)))
+        .chain(call -> call.respond(call.select(request.getQueriesList(), groups)));
+  }
+
+  /** The offsets and members of a call's groups. */
+  private static final class Groups {
+    private final FetchedGroups offsets;
+    private final DescribedGroups described;
+    private final Map<String, LagMembers> members = new HashMap<>();
+
+    Groups(FetchedGroups offsets, DescribedGroups described) {
+      this.offsets = offsets;
+      this.described = described;
+    }
+
+    LagMembers members(String group) {
+      return members.computeIfAbsent(group, name -> LagMembers.of(name, described));
+    }
   }
 
   /** A query's group snapshot and partitions, or the error from reading the group. */
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
   private record Selection(
-      String name,
+      GroupQuery query,
       Optional<Group> group,
+      LagMembers members,
       List<TopicPartition> partitions,
       @Nullable PartitionError error) {
+    String name() {
+      return query.getGroup();
+    }
+
+    boolean coversWhole(String topic) {
+      return query.getTopicsCount() == 0
+          || query.getTopicsList().stream()
+              .anyMatch(named -> named.getTopic().equals(topic) && named.getPartitionsCount() == 0);
+    }
+
     List<Lookup> lookups() {
       return partitions.stream()
           .map(partition -> new Lookup(partition, group.flatMap(known -> known.offset(partition))))
@@ -93,23 +149,27 @@ public final class LagHandler {
   private record Lookup(TopicPartition partition, Optional<CommittedOffset> committed) {}
 
   /** A partition's lag and its protobuf form, which includes any error. */
-  private record Row(PartitionLag lag, io.whence.v1.PartitionLag answer) {}
+  private record Row(PartitionLag lag, io.whence.v1.PartitionLag message) {}
 
-  private final class Call {
+  private static final class Call {
     private final CallScope scope;
     private final PartitionReads logs;
     private final PartitionLookups lookups;
-    private final boolean allowBounded;
-
+    private final GetGroupLagRequest request;
+    private final LagMonitor.Measurement measurement;
     private final PartitionBudget budget;
     private final EnumMap<LagStatus, Long> tally = new EnumMap<>(LagStatus.class);
 
-    Call(CallScope scope, PartitionLookups lookups, boolean allowBounded) {
+    Call(
+        GetGroupLagRequest request,
+        CallScope scope,
+        PartitionLookups lookups,
+        LagMonitor.Measurement measurement) {
       this.scope = scope;
       this.lookups = lookups;
       this.logs = lookups.reads();
-      this.allowBounded = allowBounded;
-
+      this.request = request;
+      this.measurement = measurement;
       budget = new PartitionBudget(scope.limits().partitions(), "partitions");
     }
 
@@ -117,7 +177,7 @@ public final class LagHandler {
      * Reads all groups before any log: logs only grow, so later snapshots cover the committed
      * offsets. Enforces the partition limit before any lookup.
      */
-    List<Selection> select(List<GroupQuery> queries, FetchedGroups offsets) {
+    List<Selection> select(List<GroupQuery> queries, Groups groups) {
       LagPartitions partitions = new LagPartitions(logs, budget);
       List<Selection> selected = new ArrayList<>(queries.size());
       for (int i = 0; i < queries.size(); i++) {
@@ -128,8 +188,14 @@ public final class LagHandler {
             PartitionGuard.group(
                 scope,
                 query.getGroup(),
-                () -> select(query, offsets, partitions, field),
-                error -> new Selection(query.getGroup(), Optional.empty(), List.of(), error)));
+                () -> select(query, groups, partitions, field),
+                error ->
+                    new Selection(
+                        query,
+                        Optional.empty(),
+                        groups.members(query.getGroup()),
+                        List.of(),
+                        error)));
       }
       return selected;
     }
@@ -159,9 +225,12 @@ public final class LagHandler {
     }
 
     private Selection select(
-        GroupQuery query, FetchedGroups offsets, LagPartitions partitions, FieldPath field) {
-      Optional<Group> group = offsets.group(query.getGroup()).filter(known -> !known.isEmpty());
-      return new Selection(query.getGroup(), group, partitions.of(query, group, field), null);
+        GroupQuery query, Groups groups, LagPartitions partitions, FieldPath field) {
+      Optional<Group> group =
+          groups.offsets.group(query.getGroup()).filter(known -> !known.isEmpty());
+      LagMembers members = groups.members(query.getGroup());
+      return new Selection(
+          query, group, members, partitions.of(query, group, members, field), null);
     }
 
     GroupLag result(Selection selected, Function<Lookup, Row> lags) {
@@ -172,18 +241,43 @@ public final class LagHandler {
       }
       GroupLag.Builder result =
           GroupLag.newBuilder().setGroup(selected.name()).setExists(selected.group().isPresent());
+      selected.members().addTo(result);
       LagSum sum = new LagSum();
+      Map<String, LagSum> topicSums = new TreeMap<>();
       Set<TopicPartition> counted = new HashSet<>();
       for (Lookup lookup : selected.lookups()) {
+        TopicPartition partition = lookup.partition();
         Row row = row(lookup, lags);
         tally.merge(row.lag().status(), 1L, Long::sum);
-        result.addPartitions(row.answer());
+        LagForecast forecast = measurement.forecast(selected.name(), partition, row.lag());
+        var message = row.message().toBuilder();
+        LagProtos.addTo(message, forecast);
+        selected.members().addTo(message, partition);
+        result.addPartitions(message);
         // A partition requested twice has two results but counts once in the sum.
-        if (counted.add(lookup.partition())) {
-          sum.add(row.lag());
+        if (counted.add(partition)) {
+          boolean assigned = selected.members().isAssigned(partition);
+          sum.add(row.lag(), forecast, assigned);
+          topicSums
+              .computeIfAbsent(partition.topic(), topic -> new LagSum())
+              .add(row.lag(), forecast, assigned);
         }
       }
-      return result.setSum(LagProtos.sum(sum, allowBounded)).build();
+      topicSums.forEach((topic, topicSum) -> addHistory(selected, topic, topicSum, result));
+      return result.setSum(LagProtos.sum(sum, request.getScan().getAllowBounded())).build();
+    }
+
+    /**
+     * The group's snapshot lacks the topics that the caller may not see, and so does the history.
+     */
+    private void addHistory(Selection selected, String topic, LagSum sum, GroupLag.Builder result) {
+      if (selected.coversWhole(topic)) {
+        measurement.addToHistory(selected.name(), topic, sum);
+      }
+      if (request.getIncludeHistory()
+          && selected.group().filter(group -> group.topics().contains(topic)).isPresent()) {
+        result.addHistory(LagProtos.history(topic, measurement.history(selected.name(), topic)));
+      }
     }
 
     private Row row(Lookup lookup, Function<Lookup, Row> lags) {
@@ -203,19 +297,20 @@ public final class LagHandler {
       TopicPartition partition = lookup.partition();
       Optional<CommittedOffset> committed = lookup.committed();
       LogView log;
-      Optional<TopicId> topicId;
       try {
         log = access.view();
-        // Read the id after the log, because the topic may have been recreated.
-        topicId = logs.source().topic(partition.topic()).topicId();
+        var unused = logs.source().topic(partition.topic()); // Throws if the topic was deleted.
       } catch (WhenceException e) {
         PartitionLag none = PartitionLag.none(statusWithoutLog(e, partition, committed), committed);
         return new Row(none, LagProtos.partition(partition, none).build());
       }
-      PartitionLag lag = reader.lag(committed, topicId, log, scope.serverTimeMs());
-      var answer = LagProtos.partition(partition, lag);
-      Protos.setAge(access.compactionCheckAgeMs(), answer::setCompactionCheckAgeMs);
-      return new Row(lag, answer.build());
+      PartitionLag lag = measurement.lag(partition.topic(), committed, log, scope.serverTimeMs());
+      if (lag.recordsError() != null && !lag.lacksReadAcl()) {
+        throw lag.recordsError();
+      }
+      var message = LagProtos.partition(partition, lag);
+      Protos.setAge(access.compactionCheckAgeMs(), message::setCompactionCheckAgeMs);
+      return new Row(lag, message.build());
     }
 
     private LagStatus statusWithoutLog(

@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * Expands lag queries to partitions. A whole topic includes every partition with a committed
@@ -31,12 +33,14 @@ final class LagPartitions {
   }
 
   /** Lists the topics that the queries cover. */
-  static Set<String> topics(List<GroupQuery> queries, FetchedGroups groups) {
+  static Set<String> topics(
+      List<GroupQuery> queries, FetchedGroups groups, Function<String, LagMembers> members) {
     Set<String> topics = new HashSet<>();
     for (GroupQuery query : queries) {
       query.getTopicsList().forEach(topic -> topics.add(topic.getTopic()));
       if (query.getTopicsCount() == 0) {
         topics.addAll(committedTopics(query.getGroup(), groups));
+        topics.addAll(members.apply(query.getGroup()).topics());
       }
     }
     return topics;
@@ -51,12 +55,15 @@ final class LagPartitions {
   }
 
   /** Returns the partitions of a query, or fails the call if there are too many. */
-  List<TopicPartition> of(GroupQuery query, Optional<Group> group, FieldPath field) {
+  List<TopicPartition> of(
+      GroupQuery query, Optional<Group> group, LagMembers members, FieldPath field) {
     Map<String, List<Integer>> committed =
         group.map(GroupChecks::partitionsByTopic).orElse(Map.of());
     List<TopicPartition> partitions = new ArrayList<>();
     if (query.getTopicsCount() == 0) {
-      for (String topic : group.map(Group::topics).orElse(List.of())) {
+      Set<String> topics = new TreeSet<>(members.topics());
+      group.map(Group::topics).ifPresent(topics::addAll);
+      for (String topic : topics) {
         addAll(topic, committed.getOrDefault(topic, List.of()), partitions, field);
       }
       return partitions;

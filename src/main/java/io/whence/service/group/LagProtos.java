@@ -1,10 +1,18 @@
 package io.whence.service.group;
 
+import io.whence.commit.lag.LagForecast;
+import io.whence.commit.lag.LagHistory;
 import io.whence.commit.lag.LagStatus;
 import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.service.call.CallErrors;
 import io.whence.service.request.Protos;
+import io.whence.v1.LagSample;
 import io.whence.v1.LagSum;
+import io.whence.v1.LagTrend;
 import io.whence.v1.PartitionLag;
+import io.whence.v1.TopicLagHistory;
+import java.util.List;
 
 /** Converts lag to protobuf. */
 final class LagProtos {
@@ -13,27 +21,62 @@ final class LagProtos {
   /** The caller adds the error of a failed partition. */
   static PartitionLag.Builder partition(
       TopicPartition partition, io.whence.commit.lag.PartitionLag lag) {
-    PartitionLag.Builder answer =
+    PartitionLag.Builder result =
         PartitionLag.newBuilder()
             .setTopic(partition.topic())
             .setPartition(partition.partition())
             .setStatus(status(lag.status()))
             .setFutureTimestamp(lag.isFutureTimestamp());
-    lag.committedOffset().ifPresent(answer::setCommittedOffset);
-    lag.bounds().map(Protos::bounds).ifPresent(answer::setBounds);
-    lag.offsetLag().ifPresent(answer::setOffsetLag);
-    lag.recordLag().ifPresent(answer::setRecordLag);
-    lag.nextUnread().map(Protos::record).ifPresent(answer::setNextUnread);
-    lag.stalenessMs().ifPresent(answer::setStalenessMs);
-    lag.spanMs().ifPresent(answer::setSpanMs);
-    lag.lostOffsets().ifPresent(answer::setLostOffsets);
-    lag.aheadBy().ifPresent(answer::setAheadBy);
-    return answer;
+    lag.committedOffset().ifPresent(result::setCommittedOffset);
+    lag.bounds().map(Protos::bounds).ifPresent(result::setBounds);
+    lag.offsetLag().ifPresent(result::setOffsetLag);
+    lag.recordLag().ifPresent(result::setRecordLag);
+    lag.nextUnread().map(Protos::record).ifPresent(result::setNextUnread);
+    lag.stalenessMs().ifPresent(result::setStalenessMs);
+    lag.spanMs().ifPresent(result::setSpanMs);
+    lag.lostOffsets().ifPresent(result::setLostOffsets);
+    lag.aheadBy().ifPresent(result::setAheadBy);
+    lag.backlogOffsets().ifPresent(result::setBacklogOffsets);
+    WhenceException recordsError = lag.recordsError();
+    if (recordsError != null) {
+      result.setRecordsError(CallErrors.partitionError(recordsError));
+    }
+    return result;
+  }
+
+  static void addTo(PartitionLag.Builder result, LagForecast forecast) {
+    result.setTrend(trend(forecast));
+    forecast.windowMs().ifPresent(result::setTrendWindowMs);
+    forecast.catchUpMs().ifPresent(result::setCatchUpMs);
+    forecast.retentionMarginMs().ifPresent(result::setRetentionMarginMs);
+  }
+
+  private static LagTrend trend(LagForecast forecast) {
+    return switch (forecast.trend()) {
+      case UNKNOWN -> LagTrend.LAG_TREND_UNSPECIFIED;
+      case CATCHING_UP -> LagTrend.LAG_TREND_CATCHING_UP;
+      case STEADY -> LagTrend.LAG_TREND_STEADY;
+      case FALLING_BEHIND -> LagTrend.LAG_TREND_FALLING_BEHIND;
+      case STALLED -> LagTrend.LAG_TREND_STALLED;
+    };
+  }
+
+  static TopicLagHistory history(String topic, List<LagHistory.Sample> samples) {
+    TopicLagHistory.Builder history = TopicLagHistory.newBuilder().setTopic(topic);
+    for (LagHistory.Sample sample : samples) {
+      LagSample.Builder point =
+          LagSample.newBuilder().setTimeMs(sample.timeMs()).setOffsetLag(sample.offsetLag());
+      if (sample.stalenessMs() >= 0) {
+        point.setMaxStalenessMs(sample.stalenessMs());
+      }
+      history.addSamples(point);
+    }
+    return history.build();
   }
 
   /** Older clients recognize an incomplete sum only by its failed partitions. */
   static LagSum sum(io.whence.commit.lag.LagSum sum, boolean allowBounded) {
-    LagSum.Builder answer =
+    LagSum.Builder result =
         LagSum.newBuilder()
             .setPartitionCount(sum.partitionCount())
             .setOffsetLag(sum.offsetLag())
@@ -43,11 +86,17 @@ final class LagProtos {
             .setPartitionsBelowStart(sum.partitionsBelowStart())
             .setPartitionsAheadOfEnd(sum.partitionsAheadOfEnd())
             .setPartitionsUncounted(sum.partitionsUncounted())
+            .setPartitionsUnreadable(sum.partitionsUnreadable())
+            .setPartitionsUncommitted(sum.partitionsUncommitted())
+            .setUncommittedBacklogOffsets(sum.uncommittedOffsets())
+            .setTrend(trend(sum.forecast()))
             .setPartitionsFailed(
                 sum.partitionsFailed() + (allowBounded ? 0 : sum.partitionsUncounted()));
-    sum.maxStalenessMs().ifPresent(answer::setMaxStalenessMs);
-    sum.maxSpanMs().ifPresent(answer::setMaxSpanMs);
-    return answer.build();
+    sum.maxStalenessMs().ifPresent(result::setMaxStalenessMs);
+    sum.maxSpanMs().ifPresent(result::setMaxSpanMs);
+    sum.forecast().catchUpMs().ifPresent(result::setCatchUpMs);
+    sum.forecast().retentionMarginMs().ifPresent(result::setRetentionMarginMs);
+    return result.build();
   }
 
   private static io.whence.v1.LagStatus status(LagStatus status) {

@@ -54,7 +54,7 @@ final class MembershipProtos {
     return result.build();
   }
 
-  private static GroupState state(Membership.State state) {
+  static GroupState state(Membership.State state) {
     return state == Membership.State.UNKNOWN
         ? GroupState.GROUP_STATE_UNSPECIFIED
         : GroupState.valueOf("GROUP_STATE_" + state.name());

@@ -477,6 +477,12 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   @Override
+  public Uni<Map<String, Map<String, String>>> topicConfigs(
+      Collection<String> names, BrokerWait wait) {
+    return TopicConfigs.describe(admin.client(), names, brokerTimeout(wait.cancellation()), wait);
+  }
+
+  @Override
   public void checkTopicSoon(String topic) {
     checks.checkSoon(topic);
   }

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -33,6 +34,9 @@ class LagSurveyTest {
   private static final long NOW_MS = 10_000;
   private static final TopicId ID = new TopicId(new UUID(0, 1));
   private static final TopicId EARLIER = new TopicId(new UUID(0, 2));
+  private static final LagForecast CAUGHT_UP =
+      new LagForecast(
+          LagTrend.UNKNOWN, OptionalLong.empty(), OptionalLong.of(0), OptionalLong.empty());
 
   @TempDir Path directory;
   private final FixedLogs logs = new FixedLogs();
@@ -65,8 +69,7 @@ class LagSurveyTest {
     return new LagSurvey(
         logs,
         () -> new GroupsRead(List.of(groups), failures),
-        new LagReader(),
-        () -> Instant.ofEpochMilli(NOW_MS));
+        new LagMonitor(() -> Instant.ofEpochMilli(NOW_MS)));
   }
 
   private static Group group(String name, Map<String, Map<Integer, CommittedOffset>> offsets) {
@@ -93,7 +96,7 @@ class LagSurveyTest {
                 List.of(
                     new TopicLag("a", "events", 2, 2, -1),
                     new TopicLag("a", "orders", 3, 3, NOW_MS - 80),
-                    new TopicLag("b", "orders", 0, 0, 0)),
+                    new TopicLag("b", "orders", 0, 0, 0, CAUGHT_UP, TopicLag.Assignment.NONE)),
                 0,
                 0,
                 ""));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.grpc.Context;
 import io.whence.commit.Commits;
-import io.whence.commit.lag.LagReader;
+import io.whence.commit.lag.LagMonitors;
 import io.whence.grpc.GrpcCalls;
 import io.whence.model.ErrorReason;
 import io.whence.model.OffsetRange;
@@ -28,6 +28,7 @@ import io.whence.v1.TopicPartitions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -47,7 +48,7 @@ class LagHandlerTest {
   private static final long NOW_MS = 1_000_000;
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  private final LagHandler handler = new LagHandler(new LagReader());
+  private final LagHandler handler = new LagHandler(new LagMonitors(InstantSource.system()));
   private final KnownGroups groups = new KnownGroups();
   @TempDir Path directory;
   private ProbedSource source;
@@ -100,6 +101,7 @@ class LagHandlerTest {
                 .setRecordLag(2)
                 .setMaxStalenessMs(NOW_MS - 200)
                 .setMaxSpanMs(100)
+                .setRetentionMarginMs(Duration.ofDays(7).toMillis() - (NOW_MS - 200))
                 .setPartitionsWithoutOffset(1)
                 .setPartitionsStale(2)
                 .build());

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whence.commit.Commits;
 import io.whence.commit.Group;
 import io.whence.commit.GroupsRead;
-import io.whence.commit.lag.LagReader;
+import io.whence.commit.lag.LagMonitor;
+import io.whence.commit.lag.LagMonitors;
 import io.whence.commit.lag.LagSurvey;
 import io.whence.commit.lag.TopicLag;
 import io.whence.commit.reset.ResetPlanner;
@@ -61,7 +62,7 @@ class UnindexedGroupsTest {
             .addQueries(GroupQuery.newBuilder().setGroup("g"))
             .setScan(scan)
             .build();
-    return new LagHandler(new LagReader())
+    return new LagHandler(new LagMonitors(CLOCK))
         .handle(request, scope)
         .await()
         .indefinitely()
@@ -118,7 +119,7 @@ class UnindexedGroupsTest {
   void lagMetrics_neitherScanNorIndex() {
     LagSurvey survey =
         new LagSurvey(
-            source, () -> new GroupsRead(List.of(GROUP), List.of()), new LagReader(), CLOCK);
+            source, () -> new GroupsRead(List.of(GROUP), List.of()), new LagMonitor(CLOCK));
 
     assertThat(survey.poll(Cancellation.NONE).lags())
         .containsExactly(new TopicLag("g", "t", 600, UnreadRecords.UNCOUNTED, 4600));
@@ -142,7 +143,7 @@ class UnindexedGroupsTest {
     broker.scanBytes = 0;
     var found =
         new LagSurvey(
-                source, () -> new GroupsRead(List.of(GROUP), List.of()), new LagReader(), CLOCK)
+                source, () -> new GroupsRead(List.of(GROUP), List.of()), new LagMonitor(CLOCK))
             .poll(Cancellation.NONE);
 
     assertThat(found.lags())

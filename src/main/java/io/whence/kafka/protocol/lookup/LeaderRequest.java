@@ -157,7 +157,11 @@ final class LeaderRequest {
         PartitionRequest request =
             requests.get(new TopicPartition(topic.name(), partition.partitionIndex()));
         if (request != null && succeeded(request, Errors.forCode(partition.errorCode()))) {
-          request.listed().complete(new Brokers.Listed(partition.offset(), partition.timestamp()));
+          request
+              .listed()
+              .complete(
+                  new Brokers.Listed(
+                      partition.offset(), partition.timestamp(), partition.leaderEpoch()));
         }
       }
     }

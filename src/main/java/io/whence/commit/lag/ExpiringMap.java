@@ -1,0 +1,42 @@
+package io.whence.commit.lag;
+
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A bounded map whose entries expire an hour after their last update. A full map rejects new keys:
+ * polls visit all keys in a cycle, so evicting the oldest would lose every entry before its next
+ * use. Thread safety: one thread at a time.
+ */
+final class ExpiringMap<K, V> {
+  static final long EXPIRY_MS = 3_600_000;
+
+  private final int capacity;
+
+  /** In order of the last update. */
+  private final Map<K, Entry<V>> entries = new LinkedHashMap<>();
+
+  private record Entry<V>(V value, long updatedMs) {}
+
+  ExpiringMap(int capacity) {
+    this.capacity = capacity;
+  }
+
+  @Nullable V get(K key, long nowMs) {
+    Entry<V> entry = entries.get(key);
+    return entry == null || nowMs - entry.updatedMs() > EXPIRY_MS ? null : entry.value();
+  }
+
+  void put(K key, V value, long nowMs) {
+    entries.remove(key);
+    Iterator<Entry<V>> oldestFirst = entries.values().iterator();
+    while (oldestFirst.hasNext() && nowMs - oldestFirst.next().updatedMs() > EXPIRY_MS) {
+      oldestFirst.remove();
+    }
+    if (entries.size() < capacity) {
+      entries.put(key, new Entry<>(value, nowMs));
+    }
+  }
+}

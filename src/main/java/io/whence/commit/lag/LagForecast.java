@@ -1,0 +1,49 @@
+package io.whence.commit.lag;
+
+import java.util.OptionalLong;
+
+/**
+ * Estimates whether a group will catch up, and whether retention will reach it first. Thread
+ * safety: immutable.
+ *
+ * @param windowMs the interval over which the trend was measured
+ * @param catchUpMs 0 if the group keeps up; empty if that is unknown or it will never catch up
+ * @param retentionMarginMs the time until retention can delete the next unread record
+ */
+public record LagForecast(
+    LagTrend trend, OptionalLong windowMs, OptionalLong catchUpMs, OptionalLong retentionMarginMs) {
+  public static final LagForecast UNKNOWN =
+      new LagForecast(
+          LagTrend.UNKNOWN, OptionalLong.empty(), OptionalLong.empty(), OptionalLong.empty());
+
+  LagForecast withRetentionMarginMs(OptionalLong marginMs) {
+    return new LagForecast(trend, windowMs, catchUpMs, marginMs);
+  }
+
+  /** Combines two partitions: the worse trend, the later catch-up and the smaller margin. */
+  public LagForecast worst(LagForecast other) {
+    LagForecast worse = other.severity() > severity() ? other : this;
+    return new LagForecast(
+        worse.trend,
+        worse.windowMs,
+        catchUpMs.isPresent() && other.catchUpMs.isPresent()
+            ? OptionalLong.of(Math.max(catchUpMs.getAsLong(), other.catchUpMs.getAsLong()))
+            : OptionalLong.empty(),
+        min(retentionMarginMs, other.retentionMarginMs));
+  }
+
+  /** A known problem is reported even if the trend of another partition is unknown. */
+  private int severity() {
+    return switch (trend) {
+      case STALLED -> 6;
+      case FALLING_BEHIND -> 5;
+      case UNKNOWN -> catchUpMs.isPresent() ? 0 : 4;
+      case STEADY -> catchUpMs.isPresent() ? 1 : 3;
+      case CATCHING_UP -> 2;
+    };
+  }
+
+  static OptionalLong min(OptionalLong a, OptionalLong b) {
+    return a.isEmpty() || (b.isPresent() && b.getAsLong() < a.getAsLong()) ? b : a;
+  }
+}

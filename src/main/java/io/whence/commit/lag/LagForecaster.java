@@ -1,0 +1,61 @@
+package io.whence.commit.lag;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.whence.model.IsolationLevel;
+import io.whence.model.LogBounds;
+import io.whence.model.TopicId;
+import io.whence.model.TopicPartition;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/** Tracks the progress of one source's groups in each partition. Thread safety: thread-safe. */
+final class LagForecaster {
+  /** An estimate of the heap that one group and partition need. */
+  static final int PARTITION_BYTES = 400;
+
+  @GuardedBy("this")
+  private final ExpiringMap<Key, PartitionProgress> partitions;
+
+  /** A recreated topic has another ID, and therefore starts without samples. */
+  record Key(
+      String group,
+      TopicPartition partition,
+      @Nullable TopicId topicId,
+      IsolationLevel isolation) {}
+
+  LagForecaster(int maxPartitions) {
+    partitions = new ExpiringMap<>(maxPartitions);
+  }
+
+  /**
+   * Records a known lag and returns its forecast.
+   *
+   * @param timeMs when the committed offset was read
+   */
+  synchronized LagForecast add(Key key, PartitionLag lag, long timeMs, Retention retention) {
+    LogBounds bounds = lag.bounds().orElseThrow();
+    boolean behind = lag.unread().recordCount() != 0;
+    var sample =
+        new PartitionProgress.Sample(
+            timeMs, lag.committed(), bounds.logStartOffset(), bounds.endOffset(), behind);
+    PartitionProgress progress = partitions.get(key, timeMs);
+    if (progress != null && progress.continuesWith(sample)) {
+      progress.add(sample);
+    } else {
+      progress = new PartitionProgress(sample);
+    }
+    partitions.put(key, progress, timeMs);
+    LagForecast forecast = progress.forecast(sample);
+    if (lag.status() == LagStatus.BELOW_START) {
+      return forecast.withRetentionMarginMs(OptionalLong.of(0));
+    }
+    if (!behind) {
+      return forecast;
+    }
+    OptionalLong ageMs = lag.stalenessMs();
+    return forecast.withRetentionMarginMs(
+        LagForecast.min(
+            ageMs.isPresent() ? retention.ageMarginMs(ageMs.getAsLong()) : OptionalLong.empty(),
+            retention.limitsSize() ? progress.sizeMarginMs(sample) : OptionalLong.empty()));
+  }
+}

@@ -1,0 +1,74 @@
+package io.whence.commit.lag;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The last hour of lag for each group and topic of one source. Thread safety: thread-safe. */
+public final class LagHistory {
+  static final int MAX_SAMPLES = 60;
+
+  /** An estimate of the heap that one group and topic need. */
+  static final int SERIES_BYTES = 3_000;
+
+  /** Keeps the newest samples from being much denser than those of a minute ago. */
+  private static final double MIN_AGE_MS = 60_000;
+
+  @GuardedBy("this")
+  private final ExpiringMap<Key, List<Sample>> series;
+
+  /**
+   * A group's lag in one topic at one time.
+   *
+   * @param stalenessMs the largest age of a next unread record; negative if unknown
+   */
+  public record Sample(long timeMs, long offsetLag, long stalenessMs) {}
+
+  private record Key(String group, String topic) {}
+
+  LagHistory(int maxSeries) {
+    series = new ExpiringMap<>(maxSeries);
+  }
+
+  /** Records a topic's totals, unless a partition failed and they would understate the lag. */
+  synchronized void add(String group, String topic, long nowMs, LagSum sum) {
+    List<Sample> samples = new ArrayList<>(of(group, topic, nowMs));
+    if (sum.partitionsKnown() == 0
+        || sum.partitionsFailed() > 0
+        || (!samples.isEmpty()
+            && nowMs - samples.get(samples.size() - 1).timeMs()
+                < PartitionProgress.MIN_INTERVAL_MS)) {
+      return;
+    }
+    samples.add(new Sample(nowMs, sum.offsetLag(), sum.maxStalenessMs().orElse(-1)));
+    if (samples.size() > MAX_SAMPLES) {
+      samples.remove(leastNeeded(samples, nowMs));
+    }
+    series.put(new Key(group, topic), samples, nowMs);
+  }
+
+  /** Returns the inner sample whose removal leaves the smallest gap, relative to its age. */
+  private static int leastNeeded(List<Sample> samples, long nowMs) {
+    int best = 1;
+    double bestGap = Double.MAX_VALUE;
+    for (int i = 1; i < samples.size() - 1; i++) {
+      double gapMs = (double) (samples.get(i + 1).timeMs() - samples.get(i - 1).timeMs());
+      double gap = gapMs / (MIN_AGE_MS + (double) (nowMs - samples.get(i).timeMs()));
+      if (gap < bestGap) {
+        best = i;
+        bestGap = gap;
+      }
+    }
+    return best;
+  }
+
+  /** Returns the samples of the last hour, oldest first. */
+  synchronized List<Sample> of(String group, String topic, long nowMs) {
+    List<Sample> samples = series.get(new Key(group, topic), nowMs);
+    return samples == null
+        ? List.of()
+        : samples.stream()
+            .filter(sample -> nowMs - sample.timeMs() <= ExpiringMap.EXPIRY_MS)
+            .toList();
+  }
+}

@@ -1,0 +1,131 @@
+package io.whence.commit.lag;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.commit.CommittedOffset;
+import io.whence.model.IsolationLevel;
+import io.whence.model.TopicId;
+import io.whence.model.TopicPartition;
+import io.whence.remote.UnreadCache;
+import io.whence.resolve.LogView;
+import io.whence.source.BrokerWait;
+import io.whence.source.LogSource;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The state that the lag polls and GetGroupLag calls of one source share: fetched timestamps, topic
+ * settings, and earlier samples for trends and history. It is in memory and bounded by a share of
+ * the heap. Thread safety: thread-safe.
+ */
+public final class LagMonitor {
+  private static final long CACHE_BYTES = Runtime.getRuntime().maxMemory() / 8;
+  private static final long FORECAST_BYTES = Runtime.getRuntime().maxMemory() / 8;
+  private static final long HISTORY_BYTES = Runtime.getRuntime().maxMemory() / 16;
+  private static final int MAX_ENTRIES = 1_000_000;
+
+  private final InstantSource clock;
+  private final LagReader reader = new LagReader();
+  private final UnreadCache cache = new UnreadCache(entries(CACHE_BYTES, UnreadCache.ENTRY_BYTES));
+  private final RetentionCache retentions = new RetentionCache();
+  private final LagForecaster forecaster =
+      new LagForecaster(entries(FORECAST_BYTES, LagForecaster.PARTITION_BYTES));
+  private final LagHistory history =
+      new LagHistory(entries(HISTORY_BYTES, LagHistory.SERIES_BYTES));
+
+  public LagMonitor(InstantSource clock) {
+    this.clock = clock;
+  }
+
+  private static int entries(long bytes, int entryBytes) {
+    return (int) Math.min(MAX_ENTRIES, bytes / entryBytes);
+  }
+
+  public long nowMs() {
+    return clock.millis();
+  }
+
+  /**
+   * Starts measuring the lag in some topics, whose metadata the caller has checked.
+   *
+   * @param timeMs when the committed offsets were read, according to {@link #nowMs}
+   */
+  public Uni<Measurement> measure(
+      LogSource source,
+      Collection<String> topics,
+      IsolationLevel isolation,
+      long timeMs,
+      BrokerWait wait) {
+    return retentions
+        .read(source, topics, timeMs, wait)
+        .map(found -> new Measurement(source, found, isolation, timeMs));
+  }
+
+  void endPoll() {
+    cache.endPoll();
+  }
+
+  /** One poll or call. Thread safety: thread-safe. */
+  public final class Measurement {
+    private final LogSource source;
+    private final Map<String, Retention> retentionByTopic;
+    private final IsolationLevel isolation;
+    private final long timeMs;
+
+    private Measurement(
+        LogSource source,
+        Map<String, Retention> retentionByTopic,
+        IsolationLevel isolation,
+        long timeMs) {
+      this.source = source;
+      this.retentionByTopic = retentionByTopic;
+      this.isolation = isolation;
+      this.timeMs = timeMs;
+    }
+
+    long timeMs() {
+      return timeMs;
+    }
+
+    /** See {@link LagReader#lag}. */
+    public PartitionLag lag(
+        String topic, Optional<CommittedOffset> committed, LogView log, long nowMs) {
+      // Read the ID after the log, because the topic may have been recreated.
+      Optional<TopicId> topicId = source.topic(topic).topicId();
+      var view = new UnreadCache.View(cache, retention(topic).mayCompact());
+      return reader.lag(committed, topicId, log, nowMs, view);
+    }
+
+    /** Records a group's lag in a partition, and returns its forecast. */
+    public LagForecast forecast(String group, TopicPartition partition, PartitionLag lag) {
+      if (!lag.status().isKnown()) {
+        return LagForecast.UNKNOWN;
+      }
+      Retention retention = retention(partition.topic());
+      if (source.eventTime().isPresent()) {
+        // Kafka applies retention.ms to record timestamps, which this source does not have.
+        retention = new Retention(retention.mayCompact(), -1, retention.limitsSize());
+      }
+      var key = new LagForecaster.Key(group, partition, lag.topicId(), isolation);
+      return forecaster.add(key, lag, timeMs, retention);
+    }
+
+    /** Records the totals of a whole topic. The history is that of read uncommitted lag. */
+    public void addToHistory(String group, String topic, LagSum sum) {
+      if (isolation == IsolationLevel.READ_UNCOMMITTED) {
+        history.add(group, topic, timeMs, sum);
+      }
+    }
+
+    /** Returns the samples of the last hour, oldest first. */
+    public List<LagHistory.Sample> history(String group, String topic) {
+      return history.of(group, topic, timeMs);
+    }
+
+    private Retention retention(String topic) {
+      return retentionByTopic.getOrDefault(topic, Retention.UNKNOWN);
+    }
+  }
+}

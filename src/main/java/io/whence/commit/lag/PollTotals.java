@@ -1,0 +1,104 @@
+package io.whence.commit.lag;
+
+import io.whence.model.ErrorReason;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** Sums the results of one poll by group and topic. Thread safety: one thread at a time. */
+final class PollTotals {
+  private static final String OVER_BUDGET =
+      "fetching the next unread records exceeds the poll's scan-budget, so later polls continue;"
+          + " if this persists, raise it or poll fewer groups";
+
+  private final LagMonitor.Measurement measurement;
+  private final List<TopicLag> lags = new ArrayList<>();
+  private int unknown;
+  private int unreadable;
+  private int failedGroups;
+  private String problem = "";
+  private String missingAcl = "";
+
+  PollTotals(LagMonitor.Measurement measurement) {
+    this.measurement = measurement;
+  }
+
+  void addFailedGroup(WhenceException failure) {
+    failedGroups++;
+    report(failure.getMessage());
+  }
+
+  /**
+   * Adds a group.
+   *
+   * @param assigned empty if the group's members are unknown
+   * @param results returns a partition's lag or throws its failure
+   */
+  void add(
+      String group,
+      List<TopicPartition> partitions,
+      Optional<Set<TopicPartition>> assigned,
+      Function<TopicPartition, PartitionLag> results) {
+    Map<String, LagSum> sums = new TreeMap<>();
+    Map<String, Integer> assignedCounts = new HashMap<>();
+    for (TopicPartition partition : partitions) {
+      boolean isAssigned = assigned.isPresent() && assigned.get().contains(partition);
+      assignedCounts.merge(partition.topic(), isAssigned ? 1 : 0, Integer::sum);
+      PartitionLag lag = lag(partition, results);
+      sums.computeIfAbsent(partition.topic(), topic -> new LagSum())
+          .add(lag, measurement.forecast(group, partition, lag), isAssigned);
+    }
+    sums.forEach(
+        (topic, sum) -> {
+          measurement.addToHistory(group, topic, sum);
+          if (sum.partitionsKnown() > 0 || sum.partitionsUncommitted() > 0) {
+            int count = assigned.isPresent() ? assignedCounts.getOrDefault(topic, 0) : -1;
+            lags.add(TopicLag.of(group, topic, sum, count));
+          }
+        });
+  }
+
+  private PartitionLag lag(
+      TopicPartition partition, Function<TopicPartition, PartitionLag> results) {
+    try {
+      PartitionLag lag = results.apply(partition);
+      WhenceException error = lag.recordsError();
+      if (error != null && lag.lacksReadAcl()) {
+        unreadable++;
+        missingAcl = missingAcl.isEmpty() ? error.getMessage() : missingAcl;
+      } else if (error != null) {
+        unknown++;
+        report(OVER_BUDGET);
+      }
+      return lag;
+    } catch (RuntimeException e) {
+      if (e instanceof WhenceException known
+          && (known.reason() == ErrorReason.UNKNOWN_TOPIC
+              || known.reason() == ErrorReason.UNKNOWN_PARTITION)) {
+        return PartitionLag.none(LagStatus.UNKNOWN_PARTITION, Optional.empty());
+      }
+      unknown++;
+      report(String.valueOf(e.getMessage()));
+      return PartitionLag.none(LagStatus.FAILED, Optional.empty());
+    }
+  }
+
+  private void report(String cause) {
+    if (problem.isEmpty()) {
+      problem = cause;
+    }
+  }
+
+  /** A missing ACL can be deliberate and permanent, so it must not hide other problems. */
+  LagPollResult result() {
+    return new LagPollResult(
+        lags, unknown, unreadable, failedGroups, problem.isEmpty() ? missingAcl : problem);
+  }
+}

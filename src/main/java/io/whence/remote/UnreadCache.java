@@ -1,0 +1,83 @@
+package io.whence.remote;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Caches what lag lookups have fetched at each committed offset of one source, for all groups.
+ * {@link UnreadSearch} validates an entry before it uses it. When the cache is full, it evicts the
+ * least recently used entry. Thread safety: thread-safe.
+ */
+public final class UnreadCache {
+  /** An estimate of the heap that one entry needs. */
+  public static final int ENTRY_BYTES = 200;
+
+  /** Keeps the entries of groups whose coordinator is briefly unavailable. */
+  private static final int UNUSED_POLLS = 4;
+
+  private final int capacity;
+
+  @GuardedBy("this")
+  private final Map<Key, Slot> slots = new LinkedHashMap<>(16, 0.75f, true);
+
+  @GuardedBy("this")
+  private int polls;
+
+  /**
+   * The cache as one request uses it for one topic.
+   *
+   * @param mayCompact false only if the topic's {@code cleanup.policy} is known to lack compaction
+   */
+  public record View(UnreadCache cache, boolean mayCompact) {}
+
+  /** The leader epoch and the cleanup policy are those at the time of the fetch. */
+  record Entry(UnreadPrefix prefix, int leaderEpoch, boolean mayCompact) {}
+
+  private record Key(Brokers.Target target, long offset) {}
+
+  private static final class Slot {
+    private final Entry entry;
+    private int lastUsedPoll;
+
+    Slot(Entry entry, int lastUsedPoll) {
+      this.entry = entry;
+      this.lastUsedPoll = lastUsedPoll;
+    }
+  }
+
+  public UnreadCache(int capacity) {
+    this.capacity = capacity;
+  }
+
+  synchronized Optional<Entry> get(Brokers.Target target, long offset) {
+    Slot slot = slots.get(new Key(target, offset));
+    if (slot == null) {
+      return Optional.empty();
+    }
+    slot.lastUsedPoll = polls;
+    return Optional.of(slot.entry);
+  }
+
+  synchronized void put(Brokers.Target target, long offset, Entry entry) {
+    slots.put(new Key(target, offset), new Slot(entry, polls));
+    if (slots.size() > capacity) {
+      slots.remove(slots.keySet().iterator().next());
+    }
+  }
+
+  /** Evicts the offsets that running groups have left. Call it after each lag poll. */
+  public synchronized void endPoll() {
+    polls++;
+    Iterator<Slot> oldestFirst = slots.values().iterator();
+    while (oldestFirst.hasNext() && polls - oldestFirst.next().lastUsedPoll > UNUSED_POLLS) {
+      oldestFirst.remove();
+    }
+  }
+
+  synchronized int size() {
+    return slots.size();
+  }
+}

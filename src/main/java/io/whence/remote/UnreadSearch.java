@@ -1,0 +1,119 @@
+package io.whence.remote;
+
+import io.whence.model.ErrorReason;
+import io.whence.model.RecordStamp;
+import io.whence.model.UnreadRecords;
+import io.whence.model.WhenceException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Summarizes the unread records of one partition on its leader, continuing from what earlier
+ * requests left in the {@link UnreadCache}. A cached record is still in the log if:
+ *
+ * <ul>
+ *   <li>the topic ID is the same, which the cache key ensures;
+ *   <li>it is not below the log start, because lookups start there at the earliest;
+ *   <li>the leader epoch is the same, because only an election can truncate visible records;
+ *   <li>the topic is not compacted, or ListOffsets still finds the record by its timestamp.
+ * </ul>
+ *
+ * <p>Methods throw {@link ResponsePending}. Thread safety: one thread at a time.
+ */
+public final class UnreadSearch {
+  private final RemoteSearch search;
+  private final RemoteLog log;
+
+  /** A suspended lookup must repeat the same scans, even if the cache has changed meanwhile. */
+  private final Map<Long, UnreadPrefix> starts = new HashMap<>();
+
+  public UnreadSearch(RemoteSearch search) {
+    this.search = search;
+    this.log = search.log();
+  }
+
+  /**
+   * Summarizes the records from an offset to the end of the remote log. Beyond the scan budget,
+   * they are not counted.
+   *
+   * @throws WhenceException if even the first record is beyond the budget
+   */
+  public UnreadRecords unread(long offset, UnreadCache.@Nullable View cache) {
+    long from = Math.max(offset, log.bounds().logStartOffset());
+    long end = log.bounds().endOffset();
+    if (from >= end) {
+      return UnreadRecords.NONE;
+    }
+    log.requireReadAccess();
+    UnreadPrefix prefix =
+        cache == null
+            ? UnreadPrefix.empty(from)
+            : starts.computeIfAbsent(from, key -> cached(from, cache).below(end));
+    boolean fetches = prefix.first() == null;
+    if (fetches && prefix.endOffset() < end) {
+      Scan scan = log.scan(Scan.Purpose.FIRST, prefix.endOffset(), end, TimeFilter.ANY);
+      prefix =
+          scan.summary()
+              .firstMatch()
+              .map(UnreadPrefix::of)
+              .orElse(UnreadPrefix.empty(scan.position()));
+      store(from, prefix, cache);
+      var unused = search.require(scan);
+    }
+    // Even without a budget, the fetch of the first record may have reached the log end.
+    if (prefix.endOffset() < end && (fetches || search.mayScan())) {
+      prefix = prefix.with(log.scan(Scan.Purpose.COUNT, prefix.endOffset(), end, TimeFilter.ANY));
+      store(from, prefix, cache);
+    }
+    return prefix.endOffset() < end
+        ? new UnreadRecords(UnreadRecords.UNCOUNTED, prefix.first(), -1)
+        : new UnreadRecords(
+            prefix.recordCount(), prefix.first(), Math.max(-1, prefix.maxTimestampMs()));
+  }
+
+  /** Returns the part of the cached summary that is still true. */
+  private UnreadPrefix cached(long from, UnreadCache.View view) {
+    int leaderEpoch = leaderEpoch();
+    Optional<UnreadCache.Entry> entry =
+        view.cache().get(log.target(), from).filter(found -> found.leaderEpoch() == leaderEpoch);
+    if (entry.isEmpty()) {
+      return UnreadPrefix.empty(from);
+    }
+    UnreadPrefix prefix = entry.get().prefix();
+    RecordStamp first = prefix.first();
+    // Compaction never adds a record to an empty range.
+    if (first == null || !(view.mayCompact() || entry.get().mayCompact())) {
+      return prefix;
+    }
+    // A count fetches the first batch anyway, and so does an entry from before a policy change.
+    return view.mayCompact() && !search.mayScan() && isListed(first)
+        ? UnreadPrefix.of(first)
+        : UnreadPrefix.empty(from);
+  }
+
+  /** Also false if an earlier record has the same or a later timestamp, which hides this one. */
+  private boolean isListed(RecordStamp record) {
+    try {
+      return record.hasTimestamp()
+          && log.listOffset(record.timestampMs()).offset() == record.offset();
+    } catch (WhenceException e) {
+      if (e.reason() != ErrorReason.LIMIT_EXCEEDED) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  private void store(long from, UnreadPrefix prefix, UnreadCache.@Nullable View view) {
+    if (view != null && prefix.endOffset() > from) {
+      view.cache()
+          .put(log.target(), from, new UnreadCache.Entry(prefix, leaderEpoch(), view.mayCompact()));
+    }
+  }
+
+  private int leaderEpoch() {
+    return log.listOffset(Brokers.LATEST).leaderEpoch();
+  }
+}
