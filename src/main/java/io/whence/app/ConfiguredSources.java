@@ -5,12 +5,9 @@ import io.whence.app.config.ClusterSettings;
 import io.whence.app.config.EventTimeSettings;
 import io.whence.app.config.KafkaConfig;
 import io.whence.app.config.WhenceConfig;
-import io.whence.commit.lag.LagMonitors;
 import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
 import io.whence.ops.GroupMetrics;
-import io.whence.ops.KafkaMetrics;
-import io.whence.service.peer.Peers;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -26,27 +23,15 @@ class ConfiguredSources implements SourcePlan {
   private final LogEvents events;
   private final GroupMetrics groupMetrics;
   private final LogMemory memory;
-  private final KafkaMetrics kafkaMetrics;
-  private final Peers peers;
-  private final LagMonitors lag;
+  private final Following shared;
 
-  ConfiguredSources(
-      WhenceConfig config,
-      InstantSource clock,
-      LogEvents events,
-      GroupMetrics groupMetrics,
-      LogMemory memory,
-      KafkaMetrics kafkaMetrics,
-      Peers peers,
-      LagMonitors lag) {
-    this.lag = lag;
-    this.peers = peers;
+  ConfiguredSources(WhenceConfig config, GroupMetrics groupMetrics, Following shared) {
     this.config = config;
-    this.clock = clock;
-    this.events = events;
+    this.clock = shared.clock();
+    this.events = shared.events();
     this.groupMetrics = groupMetrics;
-    this.memory = memory;
-    this.kafkaMetrics = kafkaMetrics;
+    this.memory = shared.memory();
+    this.shared = shared;
   }
 
   @Override
@@ -66,8 +51,6 @@ class ConfiguredSources implements SourcePlan {
 
   private SourceLifecycle followed(String name, KafkaConfig kafka) {
     Path directory = kafka.dir().orElseGet(() -> besideData("-kafka").resolve(name));
-    Following shared =
-        new Following(clock, events, memory, kafkaMetrics, peers, lag, config.access().readOnly());
     return new KafkaLifecycle(
             name,
             kafka,

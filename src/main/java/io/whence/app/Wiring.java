@@ -6,6 +6,7 @@ import io.quarkus.runtime.configuration.MemorySize;
 import io.whence.app.config.CheckedConfig;
 import io.whence.app.config.LimitsConfig;
 import io.whence.app.config.PreloadConfig;
+import io.whence.app.config.WhenceConfig;
 import io.whence.app.threads.EventLoopExecutor;
 import io.whence.app.threads.Workers;
 import io.whence.commit.lag.LagMonitors;
@@ -13,11 +14,13 @@ import io.whence.commit.reset.PlanLimits;
 import io.whence.commit.reset.ResetPlans;
 import io.whence.grpc.HealthWatches;
 import io.whence.grpc.TimestampStreams;
+import io.whence.log.file.LogEvents;
 import io.whence.log.index.BlockIndexCache;
 import io.whence.log.index.LogMemory;
 import io.whence.log.preload.Preload;
 import io.whence.log.preload.PreloadOptions;
 import io.whence.ops.CallMetrics;
+import io.whence.ops.KafkaMetrics;
 import io.whence.ops.PreloadMetrics;
 import io.whence.resolve.LogResolver;
 import io.whence.resolve.PartitionResolver;
@@ -110,6 +113,19 @@ class Wiring {
   @Singleton
   LagMonitors lagMonitors(InstantSource clock) {
     return new LagMonitors(clock);
+  }
+
+  @Produces
+  @Singleton
+  Following following(
+      WhenceConfig config,
+      InstantSource clock,
+      LogEvents events,
+      LogMemory memory,
+      KafkaMetrics metrics,
+      Peers peers,
+      LagMonitors lag) {
+    return new Following(clock, events, memory, metrics, peers, lag, config.access().readOnly());
   }
 
   @Produces
