@@ -300,6 +300,42 @@ spec:
             summary: 'Consumer lag exceeds one hour'
             description: 'Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind on topic {{ $labels.topic }} of source {{ $labels.source }}.'
             runbook_url: 'docs/runbooks.md#whencegroupbehind'
+        - alert: WhenceGroupHasNoCommit
+          expr: 'max by (namespace, job, source, group, topic) (whence_group_lag_uncommitted_offsets) > 0'
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: 'A running group has not committed its first offset'
+            description: 'Group {{ $labels.group }} has a backlog of {{ $value | humanize }} offsets in assigned partitions without a commit, on topic {{ $labels.topic }} of source {{ $labels.source }}.'
+            runbook_url: 'docs/runbooks.md#whencegrouphasnocommit'
+        - alert: WhenceGroupStalled
+          expr: 'max by (namespace, job, source, group, topic) (whence_group_lag_trend) == 4 and max by (namespace, job, source, group, topic) (whence_group_lag_assigned_partitions) > 0'
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: 'A running group has stopped committing'
+            description: 'Group {{ $labels.group }} has unread records but its offset does not advance, on topic {{ $labels.topic }} of source {{ $labels.source }}.'
+            runbook_url: 'docs/runbooks.md#whencegroupstalled'
+        - alert: WhenceGroupLagGrows
+          expr: 'max by (namespace, job, source, group, topic) (whence_group_lag_trend) == 3'
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: 'Consumer lag keeps growing'
+            description: 'Group {{ $labels.group }} consumes more slowly than records arrive, on topic {{ $labels.topic }} of source {{ $labels.source }}.'
+            runbook_url: 'docs/runbooks.md#whencegrouplaggrows'
+        - alert: WhenceGroupNearRetention
+          expr: 'min by (namespace, job, source, group, topic) (whence_group_lag_retention_margin_seconds) < 21600 and min by (namespace, job, source, group, topic) (whence_group_lag_retention_margin_seconds) < max by (namespace, job, source, group, topic) (whence_group_lag_seconds)'
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: 'Retention is about to delete unread records'
+            description: 'Group {{ $labels.group }} can lose unread records in {{ $value | humanizeDuration }}, on topic {{ $labels.topic }} of source {{ $labels.source }}.'
+            runbook_url: 'docs/runbooks.md#whencegroupnearretention'
         - alert: WhenceLagUnknown
           expr: 'max by (namespace, job, source) (whence_group_lag_unknown_partitions) > 0 or max by (namespace, job, source) (whence_group_lag_failed_groups) > 0 or max by (namespace, job, source) (increase(whence_group_lag_failed_looks_total[15m])) > 0'
           for: 15m

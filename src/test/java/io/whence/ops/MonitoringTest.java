@@ -36,7 +36,7 @@ class MonitoringTest {
   private static final Path RUNBOOKS = Path.of("docs/runbooks.md");
   private static final Set<String> TARGET_LABELS = Set.of("instance", "job", "namespace");
   private static final Set<String> FUNCTIONS =
-      Set.of("absent", "histogram_quantile", "increase", "max", "rate", "sum", "topk");
+      Set.of("absent", "histogram_quantile", "increase", "max", "min", "rate", "sum", "topk");
   private static final Set<String> WORDS = Set.of("and", "by", "on", "or", "without");
 
   /** Counters that startup can raise before the first scrape, which increase() would miss. */
@@ -215,7 +215,7 @@ class MonitoringTest {
   @Test
   void alertsOnGroups_fireOnceForAllServers() throws IOException {
     Pattern lag =
-        Pattern.compile("(max by \\(([^)]*)\\) \\()?(?:increase\\()?whence_group_lag_\\w+");
+        Pattern.compile("((?:max|min) by \\(([^)]*)\\) \\()?(?:increase\\()?whence_group_lag_\\w+");
     List<MatchResult> selectors =
         expressions().stream().flatMap(query -> lag.matcher(query).results()).toList();
     assertThat(selectors)

@@ -1,0 +1,81 @@
+# Run by .ci/check-alerts. In each test, only one group must fire, and only once for all servers.
+# Trends: 1 catching up, 2 steady, 3 falling behind, 4 stalled.
+rule_files: [alerts.yaml]
+tests:
+  - name: backlogWithoutCommit_firesUnlessEmptyOrCommittedInTime
+    interval: 1m
+    input_series:
+      - {series: 'whence_group_lag_uncommitted_offsets{instance="a",source="prod",group="stuck",topic="t"}', values: 120x20}
+      - {series: 'whence_group_lag_uncommitted_offsets{instance="b",source="prod",group="stuck",topic="t"}', values: 120x20}
+      - {series: 'whence_group_lag_uncommitted_offsets{instance="a",source="prod",group="empty",topic="t"}', values: 0x20}
+      - {series: 'whence_group_lag_uncommitted_offsets{instance="a",source="prod",group="starting",topic="t"}', values: 50x12 stale}
+    alert_rule_test:
+      - {alertname: WhenceGroupHasNoCommit, eval_time: 14m, exp_alerts: []}
+      - alertname: WhenceGroupHasNoCommit
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, source: prod, group: stuck, topic: t}
+            exp_annotations:
+              summary: A running group has not committed its first offset
+              description: Group stuck has a backlog of 120 offsets in assigned partitions without a commit, on topic t of source prod.
+              runbook_url: docs/runbooks.md#whencegrouphasnocommit
+  - name: stalledGroup_firesOnlyWhileItHasMembers
+    interval: 1m
+    input_series:
+      - {series: 'whence_group_lag_trend{instance="a",source="prod",group="hung",topic="t"}', values: 4x20}
+      - {series: 'whence_group_lag_trend{instance="b",source="prod",group="hung",topic="t"}', values: 4x20}
+      - {series: 'whence_group_lag_assigned_partitions{instance="a",source="prod",group="hung",topic="t"}', values: 3x20}
+      - {series: 'whence_group_lag_trend{instance="a",source="prod",group="stopped",topic="t"}', values: 4x20}
+      - {series: 'whence_group_lag_assigned_partitions{instance="a",source="prod",group="stopped",topic="t"}', values: 0x20}
+      - {series: 'whence_group_lag_trend{instance="a",source="prod",group="resumed",topic="t"}', values: 4x7 1x12}
+      - {series: 'whence_group_lag_assigned_partitions{instance="a",source="prod",group="resumed",topic="t"}', values: 3x20}
+      - {series: 'whence_group_lag_trend{instance="a",source="prod",group="slow",topic="t"}', values: 3x20}
+      - {series: 'whence_group_lag_assigned_partitions{instance="a",source="prod",group="slow",topic="t"}', values: 3x20}
+    alert_rule_test:
+      - {alertname: WhenceGroupStalled, eval_time: 9m, exp_alerts: []}
+      - alertname: WhenceGroupStalled
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: warning, source: prod, group: hung, topic: t}
+            exp_annotations:
+              summary: A running group has stopped committing
+              description: Group hung has unread records but its offset does not advance, on topic t of source prod.
+              runbook_url: docs/runbooks.md#whencegroupstalled
+  - name: growingLag_firesOnlyIfItLasts
+    interval: 1m
+    input_series:
+      - {series: 'whence_group_lag_trend{instance="a",source="prod",group="slow",topic="t"}', values: 3x20}
+      - {series: 'whence_group_lag_trend{instance="b",source="prod",group="slow",topic="t"}', values: 3x20}
+      - {series: 'whence_group_lag_trend{instance="a",source="prod",group="burst",topic="t"}', values: 3x10 1x9}
+      - {series: 'whence_group_lag_trend{instance="a",source="prod",group="steady",topic="t"}', values: 2x20}
+      - {series: 'whence_group_lag_trend{instance="a",source="prod",group="stopped",topic="t"}', values: 4x20}
+    alert_rule_test:
+      - {alertname: WhenceGroupLagGrows, eval_time: 14m, exp_alerts: []}
+      - alertname: WhenceGroupLagGrows
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, source: prod, group: slow, topic: t}
+            exp_annotations:
+              summary: Consumer lag keeps growing
+              description: Group slow consumes more slowly than records arrive, on topic t of source prod.
+              runbook_url: docs/runbooks.md#whencegrouplaggrows
+  - name: smallRetentionMargin_firesOnlyAfterHalfOfTheRetention
+    interval: 1m
+    input_series:
+      - {series: 'whence_group_lag_retention_margin_seconds{instance="a",source="prod",group="late",topic="t"}', values: 22000-60x20}
+      - {series: 'whence_group_lag_retention_margin_seconds{instance="b",source="prod",group="late",topic="t"}', values: 22030-60x20}
+      - {series: 'whence_group_lag_seconds{instance="a",source="prod",group="late",topic="t"}', values: 582800+60x20}
+      - {series: 'whence_group_lag_retention_margin_seconds{instance="a",source="prod",group="short-retention",topic="t"}', values: 3590x20}
+      - {series: 'whence_group_lag_seconds{instance="a",source="prod",group="short-retention",topic="t"}', values: 10x20}
+      - {series: 'whence_group_lag_retention_margin_seconds{instance="a",source="prod",group="safe",topic="t"}', values: 86400x20}
+      - {series: 'whence_group_lag_seconds{instance="a",source="prod",group="safe",topic="t"}', values: 518400x20}
+    alert_rule_test:
+      - {alertname: WhenceGroupNearRetention, eval_time: 11m, exp_alerts: []}
+      - alertname: WhenceGroupNearRetention
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, source: prod, group: late, topic: t}
+            exp_annotations:
+              summary: Retention is about to delete unread records
+              description: Group late can lose unread records in 5h 51m 40s, on topic t of source prod.
+              runbook_url: docs/runbooks.md#whencegroupnearretention
