@@ -65,7 +65,7 @@ class AllGroupsTest extends CommandFixture {
       quoteCharacter = '~',
       textBlock =
           """
-          --describe | (?s)stuck +empty +0 +1 +5 .*busy +stable +1 +1 +900 .*legacy.*share groups
+          --describe | (?s)stuck +empty +0 +1 +5 .*busy +stable +1 +1 +900 .*legacy
           --sort offsets | (?s)busy.*stuck
           --members | busy +app +/10.0.0.1 +t partitions 0-1 +m-1
           --offsets | (?s)group stuck.*group busy
@@ -78,8 +78,50 @@ class AllGroupsTest extends CommandFixture {
     assertThat(server.request(ListGroupsRequest.class).getIncludeMembers()).isTrue();
     assertThat(server.request(GetGroupLagRequest.class).getQueriesList())
         .extracting(GroupQuery::getGroup)
-        .containsExactly("busy", "stuck");
+        .isEqualTo(
+            options.contains("csv") ? List.of("busy", "stuck") : List.of("busy", "jobs", "stuck"));
     assertThat(out.toString()).containsPattern(pattern);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          --match b*                            | busy
+          --match .*s                           | jobs
+          --all-groups --state=empty            | stuck
+          --all-groups --state=Stable,empty     | busy stuck
+          --match *u* --state=stable --offsets  | busy
+          """)
+  void lagFilters_queryOnlyMatchingGroups(String options, String groups) {
+    respond(lag("busy", 900, 10));
+
+    assertThat(run(("lag " + options).split(" "))).isZero();
+    assertThat(server.request(GetGroupLagRequest.class).getQueriesList())
+        .extracting(GroupQuery::getGroup)
+        .containsExactly(groups.split(" "));
+    assertThat(err.toString()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lag --match bus", "lag busy --state=empty"})
+  void lagFilterWithoutMatch_exit4(String line) {
+    assertThat(run(line.split(" "))).isEqualTo(4);
+    assertThat(out.toString()).contains("no group matches");
+    assertThat(server.requests(GetGroupLagRequest.class)).isEmpty();
+  }
+
+  @Test
+  void groupWithoutCommit_isListedForItsAssignedTopic() {
+    PartitionLag.Builder row = PartitionLag.newBuilder().setTopic("t");
+    respond(
+        GroupLag.newBuilder().setGroup("busy").addPartitions(row).build(),
+        GroupLag.newBuilder().setGroup("stuck").addPartitions(row).build());
+
+    assertThat(run("lag --all-groups --topic t --format csv".split(" "))).isZero();
+    assertThat(out.toString()).hasLineCount(2).contains("\nbusy,stable,1,");
+    assertThat(err.toString()).contains("share groups are omitted; add --wide");
   }
 
   @Test
@@ -120,6 +162,7 @@ class AllGroupsTest extends CommandFixture {
   @CsvSource({
     "'--state Stable,PreparingRebalance', busy",
     "--type classic, stuck",
+    "--match s?u*, stuck",
     "--state --type share, jobs"
   })
   void groups_areFiltered(String options, String group) {

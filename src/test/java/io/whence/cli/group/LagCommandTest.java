@@ -243,6 +243,12 @@ class LagCommandTest extends CommandFixture {
         "lag g --watch --rounds 0|--rounds 0: must be at least 1",
         "lag g --watch --rounds -3|--rounds -3: must be at least 1",
         "lag g --watch --format json|--watch cannot be combined",
+        "lag g --sample 0s|--sample '0s': expected a duration from 1s to 5m",
+        "lag g --sample 1h|--sample '1h': expected a duration from 1s to 5m",
+        "lag --match (|--match '(' is not a valid regular expression",
+        "lag g --match g*|specify either GROUP or --match",
+        "lag --all-groups --state stable|write --state=STATES",
+        "lag --all-groups --state=sleepy|--state 'sleepy': expected one of",
         "lag g --topic :1|expected a topic",
         "lag g --zone Mars/Olympus|not a valid time zone"
       })
