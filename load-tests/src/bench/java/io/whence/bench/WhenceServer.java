@@ -48,9 +48,19 @@ public final class WhenceServer implements AutoCloseable {
 
   /** Like {@link #start}, for another build of the server. */
   public static WhenceServer startJar(Path jar, Path data, String... settings) {
+    return launch(jar, Machine.SERVER_OPTIONS, data, settings);
+  }
+
+  /** Like {@link #start}, with other JVM options. */
+  public static WhenceServer startWith(List<String> jvmOptions, Path data, String... settings) {
+    return launch(Path.of(System.getProperty("whence.jar")), jvmOptions, data, settings);
+  }
+
+  private static WhenceServer launch(
+      Path jar, List<String> jvmOptions, Path data, String... settings) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(Machine.SERVER_OPTIONS);
+    command.addAll(jvmOptions);
     command.add("-Dwhence.data=" + data);
     command.addAll(List.of("-Dwhence.grpc.port=0", "-Dwhence.http.port=0"));
     for (String setting : settings) {
