@@ -1,0 +1,210 @@
+package io.whence.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.KafkaCoordinators;
+import io.whence.testkit.KafkaProducers;
+import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.Tags;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs lag and reset without a server, against groups with real members. */
+@Tag(Tags.SLOW)
+class RunningGroupsIT {
+  private static KafkaBroker broker;
+  private static Admin admin;
+
+  private final StringWriter err = new StringWriter();
+
+  @BeforeAll
+  static void start() throws Exception {
+    broker =
+        KafkaBroker.start(
+            Map.of(
+                "share.coordinator.state.topic.replication.factor", "1",
+                "share.coordinator.state.topic.min.isr", "1",
+                "share.coordinator.state.topic.num.partitions", "1"));
+    admin = broker.admin();
+    var enabled = new FeatureUpdate((short) 1, FeatureUpdate.UpgradeType.UPGRADE);
+    admin.updateFeatures(Map.of("share.version", enabled), new UpdateFeaturesOptions()).all().get();
+    KafkaCoordinators.await(admin);
+  }
+
+  @AfterAll
+  static void stop() {
+    admin.close();
+    broker.close();
+  }
+
+  @Test
+  void memberWithoutCommit_isListedWithItsBacklogAndHost() {
+    try (var unused = join("fresh")) {
+      assertThat(output("lag --all-groups --topic fresh"))
+          .containsPattern("fresh +stable +1 +1 .*1 no commit \\(backlog 10\\)");
+      assertThat(output("lag fresh --wide --format csv"))
+          .containsPattern("fresh,fresh,0,,10,,,,,no_offset,,,,10,app,127.0.0.1,app-");
+    }
+  }
+
+  @Test
+  void sample_reportsAGroupThatDoesNotCommitAsStalled() {
+    try (var consumer = join("hung")) {
+      commit(consumer, "hung", 4);
+
+      assertThat(output("lag hung --sample 1s --wide"))
+          .containsPattern("hung +0 +4 +10 +6 +6 .* behind +stalled .*app +127.0.0.1");
+    }
+  }
+
+  @Test
+  void resetWait_appliesANewPlanAfterTheMemberLeaves() throws Exception {
+    CompletableFuture<String> reset;
+    try (var consumer = join("rewound")) {
+      commit(consumer, "rewound", 4);
+      reset =
+          CompletableFuture.supplyAsync(
+              () -> output("reset rewound --shift-by -3 --wait 5m --apply"));
+      await(() -> reset.isDone() || err.toString().contains("waiting up to"));
+      commit(consumer, "rewound", 9);
+    }
+
+    assertThat(reset.get(2, TimeUnit.MINUTES)).contains("reset 1 partition");
+    assertThat(committed("rewound")).isEqualTo(6);
+  }
+
+  @Test
+  void resetWaitTimesOut_offsetsAndMemberAreUntouched() throws Exception {
+    try (var consumer = join("busy")) {
+      commit(consumer, "busy", 4);
+
+      assertThat(run("reset busy --to-earliest --wait 1s --apply", new StringWriter()))
+          .isEqualTo(2);
+      assertThat(err.toString()).contains("did not stop within --wait 1s", "GROUP_ACTIVE");
+      assertThat(committed("busy")).isEqualTo(4);
+      commit(consumer, "busy", 5); // Fails if the member was removed.
+    }
+  }
+
+  @Test
+  void shareGroup_hasTheOffsetLagThatTheBrokerReports() {
+    KafkaTopics.create(admin, "jobs", 1);
+    try (var consumer =
+        new KafkaShareConsumer<>(
+            settings("jobs"), new StringDeserializer(), new StringDeserializer())) {
+      consumer.subscribe(List.of("jobs"));
+      // A share group starts at the log end, once a member has fetched.
+      await(
+          () -> {
+            produce("jobs", 1);
+            return !consumer.poll(Duration.ofMillis(500)).isEmpty();
+          });
+      await(
+          () -> {
+            consumer.poll(Duration.ofMillis(200));
+            consumer.commitSync();
+            return shareLag() == 0;
+          });
+    }
+    produce("jobs", 7);
+    await(() -> shareLag() == 7);
+
+    assertThat(output("lag jobs"))
+        .contains("share group jobs", "only the offset lag of share groups")
+        .containsPattern("jobs +0 +\\d+ +– +7 +unknown +unknown +unknown +behind")
+        .doesNotContain("no committed offsets");
+    assertThat(output("lag jobs --format csv")).containsPattern("jobs,jobs,0,\\d+,,7,,,,behind");
+    assertThat(output("lag --match j* --topic jobs"))
+        .containsPattern("jobs +\\w+ +\\d +1 +7 +unknown .*share group");
+  }
+
+  private static long shareLag() throws Exception {
+    var specs = Map.of("jobs", new ListShareGroupOffsetsSpec());
+    var offsets = admin.listShareGroupOffsets(specs).partitionsToOffsetInfo("jobs").get();
+    var info = offsets.get(new TopicPartition("jobs", 0));
+    return info == null ? -1 : info.lag().orElse(-1L);
+  }
+
+  /** Creates a topic of ten records, and joins the group of the same name. */
+  private static KafkaConsumer<String, String> join(String name) {
+    KafkaTopics.create(admin, name, 1);
+    produce(name, 10);
+    Map<String, Object> settings = new HashMap<>(settings(name));
+    settings.put("enable.auto.commit", false);
+    var consumer =
+        new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+    consumer.subscribe(List.of(name));
+    await(
+        () -> {
+          consumer.poll(Duration.ofMillis(100));
+          return !consumer.assignment().isEmpty();
+        });
+    return consumer;
+  }
+
+  private static Map<String, Object> settings(String group) {
+    return Map.of(
+        "bootstrap.servers", broker.bootstrapServers(), "group.id", group, "client.id", "app");
+  }
+
+  private static void produce(String topic, int count) {
+    try (var producer =
+        KafkaProducers.create(
+            Map.of("bootstrap.servers", broker.bootstrapServers()),
+            new StringSerializer(),
+            new StringSerializer())) {
+      for (int i = 0; i < count; i++) {
+        var unused = producer.send(new ProducerRecord<>(topic, "v"));
+      }
+    }
+  }
+
+  private static void commit(KafkaConsumer<?, ?> consumer, String topic, long offset) {
+    consumer.commitSync(Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset)));
+  }
+
+  private static long committed(String name) throws Exception {
+    var offsets = admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata().get();
+    return offsets.get(new TopicPartition(name, 0)).offset();
+  }
+
+  private static void await(Callable<Boolean> condition) {
+    Awaitility.await().pollInSameThread().atMost(Duration.ofMinutes(2)).until(condition);
+  }
+
+  private String output(String line) {
+    StringWriter out = new StringWriter();
+    int exitCode = run(line, out);
+    assertThat(exitCode).as("%s%s", out, err).isZero();
+    return out.toString();
+  }
+
+  private int run(String line, StringWriter out) {
+    String[] args = (line + " --bootstrap-server " + broker.bootstrapServers()).split(" ");
+    return Whence.run(args, new PrintWriter(out), new PrintWriter(err));
+  }
+}
