@@ -87,10 +87,13 @@ public final class UnreadSearch {
     if (first == null || !(view.mayCompact() || entry.get().mayCompact())) {
       return prefix;
     }
-    // A count fetches the first batch anyway, and so does an entry from before a policy change.
-    return view.mayCompact() && !search.mayScan() && isListed(first)
-        ? UnreadPrefix.of(first)
-        : UnreadPrefix.empty(from);
+    // A request that counts the records fetches the first batch anyway.
+    if (search.mayScan() || !view.mayCompact() || !isListed(first)) {
+      return UnreadPrefix.empty(from);
+    }
+    UnreadPrefix confirmed = UnreadPrefix.of(first);
+    store(from, confirmed, view); // Marks an entry from before compaction was enabled.
+    return confirmed;
   }
 
   /** Also false if an earlier record has the same or a later timestamp, which hides this one. */

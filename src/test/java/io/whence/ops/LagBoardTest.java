@@ -6,11 +6,14 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.whence.commit.lag.LagForecast;
 import io.whence.commit.lag.LagPollResult;
+import io.whence.commit.lag.LagTrend;
 import io.whence.commit.lag.TopicLag;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -46,6 +49,35 @@ class LagBoardTest {
 
   private double folded() {
     return registry.get("whence.group.lag.folded").gauge().value();
+  }
+
+  private static TopicLag running(
+      String group, LagTrend trend, OptionalLong catchUpMs, long marginMs) {
+    var forecast = new LagForecast(trend, OptionalLong.of(1), catchUpMs, OptionalLong.of(marginMs));
+    return new TopicLag(group, "t", 5, 5, 1, forecast, new TopicLag.Assignment(2, 0, 0));
+  }
+
+  @Test
+  void forecastsAndUncommittedPartitions_areAbsentUntilKnown_andFoldToTheWorst() {
+    LagBoard board = new LagBoard("prod", 3, registry);
+
+    show(
+        board,
+        lag("a", "t", 5, 1),
+        running("b", LagTrend.CATCHING_UP, OptionalLong.of(90_000), 7_000),
+        running("c", LagTrend.STALLED, OptionalLong.empty(), 3_000),
+        running("d", LagTrend.CATCHING_UP, OptionalLong.of(1), 2_000),
+        new TopicLag("e", "t", -1, -1, -1, LagForecast.UNKNOWN, new TopicLag.Assignment(3, 3, 40)));
+
+    String other = "_other/_other";
+    assertThat(values("whence.group.lag.trend")).isEqualTo(Map.of("b/t", 1.0, other, 4.0));
+    assertThat(values("whence.group.lag.catch.up.seconds")).isEqualTo(Map.of("b/t", 90.0));
+    assertThat(values("whence.group.lag.retention.margin.seconds"))
+        .isEqualTo(Map.of("b/t", 7.0, other, 2.0));
+    assertThat(values("whence.group.lag.assigned.partitions"))
+        .isEqualTo(Map.of("a/t", 0.0, "b/t", 2.0, other, 7.0));
+    assertThat(values("whence.group.lag.uncommitted.offsets")).isEqualTo(Map.of(other, 40.0));
+    assertThat(messages()).containsEntry(other, 10.0);
   }
 
   @Test

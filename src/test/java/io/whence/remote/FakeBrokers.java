@@ -37,6 +37,10 @@ public final class FakeBrokers implements Brokers {
   /** Caps every fetch, so that small logs need many. */
   public int fetchLimit = Integer.MAX_VALUE;
 
+  /** Denies Fetch but not ListOffsets, as Kafka does with only the Describe ACL. */
+  public boolean deniesFetch;
+
+  public int leaderEpoch;
   public long fetchedBytes;
   public int rounds;
   public long unreadableBelow;
@@ -105,11 +109,14 @@ public final class FakeBrokers implements Brokers {
   @Override
   public CompletableFuture<Listed> listOffset(
       Brokers.Target target, long timestampMs, Duration limit) {
+    if (timestampMs == EARLIEST) {
+      return respond(target, () -> new Listed(start, -1));
+    }
     return respond(
         target,
         () ->
             timestampMs == LATEST
-                ? new Listed(end(target.isolation()), -1)
+                ? new Listed(end(target.isolation()), -1, leaderEpoch)
                 : timestampMs == MAX_TIMESTAMP ? largest() : search(timestampMs));
   }
 
@@ -149,6 +156,10 @@ public final class FakeBrokers implements Brokers {
   @Override
   public CompletableFuture<FetchedBatches> fetch(
       Brokers.Target target, long offset, int maxBytes, Duration limit) {
+    if (deniesFetch) {
+      return CompletableFuture.failedFuture(
+          WhenceException.of(ErrorReason.NOT_AUTHORIZED, "denied"));
+    }
     if (offset < unreadableBelow) {
       return CompletableFuture.failedFuture(
           WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "timed out"));

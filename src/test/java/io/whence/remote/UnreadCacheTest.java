@@ -1,0 +1,215 @@
+package io.whence.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whence.model.IsolationLevel;
+import io.whence.model.LogBounds;
+import io.whence.model.TopicPartition;
+import io.whence.model.UnreadRecords;
+import io.whence.model.WhenceException;
+import io.whence.record.RecordBatch;
+import io.whence.resolve.LogView;
+import io.whence.resolve.RandomLog;
+import io.whence.resolve.RandomLogGenerator;
+import io.whence.testkit.BatchBuilder;
+import io.whence.testkit.LeaderHistory;
+import io.whence.testkit.Seeds;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** Lag lookups on an unindexed partition that share an {@link UnreadCache}. */
+class UnreadCacheTest {
+  private static final long T = 1_700_000_000_000L;
+  private static final TopicPartition PARTITION = new TopicPartition("t", 0);
+  private static final IsolationLevel UNCOMMITTED = IsolationLevel.READ_UNCOMMITTED;
+
+  private final UnreadCache cache = new UnreadCache(100);
+  private final UnreadCache.View retained = new UnreadCache.View(cache, false);
+  private final UnreadCache.View compacted = new UnreadCache.View(cache, true);
+
+  private static <T> T run(
+      FakeBrokers broker,
+      IsolationLevel isolation,
+      ScanLimits limits,
+      Function<LogView, T> lookup) {
+    var source = new UnindexedSource(broker, 1, null);
+    return ViewOracle.run(source, List.of(PARTITION), isolation, limits, lookup).apply(PARTITION);
+  }
+
+  private static UnreadRecords poll(FakeBrokers broker, long offset, UnreadCache.View view) {
+    return run(broker, UNCOMMITTED, ScanLimits.POLL, log -> log.unread(offset, view));
+  }
+
+  private static FakeBrokers brokerOf(byte[]... batches) {
+    return new FakeBrokers(List.of(List.of(batches)), 0);
+  }
+
+  private static byte[] batch(long offset, long... timestampsMs) {
+    return BatchBuilder.batch(offset).records(timestampsMs).build();
+  }
+
+  @Test
+  void unchangedOffset_isFetchedOnce_evenAsTheLogGrows() {
+    UnreadRecords first = poll(FakeBrokers.ordered(T, 100), 400, retained);
+    FakeBrokers grown = FakeBrokers.ordered(T, 120);
+
+    assertThat(poll(grown, 400, retained)).isEqualTo(first);
+    assertThat(first.first().timestampMs()).isEqualTo(T + 400);
+    assertThat(grown.fetchedBytes).isZero();
+  }
+
+  @Test
+  void repeatedCount_fetchesOnlyTheNewRecords() {
+    Function<LogView, UnreadRecords> lookup = log -> log.unread(400, retained);
+    var unused = run(FakeBrokers.ordered(T, 100), UNCOMMITTED, ScanLimits.DEFAULT, lookup);
+    FakeBrokers grown = FakeBrokers.ordered(T, 101);
+
+    assertThat(run(grown, UNCOMMITTED, ScanLimits.DEFAULT, lookup))
+        .isEqualTo(grown.oracle().unread(400, UNCOMMITTED));
+    assertThat(grown.fetchedBytes).isBetween(10_000L, 11_000L);
+  }
+
+  @Test
+  void trailingTransactionMarker_isFetchedOnce_evenIfCompacted() {
+    FakeBrokers broker = brokerOf(batch(0, T), BatchBuilder.commit(1, 7, 0, T));
+    var unused = poll(broker, 1, compacted);
+    broker.fetchedBytes = 0;
+
+    assertThat(poll(broker, 1, compacted)).isEqualTo(UnreadRecords.NONE);
+    assertThat(broker.fetchedBytes).isZero();
+  }
+
+  @Test
+  void newLeaderEpoch_refetchesARecordThatMayHaveBeenReplaced() {
+    var unused = poll(brokerOf(batch(0, T), batch(1, T + 1)), 1, retained);
+    FakeBrokers elected = brokerOf(batch(0, T), batch(1, T + 9));
+    elected.leaderEpoch++;
+
+    assertThat(poll(elected, 1, retained).first().timestampMs()).isEqualTo(T + 9);
+  }
+
+  @Test
+  void compactedTopic_confirmsTheRecordWithoutAFetch_untilItIsRemoved() {
+    FakeBrokers broker = brokerOf(batch(0, T), batch(1, T + 1), batch(2, T + 2));
+    var unused = poll(broker, 1, compacted);
+    broker.fetchedBytes = 0;
+
+    assertThat(poll(broker, 1, compacted).first().offset()).isEqualTo(1);
+    assertThat(broker.fetchedBytes).isZero();
+    assertThat(poll(brokerOf(batch(0, T), batch(2, T + 2)), 1, compacted).first().offset())
+        .isEqualTo(2);
+  }
+
+  @Test
+  void compactionBetweenTwoPolicyChanges_isNoticed() {
+    FakeBrokers broker = brokerOf(batch(0, T), batch(1, T + 1), batch(2, T + 2));
+    var unused = poll(broker, 1, retained);
+    unused = poll(broker, 1, compacted);
+
+    assertThat(poll(brokerOf(batch(0, T), batch(2, T + 2)), 1, retained).first().offset())
+        .isEqualTo(2);
+  }
+
+  @Test
+  void revokedReadAcl_hidesCachedRecordsButNotTheBounds() {
+    FakeBrokers broker = FakeBrokers.ordered(T, 10);
+    var unused = poll(broker, 5, retained);
+    broker.deniesFetch = true;
+
+    assertThat(run(broker, UNCOMMITTED, ScanLimits.POLL, LogView::bounds))
+        .isEqualTo(new LogBounds(0, 100));
+    assertThatThrownBy(() -> poll(broker, 5, retained)).hasMessageContaining("Read ACL");
+  }
+
+  @Test
+  void offsetsThatGroupsHaveLeft_areEvicted_andTheSizeIsBounded() {
+    FakeBrokers broker = FakeBrokers.ordered(T, 15);
+    for (int offset = 0; offset < 150; offset++) {
+      var unused = poll(broker, offset, retained);
+    }
+    assertThat(cache.size()).isEqualTo(100);
+
+    for (int i = 0; i < 5; i++) {
+      var unused = poll(broker, 7, retained);
+      cache.endPoll();
+    }
+    assertThat(cache.size()).isEqualTo(1);
+  }
+
+  @Test
+  void randomLogsThatGrowExpireAndCompact_equalBruteForce() {
+    Random random = Seeds.random(this);
+    int counted = 0;
+    for (int i = 0; i < 150; i++) {
+      List<byte[]> batches =
+          new RandomLogGenerator(random.nextLong())
+              .generate().segments().stream()
+                  .flatMap(segment -> segment.batches().stream())
+                  .map(RandomLog.Batch::bytes)
+                  .toList();
+      counted += batches.isEmpty() ? 0 : checkHistory(batches, random);
+    }
+    assertThat(counted).isGreaterThan(500);
+  }
+
+  /** Reveals a log in steps, and returns the number of lookups that had a record count. */
+  private static int checkHistory(List<byte[]> batches, Random random) {
+    var view = new UnreadCache.View(new UnreadCache(100), random.nextBoolean());
+    long start = LeaderHistory.baseOffset(batches.get(0));
+    long[] offsets = random.longs(3, start, LeaderHistory.of(batches).endOffset() + 1).toArray();
+    List<byte[]> log = new ArrayList<>();
+    int counted = 0;
+    for (int next = 0; next < batches.size(); ) {
+      if (view.mayCompact()) {
+        log.removeIf(batch -> random.nextInt(5) == 0 && isPlain(batch));
+      }
+      int end = Math.min(batches.size(), next + 1 + random.nextInt(1 + batches.size() / 4));
+      log.addAll(batches.subList(next, end));
+      next = end;
+      start = Math.min(start + random.nextInt(3), LeaderHistory.of(log).endOffset());
+      FakeBrokers broker = new FakeBrokers(List.of(log), start);
+      broker.fetchLimit = 1 + random.nextInt(2_000);
+      for (long offset : offsets) {
+        counted += check(broker, offset, view, random) ? 1 : 0;
+      }
+    }
+    return counted;
+  }
+
+  private static boolean isPlain(byte[] bytes) {
+    RecordBatch batch = new RecordBatch().wrap(ByteBuffer.wrap(bytes), 0);
+    return !batch.isTransactional() && !batch.isControl();
+  }
+
+  private static boolean check(
+      FakeBrokers broker, long offset, UnreadCache.View view, Random random) {
+    IsolationLevel isolation = IsolationLevel.values()[random.nextInt(2)];
+    ScanLimits limits =
+        List.of(
+                ScanLimits.POLL,
+                ScanLimits.DEFAULT,
+                new ScanLimits(OptionalLong.of(1), false, null))
+            .get(random.nextInt(3));
+    UnreadRecords found;
+    try {
+      found = run(broker, isolation, limits, log -> log.unread(offset, view));
+    } catch (WhenceException e) {
+      assertThat(RemoteSearch.isIncomplete(e)).as(e.getMessage()).isTrue();
+      assertThat(limits).isNotEqualTo(ScanLimits.DEFAULT);
+      return false;
+    }
+    UnreadRecords expected = broker.oracle().unread(offset, isolation);
+    assertThat(found.first()).isEqualTo(expected.first());
+    if (found.recordCount() == UnreadRecords.UNCOUNTED) {
+      return false;
+    }
+    assertThat(found).isEqualTo(expected);
+    return true;
+  }
+}

@@ -1,0 +1,324 @@
+package io.whence.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.whence.testkit.Directories;
+import io.whence.testkit.KafkaAcls;
+import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.KafkaCoordinators;
+import io.whence.testkit.KafkaProducers;
+import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.Tags;
+import io.whence.v1.EarliestPosition;
+import io.whence.v1.GetGroupLagRequest;
+import io.whence.v1.GroupLag;
+import io.whence.v1.GroupQuery;
+import io.whence.v1.GroupState;
+import io.whence.v1.LagStatus;
+import io.whence.v1.LatestPosition;
+import io.whence.v1.MaxTimestampPosition;
+import io.whence.v1.PartitionLag;
+import io.whence.v1.Position;
+import io.whence.v1.ResolveTimestampRequest;
+import io.whence.v1.TimestampAnswer;
+import io.whence.v1.TimestampQuery;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.assertj.core.data.Offset;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Lag on a broker with ACLs, through a source with a full index and one that indexes on demand. */
+@Tag(Tags.SLOW)
+class KafkaLagProcessIT {
+  private static final Duration LIMIT = Duration.ofSeconds(90);
+  private static final long HOUR_MS = 3_600_000;
+  private static final long START_MS = System.currentTimeMillis();
+
+  /** Within one test, timestamps an hour apart are distinguishable however slowly it runs. */
+  private static final Offset<Double> HALF_AN_HOUR = Offset.offset(1_800.0);
+
+  private static Path data;
+  private static KafkaBroker broker;
+  private static Admin admin;
+  private static KafkaProducer<String, String> producer;
+  private static ServerProcess server;
+  private static Client client;
+
+  @BeforeAll
+  static void start() throws Exception {
+    broker =
+        KafkaBroker.start(
+            Map.of(
+                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "allow.everyone.if.no.acl.found", "true",
+                "log.cleaner.enable", "true",
+                "log.cleaner.backoff.ms", "100",
+                "log.cleaner.min.cleanable.ratio", "0.01"));
+    admin = broker.admin();
+    KafkaCoordinators.await(admin);
+    producer =
+        KafkaProducers.create(
+            Map.of("bootstrap.servers", broker.bootstrapServers()),
+            new StringSerializer(),
+            new StringSerializer());
+    createDescribeOnlyTopic();
+    data = Directories.temporary("whence-lag");
+    server =
+        ServerProcess.startUnready(
+            data.resolve("own"),
+            "whence.embedded.enabled=false",
+            "whence.kafka.full.bootstrap=" + broker.bootstrapServers(),
+            "whence.kafka.full.start=earliest",
+            "whence.kafka.full.lag-interval=500ms",
+            "whence.kafka.lean.bootstrap=" + broker.bootstrapServers(),
+            "whence.kafka.lean.start=on-demand",
+            "whence.kafka.lean.refresh=500ms",
+            "whence.kafka.lean.lag-interval=200ms");
+    client = server.client();
+  }
+
+  @AfterAll
+  static void stop() throws InterruptedException {
+    client.close();
+    server.close();
+    producer.close();
+    admin.close();
+    broker.close();
+    Directories.delete(data);
+  }
+
+  /** Has offsets 1 to 4 in partition 0 and an empty partition 1. Its group is at 2 and 0. */
+  private static void createDescribeOnlyTopic() throws Exception {
+    KafkaTopics.create(admin, "closed", 2);
+    produce("closed", 5, 4, 3, 2, 1);
+    commit("auditor", "closed", 0, 2);
+    commit("auditor", "closed", 1, 0);
+    deleteBefore("closed", 1);
+    KafkaAcls.create(
+        admin,
+        List.of(
+            describeAcl(ResourceType.TOPIC, "closed"), describeAcl(ResourceType.GROUP, "auditor")));
+  }
+
+  /** A resource with any ACL denies every operation that no ACL allows. */
+  private static AclBinding describeAcl(ResourceType type, String name) {
+    return new AclBinding(
+        new ResourcePattern(type, name, PatternType.LITERAL),
+        new AccessControlEntry("User:*", "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW));
+  }
+
+  /** Writes one batch per record to partition 0, all with the same key. */
+  private static void produce(String topic, int... hoursAgo) throws Exception {
+    for (int hours : hoursAgo) {
+      producer.send(new ProducerRecord<>(topic, 0, START_MS - hours * HOUR_MS, "k", "v")).get();
+    }
+  }
+
+  private static void commit(String group, String topic, int partition, long offset)
+      throws Exception {
+    var offsets = Map.of(new TopicPartition(topic, partition), new OffsetAndMetadata(offset));
+    admin.alterConsumerGroupOffsets(group, offsets).all().get();
+  }
+
+  private static void deleteBefore(String topic, long offset) throws Exception {
+    var before = Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(offset));
+    admin.deleteRecords(before).all().get();
+  }
+
+  private static GroupLag lag(String source, String group) {
+    return client
+        .groups
+        .withDeadlineAfter(LIMIT.toSeconds(), TimeUnit.SECONDS)
+        .getGroupLag(
+            GetGroupLagRequest.newBuilder()
+                .setSource(source)
+                .addQueries(GroupQuery.newBuilder().setGroup(group))
+                .setIncludeMembers(true)
+                .build())
+        .getResults(0);
+  }
+
+  private static TimestampAnswer resolve(String source, Position.Builder position) {
+    var query = TimestampQuery.newBuilder().setTopic("closed").setPosition(position);
+    var request = ResolveTimestampRequest.newBuilder().setSource(source).addQueries(query);
+    return client.resolver.resolveTimestamp(request.build()).getResults(0).getAnswers(0);
+  }
+
+  private static String series(String name, String source, String group) {
+    return "whence_group_lag_"
+        + name
+        + "\\{group=\""
+        + group
+        + "\",source=\""
+        + source
+        + "\"[^}]*}";
+  }
+
+  private static double gauge(String name, String source, String group) {
+    return server.metric(series(name, source, group));
+  }
+
+  private static void eventually(ThrowingRunnable assertion) {
+    await().atMost(LIMIT).ignoreExceptions().untilAsserted(assertion);
+  }
+
+  private static void awaitTimeLagHours(String group, int hours) {
+    eventually(
+        () -> assertThat(gauge("seconds", "lean", group)).isCloseTo(3_600.0 * hours, HALF_AN_HOUR));
+  }
+
+  private static void awaitPolls(int count) {
+    String polls = "whence_group_lag_look_seconds_count\\{source=\"lean\"}";
+    double before = server.metric(polls);
+    eventually(() -> assertThat(server.metric(polls)).isGreaterThan(before + count));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"full", "lean"})
+  void describeAclOnly_reportsOffsetLagAndNamesTheMissingAcl(String source) {
+    eventually(() -> assertThat(gauge("offsets", source, "auditor")).isEqualTo(3));
+    GroupLag lag = lag(source, "auditor");
+
+    PartitionLag behind = lag.getPartitions(0);
+    assertThat(behind.getStatus()).isEqualTo(LagStatus.LAG_STATUS_BEHIND);
+    assertThat(behind.getBounds().getLogStartOffset()).isEqualTo(1);
+    assertThat(behind.getBounds().getEndOffset()).isEqualTo(5);
+    assertThat(behind.getOffsetLag()).isEqualTo(3);
+    assertThat(behind.hasRecordLag() || behind.hasStalenessMs() || behind.hasSpanMs()).isFalse();
+    assertThat(behind.getRecordsError().getMessage()).contains("Read ACL", "'closed'");
+    assertThat(lag.getPartitions(1).getStatus()).isEqualTo(LagStatus.LAG_STATUS_CAUGHT_UP);
+    assertThat(lag.getSum().getPartitionsUnreadable()).isEqualTo(1);
+    assertThat(lag.getSum().hasMaxStalenessMs()).isFalse();
+    assertThat(server.metric("whence_group_lag_unreadable_partitions\\{source=\"" + source + "\"}"))
+        .isEqualTo(1);
+    assertThat(server.get("/q/metrics").body())
+        .doesNotContainPattern(series("(seconds|messages)", source, "auditor"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"full", "lean"})
+  void describeAclOnly_resolvesTheLogBoundsButNoRecord(String source) {
+    var latest = Position.newBuilder().setLatest(LatestPosition.getDefaultInstance());
+    var earliest = Position.newBuilder().setEarliest(EarliestPosition.getDefaultInstance());
+    var newest = Position.newBuilder().setMaxTimestamp(MaxTimestampPosition.getDefaultInstance());
+    eventually(() -> assertThat(gauge("offsets", source, "auditor")).isEqualTo(3));
+
+    assertThat(resolve(source, latest).getOffset()).isEqualTo(5);
+    assertThat(resolve(source, earliest).getOffset()).isEqualTo(1);
+    assertThat(resolve(source, newest).getError().getMessage()).contains("Read ACL");
+  }
+
+  @Test
+  void consumerWithoutACommit_isReportedWithItsBacklogUntilItCommits() throws Exception {
+    KafkaTopics.create(admin, "poison", 2);
+    produce("poison", 3, 2, 1);
+    Map<String, Object> settings =
+        Map.of(
+            "bootstrap.servers", broker.bootstrapServers(),
+            "group.id", "stuck",
+            "client.id", "stuck-1",
+            "enable.auto.commit", "false");
+    try (var consumer =
+        new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+      consumer.subscribe(List.of("poison"));
+      await()
+          .atMost(LIMIT)
+          .pollInSameThread()
+          .until(
+              () ->
+                  consumer.poll(Duration.ofMillis(50)) != null && !consumer.assignment().isEmpty());
+      eventually(() -> assertThat(gauge("uncommitted_partitions", "lean", "stuck")).isEqualTo(2));
+
+      assertThat(gauge("uncommitted_offsets", "lean", "stuck")).isEqualTo(3);
+      assertThat(gauge("assigned_partitions", "lean", "stuck")).isEqualTo(2);
+      assertThat(server.get("/q/metrics").body())
+          .doesNotContainPattern(series("(offsets|seconds)", "lean", "stuck"));
+      assertUncommitted(lag("lean", "stuck"));
+
+      consumer.commitSync(Map.of(new TopicPartition("poison", 0), new OffsetAndMetadata(3)));
+      eventually(() -> assertThat(gauge("uncommitted_partitions", "lean", "stuck")).isEqualTo(1));
+    }
+  }
+
+  private static void assertUncommitted(GroupLag lag) {
+    assertThat(lag.getState()).isEqualTo(GroupState.GROUP_STATE_STABLE);
+    assertThat(lag.getSum().getPartitionsUncommitted()).isEqualTo(2);
+    assertThat(lag.getSum().getUncommittedBacklogOffsets()).isEqualTo(3);
+    assertThat(lag.getPartitions(0).getStatus()).isEqualTo(LagStatus.LAG_STATUS_NO_OFFSET);
+    assertThat(lag.getPartitions(0).getBacklogOffsets()).isEqualTo(3);
+    assertThat(lag.getPartitions(0).getClientId()).isEqualTo("stuck-1");
+    assertThat(lag.getPartitions(0).getHost()).isEqualTo("127.0.0.1");
+  }
+
+  @Test
+  void stoppedGroup_costsNoFetchUntilItsRecordIsDeletedOrItsTopicRecreated() throws Exception {
+    Map<String, String> config = Map.of("retention.ms", Long.toString(24 * HOUR_MS));
+    KafkaTopics.create(admin, new NewTopic("orders", 1, (short) 1).configs(config));
+    produce("orders", 9, 8, 7, 6);
+    commit("stopped", "orders", 0, 1);
+    awaitTimeLagHours("stopped", 8);
+    awaitPolls(2);
+    String bytes = "whence_kafka_bytes_total\\{lane=\"lean[^}]*}";
+    double fetched = server.metric(bytes);
+
+    awaitPolls(3);
+    assertThat(lag("lean", "stopped").getSum().getRecordLag()).isEqualTo(3);
+    assertThat(server.metric(bytes)).isEqualTo(fetched);
+    assertThat(gauge("retention_margin_seconds", "lean", "stopped"))
+        .isCloseTo(16 * 3_600.0, HALF_AN_HOUR);
+    eventually(() -> assertThat(gauge("trend", "lean", "stopped")).isEqualTo(4));
+
+    deleteBefore("orders", 2);
+    awaitTimeLagHours("stopped", 7);
+    assertThat(gauge("retention_margin_seconds", "lean", "stopped")).isZero();
+
+    admin.deleteTopics(List.of("orders")).all().get();
+    eventually(() -> assertThat(admin.listTopics().names().get()).doesNotContain("orders"));
+    KafkaTopics.create(admin, "orders", 1);
+    produce("orders", 4, 3, 2, 1);
+    commit("recreated", "orders", 0, 2);
+    awaitTimeLagHours("recreated", 2);
+    admin.deleteConsumerGroups(List.of("recreated")).all().get();
+  }
+
+  @Test
+  void compactedRecord_isReplacedByTheNextOne() throws Exception {
+    Map<String, String> config = Map.of("cleanup.policy", "compact", "segment.ms", "60000");
+    KafkaTopics.create(admin, new NewTopic("state", 1, (short) 1).configs(config));
+    produce("state", 9);
+    commit("restorer", "state", 0, 0);
+    awaitTimeLagHours("restorer", 9);
+
+    // Each record rolls a segment, and the cleaner keeps the last one before the active segment.
+    produce("state", 5, 1);
+
+    awaitTimeLagHours("restorer", 5);
+  }
+}

@@ -1,0 +1,159 @@
+package io.whence.service.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.commit.Commits;
+import io.whence.commit.Group;
+import io.whence.commit.GroupsRead;
+import io.whence.commit.lag.LagMonitors;
+import io.whence.commit.lag.LagPollResult;
+import io.whence.commit.lag.LagSurvey;
+import io.whence.commit.lag.TopicLag;
+import io.whence.grpc.GrpcCalls;
+import io.whence.model.Cancellation;
+import io.whence.remote.FakeBrokers;
+import io.whence.remote.UnindexedSource;
+import io.whence.service.call.CallLimits;
+import io.whence.service.call.CallListener;
+import io.whence.service.call.OpenSources;
+import io.whence.source.SourceCatalog;
+import io.whence.testkit.ManualClock;
+import io.whence.v1.GetGroupLagRequest;
+import io.whence.v1.GroupLag;
+import io.whence.v1.GroupQuery;
+import io.whence.v1.LagSample;
+import io.whence.v1.LagTrend;
+import io.whence.v1.TopicPartitions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** What successive lag polls and GetGroupLag calls share, on two unindexed partitions. */
+class LagProgressTest {
+  private static final long T = 1_700_000_000_000L;
+
+  private final ManualClock clock = new ManualClock(T + 5_000);
+  private final FakeBrokers broker = FakeBrokers.ordered(T, 100);
+  private final UnindexedSource source = new UnindexedSource(broker, 2, null);
+  private final KnownGroups groups = new KnownGroups();
+  private final LagMonitors monitors = new LagMonitors(clock);
+
+  private void commit(String group, int partition, long offset) {
+    groups.commit(group, "t", partition, Commits.offset(offset));
+  }
+
+  private GroupLag call(GroupQuery.Builder query) {
+    var scope =
+        GrpcCalls.scope(
+            "GetGroupLag",
+            clock.millis(),
+            new OpenSources(new SourceCatalog(List.of(source)), Map.of(source.name(), groups)),
+            new CallLimits(10, 1, 1, 1, 1, Duration.ofHours(1)),
+            CallListener.NOOP);
+    var request = GetGroupLagRequest.newBuilder().addQueries(query).setIncludeHistory(true);
+    return new LagHandler(monitors)
+        .handle(request.build(), scope)
+        .await()
+        .indefinitely()
+        .getResults(0);
+  }
+
+  private GroupLag call() {
+    return call(GroupQuery.newBuilder().setGroup("g"));
+  }
+
+  private LagPollResult poll() {
+    List<Group> all = List.copyOf(groups.groups());
+    return new LagSurvey(source, () -> new GroupsRead(all, List.of()), monitors.of(source.name()))
+        .poll(Cancellation.NONE);
+  }
+
+  @Test
+  void secondCall_reportsTheCatchUpTimeOfTheSlowestPartition() {
+    commit("g", 0, 100);
+    commit("g", 1, 100);
+    GroupLag first = call();
+    clock.advance(10_000);
+    commit("g", 0, 600);
+    commit("g", 1, 200);
+
+    GroupLag second = call();
+
+    assertThat(first.getSum().getTrend()).isEqualTo(LagTrend.LAG_TREND_UNSPECIFIED);
+    assertThat(first.getSum().hasCatchUpMs()).isFalse();
+    assertThat(second.getPartitions(0).getCatchUpMs()).isEqualTo(8_000);
+    assertThat(second.getPartitions(0).getTrendWindowMs()).isEqualTo(10_000);
+    assertThat(second.getSum().getTrend()).isEqualTo(LagTrend.LAG_TREND_CATCHING_UP);
+    assertThat(second.getSum().getCatchUpMs()).isEqualTo(80_000);
+  }
+
+  @Test
+  void polls_giveTheFirstCallATrendAndABoundedHistoryOfTheLastHour() {
+    commit("g", 0, 400);
+    for (int i = 0; i < 200; i++) {
+      var unused = poll();
+      clock.advance(30_000);
+    }
+
+    GroupLag lag = call();
+
+    assertThat(lag.getSum().getTrend()).isEqualTo(LagTrend.LAG_TREND_STALLED);
+    List<LagSample> samples = lag.getHistory(0).getSamplesList();
+    assertThat(samples.stream().map(sample -> clock.millis() - sample.getTimeMs()))
+        .hasSizeBetween(55, 60)
+        .isSortedAccordingTo((a, b) -> Long.compare(b, a))
+        .endsWith(30_000L, 0L)
+        .first()
+        .satisfies(ageMs -> assertThat(ageMs).isBetween(3_300_000L, 3_600_000L));
+    assertThat(samples)
+        .allMatch(sample -> sample.getOffsetLag() == 600)
+        .allMatch(sample -> sample.getMaxStalenessMs() == sample.getTimeMs() - (T + 400));
+  }
+
+  @Test
+  void callForSomePartitions_addsNoSampleToTheTopicsHistory() {
+    commit("g", 0, 400);
+    commit("g", 1, 400);
+    var unused = call();
+    clock.advance(10_000);
+
+    GroupLag lag =
+        call(
+            GroupQuery.newBuilder()
+                .setGroup("g")
+                .addTopics(TopicPartitions.newBuilder().setTopic("t").addPartitions(0)));
+
+    assertThat(lag.getHistory(0).getSamplesList())
+        .extracting(LagSample::getOffsetLag)
+        .containsExactly(1_200L);
+  }
+
+  @Test
+  void smallBudget_isSpreadOverPollsUntilNothingIsUnknownOrFetched() {
+    for (int i = 0; i < 9; i++) {
+      commit("g" + i, 0, 100 * i);
+      commit("same-as-g" + i, 0, 100 * i);
+    }
+    broker.scanBytes = 50_000; // Three fetches.
+
+    assertThat(List.of(poll(), poll(), poll()))
+        .extracting(LagPollResult::unknownPartitions)
+        .containsExactly(12, 6, 0);
+    broker.fetchedBytes = 0;
+    List<TopicLag> lags = poll().lags();
+
+    assertThat(broker.fetchedBytes).isZero();
+    assertThat(lags).hasSize(18).allMatch(lag -> lag.waitingMs() == 4_000 + lag.offsets());
+    assertThat(source.requestedIndexes).isEmpty();
+  }
+
+  @Test
+  void partitionThatWasNotFetched_makesTheTimeLagUnknownInsteadOf0() {
+    commit("g", 0, 1_000);
+    commit("g", 1, 400);
+    broker.scanBytes = 0;
+
+    assertThat(poll().lags().get(0).stalenessMs()).isEmpty();
+  }
+}
