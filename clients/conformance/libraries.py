@@ -5,6 +5,7 @@ import hashlib
 import os
 import re
 import secrets
+import shlex
 import shutil
 import subprocess
 from collections.abc import Iterator
@@ -16,16 +17,28 @@ LOG_MANAGER = "-Djava.util.logging.manager=org.jboss.logmanager.LogManager"
 JAVA = [f"{os.environ['JAVA_HOME']}/bin/java" if "JAVA_HOME" in os.environ else "java", "-XX:TieredStopAtLevel=1"]
 TOKEN = secrets.token_hex(24)
 
+# Pins the lower bounds in pyproject.toml. Those releases have no wheels for Python 3.12 and later.
+OLDEST_PYTHON = [
+    f"{name}=={version}; python_version < '3.12'"
+    for name, version in re.findall(r'"(\w+)>=([\d.]+)"', (ROOT / "clients/python/pyproject.toml").read_text())
+]
+
+
+def pip_install(venv: str, requirements: list[str]) -> str:
+    pip = f'{venv}/bin/pip install -q --no-compile "$LIBRARY" -r requirements.txt {shlex.join(requirements)}'
+    return f"python3 -m venv {venv} && {pip}"
+
+
 INSTALL = {
-    "python": 'python3 -m venv venv && venv/bin/pip install -q --no-compile "$LIBRARY" -r requirements.txt',
+    "python": f"{pip_install('newest', [])} && {pip_install('oldest', OLDEST_PYTHON)}",
     "go": 'go mod edit -replace "whence=$LIBRARY/whence" && go build && go vet',
     "java": 'mvn -q -B -DskipTests -f "$LIBRARY" install && mvn -q -B compile'
     " org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy-dependencies",
 }
 RUN = {
-    "python": ["venv/bin/python", "seek.py"],
-    "go": ["./seek"],
-    "java": [*JAVA, "-cp", "target/classes:target/dependency/*", "Seek"],
+    "python": [["newest/bin/python", "seek.py"], ["oldest/bin/python", "seek.py"]],
+    "go": [["./seek"]],
+    "java": [[*JAVA, "-cp", "target/classes:target/dependency/*", "Seek"]],
 }
 LANGUAGES = set(INSTALL)
 
@@ -70,10 +83,13 @@ def server_options(directory: Path, bootstrap: str) -> list[str]:
 
 
 def check(language: str, port: int, bootstrap: str) -> list[list[str]]:
-    """Returns the problems of each case."""
+    """Returns the problems of each case, in each installation of the library."""
+    return [problems for program in RUN[language] for problems in check_program(language, program, port, bootstrap)]
 
+
+def check_program(language: str, program: list[str], port: int, bootstrap: str) -> list[list[str]]:
     def case(topic: str, time: str, token: str, expected: str) -> list[str]:
-        command = [*RUN[language], f"localhost:{port}", bootstrap, topic, f"2024-03-09T{time}+00:00"]
+        command = [*program, f"localhost:{port}", bootstrap, topic, f"2024-03-09T{time}+00:00"]
         environment = dict(os.environ, WHENCE_TOKEN=token, PYTHONUNBUFFERED="1")
         output = ""
         with subprocess.Popen(
