@@ -1,6 +1,7 @@
 package io.whence.k8s;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Service;
@@ -8,6 +9,8 @@ import io.whence.server.ServerProcess;
 import io.whence.testkit.CertificateAuthority;
 import io.whence.testkit.Command;
 import io.whence.testkit.FreePorts;
+import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.KafkaTopics;
 import io.whence.testkit.Kustomize;
 import io.whence.testkit.Tags;
 import io.whence.testkit.TextCalls;
@@ -22,6 +25,8 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,6 +44,13 @@ class RecipesIT {
   private static final String POLICY =
       TextCalls.tokens("oncall")
           + "grants: {principals: token:oncall, permissions: reset, sources: '*', topics: '*', groups: '*'}\n";
+  private static final String ON_CALL = "-HAuthorization: Bearer secret-oncall";
+  private static final String HOST_NETWORK_PATCH =
+      """
+      patches:
+        - target: {kind: StatefulSet}
+          patch: '[{"op": "add", "path": "/spec/template/spec/hostNetwork", "value": true}]'
+      """;
   private static final Pattern RECIPE =
       Pattern.compile("(?s)(?:```yaml|kustomization.yaml <<'END')\n(.*?)(?:```|END)\n");
 
@@ -73,7 +85,9 @@ class RecipesIT {
     while (literal.find()) {
       literals.put(literal.group(1), literal.group(2));
     }
-    assertThat(literals).hasSizeGreaterThan(1);
+    assertThat(literals)
+        .hasSizeGreaterThan(1)
+        .containsEntry("WHENCE_KAFKA_PROD_START", "on-demand");
     assertThat(rendered.settings()).containsAllEntriesOf(literals);
     assertThat(rendered.container().getImage()).isEqualTo("registry.example.com/whence:0.1.0");
     assertThat(Deployment.KAFKA.problems(yaml)).isEmpty();
@@ -102,7 +116,24 @@ class RecipesIT {
   }
 
   @Test
-  void guide_startsAServerWhoseConsoleNeedsTlsAndAToken() throws Exception {
+  void apiServer_acceptsEveryOverlayAndRecipe_andRejectsAPrivilegedPod() throws IOException {
+    List<String> command = new ArrayList<>(List.of("k8s/validate"));
+    try (Stream<Path> overlays = Files.list(Path.of("k8s/overlays"))) {
+      overlays.forEach(overlay -> command.add(overlay.toString()));
+    }
+    command.add(overlay("readme", recipes(README).get(0)).toString());
+    command.add(overlay("security", BASE + recipes(SECURITY).get(0)).toString());
+    command.add(overlay("guide", recipes(GUIDE).get(0)).toString());
+    // The script stops at the first rejection, so reaching this overlay proves the others valid.
+    Path privileged = overlay("privileged", BASE + HOST_NETWORK_PATCH);
+    command.add(privileged.toString());
+
+    assertThatThrownBy(() -> Command.run(command, Path.of("."), Duration.ofMinutes(15)))
+        .hasMessageContainingAll("== " + privileged, "would violate PodSecurity");
+  }
+
+  @Test
+  void guide_startsAServerWhoseConsoleResetsAGroupWithTlsAndAToken() throws Exception {
     Rendered rendered = Rendered.parse(render(recipes(GUIDE).get(0)));
     assertThat(rendered.named(Service.class, "whence-console")).isPresent();
     CertificateAuthority ca = CertificateAuthority.create(directory, "ca");
@@ -110,37 +141,61 @@ class RecipesIT {
     Files.copy(issued.certificate(), mount(rendered, "tls").resolve("tls.crt"));
     Files.copy(issued.key(), mount(rendered, "tls").resolve("tls.key"));
     Files.writeString(mount(rendered, "policy").resolve("policy.yaml"), policy(rendered));
+    Files.createFile(mount(rendered, "kafka-client").resolve("client.properties"));
     int port = FreePorts.next();
 
-    try (ServerProcess server =
-        ServerProcess.start(directory.resolve("data"), localSettings(rendered, port))) {
-      String console = "https://localhost:" + port;
-      String topics = console + "/whence.v1.LogService/ListTopics";
-      assertThat(status(ca, console, "-HHost: whence.example.com")).isEqualTo("200");
-      assertThat(status(ca, console, "-HHost: other.example.com")).isEqualTo("403");
-      assertThat(status(ca, topics, "-d{}")).isEqualTo("401");
-      assertThat(status(ca, topics, "-d{}", "-HAuthorization: Bearer secret-oncall"))
-          .isEqualTo("200");
-      String large = "-HAuthorization: Bearer " + "x".repeat(24_000);
-      for (String version : List.of("--http1.1", "--http2")) {
-        assertThat(status(ca, topics, "-d{}", large, version))
-            .as("a large token reaches authentication with %s", version)
-            .isEqualTo("401");
+    try (KafkaBroker broker = KafkaBroker.start(Map.of());
+        Admin admin = broker.admin()) {
+      KafkaTopics.create(admin, "orders", 1);
+      try (ServerProcess server =
+          ServerProcess.start(environment(rendered, broker, port), directory.resolve("data"))) {
+        assertAccessControl(ca, "https://localhost:" + port);
+        assertThat(server.get("/").statusCode()).as("the plaintext port").isEqualTo(404);
+        resetBilling(ca, "https://localhost:" + port + "/whence.v1.GroupOffsetsService/");
       }
-      assertThat(server.get("/").statusCode()).as("the plaintext port").isEqualTo(404);
+      assertThat(admin.listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata().get())
+          .containsOnlyKeys(new TopicPartition("orders", 0));
     }
   }
 
-  /** Keeps the server on loopback, with the embedded source in place of the Kafka cluster. */
-  private String[] localSettings(Rendered rendered, int httpsPort) {
-    Map<String, String> settings = ServerSettings.byKey(rendered.settings());
-    settings.keySet().removeIf(key -> key.matches("whence\\.(kafka|cluster|embedded)\\..*"));
-    settings.put("whence.http.tls-port", String.valueOf(httpsPort));
-    return settings.entrySet().stream()
-        .map(setting -> setting.getKey() + "=" + setting.getValue())
-        .map(
-            setting -> setting.replace("0.0.0.0", "127.0.0.1").replace("=/", "=" + directory + "/"))
-        .toArray(String[]::new);
+  private void assertAccessControl(CertificateAuthority ca, String console) {
+    String topics = console + "/whence.v1.LogService/ListTopics";
+    assertThat(status(ca, console, "-HHost: whence.example.com")).isEqualTo("200");
+    assertThat(status(ca, console, "-HHost: other.example.com")).isEqualTo("403");
+    assertThat(status(ca, topics, "-d{}")).isEqualTo("401");
+    assertThat(status(ca, topics, "-d{}", ON_CALL)).isEqualTo("200");
+    String large = "-HAuthorization: Bearer " + "x".repeat(24_000);
+    for (String version : List.of("--http1.1", "--http2")) {
+      assertThat(status(ca, topics, "-d{}", large, version))
+          .as("a large token reaches authentication with %s", version)
+          .isEqualTo("401");
+    }
+  }
+
+  private void resetBilling(CertificateAuthority ca, String service) {
+    String request =
+        """
+        -d{"group": "billing", "topics": [{"topic": "orders"}], "target": {"latest": {}}}""";
+    String plan = curl(ca, service + "PlanReset", ON_CALL, request);
+    Matcher planId = Pattern.compile("\"planId\": ?\"[^\"]+\"").matcher(plan);
+    assertThat(planId.find()).as(plan).isTrue();
+    assertThat(status(ca, service + "ApplyReset", ON_CALL, "-d{" + planId.group() + "}"))
+        .isEqualTo("200");
+  }
+
+  /** Returns the pod's environment, with loopback addresses and paths below the test directory. */
+  private Map<String, String> environment(Rendered rendered, KafkaBroker broker, int httpsPort) {
+    Map<String, String> environment = rendered.settings();
+    environment.replaceAll(
+        (name, value) ->
+            value.startsWith("/") ? directory + value : value.replace("0.0.0.0", "127.0.0.1"));
+    environment.put("WHENCE_KAFKA_PROD_BOOTSTRAP", broker.bootstrapServers());
+    environment.put("WHENCE_HTTP_TLS_PORT", String.valueOf(httpsPort));
+    // Kubernetes derives these from the pod. The zone is empty if the node has no such label.
+    environment.put("WHENCE_CLUSTER_NODE_ID", "whence-0");
+    environment.put("WHENCE_CLUSTER_ADVERTISE", "127.0.0.1:" + FreePorts.next());
+    environment.put("WHENCE_CLUSTER_ZONE", "");
+    return environment;
   }
 
   private Path mount(Rendered rendered, String volume) throws IOException {
@@ -154,9 +209,14 @@ class RecipesIT {
   }
 
   private String status(CertificateAuthority ca, String... arguments) {
+    List<String> all = new ArrayList<>(List.of("-o/dev/null", "-w%{http_code}"));
+    all.addAll(List.of(arguments));
+    return curl(ca, all.toArray(String[]::new));
+  }
+
+  private String curl(CertificateAuthority ca, String... arguments) {
     List<String> command = new ArrayList<>(List.of("curl", "-sS", "--noproxy", "*"));
-    command.addAll(List.of("--cacert", ca.file().toString(), "-o/dev/null", "-w%{http_code}"));
-    command.add("-HContent-Type: application/json");
+    command.addAll(List.of("--cacert", ca.file().toString(), "-HContent-Type: application/json"));
     command.addAll(List.of(arguments));
     return Command.run(command, directory, Duration.ofMinutes(1)).strip();
   }
@@ -170,10 +230,14 @@ class RecipesIT {
   }
 
   private String render(String kustomization) throws IOException {
-    Path overlay = Files.createDirectories(directory.resolve("my-overlay"));
+    return Kustomize.render(overlay("my-overlay", kustomization));
+  }
+
+  private Path overlay(String name, String kustomization) throws IOException {
+    Path overlay = Files.createDirectories(directory.resolve(name));
     Files.writeString(overlay.resolve("policy.yaml"), POLICY);
     Files.writeString(overlay.resolve("kustomization.yaml"), kustomization);
-    return Kustomize.render(overlay);
+    return overlay;
   }
 
   private static List<String> recipes(String page) throws IOException {

@@ -30,7 +30,7 @@ final class ServerSettings {
   private ServerSettings() {}
 
   /** Returns the settings by key, and rejects a variable that matches none. */
-  static Map<String, String> byKey(Map<String, String> variables) {
+  private static Map<String, String> byKey(Map<String, String> variables) {
     Map<String, String> settings = new HashMap<>();
     variables.forEach((name, value) -> settings.put(key(name), value));
     return settings;

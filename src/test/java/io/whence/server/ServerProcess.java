@@ -132,7 +132,8 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /** Starts a server with additional environment variables and waits until it is ready. */
-  static ServerProcess start(Map<String, String> environment, Path data, String... settings) {
+  public static ServerProcess start(
+      Map<String, String> environment, Path data, String... settings) {
     return awaitLog(" ready: ", launch(JAR, List.of(), environment, data, settings));
   }
 
