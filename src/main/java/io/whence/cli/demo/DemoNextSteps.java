@@ -41,10 +41,10 @@ record DemoNextSteps(OutputOptions output, String topic, LocalDateTime from) {
   /** Prints commands that need no running server. */
   void printStopped() {
     output.line("Stopped the demo server and deleted its data. Next steps:", Ink.BOLD);
-    suggest("demo --keep                   run the demo and keep its server running");
-    suggest("serve --kafka prod=HOST:PORT  follow a Kafka cluster");
-    suggest("serve --archive old=DIR       open a Kafka log directory read-only");
-    suggest("--help                        list all commands");
+    suggest("demo --keep                          run the demo and keep its server running");
+    suggest("topics --bootstrap-server HOST:PORT  query a Kafka cluster without a server");
+    suggest("serve --archive old=DIR              open a Kafka log directory read-only");
+    suggest("--help                               list all commands");
   }
 
   private void suggest(String arguments) {
