@@ -94,13 +94,13 @@ final class OffsetTimeCommand implements Callable<Integer> {
         .build();
   }
 
-  private static TextTable table(OffsetQueryResult result, TimeDisplay times, Tally tally) {
+  private TextTable table(OffsetQueryResult result, TimeDisplay times, Tally tally) {
     TextTable table =
         new TextTable(
             TextTable.right("requested"),
             TextTable.left("outcome"),
             TextTable.right("offset"),
-            TextTable.left("record time (" + times.zoneName() + ")"),
+            TextTable.left(output.clock() + " (" + times.zoneName() + ")"),
             TextTable.left("notes"));
     if (result.hasError()) {
       tally.failed(result.getTopic(), result.getPartition(), result.getError());

@@ -68,7 +68,7 @@ record ResolveTable(OutputOptions output, TimeDisplay times) {
             TextTable.right("partition"),
             TextTable.left("outcome"),
             TextTable.right("offset"),
-            TextTable.left("record time (" + times.zoneName() + ")"),
+            TextTable.left(output.clock() + " (" + times.zoneName() + ")"),
             TextTable.right("distance"),
             TextTable.right("log start"),
             TextTable.right("log end"),

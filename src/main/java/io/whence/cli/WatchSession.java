@@ -138,7 +138,9 @@ final class WatchSession {
     if (!answer.getRecord().hasTimestampMs()) {
       return "";
     }
-    return ", record time "
+    return ", "
+        + output.clock()
+        + " "
         + times.text(answer.getRecord().getTimestampMs())
         + " ("
         + TimeDisplay.distance(answer.getDistanceMs())

@@ -115,7 +115,7 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
             TextTable.right("skipped"),
             TextTable.right("replayed"),
             TextTable.right("distance"),
-            TextTable.left("record time (" + times.zoneName() + ")"),
+            TextTable.left(output.clock() + " (" + times.zoneName() + ")"),
             TextTable.left("reason"));
     List<PlannedReset> all = plan.getPartitionsList();
     for (PlannedReset reset : all) {

@@ -59,6 +59,7 @@ public final class ClockNotes {
         .findFirst()
         .ifPresentOrElse(
             output -> {
+              output.useEventTime();
               if (!output.json()) {
                 output.echo(note);
               }

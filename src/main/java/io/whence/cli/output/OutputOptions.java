@@ -20,6 +20,7 @@ import picocli.CommandLine.Spec;
  */
 public final class OutputOptions {
   private Format format = Format.table;
+  private volatile boolean eventTime;
 
   @Option(
       names = "--no-color",
@@ -77,6 +78,15 @@ public final class OutputOptions {
     return columns.matches("[1-9]\\d{0,4}")
         ? Math.max(40, Integer.parseInt(columns))
         : Integer.MAX_VALUE;
+  }
+
+  void useEventTime() {
+    eventTime = true;
+  }
+
+  /** Returns the name of the clock that the responses so far have used, for column headings. */
+  public String clock() {
+    return eventTime ? "event time" : "record time";
   }
 
   /** Returns whether to print one JSON document. */

@@ -1,0 +1,457 @@
+package io.whence.multinode;
+
+import static io.whence.multinode.EventTimeQueries.at;
+import static io.whence.multinode.EventTopic.PARTITIONS;
+import static io.whence.multinode.EventTopic.SPAN_MS;
+import static io.whence.multinode.EventTopic.START_MS;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.decode.FakeRegistry;
+import io.whence.model.IsolationLevel;
+import io.whence.testkit.BruteForce;
+import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.KafkaCoordinators;
+import io.whence.testkit.OracleRecord;
+import io.whence.testkit.Seeds;
+import io.whence.testkit.Tags;
+import io.whence.v1.CommitOffsetRequest;
+import io.whence.v1.DescribeTopicRequest;
+import io.whence.v1.ErrorReason;
+import io.whence.v1.ExportRecordsRequest;
+import io.whence.v1.ExportServiceGrpc;
+import io.whence.v1.PartitionError;
+import io.whence.v1.PlanResetRequest;
+import io.whence.v1.ReadRecord;
+import io.whence.v1.ResolveWindowRequest;
+import io.whence.v1.WatchTimestampRequest;
+import io.whence.v1.WindowAnswer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TransactionListing;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Two nodes serve one broker as "kafka" by record time and as "events" by event time. Each
+ * partition has one replica, so every whole-topic request involves the peer.
+ */
+@Tag(Tags.SLOW)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class EventTimeIT {
+  private static final String EVENTS = "events";
+  private static final String JSON_SPEC = "value:/source/ts";
+  private static final String AVRO_SPEC = "value:/at";
+  private static final int ROUNDS = 6;
+
+  @TempDir private static Path directory;
+  private static Random random;
+  private static KafkaBroker broker;
+  private static Admin admin;
+  private static FakeRegistry registry;
+  private static Nodes nodes;
+  private static EventTopic json;
+  private static EventTopic avro;
+  private static long startedMs;
+
+  @BeforeAll
+  static void start() throws Exception {
+    random = Seeds.random(EventTimeIT.class);
+    startedMs = System.currentTimeMillis();
+    broker = KafkaBroker.start(Map.of("log.cleaner.backoff.ms", "100"));
+    admin = broker.admin();
+    registry = new FakeRegistry();
+    json = new EventTopic(broker, random, "json", Map.of());
+    avro =
+        new EventTopic(
+            broker,
+            random,
+            "db.avro",
+            Map.of(
+                "cleanup.policy", "compact",
+                "segment.ms", "100",
+                "min.cleanable.dirty.ratio", "0.01"));
+    useSchema(9_001);
+    KafkaCoordinators.await(admin);
+    for (EventTopic topic : List.of(json, avro)) {
+      topic.write(2_000);
+      Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+      for (int p = 0; p < PARTITIONS; p++) {
+        offsets.put(new TopicPartition(topic.name, p), new OffsetAndMetadata(random.nextInt(250)));
+      }
+      admin.alterConsumerGroupOffsets(topic.name, offsets).all().get();
+    }
+    configure(JSON_SPEC);
+    nodes =
+        new Nodes(
+            List.of(),
+            "quarkus.config.locations=" + directory.resolve("events.properties"),
+            "whence.cluster.replication-factor=1",
+            "whence.preload.warm-up=0",
+            "whence.kafka.kafka.lag-interval=1s");
+    nodes.start(2, broker.bootstrapServers());
+  }
+
+  private static void useSchema(int id) {
+    registry.registerAvro(id, EventTopic.SCHEMA);
+    avro.schemaId = id;
+  }
+
+  private static void configure(String spec) throws IOException {
+    Files.write(
+        directory.resolve("events.properties"),
+        Stream.of(
+                "bootstrap=" + broker.bootstrapServers(),
+                "event-time=" + spec,
+                "event-time-topics.db.avro=" + AVRO_SPEC,
+                "schema-registry.url=" + registry.url(),
+                "compaction-check=1s",
+                "lag-interval=1s",
+                "request-timeout=20s")
+            .map(setting -> "whence.kafka.events." + setting)
+            .toList());
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    try (KafkaBroker b = broker;
+        Admin a = admin;
+        FakeRegistry r = registry) {
+      if (nodes != null) {
+        nodes.close();
+      }
+    }
+  }
+
+  @Test
+  @Order(1)
+  void disorderAndTransactions_matchBruteForceOnBothClocks() {
+    try (var producer = json.producer(Map.of("transactional.id", "writer"))) {
+      producer.initTransactions();
+      for (int i = 0; i < 6; i++) {
+        producer.beginTransaction();
+        json.write(producer, 80);
+        json.write(40);
+        if (i % 2 == 0) {
+          producer.abortTransaction();
+        } else {
+          producer.commitTransaction();
+        }
+      }
+      awaitNoOpenTransaction();
+      awaitIndexed(json);
+      assertEventTime(json, JSON_SPEC, 0);
+      assertExact("kafka", json, "", json::byRecordTime, startedMs, System.currentTimeMillis());
+
+      producer.beginTransaction();
+      json.write(producer, 80);
+      json.write(40);
+      assertEventTime(json, JSON_SPEC, 0);
+      producer.commitTransaction();
+      awaitNoOpenTransaction();
+    }
+  }
+
+  private static void awaitNoOpenTransaction() {
+    Nodes.await("the markers are written")
+        .ignoreExceptions()
+        .until(
+            () ->
+                IntStream.range(0, PARTITIONS)
+                    .mapToObj(json::stored)
+                    .flatMap(List::stream)
+                    .noneMatch(record -> record.kind() == OracleRecord.Kind.OPEN_TXN));
+  }
+
+  @Test
+  @Order(2)
+  void recordsWithoutAUsableTime_areCountedAndNoValueIsStored() throws IOException {
+    awaitIndexed(json);
+    var request = DescribeTopicRequest.newBuilder().setSource(EVENTS).setTopic(json.name).build();
+    var response = nodes.get(0).logs().describeTopic(request);
+
+    assertThat(response.getTopic().getEventTime()).isEqualTo(JSON_SPEC);
+    for (int p = 0; p < PARTITIONS; p++) {
+      assertThat(response.getPartitions(p).getTimestamps().getWithoutTimestampCount())
+          .isPositive()
+          .isEqualTo(
+              json.byEventTime(p, 0).visible(IsolationLevel.READ_UNCOMMITTED).stream()
+                  .filter(record -> !record.isTimed())
+                  .count());
+    }
+    assertThat(segments(json.name))
+        .isNotEmpty()
+        .allSatisfy(file -> assertThat(file).content(ISO_8859_1).doesNotContain("confidential"));
+  }
+
+  @Test
+  @Order(3)
+  void export_selectsByEventTimeAndReturnsBothClocks() {
+    long fromMs = START_MS + SPAN_MS / 3;
+    long toMs = fromMs + SPAN_MS / 3;
+    BruteForce log = json.byEventTime(0, 0);
+    var request =
+        ExportRecordsRequest.newBuilder().setSource(EVENTS).setFromMs(fromMs).setToMs(toMs);
+    long end = log.bounds(IsolationLevel.READ_UNCOMMITTED).endOffset();
+    request.addRangesBuilder().setTopic(json.name).setEndOffset(end);
+    List<ReadRecord> exported = new ArrayList<>();
+    ExportServiceGrpc.newBlockingStub(nodes.get(0).resolver().getChannel())
+        .withDeadlineAfter(1, TimeUnit.MINUTES)
+        .exportRecords(request.build())
+        .forEachRemaining(r -> r.getChunksList().forEach(c -> exported.addAll(c.getRecordsList())));
+
+    assertThat(exported.stream().map(r -> List.of(r.getInfo().getOffset(), r.getEventTimeMs())))
+        .isNotEmpty()
+        .isEqualTo(
+            log.visible(IsolationLevel.READ_UNCOMMITTED).stream()
+                .filter(record -> record.timestampMs() >= fromMs && record.timestampMs() < toMs)
+                .map(record -> List.of(record.offset(), record.timestampMs()))
+                .toList());
+    assertThat(exported).allMatch(record -> record.getInfo().getTimestampMs() >= startedMs);
+  }
+
+  @Test
+  @Order(4)
+  void watch_reportsTheFirstRecordByEventTime() {
+    long ms = START_MS + SPAN_MS * 3 / 4;
+    var request = WatchTimestampRequest.newBuilder().setSource(EVENTS);
+    request.addQueriesBuilder().setTopic(json.name).setTime(at(ms));
+    var events = nodes.get(1).resolver().watchTimestamp(request.build());
+
+    assertThat(events.next().getStarted().getEventTimesMap()).containsEntry(json.name, JSON_SPEC);
+    Map<Integer, Long> offsets = new HashMap<>();
+    events.forEachRemaining(
+        event -> {
+          if (event.hasPartition()) {
+            var answer = event.getPartition().getAnswer();
+            offsets.put(answer.getPartition(), answer.getOffset());
+          }
+        });
+    for (int p = 0; p < PARTITIONS; p++) {
+      var position = new io.whence.model.Position.AtOrAfter(ms);
+      assertThat(offsets)
+          .containsEntry(
+              p,
+              json.byEventTime(p, 0).resolve(position, IsolationLevel.READ_UNCOMMITTED).offset());
+    }
+  }
+
+  @Test
+  @Order(5)
+  void guardedCommitsThroughBothSources_shareATransactionalIdAndLoseNoUpdate() throws Exception {
+    var other = CompletableFuture.supplyAsync(() -> advance(nodes.get(0), "kafka"));
+    List<Long> won = new ArrayList<>(advance(nodes.get(1), EVENTS));
+    won.addAll(other.get());
+
+    assertThat(won).isNotEmpty().doesNotHaveDuplicates();
+    assertThat(admin.listTransactions().all().get())
+        .map(TransactionListing::transactionalId)
+        .filteredOn(id -> id.endsWith("counter"))
+        .containsExactly("whence-kafka-counter");
+  }
+
+  /** Tries to commit each offset on top of its predecessor, and returns those that succeeded. */
+  private static List<Long> advance(Node node, String source) {
+    List<Long> won = new ArrayList<>();
+    for (long offset = 1; offset <= 15; offset++) {
+      var request = CommitOffsetRequest.newBuilder().setSource(source);
+      var entry = request.addEntriesBuilder().setGroup("counter").setTopic(json.name);
+      entry.setNextOffset(offset);
+      if (offset == 1) {
+        entry.setExpectNoOffset(true);
+      } else {
+        entry.setExpectedOffset(offset - 1);
+      }
+      if (!node.groups().commitOffset(request.build()).getResults(0).hasError()) {
+        won.add(offset);
+      }
+    }
+    return won;
+  }
+
+  @Test
+  @Order(6)
+  void lagMetrics_giveEachMeaningOneSource() {
+    Nodes.await("both sources export lag")
+        .untilAsserted(
+            () ->
+                assertThat(
+                        nodes.all().stream()
+                            .flatMap(node -> node.process().get("/q/metrics").body().lines())
+                            .filter(line -> line.contains("group=\"json\""))
+                            .map(line -> line.replaceFirst("\\{.*source=\"(\\w+)\".*", " $1")))
+                    .contains("whence_group_lag_seconds kafka", "whence_group_lag_offsets kafka")
+                    .filteredOn(series -> series.endsWith(EVENTS))
+                    .containsExactly("whence_group_lag_event_seconds events"));
+  }
+
+  @Test
+  @Order(7)
+  void translationBetweenClocks_isRejected() {
+    var request = PlanResetRequest.newBuilder().setSource(EVENTS).setGroup("moved");
+    request.getTargetBuilder().getSourceGroupBuilder().setSource("kafka").setGroup(json.name);
+
+    assertThat(nodes.get(0).groups().planReset(request.build()).getPartitionsList())
+        .hasSize(PARTITIONS)
+        .allMatch(reset -> reset.getError().getMessage().contains("the same clock"));
+  }
+
+  @Test
+  @Order(8)
+  void compactedAvro_matchesBruteForce() {
+    awaitIndexed(avro);
+    long indexedEnd = avro.byRecordTime(0).bounds(IsolationLevel.READ_UNCOMMITTED).endOffset();
+    avro.write(1_000);
+    awaitIndexed(avro);
+    Nodes.await("the cleaner has removed indexed records")
+        .ignoreExceptions()
+        .until(
+            () -> {
+              avro.write(80);
+              return avro.stored(0).stream().filter(r -> r.offset() < indexedEnd).count() < 20;
+            });
+    awaitCompactedEventTime();
+  }
+
+  @Test
+  @Order(9)
+  void registryOutageAndKill_pauseIndexingWithoutLosingATime() {
+    registry.failure = 503;
+    useSchema(9_002);
+    avro.write(400);
+    json.write(400);
+    Nodes.await("the Avro topic is paused")
+        .until(() -> errors(nodes.get(0), avro).stream().allMatch(EventTimeIT::isRegistryFailure));
+    assertEventTime(json, JSON_SPEC, 0);
+
+    nodes.get(0).process().kill();
+    nodes.get(0).restart();
+    Nodes.await("the restarted node explains why it has no result")
+        .ignoreExceptions()
+        .untilAsserted(
+            () ->
+                assertThat(errors(nodes.get(0), avro))
+                    .allMatch(error -> error.getReason() != ErrorReason.ERROR_REASON_UNSPECIFIED)
+                    .anyMatch(error -> error.getMessage().contains("cannot search by event time")));
+
+    registry.failure = 0;
+    awaitIndexed(json);
+    awaitCompactedEventTime();
+    assertEventTime(json, JSON_SPEC, 0);
+  }
+
+  private static boolean isRegistryFailure(PartitionError error) {
+    return error.getReason() != ErrorReason.ERROR_REASON_UNSPECIFIED
+        && error.getMessage().contains("Schema Registry");
+  }
+
+  @Test
+  @Order(10)
+  void changedSetting_isRejectedByTheOtherNodeAndRebuildsOnlyItsTopics() throws IOException {
+    List<Path> marks = new ArrayList<>();
+    for (Path segment : List.of(segments(json.name).get(0), segments(avro.name).get(0))) {
+      marks.add(Files.createFile(segment.resolveSibling("mark")));
+    }
+    configure("header:at");
+    Node second = nodes.get(1);
+    second.process().kill();
+    second.restart();
+    Nodes.await("the conflict is reported")
+        .untilAsserted(
+            () -> assertThat(second.process().log()).contains("settings conflict", "header:at"));
+
+    nodes.all().forEach(node -> node.process().kill());
+    nodes.all().forEach(Node::restart);
+    awaitIndexed(json);
+    assertEventTime(json, "header:at", EventTopic.HEADER_SHIFT_MS);
+    assertThat(marks.get(0)).doesNotExist();
+    assertThat(marks.get(1)).exists();
+  }
+
+  /** Returns the event-time segment files of a topic on both nodes. */
+  private static List<Path> segments(String topic) throws IOException {
+    List<Path> found = new ArrayList<>();
+    for (Node node : nodes.all()) {
+      try (Stream<Path> files = Files.walk(node.replicaDirectory().getParent())) {
+        files
+            .filter(file -> file.toString().matches(".*/event-time/.*/" + topic + "-\\d/\\d+.log"))
+            .forEach(found::add);
+      }
+    }
+    return found;
+  }
+
+  private static List<PartitionError> errors(Node node, EventTopic topic) {
+    var request = ResolveWindowRequest.newBuilder().setSource(EVENTS);
+    request.addQueriesBuilder().setTopic(topic.name).setFrom(at(START_MS)).setTo(at(startedMs));
+    return node.resolver().resolveWindow(request.build()).getResults(0).getAnswersList().stream()
+        .map(WindowAnswer::getError)
+        .toList();
+  }
+
+  private static void awaitIndexed(EventTopic topic) {
+    for (Node node : nodes.all()) {
+      Nodes.await(node + " serves " + topic.name)
+          .ignoreExceptions()
+          .untilAsserted(
+              () ->
+                  assertThat(errors(node, topic))
+                      .hasSize(PARTITIONS)
+                      .containsOnly(PartitionError.getDefaultInstance()));
+    }
+  }
+
+  /** The cleaner and the compaction checks are still running, so the two converge. */
+  private static void awaitCompactedEventTime() {
+    Nodes.await("the index equals the compacted log")
+        .ignoreExceptions()
+        .untilAsserted(() -> assertEventTime(avro, AVRO_SPEC, 0));
+  }
+
+  private static void assertEventTime(EventTopic topic, String spec, long shiftMs) {
+    long marginMs = SPAN_MS / 20;
+    assertExact(
+        EVENTS,
+        topic,
+        spec,
+        p -> topic.byEventTime(p, shiftMs),
+        START_MS + shiftMs - marginMs,
+        START_MS + shiftMs + SPAN_MS + marginMs);
+  }
+
+  private static void assertExact(
+      String source,
+      EventTopic topic,
+      String spec,
+      IntFunction<BruteForce> oracle,
+      long fromMs,
+      long toMs) {
+    List<BruteForce> logs = IntStream.range(0, PARTITIONS).mapToObj(oracle).toList();
+    for (int round = 0; round < ROUNDS; round++) {
+      for (IsolationLevel isolation : IsolationLevel.values()) {
+        new EventTimeQueries(nodes.get(round), source, topic.name, spec, logs, isolation)
+            .assertAll(random, fromMs, toMs);
+      }
+    }
+  }
+}

@@ -1,0 +1,148 @@
+package io.whence.multinode;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
+import io.whence.testkit.BruteForce;
+import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.KafkaProducers;
+import io.whence.testkit.KafkaRecords;
+import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.OracleRecord;
+import io.whence.testkit.OracleRecord.Kind;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.avro.io.BinaryData;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/**
+ * A LogAppendTime topic whose records carry event times with hours of disorder. Its oracle combines
+ * the broker's files with the times that were sent, so it shares no code with the extractor.
+ */
+final class EventTopic {
+  static final int PARTITIONS = 8;
+  static final long START_MS = 1_709_949_600_000L;
+  static final long SPAN_MS = Duration.ofHours(12).toMillis();
+
+  /** The header {@code at} is this much later than the time in the value. */
+  static final long HEADER_SHIFT_MS = Duration.ofHours(1).toMillis();
+
+  static final String SCHEMA =
+      """
+      {"type": "record", "name": "Event", "fields": [
+        {"name": "at", "type": {"type": "long", "logicalType": "timestamp-micros"}}]}
+      """;
+
+  final String name;
+
+  /** 0 writes JSON, and another value Avro with that schema ID. */
+  int schemaId;
+
+  private final KafkaBroker broker;
+  private final Random random;
+  private final Map<List<Long>, Long> sentMs = new ConcurrentHashMap<>();
+
+  EventTopic(KafkaBroker broker, Random random, String name, Map<String, String> settings) {
+    this.broker = broker;
+    this.random = random;
+    this.name = name;
+    Map<String, String> all = new HashMap<>(settings);
+    all.put("message.timestamp.type", "LogAppendTime");
+    try (Admin admin = broker.admin()) {
+      KafkaTopics.create(admin, new NewTopic(name, PARTITIONS, (short) 1).configs(all));
+    }
+  }
+
+  KafkaProducer<byte[], byte[]> producer(Map<String, Object> settings) {
+    Map<String, Object> all = new HashMap<>(settings);
+    all.put("bootstrap.servers", broker.bootstrapServers());
+    return KafkaProducers.create(all, new ByteArraySerializer(), new ByteArraySerializer());
+  }
+
+  void write(int count) {
+    try (var producer = producer(Map.of("compression.type", "lz4"))) {
+      write(producer, count);
+    }
+  }
+
+  /** Writes to all partitions in turn. One record in ten has no usable time. */
+  void write(KafkaProducer<byte[], byte[]> producer, int count) {
+    for (int i = 0; i < count; i++) {
+      long ms = random.nextInt(10) == 0 ? -1 : START_MS + random.nextLong(SPAN_MS);
+      byte[] key = Ints.toByteArray(random.nextInt(40));
+      var record = new ProducerRecord<>(name, i % PARTITIONS, key, value(ms));
+      if (ms >= 0) {
+        record.headers().add("at", Longs.toByteArray(ms + HEADER_SHIFT_MS));
+      }
+      producer.send(
+          record, (sent, failure) -> sentMs.put(key(sent.partition(), sent.offset()), ms));
+    }
+    producer.flush();
+  }
+
+  private static List<Long> key(int partition, long offset) {
+    return List.of((long) partition, offset);
+  }
+
+  private byte[] value(long ms) {
+    if (ms < 0) {
+      return List.of("{}", "{\"source\":{\"ts\":17}}", "<xml/>")
+          .get(random.nextInt(3))
+          .getBytes(UTF_8);
+    } else if (schemaId == 0) {
+      return "{\"card\":\"confidential\",\"source\":{\"ts\":%s}}".formatted(ms).getBytes(UTF_8);
+    }
+    byte[] micros = new byte[10];
+    int length = BinaryData.encodeLong(ms * 1_000 + random.nextInt(1_000), micros, 0);
+    return Bytes.concat(new byte[1], Ints.toByteArray(schemaId), Arrays.copyOf(micros, length));
+  }
+
+  /** Returns the broker's records with their record timestamps. */
+  List<OracleRecord> stored(int partition) {
+    return KafkaRecords.read(broker.logDir().resolve(name + "-" + partition));
+  }
+
+  BruteForce byRecordTime(int partition) {
+    return oracle(stored(partition));
+  }
+
+  BruteForce byEventTime(int partition, long shiftMs) {
+    return oracle(
+        stored(partition).stream()
+            .map(
+                record -> {
+                  long ms =
+                      record.kind() == Kind.CONTROL
+                          ? -1
+                          : sentMs.get(key(partition, record.offset()));
+                  return new OracleRecord(
+                      record.offset(),
+                      ms < 0 ? -1 : ms + shiftMs,
+                      record.leaderEpoch(),
+                      record.kind());
+                })
+            .toList());
+  }
+
+  private static BruteForce oracle(List<OracleRecord> records) {
+    long end = records.get(records.size() - 1).offset() + 1;
+    long stable =
+        records.stream()
+            .filter(record -> record.kind() == Kind.OPEN_TXN)
+            .mapToLong(OracleRecord::offset)
+            .findFirst()
+            .orElse(end);
+    return new BruteForce(records, 0, end, stable);
+  }
+}
