@@ -4,6 +4,7 @@ import io.whence.cli.options.Client;
 import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.SingleTopicOptions;
 import io.whence.cli.options.ZoneOption;
+import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.OutputOptions;
@@ -48,6 +49,14 @@ final class DescribeCommand implements Callable<Integer> {
               + " or key:/pointer, optionally followed by ,unit=s|ms|us|ns and ,zone=ZONE.")
   private @Nullable String eventTime;
 
+  @Option(
+      names = "--schema-registry",
+      paramLabel = "URL",
+      description =
+          "Registry for --event-time without a server. Default: schema.registry.url in"
+              + " --command-config.")
+  private @Nullable String registry;
+
   @Override
   public Integer call() {
     TimeDisplay times = zone.display();
@@ -60,6 +69,7 @@ final class DescribeCommand implements Callable<Integer> {
             .setIncludeTimestampReport(timestamps)
             .build();
     try (Client client = server.connect()) {
+      useRegistry(client);
       DescribeTopicResponse response = client.log(log -> log.describeTopic(request));
       Optional<ClockReport> clocks =
           Optional.ofNullable(eventTime).map(spec -> ClockReport.of(client, response, spec));
@@ -75,6 +85,17 @@ final class DescribeCommand implements Callable<Integer> {
               .anyMatch(
                   partition -> partition.hasError() || partition.getTimestampReport().hasError());
       return failed ? ExitCode.SOME_FAILED : ExitCode.ANSWERED;
+    }
+  }
+
+  private void useRegistry(Client client) {
+    if (eventTime != null && client.local().isPresent()) {
+      client.local().get().useRegistry(Optional.ofNullable(registry));
+    } else if (registry != null) {
+      throw new BadInputException(
+          "--schema-registry",
+          "--schema-registry requires --event-time, and --bootstrap-server or --dir; a server uses"
+              + " the registry in its configuration");
     }
   }
 }

@@ -66,6 +66,7 @@ class GuidesIT {
             "move-a-group.md",
             "replay-a-window.md",
             "replay-dead-letters.md",
+            "rewind-to-an-event-time.md",
             "rewind-a-group.md");
   }
 
@@ -107,6 +108,14 @@ class GuidesIT {
   @Test
   void monitor_printsTheDocumentedLag() throws IOException {
     run(directory, steps("monitor-time-lag.md"));
+  }
+
+  @Test
+  void eventTime_rewindsAGroupOnALogAppendTimeTopic() throws Exception {
+    try (SalesExample sales = new SalesExample(prod)) {
+      run(directory, steps("rewind-to-an-event-time.md"));
+      assertThat(ExampleData.committed(prod, sales.group())).containsExactly(30L);
+    }
   }
 
   @Test

@@ -7,6 +7,7 @@ import static io.whence.multinode.EventTopic.START_MS;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.cli.Invocation;
 import io.whence.decode.FakeRegistry;
 import io.whence.model.IsolationLevel;
 import io.whence.testkit.BruteForce;
@@ -27,6 +28,7 @@ import io.whence.v1.ResolveWindowRequest;
 import io.whence.v1.WatchTimestampRequest;
 import io.whence.v1.WindowAnswer;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,6 +44,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -314,6 +317,53 @@ class EventTimeIT {
     assertThat(nodes.get(0).groups().planReset(request.build()).getPartitionsList())
         .hasSize(PARTITIONS)
         .allMatch(reset -> reset.getError().getMessage().contains("the same clock"));
+  }
+
+  @Test
+  @Order(7)
+  void commands_nameTheClockOnlyOnTheEventTimeSource() {
+    String note = "times in json are event times from value:/source/ts, not record timestamps";
+    String time = " 2024-03-09T08:00Z";
+    for (String command :
+        List.of(
+            "resolve json --at-or-after" + time,
+            "window json --from" + time + " --to 2024-03-09T09:00Z",
+            "histogram json --from" + time + " --to 2024-03-09T09:00Z",
+            "offset-time json:0 --offset 5",
+            "describe json",
+            "lag json",
+            "reset json --dry-run --to-time" + time)) {
+      assertThat(run(command + " --source events")).contains(note).doesNotContain("record time ");
+      assertThat(run(command + " --source kafka")).doesNotContain("event time");
+    }
+    assertThat(run("topics")).containsOnlyOnce("by event time " + JSON_SPEC);
+  }
+
+  @Test
+  @Order(7)
+  void describe_revealsAProducerThatIsADayOff() {
+    EventTopic devices = new EventTopic(broker, random, "devices", Map.of());
+    try (var producer = devices.producer(Map.of())) {
+      for (int i = 0; i < 4_000; i++) {
+        long ms = System.currentTimeMillis() - (i % 10 == 0 ? TimeUnit.DAYS.toMillis(1) : 0);
+        String value = "{\"at\":" + (i % 20 == 1 ? ms / 1_000 : ms) + "}";
+        producer.send(new ProducerRecord<>(devices.name, 0, null, value.getBytes(ISO_8859_1)));
+      }
+    }
+    String command = "describe devices --timestamps --event-time value:/at --source kafka";
+    Nodes.await("the topic is sampled")
+        .untilAsserted(
+            () ->
+                assertThat(run(command))
+                    .contains("a sample of 1600 records", "80 without a usable time", "add ,unit=")
+                    .containsPattern("\\+24 h \\d+ min +160 +10% +partition 0, offset \\d*0\n"));
+    assertThat(run(command + " --format json")).contains("\"sampledCount\": 1600");
+  }
+
+  private static String run(String command) {
+    StringWriter output = new StringWriter();
+    Invocation.run("127.0.0.1:" + nodes.get(0).port(), output, output, command.split(" ", -1));
+    return output.toString();
   }
 
   @Test

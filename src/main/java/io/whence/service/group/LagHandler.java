@@ -23,7 +23,7 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.resolve.LogView;
 import io.whence.service.call.CallScope;
-import io.whence.service.request.EventTimes;
+import io.whence.service.request.ClockFields;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.PartitionGuard;
@@ -215,7 +215,7 @@ public final class LagHandler {
               .setServerTimeMs(scope.serverTimeMs());
       selected.forEach(query -> response.addResults(result(query, lags)));
       response.putAllEventTimes(
-          EventTimes.of(
+          ClockFields.of(
               logs.source(),
               response.getResultsList().stream()
                   .flatMap(group -> group.getPartitionsList().stream())

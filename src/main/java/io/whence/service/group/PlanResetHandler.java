@@ -17,7 +17,7 @@ import io.whence.model.WhenceException;
 import io.whence.remote.ScanLimits;
 import io.whence.service.call.CallErrors;
 import io.whence.service.call.CallScope;
-import io.whence.service.request.EventTimes;
+import io.whence.service.request.ClockFields;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
@@ -164,7 +164,7 @@ public final class PlanResetHandler {
     }
     plan.partitions().forEach(reset -> response.addPartitions(PlanProtos.planned(reset)));
     response.putAllEventTimes(
-        EventTimes.of(source, response.getPartitionsList().stream().map(row -> row.getTopic())));
+        ClockFields.of(source, response.getPartitionsList().stream().map(row -> row.getTopic())));
     return response.build();
   }
 }

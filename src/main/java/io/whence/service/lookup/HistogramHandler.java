@@ -14,7 +14,7 @@ import io.whence.model.TopicPartition;
 import io.whence.remote.ScanLimits;
 import io.whence.resolve.Histogram;
 import io.whence.service.call.CallScope;
-import io.whence.service.request.EventTimes;
+import io.whence.service.request.ClockFields;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.PartitionGuard;
@@ -83,7 +83,7 @@ public final class HistogramHandler {
         .map(response -> response.setTopic(request.getTopic()).setPartitionCount(partitionCount))
         .map(
             response ->
-                response.setEventTime(EventTimes.of(lookups.reads().source(), request.getTopic())))
+                response.setEventTime(ClockFields.of(lookups.reads().source(), request.getTopic())))
         .map(GetHistogramResponse.Builder::build);
   }
 

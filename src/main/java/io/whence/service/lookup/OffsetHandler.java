@@ -16,7 +16,7 @@ import io.whence.resolve.PartitionResolver;
 import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallScope;
 import io.whence.service.request.BadRequests;
-import io.whence.service.request.EventTimes;
+import io.whence.service.request.ClockFields;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.PartitionGuard;
@@ -123,7 +123,7 @@ public final class OffsetHandler {
         response.addResults(result(i, queries.get(i), results));
       }
       response.putAllEventTimes(
-          EventTimes.of(lookups.reads().source(), queries.stream().map(OffsetQuery::getTopic)));
+          ClockFields.of(lookups.reads().source(), queries.stream().map(OffsetQuery::getTopic)));
       tally.report(scope, queries.size());
       return response.build();
     }

@@ -15,7 +15,7 @@ import io.whence.service.call.SlicedTask;
 import io.whence.service.call.TimeSlice;
 import io.whence.service.encoding.EncodedMessage;
 import io.whence.service.request.BadRequests;
-import io.whence.service.request.EventTimes;
+import io.whence.service.request.ClockFields;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.Protos;
 import io.whence.service.request.QueryChecks;
@@ -246,7 +246,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     TimestampEncoder encoder = space().encoder();
     if (reads().source().eventTime().isPresent()) {
       encoder.eventTimes(
-          EventTimes.of(
+          ClockFields.of(
               reads().source(), request.getQueriesList().stream().map(query -> query.getTopic())));
     }
     EncodedMessage message =

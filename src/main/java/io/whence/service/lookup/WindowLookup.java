@@ -18,7 +18,7 @@ import io.whence.resolve.LogResolver;
 import io.whence.resolve.PartitionResolver;
 import io.whence.service.call.CallScope;
 import io.whence.service.encoding.EncodedMessage;
-import io.whence.service.request.EventTimes;
+import io.whence.service.request.ClockFields;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.PartitionGuard;
@@ -139,7 +139,8 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
       encoder.endResult();
     }
     tally.report(scope, rows);
-    encoder.eventTimes(EventTimes.of(lookups.reads().source(), queries.stream().map(Query::topic)));
+    encoder.eventTimes(
+        ClockFields.of(lookups.reads().source(), queries.stream().map(Query::topic)));
     return encoder.response();
   }
 

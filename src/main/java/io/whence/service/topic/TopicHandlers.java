@@ -8,7 +8,7 @@ import io.whence.model.TopicName;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallScope;
 import io.whence.service.request.BadRequests;
-import io.whence.service.request.EventTimes;
+import io.whence.service.request.ClockFields;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.QueryChecks;
 import io.whence.source.LogSource;
@@ -128,7 +128,7 @@ public final class TopicHandlers {
         .setTopic(topic.name())
         .setTopicId(topic.topicId().map(TopicId::toString).orElse(""))
         .setPartitionCount(topic.partitionCount())
-        .setEventTime(EventTimes.of(source, topic.name()))
+        .setEventTime(ClockFields.of(source, topic.name()))
         .build();
   }
 

@@ -2,7 +2,7 @@ package io.whence.service.watch;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.smallrye.mutiny.subscription.MultiEmitter;
-import io.whence.service.request.EventTimes;
+import io.whence.service.request.ClockFields;
 import io.whence.v1.Outcome;
 import io.whence.v1.TimestampAnswer;
 import io.whence.v1.WatchDone;
@@ -81,7 +81,7 @@ final class WatchEvents {
               .setSource(plan.source().name())
               .addAllTargetTimestampMs(plan.timesMs())
               .putAllEventTimes(
-                  EventTimes.of(
+                  ClockFields.of(
                       plan.source(), targets.stream().map(each -> each.partition().topic())))
               .setPartitionCount(targets.size())
               .build();

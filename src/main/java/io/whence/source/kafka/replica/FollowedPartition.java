@@ -199,11 +199,7 @@ public final class FollowedPartition implements PartitionFeed {
     if (!state.isCaughtUp()) {
       throw failure(
           now == null || now.reason().isRetriable() ? ErrorReason.NOT_READY : now.reason(),
-          "has not caught up with the leader since startup"
-              + progress()
-              + (hasRecordTimestamps()
-                  ? ""
-                  : "; the brokers cannot search by event time, so wait for the index to load"));
+          "has not caught up with the leader since startup" + progress());
     }
     long stalenessMs = state.stalenessMs(nowNanos);
     if (stalenessMs > state.maxStalenessMs()) {
@@ -238,7 +234,11 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   public WhenceException failure(ErrorReason reason, String what) {
-    return id.failure(reason, what);
+    return id.failure(
+        reason,
+        hasRecordTimestamps() || isCaughtUp()
+            ? what
+            : what + "; the brokers cannot search by event time, so wait for the index to load");
   }
 
   /** Returns whether the replica is empty and does not start at the leader's log start. */

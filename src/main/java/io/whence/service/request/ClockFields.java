@@ -6,8 +6,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Builds the response fields that name an event-time source's clock. */
-public final class EventTimes {
-  private EventTimes() {}
+public final class ClockFields {
+  private ClockFields() {}
 
   /** Returns {@code event_time}, which is empty if the source indexes record timestamps. */
   public static String of(LogSource source, String topic) {
