@@ -161,7 +161,18 @@ final class LogViews {
       return peer.get();
     }
     if (!reads.canFallBack()) {
-      throw cause;
+      boolean isHostedElsewhere = clustered && cause.reason() == ErrorReason.NOT_FOLLOWED;
+      throw isHostedElsewhere && reads.source().eventTime().isPresent()
+          ? WhenceException.of(
+              ErrorReason.NOT_READY,
+              key.partition()
+                  + " is loading or unavailable on its nodes, and the brokers cannot search by event"
+                  + " time; check whence nodes and retry",
+              "topic",
+              key.partition().topic(),
+              "partition",
+              key.partition().partition())
+          : cause;
     }
     reads.requireConfirmed(key.partition());
     return keep(key, null, new RemoteSearch(open(key, null), cause.reason(), Long.MAX_VALUE));
@@ -169,6 +180,12 @@ final class LogViews {
 
   /** Returns a search of the leader's whole log, for positions that no replica has. */
   RemoteSearch leader(TopicPartition partition, IsolationLevel isolation) {
+    if (reads.source().eventTime().isPresent()) {
+      throw WhenceException.of(
+          ErrorReason.UNSUPPORTED,
+          "only brokers know this position, and they report record timestamps; use a source without"
+              + " event-time");
+    }
     return leaders.computeIfAbsent(
         new Key(partition, isolation),
         key -> new RemoteSearch(open(key, null), ErrorReason.NOT_FOLLOWED, Long.MAX_VALUE));

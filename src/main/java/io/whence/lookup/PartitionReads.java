@@ -146,9 +146,13 @@ public final class PartitionReads {
     return usesBrokers() && source.brokers().isPresent();
   }
 
-  /** Returns whether the brokers can serve a read that failed on the replica. */
+  /**
+   * Returns whether a read that failed on the replica should be repeated through a view. An
+   * event-time source has no broker fallback, but its views still try the peers.
+   */
   public boolean canFallBack(RuntimeException localFailure) {
-    return lacksReplica(localFailure) && canFallBack();
+    return lacksReplica(localFailure)
+        && (canFallBack() || (usesBrokers() && source.eventTime().isPresent()));
   }
 
   /** Returns whether a failure concerns only this node's replica, so that others can serve. */

@@ -336,6 +336,8 @@ class EventTimeIT {
       assertThat(run(command + " --source events")).contains(note).doesNotContain("record time ");
       assertThat(run(command + " --source kafka")).doesNotContain("event time");
     }
+    assertThat(run("resolve json --time earliest-local --source events"))
+        .contains("use a source without event-time");
     assertThat(run("topics")).containsOnlyOnce("by event time " + JSON_SPEC);
   }
 
@@ -391,7 +393,13 @@ class EventTimeIT {
     avro.write(400);
     json.write(400);
     Nodes.await("the Avro topic is paused")
-        .until(() -> errors(nodes.get(0), avro).stream().allMatch(EventTimeIT::isRegistryFailure));
+        .untilAsserted(
+            () ->
+                assertThat(nodes.all().stream().flatMap(node -> errors(node, avro).stream()))
+                    .doesNotContain(PartitionError.getDefaultInstance())
+                    .anyMatch(
+                        error ->
+                            error.getReason() == ErrorReason.ERROR_REASON_REGISTRY_UNAVAILABLE));
     assertEventTime(json, JSON_SPEC, 0);
 
     nodes.get(0).process().kill();
@@ -408,11 +416,6 @@ class EventTimeIT {
     awaitIndexed(json);
     awaitCompactedEventTime();
     assertEventTime(json, JSON_SPEC, 0);
-  }
-
-  private static boolean isRegistryFailure(PartitionError error) {
-    return error.getReason() != ErrorReason.ERROR_REASON_UNSPECIFIED
-        && error.getMessage().contains("Schema Registry");
   }
 
   @Test
