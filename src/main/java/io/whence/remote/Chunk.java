@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The complete, validated batches of one fetch. Thread safety: one thread at a time. */
@@ -73,6 +74,14 @@ final class Chunk {
     return size;
   }
 
+  long startOffset() {
+    return startOffset;
+  }
+
+  long endOffset() {
+    return endOffset;
+  }
+
   long offsetCount() {
     return endOffset - startOffset;
   }
@@ -104,6 +113,30 @@ final class Chunk {
       }
     }
     scan.advanceTo(endOffset);
+  }
+
+  /** Visits the visible records of {@code [from, to)}. */
+  void forEach(
+      long from,
+      long to,
+      RecordCursor records,
+      Cancellation cancellation,
+      Consumer<RecordStamp> visitor) {
+    for (int i = 0; i < visiblePositions.size(); i++) {
+      batch.wrap(bytes, visiblePositions.get(i));
+      if (batch.nextOffset() > from && batch.baseOffset() < to) {
+        decode(
+            i,
+            records,
+            cancellation,
+            record -> {
+              if (record.offset() >= from && record.offset() < to) {
+                visitor.accept(record);
+              }
+              return record.offset() < to;
+            });
+      }
+    }
   }
 
   /** Passes the records of one visible batch to a visitor, until it returns false. */

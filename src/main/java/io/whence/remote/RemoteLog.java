@@ -224,6 +224,13 @@ public final class RemoteLog {
     return readDenied != null;
   }
 
+  /** Copies the timestamps around an offset, if the last fetch covers it. */
+  Optional<TimestampBlock> copyFetched(long offset) {
+    return chunk == null || !chunk.covers(offset)
+        ? Optional.empty()
+        : Optional.of(TimestampBlock.of(chunk, offset, request.cursor(), request.cancellation()));
+  }
+
   void requireReadAccess() {
     if (readDenied != null) {
       throw readDenied;

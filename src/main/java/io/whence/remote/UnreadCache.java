@@ -19,6 +19,7 @@ public final class UnreadCache {
   private static final int UNUSED_POLLS = 4;
 
   private final int capacity;
+  private final TimestampBlocks blocks;
 
   @GuardedBy("this")
   private final Map<Key, Slot> slots = new LinkedHashMap<>(16, 0.75f, true);
@@ -48,8 +49,19 @@ public final class UnreadCache {
     }
   }
 
-  public UnreadCache(int capacity) {
+  /**
+   * Creates a cache.
+   *
+   * @param capacity the number of committed offsets
+   * @param blockBytes the memory for the timestamps of the other records in the fetched batches
+   */
+  public UnreadCache(int capacity, long blockBytes) {
     this.capacity = capacity;
+    this.blocks = new TimestampBlocks(blockBytes);
+  }
+
+  TimestampBlocks blocks() {
+    return blocks;
   }
 
   synchronized Optional<Entry> get(Brokers.Target target, long offset) {

@@ -50,7 +50,7 @@ public final class UnreadSearch {
     UnreadPrefix prefix =
         cache == null
             ? UnreadPrefix.empty(from)
-            : starts.computeIfAbsent(from, key -> cached(from, cache).below(end));
+            : starts.computeIfAbsent(from, key -> start(from, cache).below(end));
     boolean fetches = prefix.first() == null;
     if (fetches && prefix.endOffset() < end) {
       Scan scan = log.scan(Scan.Purpose.FIRST, prefix.endOffset(), end, TimeFilter.ANY);
@@ -61,6 +61,9 @@ public final class UnreadSearch {
               .orElse(UnreadPrefix.empty(scan.position()));
       store(from, prefix, cache);
       var unused = search.require(scan);
+      if (cache != null && !cache.mayCompact()) {
+        keepFetchedBlock(prefix.endOffset() - 1, cache.cache().blocks());
+      }
     }
     // Even without a budget, the fetch of the first record may have reached the log end.
     if (prefix.endOffset() < end && (fetches || search.mayScan())) {
@@ -71,6 +74,43 @@ public final class UnreadSearch {
         ? new UnreadRecords(UnreadRecords.UNCOUNTED, prefix.first(), -1)
         : new UnreadRecords(
             prefix.recordCount(), prefix.first(), Math.max(-1, prefix.maxTimestampMs()));
+  }
+
+  /** Returns all that is known without a fetch. */
+  private UnreadPrefix start(long from, UnreadCache.View view) {
+    UnreadPrefix cached = cached(from, view);
+    TimestampBlocks blocks = view.cache().blocks();
+    var blockLog = new TimestampBlocks.Log(log.target(), leaderEpoch());
+    if (view.mayCompact()) {
+      blocks.remove(blockLog);
+      return cached;
+    }
+    UnreadPrefix prefix = cached;
+    while (prefix.endOffset() < log.bounds().endOffset()) {
+      TimestampBlock block = blocks.find(blockLog, prefix.endOffset());
+      if (block == null) {
+        break;
+      }
+      prefix = block.appendTo(prefix);
+    }
+    if (prefix.endOffset() > cached.endOffset()) {
+      store(from, prefix, view);
+    }
+    return prefix;
+  }
+
+  private void keepFetchedBlock(long offset, TimestampBlocks blocks) {
+    var blockLog = new TimestampBlocks.Log(log.target(), leaderEpoch());
+    if (blocks.find(blockLog, offset) == null) {
+      try {
+        log.copyFetched(offset).ifPresent(block -> blocks.add(blockLog, block));
+      } catch (WhenceException e) {
+        // A corrupt batch nearby must fail only the lookups that need its records.
+        if (e.reason() != ErrorReason.DAMAGED_LOG) {
+          throw e;
+        }
+      }
+    }
   }
 
   /** Returns the part of the cached summary that is still true. */

@@ -29,7 +29,7 @@ class UnreadCacheTest {
   private static final TopicPartition PARTITION = new TopicPartition("t", 0);
   private static final IsolationLevel UNCOMMITTED = IsolationLevel.READ_UNCOMMITTED;
 
-  private final UnreadCache cache = new UnreadCache(100);
+  private final UnreadCache cache = new UnreadCache(100, 2_000);
   private final UnreadCache.View retained = new UnreadCache.View(cache, false);
   private final UnreadCache.View compacted = new UnreadCache.View(cache, true);
 
@@ -62,6 +62,24 @@ class UnreadCacheTest {
     assertThat(poll(grown, 400, retained)).isEqualTo(first);
     assertThat(first.first().timestampMs()).isEqualTo(T + 400);
     assertThat(grown.fetchedBytes).isZero();
+  }
+
+  @Test
+  void offsetThatMovesWithinFetchedBatches_needsNoFetchUntilTheyAreEvicted() {
+    FakeBrokers broker = FakeBrokers.ordered(T, 100);
+    var unused = poll(broker, 405, retained);
+    broker.fetchedBytes = 0;
+
+    assertThat(poll(broker, 401, retained).first().timestampMs()).isEqualTo(T + 401);
+    assertThat(poll(broker, 419, retained).first().timestampMs()).isEqualTo(T + 419);
+    assertThat(broker.fetchedBytes).isZero();
+
+    for (long offset : new long[] {500, 600, 700}) {
+      unused = poll(broker, offset, retained);
+    }
+    broker.fetchedBytes = 0;
+    assertThat(poll(broker, 410, retained).first().timestampMs()).isEqualTo(T + 410);
+    assertThat(broker.fetchedBytes).isPositive();
   }
 
   @Test
@@ -160,7 +178,8 @@ class UnreadCacheTest {
 
   /** Reveals a log in steps, and returns the number of lookups that had a record count. */
   private static int checkHistory(List<byte[]> batches, Random random) {
-    var view = new UnreadCache.View(new UnreadCache(100), random.nextBoolean());
+    var view =
+        new UnreadCache.View(new UnreadCache(100, random.nextInt(5_000)), random.nextBoolean());
     long start = LeaderHistory.baseOffset(batches.get(0));
     long[] offsets = random.longs(3, start, LeaderHistory.of(batches).endOffset() + 1).toArray();
     List<byte[]> log = new ArrayList<>();
@@ -175,8 +194,9 @@ class UnreadCacheTest {
       start = Math.min(start + random.nextInt(3), LeaderHistory.of(log).endOffset());
       FakeBrokers broker = new FakeBrokers(List.of(log), start);
       broker.fetchLimit = 1 + random.nextInt(2_000);
-      for (long offset : offsets) {
-        counted += check(broker, offset, view, random) ? 1 : 0;
+      for (int i = 0; i < offsets.length; i++) {
+        offsets[i] += i * random.nextInt(3);
+        counted += check(broker, offsets[i], view, random) ? 1 : 0;
       }
     }
     return counted;

@@ -22,13 +22,15 @@ import java.util.Optional;
  */
 public final class LagMonitor {
   private static final long CACHE_BYTES = Runtime.getRuntime().maxMemory() / 8;
+  private static final long BLOCK_BYTES = Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
   private static final long FORECAST_BYTES = Runtime.getRuntime().maxMemory() / 8;
   private static final long HISTORY_BYTES = Runtime.getRuntime().maxMemory() / 16;
   private static final int MAX_ENTRIES = 1_000_000;
 
   private final InstantSource clock;
   private final LagReader reader = new LagReader();
-  private final UnreadCache cache = new UnreadCache(entries(CACHE_BYTES, UnreadCache.ENTRY_BYTES));
+  private final UnreadCache cache =
+      new UnreadCache(entries(CACHE_BYTES, UnreadCache.ENTRY_BYTES), BLOCK_BYTES);
   private final RetentionCache retentions = new RetentionCache();
   private final LagForecaster forecaster =
       new LagForecaster(entries(FORECAST_BYTES, LagForecaster.PARTITION_BYTES));

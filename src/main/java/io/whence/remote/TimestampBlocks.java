@@ -1,0 +1,65 @@
+package io.whence.remote;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Queue;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the timestamps of recently fetched batches, so that a group that advances within them needs
+ * no fetch. It evicts the oldest blocks first. Thread safety: thread-safe.
+ */
+final class TimestampBlocks {
+  private final long maxBytes;
+
+  /** The blocks of each log by start offset. They may overlap. */
+  @GuardedBy("this")
+  private final Map<Log, NavigableMap<Long, TimestampBlock>> logs = new HashMap<>();
+
+  @GuardedBy("this")
+  private final Queue<Added> oldestFirst = new ArrayDeque<>();
+
+  @GuardedBy("this")
+  private long bytes;
+
+  /** A partition during one leader epoch, in which its visible records cannot be truncated. */
+  record Log(Brokers.Target target, int leaderEpoch) {}
+
+  private record Added(Log log, TimestampBlock block) {}
+
+  TimestampBlocks(long maxBytes) {
+    this.maxBytes = maxBytes;
+  }
+
+  /** Returns a block that covers an offset, or null. */
+  synchronized @Nullable TimestampBlock find(Log log, long offset) {
+    NavigableMap<Long, TimestampBlock> blocks = logs.get(log);
+    Map.Entry<Long, TimestampBlock> floor = blocks == null ? null : blocks.floorEntry(offset);
+    return floor == null || offset >= floor.getValue().endOffset() ? null : floor.getValue();
+  }
+
+  synchronized void add(Log log, TimestampBlock block) {
+    logs.computeIfAbsent(log, key -> new TreeMap<>()).put(block.startOffset(), block);
+    oldestFirst.add(new Added(log, block));
+    bytes += block.sizeBytes();
+    while (bytes > maxBytes) {
+      Added oldest = oldestFirst.remove();
+      bytes -= oldest.block().sizeBytes();
+      logs.computeIfPresent(
+          oldest.log(),
+          (key, blocks) -> {
+            blocks.remove(oldest.block().startOffset(), oldest.block());
+            return blocks.isEmpty() ? null : blocks;
+          });
+    }
+  }
+
+  /** Drops the blocks of a log whose topic may be compacted now. */
+  synchronized void remove(Log log) {
+    logs.remove(log);
+  }
+}
