@@ -1,14 +1,17 @@
 package io.whence.cluster;
 
-/** A member and its state in one view of the cluster. */
+/** A Whence node and its state in one version of the membership list. */
 public record Node(Member member, State state) {
-  /** All states take part in placement. */
+  /** The membership state. Partitions are assigned to nodes in any of these states. */
   public enum State {
-    /** In the group, but still downloading its partitions. */
+    /** The node is in the membership group, but is still downloading its partitions. */
     WARMING,
-    /** In the group, and has caught up once since it started. */
+    /**
+     * The node is in the membership group, and its replicas have caught up at least once since
+     * startup.
+     */
     WARM,
-    /** Left the group recently, and keeps its partitions in case it is only restarting. */
+    /** The node left the group recently. It keeps its partitions in case it is only restarting. */
     ABSENT
   }
 

@@ -11,7 +11,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/** Maps partitions and consumer groups to nodes, for one view of the cluster. Thread-safe. */
+/**
+ * Maps partitions and consumer groups to Whence nodes, for one version of the membership list.
+ * Thread-safe.
+ */
 public final class Placement {
   /** Keeps a request for a huge partition number from allocating a huge array. */
   private static final int MAX_CACHED_PARTITIONS = 1 << 17;
@@ -20,11 +23,14 @@ public final class Placement {
   private final int replicationFactor;
   private final List<Node> nodes;
   private final List<Member> members;
-  private final Rendezvous current;
-  private final Rendezvous beforeJoins;
-  private final Rendezvous live;
+  private final Rendezvous allNodes;
+  private final Rendezvous nodesExceptWarming;
+  private final Rendezvous liveNodes;
 
-  /** Array elements are written without synchronization: they are immutable and recomputable. */
+  /**
+   * The hosts of each topic, indexed by partition. Array elements are written without
+   * synchronization, which is safe because they are immutable and can be recomputed.
+   */
   private final Map<TopicId, Hosts[]> cache = new ConcurrentHashMap<>();
 
   private final Map<Hosts, Hosts> interned = new ConcurrentHashMap<>();
@@ -36,10 +42,10 @@ public final class Placement {
     this.replicationFactor = replicationFactor;
     this.nodes = view.stream().sorted(Comparator.comparing(node -> node.member().id())).toList();
     this.members = nodes.stream().filter(Node::isLive).map(Node::member).toList();
-    this.current = new Rendezvous(nodes);
-    this.beforeJoins =
+    this.allNodes = new Rendezvous(nodes);
+    this.nodesExceptWarming =
         new Rendezvous(nodes.stream().filter(node -> node.state() != Node.State.WARMING).toList());
-    this.live = new Rendezvous(nodes.stream().filter(Node::isLive).toList());
+    this.liveNodes = new Rendezvous(nodes.stream().filter(Node::isLive).toList());
   }
 
   /** Returns all nodes, including absent ones, ordered by ID. */
@@ -54,7 +60,7 @@ public final class Placement {
 
   /** See {@link Cluster#owners}. */
   public List<Member> owners(String group) {
-    return live.rank(Rendezvous.key(group));
+    return liveNodes.rank(Rendezvous.key(group));
   }
 
   /** See {@link Cluster#replicas}. */
@@ -67,7 +73,7 @@ public final class Placement {
     return hosts(topic, partition).role();
   }
 
-  /** Drops the cached results of deleted topics. */
+  /** Removes the cached placements of all topics except the given ones. */
   public void retain(Set<TopicId> topics) {
     cache.keySet().retainAll(topics);
   }
@@ -76,33 +82,33 @@ public final class Placement {
     if (partition < 0 || partition >= MAX_CACHED_PARTITIONS) {
       return compute(topic, partition);
     }
-    Hosts[] known = cache.get(topic);
-    if (known == null || partition >= known.length) {
+    Hosts[] topicHosts = cache.get(topic);
+    if (topicHosts == null || partition >= topicHosts.length) {
       int length = Integer.highestOneBit(partition | 1) * 2;
-      known = known == null ? new Hosts[length] : Arrays.copyOf(known, length);
-      cache.put(topic, known);
+      topicHosts = topicHosts == null ? new Hosts[length] : Arrays.copyOf(topicHosts, length);
+      cache.put(topic, topicHosts);
     }
-    Hosts hosts = known[partition];
+    Hosts hosts = topicHosts[partition];
     if (hosts == null) {
       hosts = interned.computeIfAbsent(compute(topic, partition), Function.identity());
-      known[partition] = hosts;
+      topicHosts[partition] = hosts;
     }
     return hosts;
   }
 
   private Hosts compute(TopicId topic, int partition) {
     long key = Rendezvous.key(topic, partition);
-    List<Node> owners = current.select(key, replicationFactor);
+    List<Node> owners = allNodes.select(key, replicationFactor);
     List<Member> replicas = new ArrayList<>();
     add(replicas, owners, Node.State.WARM);
-    boolean settled = !owners.isEmpty() && replicas.size() == owners.size();
-    if (!settled) {
-      add(replicas, beforeJoins.select(key, replicationFactor), Node.State.WARM);
+    boolean allOwnersWarm = !owners.isEmpty() && replicas.size() == owners.size();
+    if (!allOwnersWarm) {
+      add(replicas, nodesExceptWarming.select(key, replicationFactor), Node.State.WARM);
       add(replicas, owners, Node.State.WARMING);
     }
     boolean owned = owners.stream().anyMatch(node -> node.member().id().equals(selfId));
-    Role otherwise = settled ? Role.NONE : Role.STANDBY;
-    return new Hosts(List.copyOf(replicas), owned ? Role.OWNER : otherwise);
+    Role nonOwnerRole = allOwnersWarm ? Role.NONE : Role.STANDBY;
+    return new Hosts(List.copyOf(replicas), owned ? Role.OWNER : nonOwnerRole);
   }
 
   private static void add(List<Member> replicas, List<Node> candidates, Node.State state) {

@@ -20,11 +20,11 @@ final class Rendezvous {
   private final int zoneCount;
 
   Rendezvous(List<Node> nodes) {
-    List<String> names = nodes.stream().map(node -> node.member().zone()).distinct().toList();
+    List<String> zoneNames = nodes.stream().map(node -> node.member().zone()).distinct().toList();
     this.nodes = nodes;
     this.seeds = nodes.stream().mapToLong(node -> key(node.member().id())).toArray();
-    this.zones = nodes.stream().mapToInt(node -> names.indexOf(node.member().zone())).toArray();
-    this.zoneCount = names.size();
+    this.zones = nodes.stream().mapToInt(node -> zoneNames.indexOf(node.member().zone())).toArray();
+    this.zoneCount = zoneNames.size();
   }
 
   static long key(TopicId topic, int partition) {
@@ -50,27 +50,30 @@ final class Rendezvous {
   }
 
   /**
-   * Picks up to {@code count} nodes, each with the highest score in the zones used least so far.
+   * Selects up to {@code count} nodes. Each step picks the node with the highest score among the
+   * zones that have the fewest selected nodes.
    */
   List<Node> select(long key, int count) {
     List<Node> selected = new ArrayList<>(count);
-    boolean[] taken = new boolean[seeds.length];
-    int[] uses = new int[zoneCount];
+    boolean[] isSelected = new boolean[seeds.length];
+    int[] selectedPerZone = new int[zoneCount];
     while (selected.size() < Math.min(count, seeds.length)) {
       int best = 0;
-      int bestUses = Integer.MAX_VALUE;
+      int bestZoneCount = Integer.MAX_VALUE;
       long bestScore = 0;
       for (int i = 0; i < seeds.length; i++) {
         long score = mix(key ^ seeds[i]);
-        int used = uses[zones[i]];
-        if (!taken[i] && (used < bestUses || (used == bestUses && score > bestScore))) {
+        int selectedInZone = selectedPerZone[zones[i]];
+        if (!isSelected[i]
+            && (selectedInZone < bestZoneCount
+                || (selectedInZone == bestZoneCount && score > bestScore))) {
           best = i;
-          bestUses = used;
+          bestZoneCount = selectedInZone;
           bestScore = score;
         }
       }
-      taken[best] = true;
-      uses[zones[best]]++;
+      isSelected[best] = true;
+      selectedPerZone[zones[best]]++;
       selected.add(nodes.get(best));
     }
     return selected;

@@ -1,11 +1,11 @@
 package io.whence.cluster;
 
-/** A node's role for a partition. */
+/** A Whence node's responsibility for a partition. */
 public enum Role {
-  /** Index it. */
+  /** The node replicates and indexes the partition. */
   OWNER,
-  /** Keep an existing replica, because an owner is absent or still warming up. */
+  /** The node keeps any existing replica, because an owner is absent or still warming up. */
   STANDBY,
-  /** Delete any replica, because all owners are warm. */
+  /** The node deletes any existing replica, because all owners have caught up. */
   NONE
 }

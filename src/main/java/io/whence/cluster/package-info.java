@@ -1,5 +1,5 @@
 /**
- * The nodes that share a Kafka source, and the placement of partitions on them.
+ * The Whence nodes that share a Kafka source, and the assignment of partitions to those nodes.
  *
  * <p>Entry point: {@link io.whence.cluster.Cluster}.
  */

@@ -8,12 +8,15 @@ import org.apache.kafka.common.errors.TimeoutException;
 
 /** Bounded blocking reads of AdminClient results. */
 public final class AdminFutures {
-  /** Lets the AdminClient time out first, because its error is more specific. */
+  /**
+   * Extra waiting time that lets the AdminClient time out first, because its error is more
+   * specific.
+   */
   public static final int GRACE_MS = 250;
 
   private AdminFutures() {}
 
-  /** Returns a response without waiting; one that is still pending has timed out. */
+  /** Returns the result without waiting. Throws {@link TimeoutException} if it is still pending. */
   public static <T> T result(KafkaFuture<T> response) {
     return get(response, 0);
   }

@@ -39,8 +39,8 @@ public final class BackgroundTask {
   }
 
   /**
-   * Sleeps until the time has passed, or until {@link #wakeUp} or {@link #stop}. Returns whether
-   * the task should continue. Only the body may call this.
+   * Sleeps for the given time, or until {@link #wakeUp} or {@link #stop} is called. Returns whether
+   * the task should continue. Must be called from the task's own thread.
    */
   public boolean pause(Duration time) throws InterruptedException {
     if (!stopped && wakeUps.tryAcquire(time.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -49,7 +49,7 @@ public final class BackgroundTask {
     return !stopped;
   }
 
-  /** Ends the current pause, or the next one. */
+  /** Ends the current pause. If the task is not paused, its next pause returns immediately. */
   public void wakeUp() {
     wakeUps.release();
   }
@@ -58,7 +58,7 @@ public final class BackgroundTask {
     return stopped;
   }
 
-  /** Begins to stop, without waiting. */
+  /** Requests the task to stop, and returns without waiting. */
   public void stop() {
     stopped = true;
     wakeUp();
@@ -70,12 +70,17 @@ public final class BackgroundTask {
     thread.interrupt();
   }
 
-  /** Waits up to five seconds for the thread to end, and returns whether it has. */
+  /**
+   * Waits up to five seconds for the thread to terminate, and returns whether it has terminated.
+   */
   public boolean awaitStop() {
     return awaitStop(Deadline.in(STOP_TIMEOUT));
   }
 
-  /** Waits for the thread to end, unless called from it, and returns whether it has. */
+  /**
+   * Waits for the thread to terminate, and returns whether it has terminated. Does not wait when
+   * called from the task's own thread.
+   */
   public boolean awaitStop(Deadline deadline) {
     try {
       if (!thread.equals(Thread.currentThread())) {
@@ -87,7 +92,7 @@ public final class BackgroundTask {
     return hasEnded();
   }
 
-  /** Also true before {@link #start}. */
+  /** Returns true if the thread has terminated or has not been started. */
   public boolean hasEnded() {
     return !thread.isAlive();
   }

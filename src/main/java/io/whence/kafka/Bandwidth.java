@@ -6,8 +6,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A download rate that several readers share. Each reader reports what it received and then pauses
- * until those bytes are paid for, so that readers are served in arrival order. Thread-safe.
+ * A download rate limiter shared by several readers. Each reader reports the bytes that it received
+ * and then pauses for the returned time. The pauses accumulate, so readers are served in arrival
+ * order. Thread-safe.
  */
 public final class Bandwidth {
   /** Never pauses a reader. */
@@ -15,17 +16,19 @@ public final class Bandwidth {
 
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Unused time that counts toward later downloads, to make up for request latency. */
+  /**
+   * The maximum idle time that is credited to later downloads, to compensate for request latency.
+   */
   private static final long CREDIT_NANOS = SECOND_NANOS / 2;
 
   private static final long MIN_THROTTLED_RATE = 16 << 10;
 
-  /** The time in which a throttled rate doubles. */
+  /** After throttling, the rate recovers by doubling once in this period. */
   private static final double RECOVERY_NANOS = 120.0 * SECOND_NANOS;
 
   private final long limit;
   private final LongSupplier nanoTime;
-  private final AtomicLong paidUntilNanos;
+  private final AtomicLong reservedUntilNanos;
   private volatile @Nullable Reduction reduction;
 
   private record Reduction(long rate, long atNanos) {}
@@ -36,40 +39,43 @@ public final class Bandwidth {
     }
     this.limit = bytesPerSecond;
     this.nanoTime = nanoTime;
-    this.paidUntilNanos = new AtomicLong(nanoTime.getAsLong());
+    this.reservedUntilNanos = new AtomicLong(nanoTime.getAsLong());
   }
 
   /** Returns the current rate, which is below the limit for a while after throttling. */
   public long bytesPerSecond() {
-    Reduction last = reduction;
-    if (last == null) {
+    Reduction lastReduction = reduction;
+    if (lastReduction == null) {
       return limit;
     }
-    double doublings = (nanoTime.getAsLong() - last.atNanos()) / RECOVERY_NANOS;
-    return Math.min(limit, (long) (last.rate() * Math.pow(2, doublings)));
+    double doublings = (nanoTime.getAsLong() - lastReduction.atNanos()) / RECOVERY_NANOS;
+    return Math.min(limit, (long) (lastReduction.rate() * Math.pow(2, doublings)));
   }
 
   /**
-   * Halves a limited rate, to leave part of a broker's quota for new records. Reports within one
-   * second count once.
+   * Halves the rate after a broker throttled a request, which leaves part of the broker's quota for
+   * fetching new records. The rate is halved at most once per second, and {@link #UNLIMITED} is
+   * never reduced.
    */
   public void throttled() {
-    Reduction last = reduction;
+    Reduction lastReduction = reduction;
     long now = nanoTime.getAsLong();
-    if (this != UNLIMITED && (last == null || now - last.atNanos() >= SECOND_NANOS)) {
+    if (this != UNLIMITED
+        && (lastReduction == null || now - lastReduction.atNanos() >= SECOND_NANOS)) {
       reduction = new Reduction(Math.max(MIN_THROTTLED_RATE, bytesPerSecond() / 2), now);
     }
   }
 
   /** Records a download and returns the milliseconds to wait before the next one. */
   public long charge(long bytes) {
-    long cost = (long) ((double) bytes * SECOND_NANOS / bytesPerSecond());
-    if (cost == 0) {
+    long costNanos = (long) ((double) bytes * SECOND_NANOS / bytesPerSecond());
+    if (costNanos == 0) {
       return 0;
     }
     long now = nanoTime.getAsLong();
-    long until =
-        paidUntilNanos.updateAndGet(paid -> now + Math.max(paid - now, -CREDIT_NANOS) + cost);
-    return Math.max(0, TimeUnit.NANOSECONDS.toMillis(until - now));
+    long untilNanos =
+        reservedUntilNanos.updateAndGet(
+            reserved -> now + Math.max(reserved - now, -CREDIT_NANOS) + costNanos);
+    return Math.max(0, TimeUnit.NANOSECONDS.toMillis(untilNanos - now));
   }
 }

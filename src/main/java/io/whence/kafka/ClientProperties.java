@@ -19,11 +19,15 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
 
-/** Reads and checks a file of Kafka client settings, as given to Kafka's tools. */
+/**
+ * Reads and validates a Kafka client properties file, in the format that Kafka's command-line tools
+ * use.
+ */
 public final class ClientProperties {
   /**
-   * Settings that tune an application's own producer or consumer. Transactional commits, admin
-   * retries and groupless reads depend on Kafka's defaults for them.
+   * Settings that Whence ignores, because they tune an application's own producer or consumer.
+   * Whence's transactional commits, admin retries and consumers without a group rely on Kafka's
+   * defaults for these settings.
    */
   public static final Set<String> IGNORED =
       Set.of(
@@ -68,7 +72,7 @@ public final class ClientProperties {
               .replaceAll(line -> Matcher.quoteReplacement(line.group().replace("\\", "\\\\")));
       properties.load(new StringReader(text));
     } catch (FileSystemException e) {
-      throw e; // Already names the file.
+      throw e; // The message already names the file.
     } catch (IOException e) {
       throw new IOException(file + " cannot be read: " + e.getMessage(), e);
     } catch (IllegalArgumentException e) {
@@ -93,7 +97,7 @@ public final class ClientProperties {
         .toList();
   }
 
-  /** Returns the producer and consumer settings that Whence overrides or has no use for. */
+  /** Returns the producer and consumer settings that Whence overrides or ignores. */
   public static List<String> unusedKeys(Set<String> keys) {
     return keys.stream()
         .filter(key -> IGNORED.contains(key) || (isKnown(key) && !isUsed(key)))

@@ -17,7 +17,10 @@ public final class ClientSecurity {
 
   private ClientSecurity() {}
 
-  /** Translates librdkafka's spellings in place, and warns about settings that have no effect. */
+  /**
+   * Translates librdkafka settings to their Java client equivalents in place, and warns about
+   * settings that have no effect.
+   */
   public static void normalize(Map<String, Object> settings, Consumer<String> warnings) {
     if (!settings.containsKey(MECHANISM) && settings.containsKey("sasl.mechanisms")) {
       settings.put(MECHANISM, settings.remove("sasl.mechanisms"));
@@ -30,12 +33,12 @@ public final class ClientSecurity {
       fixMechanism(settings, warnings);
       librdkafka.translateLogin(mechanism(settings));
     } else {
-      warnOfUnused(settings, "sasl.", "SASL_SSL or SASL_PLAINTEXT", warnings);
+      warnAboutUnusedKeys(settings, "sasl.", "SASL_SSL or SASL_PLAINTEXT", warnings);
     }
     if (unresolved || protocol.endsWith("SSL")) {
       librdkafka.translateTls();
     } else {
-      warnOfUnused(settings, "ssl.", "SSL or SASL_SSL", warnings);
+      warnAboutUnusedKeys(settings, "ssl.", "SSL or SASL_SSL", warnings);
     }
   }
 
@@ -44,7 +47,10 @@ public final class ClientSecurity {
     return text(settings, "security.protocol", "PLAINTEXT").toUpperCase(Locale.ROOT);
   }
 
-  /** Returns the lines that an incomplete SASL login lacks, for a client that failed to start. */
+  /**
+   * Returns advice on the settings missing from an incomplete SASL configuration. It is shown when
+   * a client fails to start.
+   */
   public static Optional<String> loginAdvice(Map<String, Object> settings) {
     if (!protocol(settings).startsWith("SASL_")) {
       return Optional.empty();
@@ -85,15 +91,16 @@ public final class ClientSecurity {
   }
 
   private static void fixMechanism(Map<String, Object> settings, Consumer<String> warnings) {
-    String given = mechanism(settings);
-    String upper = given.toUpperCase(Locale.ROOT);
-    if (!upper.equals(given) && MECHANISMS.contains(upper)) {
-      warnings.accept("sasl.mechanism is case-sensitive; using " + upper + " for " + given);
-      settings.put(MECHANISM, upper);
+    String configured = mechanism(settings);
+    String upperCase = configured.toUpperCase(Locale.ROOT);
+    if (!upperCase.equals(configured) && MECHANISMS.contains(upperCase)) {
+      warnings.accept(
+          "sasl.mechanism is case-sensitive; using " + upperCase + " for " + configured);
+      settings.put(MECHANISM, upperCase);
     }
   }
 
-  private static void warnOfUnused(
+  private static void warnAboutUnusedKeys(
       Map<String, Object> settings, String prefix, String protocols, Consumer<String> warnings) {
     List<String> keys =
         settings.keySet().stream()
@@ -104,7 +111,7 @@ public final class ClientSecurity {
       warnings.accept(
           "ignoring %s, because security.protocol is %s; set it to %s"
               .formatted(String.join(", ", keys), protocol(settings), protocols));
-      // They are reported now, so keep them out of the list of unknown keys.
+      // The warning above covers these keys, so do not report them again as unknown keys.
       keys.stream().filter(key -> !ClientProperties.isKnown(key)).forEach(settings::remove);
     }
   }
@@ -113,7 +120,7 @@ public final class ClientSecurity {
     return text(settings, MECHANISM, "GSSAPI");
   }
 
-  private static String text(Map<String, Object> settings, String key, String fallback) {
-    return String.valueOf(settings.getOrDefault(key, fallback)).strip();
+  private static String text(Map<String, Object> settings, String key, String defaultValue) {
+    return String.valueOf(settings.getOrDefault(key, defaultValue)).strip();
   }
 }

@@ -5,9 +5,9 @@ import java.util.Map;
 import org.apache.kafka.clients.CommonClientConfigs;
 
 /**
- * Timeouts for Kafka's own clients. A request gets the whole request timeout, because only one
- * broker may be able to serve it. A connection attempt gets less, which leaves time to try another
- * broker.
+ * Timeouts for Kafka's standard clients. A request may use the whole request timeout, because it
+ * may have to go to one specific broker. A connection attempt has a shorter timeout, which leaves
+ * time to try another broker.
  */
 public final class ClientTimeouts {
   private static final String REQUEST = CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG;
@@ -23,8 +23,8 @@ public final class ClientTimeouts {
   private ClientTimeouts() {}
 
   /**
-   * Adds the timeouts to {@code settings}. The caller then adds {@code configured}, the operator's
-   * settings, which take precedence.
+   * Adds the default timeouts to {@code settings}. The caller must then add the operator's
+   * settings, {@code configured}, which take precedence.
    */
   public static void put(
       Map<String, Object> settings, Map<String, Object> configured, Duration requestTimeout) {

@@ -10,10 +10,10 @@ public record Deadline(long endNanos) {
     return new Deadline(System.nanoTime() + time.toNanos());
   }
 
-  /** Returns this deadline, or an earlier one that is {@code time} from now. */
+  /** Returns the earlier of this deadline and {@code time} from now. */
   public Deadline within(Duration time) {
-    Deadline other = in(time);
-    return other.endNanos - endNanos < 0 ? other : this;
+    Deadline candidate = in(time);
+    return candidate.endNanos - endNanos < 0 ? candidate : this;
   }
 
   public boolean isOver() {
@@ -25,15 +25,15 @@ public record Deadline(long endNanos) {
    * clients.
    */
   public int remainingMs() {
-    long left = TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime());
-    return (int) Math.max(1, Math.min(Integer.MAX_VALUE, left));
+    long remainingMs = TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime());
+    return (int) Math.max(1, Math.min(Integer.MAX_VALUE, remainingMs));
   }
 
   public Duration remaining() {
     return Duration.ofMillis(remainingMs());
   }
 
-  /** Waits, but not beyond the deadline. */
+  /** Parks the thread for {@code nanos}, or until the deadline if that is earlier. */
   public void pause(long nanos) {
     LockSupport.parkNanos(Math.max(0, Math.min(nanos, endNanos - System.nanoTime())));
   }

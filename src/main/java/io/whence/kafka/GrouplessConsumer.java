@@ -11,14 +11,17 @@ public final class GrouplessConsumer {
   private GrouplessConsumer() {}
 
   /**
-   * Adds to the operator's settings. The consumer never resets its position, so the caller must
-   * seek.
+   * Returns the consumer settings, based on the operator's client settings. The consumer never
+   * resets its position, so the caller must seek.
    */
   public static Map<String, Object> settings(
-      Map<String, Object> client, IsolationLevel isolation, int maxRecords, Duration timeout) {
+      Map<String, Object> clientSettings,
+      IsolationLevel isolation,
+      int maxRecords,
+      Duration timeout) {
     Map<String, Object> settings = new HashMap<>();
-    ClientTimeouts.put(settings, client, timeout);
-    settings.putAll(client);
+    ClientTimeouts.put(settings, clientSettings, timeout);
+    settings.putAll(clientSettings);
     settings.remove(ConsumerConfig.GROUP_ID_CONFIG);
     settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
     settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");

@@ -40,9 +40,9 @@ import org.apache.kafka.common.errors.UnsupportedForMessageFormatException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
- * Maps Kafka's exceptions to error reasons. Each constant is a kind of request, because one error
- * can mean different things: an unknown topic is final for a deletion, but for a read it may only
- * show that one broker's metadata is behind.
+ * Maps Kafka's exceptions to error reasons. There is one constant per kind of request, because the
+ * meaning of an error depends on the request. For example, an unknown topic is a permanent error
+ * for a deletion, but for a read it may only mean that one broker has stale metadata.
  */
 public enum KafkaErrors {
   /** Reads of a partition or its offsets by the admin client or a consumer. */
@@ -67,7 +67,8 @@ public enum KafkaErrors {
           rule(CorruptRecordException.class, ErrorReason.DAMAGED_LOG, FETCH),
           rule(UnsupportedCompressionTypeException.class, ErrorReason.UNSUPPORTED_FORMAT, FETCH),
           rule(UnsupportedForMessageFormatException.class, ErrorReason.UNSUPPORTED_FORMAT, FETCH),
-          // The offset is the replica's, not a caller's, and the replica resets it.
+          // The fetch offset was chosen by the local replica, not by a client, and the replica
+          // resets it automatically.
           rule(OffsetOutOfRangeException.class, ErrorReason.NOT_READY, FETCH),
           rule(OffsetOutOfRangeException.class, ErrorReason.OFFSET_OUT_OF_RANGE, TOPIC_CHANGE),
           rule(UnknownTopicIdException.class, ErrorReason.UNKNOWN_TOPIC, TOPIC_CHANGE, GROUP),
@@ -97,13 +98,13 @@ public enum KafkaErrors {
           rule(InvalidGroupIdException.class, ErrorReason.INVALID_ARGUMENT, GROUP),
           rule(RetriableException.class, ErrorReason.LEADER_UNAVAILABLE, GROUP));
 
-  private final ErrorReason otherwise;
+  private final ErrorReason defaultReason;
 
   private record Rule(
       Class<? extends Throwable> type, ErrorReason reason, Set<KafkaErrors> kinds) {}
 
-  KafkaErrors(ErrorReason otherwise) {
-    this.otherwise = otherwise;
+  KafkaErrors(ErrorReason defaultReason) {
+    this.defaultReason = defaultReason;
   }
 
   private static Rule rule(
@@ -112,22 +113,25 @@ public enum KafkaErrors {
   }
 
   /**
-   * Returns the reason for a failure, which may be wrapped. A {@link WhenceException} keeps its
-   * own.
+   * Returns the reason for a failure, which may be wrapped. For a {@link WhenceException}, returns
+   * the exception's reason.
    */
   public ErrorReason reason(Throwable failure) {
     Throwable cause = cause(failure);
-    if (cause instanceof WhenceException known) {
-      return known.reason();
+    if (cause instanceof WhenceException whenceException) {
+      return whenceException.reason();
     }
     return RULES.stream()
         .filter(rule -> rule.kinds().contains(this) && rule.type().isInstance(cause))
         .map(Rule::reason)
         .findFirst()
-        .orElse(otherwise);
+        .orElse(defaultReason);
   }
 
-  /** Strips the wrappers of futures, and the plain {@link KafkaException} that clients add. */
+  /**
+   * Returns the underlying cause, without the wrapper exceptions of futures or the plain {@link
+   * KafkaException} that Kafka's clients add.
+   */
   public static Throwable cause(Throwable failure) {
     Throwable unwrapped = Failures.unwrap(failure);
     Throwable cause = unwrapped.getCause();

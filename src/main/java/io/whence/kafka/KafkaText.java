@@ -4,15 +4,18 @@ import io.whence.model.FailureText;
 import io.whence.model.Failures;
 import java.util.regex.Pattern;
 
-/** Describes Kafka client failures in stable text, so that a repeated failure is logged once. */
+/**
+ * Formats Kafka client failures as text that is identical for every occurrence, so that repeated
+ * failures can be recognized and logged once.
+ */
 public final class KafkaText {
-  /** The admin client's message for a call that timed out (4.4.0). */
+  /** The admin client's message for a call that timed out, as of Kafka 4.4.0. */
   private static final Pattern TIMED_OUT =
       Pattern.compile(
           "Call\\(callName=(.*?), deadlineMs=\\d+, tries=\\d+, nextAllowedTryMs=-?\\d+\\)"
               + " timed out at \\d+ after \\d+ attempt\\(s\\)");
 
-  /** Its message for a call that timed out before it was sent. */
+  /** The admin client's message for a call that timed out before it was sent. */
   private static final Pattern NOT_SENT =
       Pattern.compile("Timed out waiting (?:for a node assignment|to send the call)\\. Call: (.*)");
 
@@ -25,7 +28,7 @@ public final class KafkaText {
     if (message == null || message.isBlank()) {
       return FailureText.of(cause);
     }
-    String named = TIMED_OUT.matcher(message).replaceAll("$1 timed out");
-    return NOT_SENT.matcher(named).replaceAll("$1 timed out");
+    String simplified = TIMED_OUT.matcher(message).replaceAll("$1 timed out");
+    return NOT_SENT.matcher(simplified).replaceAll("$1 timed out");
   }
 }

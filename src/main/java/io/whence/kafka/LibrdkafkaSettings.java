@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Rewrites the security settings of librdkafka clients, such as kcat, for the Java client. A Java
- * setting takes precedence. A key that cannot be translated stays, so it is reported as unknown.
+ * Translates the security settings of librdkafka clients, such as kcat, for the Java client. An
+ * existing Java setting takes precedence. A key that cannot be translated is left in place, so that
+ * it is reported as unknown.
  */
 record LibrdkafkaSettings(Map<String, Object> settings, Consumer<String> warnings) {
   private static final String SECURITY = "org.apache.kafka.common.security.";
@@ -31,16 +32,17 @@ record LibrdkafkaSettings(Map<String, Object> settings, Consumer<String> warning
           "%s required username=%s password=%s;"
               .formatted(
                   scram ? SCRAM_MODULE : PLAIN_MODULE,
-                  quoted(take("sasl.username")),
-                  quoted(take("sasl.password"))));
+                  quote(removeSetting("sasl.username")),
+                  quote(removeSetting("sasl.password"))));
     } else if (mechanism.equals("GSSAPI")
         && hasAll("sasl.kerberos.keytab", "sasl.kerberos.principal")) {
-      settings.putIfAbsent("sasl.kerberos.service.name", "kafka"); // The default of librdkafka.
+      settings.putIfAbsent("sasl.kerberos.service.name", "kafka"); // librdkafka's default.
       settings.put(
           JAAS,
           "com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true storeKey=true keyTab=%s principal=%s;"
               .formatted(
-                  quoted(take("sasl.kerberos.keytab")), quoted(take("sasl.kerberos.principal"))));
+                  quote(removeSetting("sasl.kerberos.keytab")),
+                  quote(removeSetting("sasl.kerberos.principal"))));
     }
   }
 
@@ -87,15 +89,18 @@ record LibrdkafkaSettings(Map<String, Object> settings, Consumer<String> warning
     settings.put("ssl.keystore.key", key.get());
   }
 
-  /** Takes PEM text from {@code PREFIX.pem} or from the file in {@code PREFIX.location}. */
+  /**
+   * Removes the setting {@code PREFIX.pem} or {@code PREFIX.location}, and returns the PEM text
+   * from its value or file.
+   */
   private Optional<String> pem(String prefix, String marker) {
     if (settings.containsKey(prefix + ".pem")) {
-      return Optional.of(take(prefix + ".pem"));
+      return Optional.of(removeSetting(prefix + ".pem"));
     }
     if (!settings.containsKey(prefix + ".location")) {
       return Optional.empty();
     }
-    String location = take(prefix + ".location");
+    String location = removeSetting(prefix + ".location");
     Optional<String> text = read(location).filter(contents -> contents.contains(marker));
     if (text.isEmpty()) {
       warnings.accept(
@@ -120,11 +125,11 @@ record LibrdkafkaSettings(Map<String, Object> settings, Consumer<String> warning
     return settings.containsKey(first) || settings.containsKey(second);
   }
 
-  private String take(String key) {
+  private String removeSetting(String key) {
     return String.valueOf(settings.remove(key)).strip();
   }
 
-  private static String quoted(String value) {
+  private static String quote(String value) {
     return '"' + value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + '"';
   }
 }

@@ -13,12 +13,13 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Metric;
 
 /**
- * An admin client that is replaced when its requests get no response for a while.
+ * Holds an admin client, and replaces it when its requests receive no response for a while.
  *
- * <p>Kafka's admin client can stay attached forever to a broker that accepts connections but never
- * responds, such as a paused process. It abandons that broker after {@code request.timeout.ms}, but
- * its Metadata call expires at about the same time, and the next call picks the broker that it is
- * already connecting to (4.4.0, {@code KafkaAdminClient}). A new client starts from any broker.
+ * <p>Kafka's admin client can get stuck on a broker that accepts connections but never responds,
+ * such as a paused process. The client disconnects after {@code request.timeout.ms}, but its
+ * Metadata call expires at about the same time, and the next call selects the same broker because a
+ * connection to it is already in progress ({@code KafkaAdminClient} in Kafka 4.4.0). A new client
+ * can start from any broker.
  *
  * <p>Invariant: calls on a replaced client keep their full timeout. Thread-safe; clients are never
  * created or closed under the lock.
@@ -28,19 +29,22 @@ public final class RenewedAdmin implements AutoCloseable {
   private static final String METRIC_GROUP = "admin-client-metrics";
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
-  /** A replaced client's calls have expired. A timeout of 0 would wait for its thread forever. */
+  /**
+   * The close timeout for a replaced client, whose calls have already expired. It is not 0, because
+   * {@link Admin#close} would then wait indefinitely for the client's thread.
+   */
   private static final Duration CLOSE_IMMEDIATELY = Duration.ofMillis(1);
 
   private final Object lock = new Object();
-  private final Supplier<Admin> clients;
-  private final long silenceNanos;
+  private final Supplier<Admin> clientFactory;
+  private final long responseTimeoutNanos;
   private final long requestTimeoutNanos;
   private final LongSupplier nanoTime;
-  private final Deque<Replaced> replaced = new ArrayDeque<>();
+  private final Deque<ReplacedClient> replacedClients = new ArrayDeque<>();
   private Client current;
-  private double responsesBefore;
+  private double lastResponseCount;
   private long waitingSinceNanos;
-  private boolean waiting;
+  private boolean awaitingResponse;
   private boolean renewing;
   private boolean closed;
 
@@ -64,16 +68,19 @@ public final class RenewedAdmin implements AutoCloseable {
     }
   }
 
-  private record Replaced(Admin admin, long atNanos) {}
+  private record ReplacedClient(Admin admin, long atNanos) {}
 
   RenewedAdmin(
-      Supplier<Admin> clients, Duration silence, Duration requestTimeout, LongSupplier nanoTime) {
-    this.clients = clients;
-    this.silenceNanos = silence.toNanos();
+      Supplier<Admin> clientFactory,
+      Duration responseTimeout,
+      Duration requestTimeout,
+      LongSupplier nanoTime) {
+    this.clientFactory = clientFactory;
+    this.responseTimeoutNanos = responseTimeout.toNanos();
     this.requestTimeoutNanos = requestTimeout.toNanos();
     this.nanoTime = nanoTime;
-    this.current = Client.of(clients.get());
-    this.responsesBefore = current.responseCount();
+    this.current = Client.of(clientFactory.get());
+    this.lastResponseCount = current.responseCount();
   }
 
   /**
@@ -93,22 +100,26 @@ public final class RenewedAdmin implements AutoCloseable {
     } catch (KafkaException e) {
       Throwable cause = e;
       while (cause.getCause() != null) {
-        cause = cause.getCause(); // The outer exceptions say only that creation failed.
+        cause = cause.getCause(); // The outer exceptions have only a generic message.
       }
       throw new IllegalArgumentException(cause.getMessage(), e);
     }
   }
 
-  /** Returns the current client. The caller must use it for a call that needs a broker response. */
+  /**
+   * Returns the current client. Call this only to send a request to a broker, because it starts the
+   * timer that detects missing responses.
+   */
   public Admin client() {
     List<Admin> expired = new ArrayList<>();
     boolean renew;
     synchronized (lock) {
       long now = nanoTime.getAsLong();
-      while (!replaced.isEmpty() && now - replaced.peek().atNanos() > requestTimeoutNanos) {
-        expired.add(replaced.remove().admin());
+      while (!replacedClients.isEmpty()
+          && now - replacedClients.peek().atNanos() > requestTimeoutNanos) {
+        expired.add(replacedClients.remove().admin());
       }
-      renew = isSilent(now) && !renewing && !closed;
+      renew = isUnresponsive(now) && !renewing && !closed;
       renewing |= renew;
     }
     expired.forEach(admin -> admin.close(CLOSE_IMMEDIATELY));
@@ -120,21 +131,21 @@ public final class RenewedAdmin implements AutoCloseable {
     }
   }
 
-  private boolean isSilent(long now) {
+  private boolean isUnresponsive(long now) {
     double responses = current.responseCount();
-    if (!waiting || responses != responsesBefore) {
-      responsesBefore = responses;
+    if (!awaitingResponse || responses != lastResponseCount) {
+      lastResponseCount = responses;
       waitingSinceNanos = now;
-      waiting = true;
+      awaitingResponse = true;
     }
-    return now - waitingSinceNanos >= silenceNanos;
+    return now - waitingSinceNanos >= responseTimeoutNanos;
   }
 
   private void renew() {
     try {
-      install(Client.of(clients.get()));
+      install(Client.of(clientFactory.get()));
     } catch (KafkaException e) {
-      // No broker name resolves at the moment. The next call tries again.
+      // No broker hostname can currently be resolved. The next call tries again.
     } finally {
       synchronized (lock) {
         renewing = false;
@@ -142,28 +153,28 @@ public final class RenewedAdmin implements AutoCloseable {
     }
   }
 
-  private void install(Client fresh) {
+  private void install(Client replacement) {
     synchronized (lock) {
       if (!closed) {
         long now = nanoTime.getAsLong();
-        replaced.add(new Replaced(current.admin(), now));
-        current = fresh;
-        responsesBefore = fresh.responseCount();
+        replacedClients.add(new ReplacedClient(current.admin(), now));
+        current = replacement;
+        lastResponseCount = replacement.responseCount();
         waitingSinceNanos = now;
         return;
       }
     }
-    fresh.admin().close(CLOSE_IMMEDIATELY);
+    replacement.admin().close(CLOSE_IMMEDIATELY);
   }
 
-  /** Fails the pending calls. */
+  /** Closes all clients, which fails their pending calls. */
   @Override
   public void close() {
     List<Admin> expired = new ArrayList<>();
     synchronized (lock) {
       closed = true;
-      replaced.forEach(each -> expired.add(each.admin()));
-      replaced.clear();
+      replacedClients.forEach(entry -> expired.add(entry.admin()));
+      replacedClients.clear();
     }
     expired.forEach(admin -> admin.close(CLOSE_IMMEDIATELY));
     current.admin().close(CLOSE_TIMEOUT);

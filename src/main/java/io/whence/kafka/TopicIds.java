@@ -5,7 +5,10 @@ import java.util.UUID;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Uuid;
 
-/** Converts topic IDs. Kafka uses the zero UUID where Whence uses a placeholder. */
+/**
+ * Converts between Kafka's and Whence's topic IDs. For a topic without an ID, Kafka uses the zero
+ * UUID and Whence uses a placeholder ID.
+ */
 public final class TopicIds {
   private TopicIds() {}
 

@@ -40,7 +40,8 @@ record Plugins(Path root) {
   /** Returns a loader that searches the server's jars first, so plugins cannot replace them. */
   ClassLoader classLoader(List<Path> plugins) throws IOException {
     List<Path> paths = new ArrayList<>();
-    // Classes that Quarkus transformed must precede their originals. The parent loads lib/boot.
+    // Classes that Quarkus transformed must precede their originals. The parent class loader
+    // provides lib/boot.
     for (String directory : List.of("quarkus", "app", "lib/main")) {
       paths.addAll(jars(root.resolve(directory)));
     }

@@ -10,7 +10,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** Translates the options of {@code whence serve} to settings, in order: the last value wins. */
+/**
+ * Translates the options of {@code whence serve} to settings. If a setting is given twice, the last
+ * value wins.
+ */
 @Command(
     name = "whence serve",
     abbreviateSynopsis = true,

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jboss.logging.Logger;
 
-/** The main class behind {@code whence serve}, {@code quarkus-run.jar} and the container image. */
+/** The main class of {@code whence serve}, {@code quarkus-run.jar} and the container image. */
 @QuarkusMain
 public final class ServerMain {
   private ServerMain() {}

@@ -3,7 +3,7 @@ package io.whence.model;
 /** Signals that the caller has cancelled the work or its deadline has passed. Thread-safe. */
 @FunctionalInterface
 public interface Cancellation {
-  /** Never stops the work. */
+  /** A cancellation that never triggers. */
   Cancellation NONE = () -> {};
 
   /**
@@ -23,9 +23,9 @@ public interface Cancellation {
   }
 
   /**
-   * Runs a non-blocking action when the client cancels, or immediately if it already has.
+   * Runs a non-blocking action when the client cancels, or immediately if it has already cancelled.
    *
-   * @return unregisters the action
+   * @return a callback that unregisters the action
    */
   default Runnable onCancel(Runnable action) {
     return () -> {};

@@ -9,7 +9,10 @@ public final class Durations {
 
   private Durations() {}
 
-  /** Uses the largest exact unit (7d, 90s, 1500ms), or ISO 8601 if milliseconds do not fit. */
+  /**
+   * Formats a duration in the largest unit that represents it exactly (7d, 90s, 1500ms). Falls back
+   * to ISO 8601 for sub-millisecond precision and for very large durations with a fraction.
+   */
   public static String format(Duration duration) {
     long seconds = duration.getSeconds();
     for (int i = 0; i < UNITS.length; i++) {

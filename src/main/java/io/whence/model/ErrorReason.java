@@ -1,6 +1,6 @@
 package io.whence.model;
 
-/** Why something failed. The names are those of the protobuf enum, without its prefix. */
+/** The reason for an error. The names match the protobuf enum, without its prefix. */
 public enum ErrorReason {
   INVALID_ARGUMENT(false),
   INVALID_TIME(false),
@@ -51,7 +51,7 @@ public enum ErrorReason {
     this.retriable = retriable;
   }
 
-  /** Returns whether the same request may succeed later without anybody changing anything. */
+  /** Returns whether retrying the same request later may succeed without user action. */
   public boolean isRetriable() {
     return retriable;
   }

@@ -10,7 +10,8 @@ public final class Failures {
   /** Strips any {@link CompletionException} and {@link ExecutionException} that has a cause. */
   public static Throwable unwrap(Throwable failure) {
     Throwable cause = failure.getCause();
-    boolean wraps = failure instanceof CompletionException || failure instanceof ExecutionException;
-    return wraps && cause != null ? unwrap(cause) : failure;
+    boolean isWrapper =
+        failure instanceof CompletionException || failure instanceof ExecutionException;
+    return isWrapper && cause != null ? unwrap(cause) : failure;
   }
 }

@@ -3,16 +3,19 @@ package io.whence.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Marks a blocking Kafka call, so that a shared pool can run another task and a hung cluster does
- * not delay other sources. Only consumer reads and read-backs need it; elsewhere use the
- * non-blocking {@code BrokerWait}. Use it in try-with-resources; it may be nested. Thread safety:
- * single-writer.
+ * Marks a blocking Kafka call, so that the worker pool can run another task in the meantime and an
+ * unresponsive Kafka cluster does not delay requests to other sources. It is needed only for calls
+ * that must block, such as consumer reads; elsewhere use the non-blocking {@code BrokerWait}. Use
+ * it in try-with-resources; it may be nested. Thread safety: single-writer.
  */
 public final class KafkaWait implements AutoCloseable {
-  /** Unset during a wait, so that nested waits are not reported. */
+  /**
+   * The current thread's listener. It is unset during a wait, so that nested waits are not
+   * reported.
+   */
   private static final ThreadLocal<Waiter> WAITER = new ThreadLocal<>();
 
-  /** Notified on the blocking thread. */
+  /** A listener for the start and end of each wait. It is called on the thread that blocks. */
   public interface Waiter {
     /** Throws {@code OVERLOADED} to prevent the wait if too many threads are blocked. */
     void waitBegins();
@@ -37,7 +40,7 @@ public final class KafkaWait implements AutoCloseable {
   }
 
   /**
-   * Call it before sending the request.
+   * Marks the start of a wait. Call this before sending the Kafka request.
    *
    * @throws WhenceException {@code OVERLOADED} if too many of the pool's threads are blocked
    */

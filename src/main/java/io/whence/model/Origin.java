@@ -6,8 +6,8 @@ public enum Origin {
   MEMORY,
   /** Index data in memory and records read from the log. */
   LOG_SCAN,
-  /** A broker of the source cluster. Its results are inexact in some cases. */
+  /** A broker of the source's Kafka cluster. These results are inexact in some cases. */
   BROKER,
-  /** Another node's replica. */
+  /** The replica on another Whence node. */
   PEER
 }

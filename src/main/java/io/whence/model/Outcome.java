@@ -10,7 +10,9 @@ public enum Outcome {
   BEFORE_START,
   /** There is no visible record. */
   EMPTY,
-  /** There are visible records, but none of those in question has a timestamp. */
+  /**
+   * There are visible records, but none of the records that the lookup examined has a timestamp.
+   */
   NO_TIMESTAMP,
   /** There are records before and after the window, and none in it. */
   NONE_IN_WINDOW

@@ -9,7 +9,10 @@ public sealed interface Position {
   /** The visible record with the highest offset whose timestamp is at or before the target. */
   record AtOrBefore(long targetTimestampMs) implements Position {}
 
-  /** The lowest offset such that every visible record from it on is at or after the target. */
+  /**
+   * The lowest offset such that every visible record at or after that offset has a timestamp at or
+   * after the target.
+   */
   record AllAfter(long targetTimestampMs) implements Position {}
 
   /** The log start offset. */

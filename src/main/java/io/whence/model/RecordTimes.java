@@ -20,11 +20,11 @@ public record RecordTimes(long recordCount, long timedCount, long minTimestampMs
   }
 
   /** Merges two summaries. */
-  public RecordTimes with(RecordTimes others) {
+  public RecordTimes with(RecordTimes other) {
     long min =
-        timedCount == 0 || (others.timedCount > 0 && others.minTimestampMs < minTimestampMs)
-            ? others.minTimestampMs
+        timedCount == 0 || (other.timedCount > 0 && other.minTimestampMs < minTimestampMs)
+            ? other.minTimestampMs
             : minTimestampMs;
-    return new RecordTimes(recordCount + others.recordCount, timedCount + others.timedCount, min);
+    return new RecordTimes(recordCount + other.recordCount, timedCount + other.timedCount, min);
   }
 }

@@ -23,7 +23,9 @@ public record TimeBuckets(long fromMs, long toMs, long widthMs) {
     return fromMs <= timestampMs && timestampMs < toMs;
   }
 
-  /** Returns the bucket of a timestamp that the buckets contain. */
+  /**
+   * Returns the index of the bucket for a timestamp, which must be within {@code [fromMs, toMs)}.
+   */
   public int indexOf(long timestampMs) {
     return (int) ((timestampMs - fromMs) / widthMs);
   }

@@ -12,14 +12,20 @@ public record TopicId(UUID uuid) {
    */
   private static final long PLACEHOLDER = 0x6e6f546f70630000L;
 
-  /** Derives a stable ID from the name, for a topic whose cluster reports no ID. */
+  /**
+   * Returns a placeholder ID derived from the topic name, for a Kafka cluster that reports no topic
+   * IDs.
+   */
   public static TopicId placeholder(String topic) {
     UUID hash = UUID.nameUUIDFromBytes(topic.getBytes(StandardCharsets.UTF_8));
     return new TopicId(
         new UUID(PLACEHOLDER, hash.getMostSignificantBits() ^ hash.getLeastSignificantBits()));
   }
 
-  /** Returns whether brokers do not know this ID. It stays the same if the topic is recreated. */
+  /**
+   * Returns whether this is a placeholder ID. A placeholder is unknown to the brokers, and does not
+   * change when the topic is recreated.
+   */
   public boolean isPlaceholder() {
     return uuid.getMostSignificantBits() == PLACEHOLDER;
   }

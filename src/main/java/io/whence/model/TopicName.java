@@ -1,6 +1,9 @@
 package io.whence.model;
 
-/** Topic name rules. They match Kafka's, so that both Kafka and Whence can open a directory. */
+/**
+ * Topic name rules. They match Kafka's, so that Kafka and Whence can both open the same log
+ * directories.
+ */
 public final class TopicName {
   public static final int MAX_LENGTH = 249;
 

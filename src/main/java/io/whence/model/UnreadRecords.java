@@ -15,12 +15,15 @@ public record UnreadRecords(long recordCount, @Nullable RecordStamp first, long 
   /** The record count when counting would exceed the scan budget. */
   public static final long UNCOUNTED = -1;
 
-  /** Nothing was fetched, so even the first record is unknown. */
+  /** The result when no records were fetched, so that even the first record is unknown. */
   public static final UnreadRecords UNKNOWN = new UnreadRecords(UNCOUNTED, null, -1);
 
   public static final UnreadRecords NONE = new UnreadRecords(0, null, -1);
 
-  /** Requires a first record exactly if the count is positive, unless it is uncounted. */
+  /**
+   * Checks that {@code first} is present if and only if the count is positive, unless the count is
+   * {@link #UNCOUNTED}.
+   */
   public UnreadRecords {
     if (recordCount != UNCOUNTED && (recordCount < 0 || (recordCount == 0) != (first == null))) {
       throw new IllegalArgumentException(recordCount + " records with the first at " + first);

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * An error that is reported to the client: a reason, a readable message and key-value metadata.
  * Immutable.
  *
- * <p>Has no stack trace unless it has a cause. Most instances reject bad requests, which must not
- * cost more to serve than valid ones.
+ * <p>It has no stack trace unless it has a cause, because most instances reject invalid requests,
+ * and those must not cost more to serve than valid requests.
  */
 public final class WhenceException extends RuntimeException {
   /** Metadata key, set to {@link #UNKNOWN} if a change may have been applied despite the error. */
@@ -34,10 +34,10 @@ public final class WhenceException extends RuntimeException {
    * Creates an error without a stack trace.
    *
    * @param message the cause and the remedy
-   * @param facts alternating metadata keys and values
+   * @param keysAndValues alternating metadata keys and values
    */
-  public static WhenceException of(ErrorReason reason, String message, Object... facts) {
-    return new WhenceException(reason, message, factsByName(facts), null);
+  public static WhenceException of(ErrorReason reason, String message, Object... keysAndValues) {
+    return new WhenceException(reason, message, toMetadata(keysAndValues), null);
   }
 
   /** Recreates a failure that another node reported. */
@@ -48,17 +48,18 @@ public final class WhenceException extends RuntimeException {
 
   /** Creates an error with a cause and a stack trace for the server log. */
   public static WhenceException causedBy(
-      Throwable cause, ErrorReason reason, String message, Object... facts) {
-    return new WhenceException(reason, message, factsByName(facts), cause);
+      Throwable cause, ErrorReason reason, String message, Object... keysAndValues) {
+    return new WhenceException(reason, message, toMetadata(keysAndValues), cause);
   }
 
-  private static Map<String, String> factsByName(Object[] facts) {
-    if (facts.length % 2 != 0) {
-      throw new IllegalArgumentException(facts.length + " facts: names and values come in pairs");
+  private static Map<String, String> toMetadata(Object[] keysAndValues) {
+    if (keysAndValues.length % 2 != 0) {
+      throw new IllegalArgumentException(
+          keysAndValues.length + " metadata arguments: keys and values must come in pairs");
     }
     Map<String, String> byName = new LinkedHashMap<>();
-    for (int i = 0; i < facts.length; i += 2) {
-      byName.put(String.valueOf(facts[i]), String.valueOf(facts[i + 1]));
+    for (int i = 0; i < keysAndValues.length; i += 2) {
+      byName.put(String.valueOf(keysAndValues[i]), String.valueOf(keysAndValues[i + 1]));
     }
     return Map.copyOf(byName);
   }

@@ -3,12 +3,12 @@ package io.whence.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The offsets that hold the records of a time window in one partition.
+ * The offsets that contain the records of a time window in one partition.
  *
- * @param range the smallest range that holds every visible record of the window; null unless {@code
- *     FOUND}
+ * @param range the smallest range that contains every visible record in the window; null unless
+ *     {@code FOUND}
  * @param recordCount the number of visible records in the range
- * @param outsideCount how many of those have a timestamp outside the window
+ * @param outsideCount the number of records in the range whose timestamp is outside the window
  * @param firstRecord the first record of the range; null unless {@code FOUND}
  * @param lastRecord the last record of the range; null unless {@code FOUND}
  * @param bounds the log bounds at the time of the lookup

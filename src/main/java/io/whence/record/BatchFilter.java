@@ -12,7 +12,7 @@ public final class BatchFilter {
 
   private final RecordCursor records;
 
-  /** The limit applies to each batch. */
+  /** Creates a filter. {@code maxDecompressedBytes} limits the decompressed size of each batch. */
   public BatchFilter(int maxDecompressedBytes) {
     records = new RecordCursor(maxDecompressedBytes);
   }
@@ -29,19 +29,19 @@ public final class BatchFilter {
       records.reset(batch);
       return filterRecords(batch, keeps);
     } finally {
-      records.release(); // Only now: the copy may be as large as the decompressed batch.
+      records.release(); // Hold the permit until here: the copy may also be large.
     }
   }
 
   private ByteBuffer filterRecords(RecordBatch batch, IntPredicate keeps) {
-    byte[] kept = new byte[BatchFormat.RECORDS + records.remainingBytes()];
+    byte[] keptRecords = new byte[BatchFormat.RECORDS + records.remainingBytes()];
     int size = BatchFormat.RECORDS;
     int count = 0;
     long maxMs = NO_TIMESTAMP;
     for (int i = 0; records.next(); i++) {
       if (keeps.test(i)) {
         // The record's deltas stay valid because the base offset and timestamp do not change.
-        records.copyTo(kept, size);
+        records.copyTo(keptRecords, size);
         size += records.sizeInBytes();
         count++;
         maxMs = Math.max(maxMs, records.timestampMs());
@@ -50,15 +50,16 @@ public final class BatchFilter {
     if (count == 0) {
       throw new IllegalArgumentException("no record is kept of batch " + batch.baseOffset());
     }
-    ByteBuffer result = RecordBatchBuilder.compressed(kept, size, batch.codec());
+    ByteBuffer result = RecordBatchBuilder.compressed(keptRecords, size, batch.codec());
     copyHeader(batch, result);
     result.putLong(BatchFormat.MAX_TIMESTAMP, maxMs);
-    return finished(result, count);
+    return finishHeader(result, count);
   }
 
   /**
-   * Builds an empty batch that covers the offsets of another. It has no timestamp, whereas Kafka
-   * keeps the old maximum and then searches in vain for a record that has it.
+   * Builds an empty batch that covers the offsets of another batch. The result has no max
+   * timestamp. Kafka's cleaner keeps the old max timestamp, which makes timestamp searches look for
+   * a record that no longer exists.
    *
    * @return a heap buffer from position 0 to its limit
    */
@@ -70,14 +71,14 @@ public final class BatchFilter {
     result.putShort(BatchFormat.ATTRIBUTES, (short) (attributes & ~recordFlags));
     result.putLong(BatchFormat.BASE_TIMESTAMP, NO_TIMESTAMP);
     result.putLong(BatchFormat.MAX_TIMESTAMP, NO_TIMESTAMP);
-    return finished(result, 0);
+    return finishHeader(result, 0);
   }
 
   private static void copyHeader(RecordBatch batch, ByteBuffer result) {
     result.put(0, batch.bytes(), 0, BatchFormat.RECORDS);
   }
 
-  private static ByteBuffer finished(ByteBuffer result, int recordCount) {
+  private static ByteBuffer finishHeader(ByteBuffer result, int recordCount) {
     result.putInt(BatchFormat.LENGTH, result.limit() - BatchFormat.UNCOUNTED_BYTES);
     result.putInt(BatchFormat.RECORD_COUNT, recordCount);
     result.putInt(BatchFormat.CRC, new RecordBatch().wrap(result, 0).computeCrc());

@@ -16,7 +16,7 @@ public enum CompressionCodec {
 
   private final int id;
 
-  @SuppressWarnings("ImmutableEnumChecker") // Kafka's codecs without a level hold no state.
+  @SuppressWarnings("ImmutableEnumChecker") // Kafka's default codecs are immutable.
   private final Compression compression;
 
   CompressionCodec(int id, Compression compression) {
@@ -49,7 +49,8 @@ public enum CompressionCodec {
    * Checks whether a failure was caused by the codec's native library failing to load.
    * kafka-clients wraps every codec error, so this inspects the causes.
    *
-   * @throws WhenceException {@code UNSUPPORTED} if so; the batch itself may be valid
+   * @throws WhenceException {@code UNSUPPORTED} if the library failed to load; the batch itself may
+   *     be valid
    */
   void requireLoaded(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

@@ -10,30 +10,36 @@ import java.util.Arrays;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
- * Decompresses batches into a reusable array. The array never exceeds the limit, whatever size the
- * data declares. A large array is held only between {@link LargeBatches#enter} and {@link
- * LargeBatches#leave}. Not thread-safe.
+ * Decompresses batches into a reusable array. The array never exceeds the size limit, whatever size
+ * the data declares. A large array is held only while this decompressor has the {@link
+ * LargeBatches} permit. Not thread-safe.
  */
 final class Decompressor {
   private static final int INITIAL_BYTES = 64 * 1024;
 
-  private static final byte[] NOTHING = new byte[0];
+  private static final byte[] EMPTY = new byte[0];
 
-  /** Heap size divided by the largest array. Two arrays are live while it grows. */
-  private static final int SHARE_OF_HEAP = 8;
+  /**
+   * The array is limited to the heap size divided by this value. While it grows, both the old and
+   * the new array are in memory.
+   */
+  private static final int HEAP_DIVISOR = 8;
 
   private final int maxBytes;
   private final int heapBytes;
   private final LargeBatches largeBatches;
   private final BufferSupplier buffers = BufferSupplier.create();
-  private byte[] scratch = NOTHING;
+  private byte[] scratch = EMPTY;
   private ByteBuffer view = ByteBuffer.wrap(scratch);
   private int size;
-  private boolean isLarge;
+  private boolean holdsPermit;
 
-  /** Also limits the array to a share of the heap, even if {@code maxBytes} allows more. */
+  /**
+   * Creates a decompressor whose array is limited to {@code maxBytes} and to a fraction of the
+   * heap.
+   */
   Decompressor(int maxBytes) {
-    this(maxBytes, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP, LargeBatches.SHARED);
+    this(maxBytes, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR, LargeBatches.SHARED);
   }
 
   /**
@@ -60,7 +66,7 @@ final class Decompressor {
    * @return a buffer whose first {@link #size} bytes are valid until the next call of any method
    * @throws InvalidBatchException if the data is invalid for the codec or exceeds the size limit
    * @throws WhenceException {@code UNSUPPORTED} if the codec's library cannot be loaded or the
-   *     result does not fit in the heap, or an error of {@link LargeBatches#enter}; the batch
+   *     result does not fit in the heap, or an error of {@link LargeBatches#acquire}; the batch
    *     itself may be valid
    */
   ByteBuffer decompress(CompressionCodec codec, ByteBuffer compressed, Cancellation cancellation) {
@@ -90,11 +96,11 @@ final class Decompressor {
   /** Discards the last result and frees the array if it is large. */
   void release() {
     size = 0;
-    if (isLarge) {
-      scratch = NOTHING;
+    if (holdsPermit) {
+      scratch = EMPTY;
       view = ByteBuffer.wrap(scratch);
-      isLarge = false;
-      largeBatches.leave();
+      holdsPermit = false;
+      largeBatches.release();
     }
   }
 
@@ -124,9 +130,9 @@ final class Decompressor {
     }
     long doubled = Math.max(INITIAL_BYTES, 2L * scratch.length);
     int bytes = (int) Math.min(Math.min(doubled, maxBytes), heapBytes);
-    if (bytes > largeBatches.thresholdBytes() && !isLarge) {
-      largeBatches.enter(cancellation);
-      isLarge = true;
+    if (bytes > largeBatches.thresholdBytes() && !holdsPermit) {
+      largeBatches.acquire(cancellation);
+      holdsPermit = true;
     }
     scratch = Arrays.copyOf(scratch, bytes);
     view = ByteBuffer.wrap(scratch);
@@ -139,7 +145,7 @@ final class Decompressor {
         "a batch decompresses to more than "
             + heapBytes
             + " bytes, which is too large for this heap; increase -Xmx to at least "
-            + SHARE_OF_HEAP
+            + HEAP_DIVISOR
             + " times the decompressed size, or exclude the topic",
         "limit_bytes",
         heapBytes);

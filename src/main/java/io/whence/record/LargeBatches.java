@@ -7,9 +7,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Admits one large batch at a time for decompression, in FIFO order, so that concurrent threads
- * cannot exhaust the heap. The permit holder must not block before it calls {@link #leave}, so
- * every wait ends. Thread-safe.
+ * A fair, single-permit semaphore that lets only one thread at a time decompress a large batch, so
+ * that concurrent threads cannot exhaust the heap. The permit holder must not block before it calls
+ * {@link #release}, which guarantees that waiting threads make progress. Thread-safe.
  */
 final class LargeBatches {
   /** Shared by the whole process. */
@@ -33,7 +33,7 @@ final class LargeBatches {
    * @throws WhenceException {@code DEADLINE_EXCEEDED} if the deadline passes or the caller cancels;
    *     {@code DRAINING} if the thread is interrupted
    */
-  void enter(Cancellation cancellation) {
+  void acquire(Cancellation cancellation) {
     try {
       if (!permit.tryAcquire(cancellation.remainingNanos(), TimeUnit.NANOSECONDS)) {
         throw WhenceException.of(
@@ -49,7 +49,7 @@ final class LargeBatches {
     try {
       cancellation.check();
     } catch (RuntimeException e) {
-      leave();
+      release();
       throw e;
     }
   }
@@ -59,7 +59,7 @@ final class LargeBatches {
     return permit.getQueueLength();
   }
 
-  void leave() {
+  void release() {
     permit.release();
   }
 }

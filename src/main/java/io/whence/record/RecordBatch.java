@@ -12,25 +12,25 @@ import java.util.zip.CRC32C;
  * or throws {@link IndexOutOfBoundsException}.
  */
 public final class RecordBatch {
-  private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+  private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
   private final CRC32C crc = new CRC32C();
-  private ByteBuffer buffer = NOTHING;
-  private ByteBuffer checksummed = NOTHING;
+  private ByteBuffer buffer = EMPTY;
+  private ByteBuffer crcBuffer = EMPTY;
   private int position;
 
   /**
-   * Moves the view.
+   * Points this view at a batch.
    *
    * @param buffer a big-endian buffer
-   * @param position where in the buffer the batch starts
-   * @return this
+   * @param position the position of the batch in the buffer
+   * @return this view
    */
   public RecordBatch wrap(ByteBuffer buffer, int position) {
     if (isOtherBuffer(buffer)) {
       this.buffer = buffer;
       // Computing the CRC moves the buffer's position, so use a duplicate.
-      checksummed = buffer.duplicate();
+      crcBuffer = buffer.duplicate();
     }
     this.position = position;
     return this;
@@ -46,12 +46,12 @@ public final class RecordBatch {
     return position;
   }
 
-  /** Returns the first offset that the batch may hold; compaction may have removed the record. */
+  /** Returns the base offset. Compaction may have removed the record at this offset. */
   public long baseOffset() {
     return buffer.getLong(position + BatchFormat.BASE_OFFSET);
   }
 
-  /** Returns the last offset of the batch, inclusive; compaction may have removed the record. */
+  /** Returns the last offset, inclusive. Compaction may have removed the record at this offset. */
   public long lastOffset() {
     return baseOffset() + lastOffsetDelta();
   }
@@ -64,7 +64,10 @@ public final class RecordBatch {
     return buffer.getInt(position + BatchFormat.LAST_OFFSET_DELTA);
   }
 
-  /** Returns the size including the header. A corrupt length can overflow an int. */
+  /**
+   * Returns the size including the header. It is a long because a corrupt length could overflow an
+   * int.
+   */
   public long sizeInBytes() {
     return (long) length() + BatchFormat.UNCOUNTED_BYTES;
   }
@@ -87,7 +90,7 @@ public final class RecordBatch {
   public int computeCrc() {
     int end = Math.toIntExact(position + sizeInBytes());
     crc.reset();
-    crc.update(checksummed.clear().limit(end).position(position + BatchFormat.ATTRIBUTES));
+    crc.update(crcBuffer.clear().limit(end).position(position + BatchFormat.ATTRIBUTES));
     return (int) crc.getValue();
   }
 
@@ -105,22 +108,25 @@ public final class RecordBatch {
   }
 
   public TimestampType timestampType() {
-    return has(BatchFormat.LOG_APPEND_TIME_BIT)
+    return hasAttribute(BatchFormat.LOG_APPEND_TIME_BIT)
         ? TimestampType.LOG_APPEND_TIME
         : TimestampType.CREATE_TIME;
   }
 
   public boolean isTransactional() {
-    return has(BatchFormat.TRANSACTIONAL_BIT);
+    return hasAttribute(BatchFormat.TRANSACTIONAL_BIT);
   }
 
   public boolean isControl() {
-    return has(BatchFormat.CONTROL_BIT);
+    return hasAttribute(BatchFormat.CONTROL_BIT);
   }
 
-  /** Returns whether the base timestamp is the time from which tombstones may be removed. */
+  /**
+   * Returns whether the base timestamp holds the delete horizon, the time after which tombstones
+   * may be removed.
+   */
   public boolean hasDeleteHorizon() {
-    return has(BatchFormat.DELETE_HORIZON_BIT);
+    return hasAttribute(BatchFormat.DELETE_HORIZON_BIT);
   }
 
   /** Returns the base of the records' timestamp deltas, in epoch ms. */
@@ -133,12 +139,12 @@ public final class RecordBatch {
     return buffer.getLong(position + BatchFormat.MAX_TIMESTAMP);
   }
 
-  /** Returns the id of the producer; negative for none. */
+  /** Returns the producer ID, or a negative value if there is none. */
   public long producerId() {
     return buffer.getLong(position + BatchFormat.PRODUCER_ID);
   }
 
-  /** Returns the epoch of the producer; negative for none. */
+  /** Returns the producer epoch, or a negative value if there is none. */
   public short producerEpoch() {
     return buffer.getShort(position + BatchFormat.PRODUCER_EPOCH);
   }
@@ -148,7 +154,7 @@ public final class RecordBatch {
     return buffer.getInt(position + BatchFormat.BASE_SEQUENCE);
   }
 
-  /** Returns how many records the batch holds; 0 when compaction removed them all. */
+  /** Returns the number of records, which is 0 if compaction removed them all. */
   public int recordCount() {
     return buffer.getInt(position + BatchFormat.RECORD_COUNT);
   }
@@ -174,7 +180,7 @@ public final class RecordBatch {
     return buffer.getShort(position + BatchFormat.ATTRIBUTES);
   }
 
-  private boolean has(int bit) {
+  private boolean hasAttribute(int bit) {
     return (attributes() & bit) != 0;
   }
 }

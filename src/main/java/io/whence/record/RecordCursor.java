@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
  * failure: other threads may be waiting for the memory.
  */
 public final class RecordCursor {
-  /** The largest decompressed size of one batch that a log reads. */
+  /** The maximum decompressed size of a batch that is read from a log. */
   public static final int MAX_DECOMPRESSED_BYTES = 256 << 20;
 
   private static final int NO_RECORD = -1;
-  private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+  private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
   private final Decompressor decompressor;
   private final RecordInput in = new RecordInput();
@@ -50,7 +50,7 @@ public final class RecordCursor {
   private int recordStart;
   private int recordEnd;
 
-  /** The limit applies to each batch. */
+  /** Creates a cursor. {@code maxDecompressedBytes} limits the decompressed size of each batch. */
   public RecordCursor(int maxDecompressedBytes) {
     this(new Decompressor(maxDecompressedBytes));
   }
@@ -93,11 +93,11 @@ public final class RecordCursor {
     offsetDelta = -1;
   }
 
-  /** Detaches from the batch and frees the memory of a large one. */
+  /** Detaches from the batch, and frees the decompression buffer if the batch was large. */
   public void release() {
     recordsLeft = 0;
     fieldsPosition = NO_RECORD;
-    open(NOTHING, 0, 0);
+    open(EMPTY, 0, 0);
     decompressor.release();
   }
 
@@ -146,7 +146,7 @@ public final class RecordCursor {
     in.readByte(); // Attributes (unused).
     long timestampDelta = in.readVarlong();
     timestampMs = logAppendTime ? maxTimestampMs : baseTimestampMs + timestampDelta;
-    takeOffsetDelta(in.readVarint());
+    setOffsetDelta(in.readVarint());
     fieldsPosition = in.position();
     return true;
   }
@@ -158,7 +158,7 @@ public final class RecordCursor {
     }
   }
 
-  private void takeOffsetDelta(int delta) {
+  private void setOffsetDelta(int delta) {
     if (delta <= offsetDelta || delta > lastOffsetDelta) {
       throw new InvalidBatchException(
           "expected an offset delta of "
@@ -180,26 +180,26 @@ public final class RecordCursor {
     return timestampMs;
   }
 
-  /** Returns a new array with the key; null for none. */
+  /** Returns a copy of the key, or null if the record has no key. */
   public byte @Nullable [] key() {
-    goToFields();
+    seekToKey();
     return readNullable("key");
   }
 
-  /** Returns a new array with the value; null for none. */
+  /** Returns a copy of the value, or null if the record has no value. */
   public byte @Nullable [] value() {
-    goToFields();
+    seekToKey();
     skipNullable("key");
     return readNullable("value");
   }
 
   /** Returns the headers, in order; unmodifiable. */
   public List<SourceRecord.Header> headers() {
-    goToFields();
+    seekToKey();
     skipNullable("key");
     skipNullable("value");
     int count = in.readVarint();
-    // A corrupt count can be huge, but the input runs out before memory does.
+    // A corrupt count can be huge. The remaining input limits the allocation below.
     if (count < 0) {
       throw new InvalidBatchException("expected a header count, found " + count);
     }
@@ -234,7 +234,7 @@ public final class RecordCursor {
     in.copy(recordStart, recordEnd, target, position);
   }
 
-  private void goToFields() {
+  private void seekToKey() {
     requireRecord();
     in.setWindow(fieldsPosition, recordEnd);
   }
@@ -245,12 +245,12 @@ public final class RecordCursor {
     }
   }
 
-  private byte @Nullable [] readNullable(String what) {
-    int length = in.readNullableLength(what);
+  private byte @Nullable [] readNullable(String fieldName) {
+    int length = in.readNullableLength(fieldName);
     return length < 0 ? null : in.readBytes(length);
   }
 
-  private void skipNullable(String what) {
-    in.skip(Math.max(0, in.readNullableLength(what)));
+  private void skipNullable(String fieldName) {
+    in.skip(Math.max(0, in.readNullableLength(fieldName)));
   }
 }

@@ -42,7 +42,7 @@ final class RecordInput {
 
   int readVarint() {
     int first = readByte();
-    // Most numbers of a record take one byte.
+    // Fast path: most varints in a record are one byte long.
     if (first >= 0) {
       return (first >>> 1) ^ -(first & 1);
     }
@@ -75,21 +75,26 @@ final class RecordInput {
     throw new InvalidBatchException("expected a varint of " + bits + " bits, found a longer one");
   }
 
-  /** Reads a length that is not negative and fits into what remains. */
-  int readLength(String what) {
-    return requireLength(what, readVarint());
+  /** Reads a length, which must be between 0 and the number of remaining bytes. */
+  int readLength(String fieldName) {
+    return requireLength(fieldName, readVarint());
   }
 
   /** Reads a length that may be -1 for null. */
-  int readNullableLength(String what) {
+  int readNullableLength(String fieldName) {
     int length = readVarint();
-    return length == -1 ? length : requireLength(what, length);
+    return length == -1 ? length : requireLength(fieldName, length);
   }
 
-  private int requireLength(String what, int length) {
+  private int requireLength(String fieldName, int length) {
     if (length < 0 || length > end - position) {
       throw new InvalidBatchException(
-          "expected a " + what + " of 0 to " + (end - position) + " bytes, found length " + length);
+          "expected a "
+              + fieldName
+              + " of 0 to "
+              + (end - position)
+              + " bytes, found length "
+              + length);
     }
     return length;
   }

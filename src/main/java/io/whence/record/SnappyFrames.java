@@ -3,8 +3,9 @@ package io.whence.record;
 import java.nio.ByteBuffer;
 
 /**
- * Validates the lengths declared in snappy data, because the codec allocates them unchecked. For
- * data that passes, the codec allocates no more than the data's own size and the limit. Stateless.
+ * Validates the lengths declared in snappy data, because the codec allocates buffers of those
+ * lengths without checking them. For validated data, its allocations are bounded by the input size
+ * and the decompression limit. Stateless.
  *
  * <p>Two forms are in use. Java clients write frames:
  *

@@ -15,8 +15,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches the unindexed head of a log on its leader, and the rest, if any, in the local replica.
- * Thread safety: one thread at a time.
+ * Searches a partition in two parts: the <i>head</i> (the older offsets that are not indexed
+ * locally) on the partition's leader, and the remaining offsets in the local replica, if there is
+ * one. Thread safety: one thread at a time.
  */
 final class CombinedSearch implements RecordSearch {
   private final RemoteSearch head;
@@ -33,7 +34,7 @@ final class CombinedSearch implements RecordSearch {
     return new Bounded<>(result, remainder);
   }
 
-  private <T> T unmark(Bounded<T> result) {
+  private <T> T unwrap(Bounded<T> result) {
     remainder = result.remainder();
     return result.value();
   }
@@ -58,7 +59,8 @@ final class CombinedSearch implements RecordSearch {
 
   @Override
   public void requireReadable(long startOffset, long endOffset, long fromMs) {
-    // An open transaction can hold the last stable offset inside the head, hiding the replica.
+    // An open transaction can keep the last stable offset within the head. No record in the replica
+    // is visible in that case.
     if (replica != null && Math.min(endOffset, bounds().endOffset()) > headEnd()) {
       replica.requireReadable(Math.max(startOffset, headEnd()), endOffset, fromMs);
     }
@@ -93,7 +95,7 @@ final class CombinedSearch implements RecordSearch {
   @Override
   public Optional<RecordStamp> lastAtOrBefore(long timestampMs) {
     return inReplica(log -> log.lastAtOrBefore(timestampMs))
-        .or(() -> unmark(head.lastAtOrBefore(timestampMs)));
+        .or(() -> unwrap(head.lastAtOrBefore(timestampMs)));
   }
 
   @Override
@@ -106,13 +108,13 @@ final class CombinedSearch implements RecordSearch {
 
   @Override
   public boolean hasRecords(boolean timedOnly) {
-    // The newest records are the cheapest to fetch.
+    // Check the newest records first, because they are the cheapest to read.
     return (replica != null && replica.hasRecords(timedOnly))
         || head.lastBefore(headEnd(), timedOnly ? TimeFilter.TIMED : TimeFilter.ANY).isPresent();
   }
 
   private RemoteWindow inHead(TimeWindow window) {
-    return unmark(head.window(window, inReplica(log -> log.lastIn(window)).isPresent()));
+    return unwrap(head.window(window, inReplica(log -> log.lastIn(window)).isPresent()));
   }
 
   @Override
@@ -127,22 +129,22 @@ final class CombinedSearch implements RecordSearch {
 
   @Override
   public WindowCounter count(OffsetRange range, TimeWindow window) {
-    RemoteWindow part = inHead(window);
+    RemoteWindow headWindow = inHead(window);
     if (remainder != null && remainder.countsUnknown()) {
       return new WindowCounter(window);
     }
     WindowCounter counts =
         replica == null ? new WindowCounter(window) : replica.count(range, window);
-    counts.add(part.recordCount(), part.recordCount() - part.insideCount());
+    counts.add(headWindow.recordCount(), headWindow.recordCount() - headWindow.insideCount());
     return counts;
   }
 
   @Override
   public boolean hasRecordBefore(TimeWindow window) {
-    RemoteWindow part = inHead(window);
-    RecordTimes late = part.lateTimes();
+    RemoteWindow headWindow = inHead(window);
+    RecordTimes lateRecords = headWindow.lateTimes();
     return (replica != null && replica.hasRecordBefore(window))
-        || (late.timedCount() > 0 && late.minTimestampMs() < window.toMs())
-        || head.lastBefore(part.scanStart(), TimeFilter.TIMED).isPresent();
+        || (lateRecords.timedCount() > 0 && lateRecords.minTimestampMs() < window.toMs())
+        || head.lastBefore(headWindow.scanStart(), TimeFilter.TIMED).isPresent();
   }
 }

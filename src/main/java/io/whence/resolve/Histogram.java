@@ -7,11 +7,11 @@ import io.whence.model.TimeBuckets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The record counts of one partition. Callers must not modify the array.
+ * The number of records per time bucket in one partition. Callers must not modify the array.
  *
  * @param counts the number of indexed visible records per bucket
- * @param unindexedBuckets the number of leading buckets that may also have unindexed records
- * @param unindexed the offsets of those records; null if all counts are exact
+ * @param unindexedBuckets the number of leading buckets that may also contain unindexed records
+ * @param unindexed the offset range of the unindexed records; null if all counts are exact
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record Histogram(
@@ -23,9 +23,9 @@ public record Histogram(
   /** Describes a partition without a replica, given the bounds that its leader reported. */
   public static Histogram withoutIndex(TimeBuckets buckets, LogBounds bounds) {
     long[] counts = new long[buckets.count()];
-    OffsetRange all = new OffsetRange(bounds.logStartOffset(), bounds.endOffset());
-    return all.startOffset() == all.endOffset()
+    OffsetRange logRange = new OffsetRange(bounds.logStartOffset(), bounds.endOffset());
+    return logRange.startOffset() == logRange.endOffset()
         ? new Histogram(counts, 0, null, bounds, Origin.BROKER)
-        : new Histogram(counts, counts.length, all, bounds, Origin.BROKER);
+        : new Histogram(counts, counts.length, logRange, bounds, Origin.BROKER);
   }
 }

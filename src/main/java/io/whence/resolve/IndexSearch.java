@@ -26,7 +26,7 @@ final class IndexSearch implements RecordSearch {
     this(log, log.bounds(isolation), isolation, cancellation);
   }
 
-  /** Searches only a part of the log's bounds. */
+  /** Creates a search that is limited to the given part of the log. */
   IndexSearch(
       LogSnapshot log, LogBounds bounds, IsolationLevel isolation, Cancellation cancellation) {
     this.log = log;
@@ -61,7 +61,9 @@ final class IndexSearch implements RecordSearch {
 
   @Override
   public Optional<RecordStamp> firstFrom(long startOffset) {
-    for (boolean more = blocks.moveToOffset(startOffset); more; more = blocks.moveToNext()) {
+    for (boolean hasBlock = blocks.moveToOffset(startOffset);
+        hasBlock;
+        hasBlock = blocks.moveToNext()) {
       Optional<RecordStamp> hit =
           RecordFinder.first(blocks, (offset, timestampMs) -> offset >= startOffset);
       if (hit.isPresent()) {
@@ -76,47 +78,53 @@ final class IndexSearch implements RecordSearch {
     if (log.head() != null) {
       return false;
     }
-    // The log start may fall within the first block, in which case the second one decides.
-    boolean more = blocks.moveToStart();
-    for (int tries = 0; more && tries < 2 && blocks.endOffset() <= offset; tries++) {
+    // Try to decide from block summaries. Check two blocks, because the log start may fall within
+    // the first.
+    boolean hasBlock = blocks.moveToStart();
+    for (int blocksChecked = 0;
+        hasBlock && blocksChecked < 2 && blocks.endOffset() <= offset;
+        blocksChecked++) {
       if (blocks.isWhollyVisible() && blocks.recordCount() > 0) {
         return false;
       }
-      more = blocks.moveToNext();
+      hasBlock = blocks.moveToNext();
     }
     return firstFrom(bounds.logStartOffset()).filter(first -> first.offset() < offset).isEmpty();
   }
 
   @Override
   public Optional<RecordStamp> firstAtOrAfter(long startOffset, long timestampMs) {
-    boolean more = blocks.moveToOffset(startOffset);
-    while (more && blocks.seekForward(timestampMs)) {
+    boolean hasBlock = blocks.moveToOffset(startOffset);
+    while (hasBlock && blocks.seekForward(timestampMs)) {
       Optional<RecordStamp> hit =
           RecordFinder.first(
               blocks, (offset, recordMs) -> offset >= startOffset && recordMs >= timestampMs);
       if (hit.isPresent()) {
         return hit;
       }
-      more = blocks.moveToNext();
+      hasBlock = blocks.moveToNext();
     }
     return Optional.empty();
   }
 
   @Override
   public Optional<RecordStamp> lastAtOrBefore(long timestampMs) {
-    boolean more = blocks.moveToEnd();
-    while (more && blocks.seekBackward(timestampMs)) {
+    boolean hasBlock = blocks.moveToEnd();
+    while (hasBlock && blocks.seekBackward(timestampMs)) {
       Optional<RecordStamp> hit =
           RecordFinder.last(blocks, (offset, recordMs) -> recordMs >= 0 && recordMs <= timestampMs);
       if (hit.isPresent()) {
         return hit;
       }
-      more = blocks.moveToPrevious();
+      hasBlock = blocks.moveToPrevious();
     }
     return Optional.empty();
   }
 
-  /** Visits the visible records of a range, reading only blocks whose summaries do not suffice. */
+  /**
+   * Visits the visible records of a range. A block is read only if the visitor cannot use its
+   * summary.
+   */
   void visit(OffsetRange range, RangeVisitor visitor) {
     RecordVisitor inRange =
         (batch, record) -> {
@@ -125,39 +133,39 @@ final class IndexSearch implements RecordSearch {
           }
           return true;
         };
-    boolean more = blocks.moveToOffset(range.startOffset());
-    while (more && blocks.startOffset() < range.endOffset()) {
+    boolean hasBlock = blocks.moveToOffset(range.startOffset());
+    while (hasBlock && blocks.startOffset() < range.endOffset()) {
       if (!isBlockWithin(range) || !visitor.visitBlock(blocks)) {
         blocks.readRecords(inRange);
       }
-      more = blocks.moveToNext();
+      hasBlock = blocks.moveToNext();
     }
   }
 
   @Override
   public Optional<RecordStamp> firstIn(TimeWindow window) {
-    boolean more = blocks.moveToStart();
-    while (more && blocks.seekForward(window)) {
+    boolean hasBlock = blocks.moveToStart();
+    while (hasBlock && blocks.seekForward(window)) {
       Optional<RecordStamp> hit =
           RecordFinder.first(blocks, (offset, recordMs) -> window.contains(recordMs));
       if (hit.isPresent()) {
         return hit;
       }
-      more = blocks.moveToNext();
+      hasBlock = blocks.moveToNext();
     }
     return Optional.empty();
   }
 
   @Override
   public Optional<RecordStamp> lastIn(TimeWindow window) {
-    boolean more = blocks.moveToEnd();
-    while (more && blocks.seekBackward(window)) {
+    boolean hasBlock = blocks.moveToEnd();
+    while (hasBlock && blocks.seekBackward(window)) {
       Optional<RecordStamp> hit =
           RecordFinder.last(blocks, (offset, recordMs) -> window.contains(recordMs));
       if (hit.isPresent()) {
         return hit;
       }
-      more = blocks.moveToPrevious();
+      hasBlock = blocks.moveToPrevious();
     }
     return Optional.empty();
   }
@@ -166,22 +174,22 @@ final class IndexSearch implements RecordSearch {
   public Optional<RecordStamp> firstOfLargest() {
     long floorMs = Math.max(largestOfWholeBlocks(), 0) - 1;
     Optional<RecordStamp> best = Optional.empty();
-    boolean more = blocks.moveToStart();
-    while (more && blocks.seekForward(floorMs)) {
+    boolean hasBlock = blocks.moveToStart();
+    while (hasBlock && blocks.seekForward(floorMs)) {
       if (blocks.maxMs() > floorMs) {
         MaximumFinder finder = new MaximumFinder(floorMs);
         blocks.readRecords(finder);
         best = finder.found().isPresent() ? finder.found() : best;
         floorMs = finder.floorMs();
       }
-      more = blocks.moveToNext();
+      hasBlock = blocks.moveToNext();
     }
     return best;
   }
 
   @Override
   public boolean hasRecords(boolean timedOnly) {
-    for (boolean more = blocks.moveToStart(); more; more = blocks.moveToNext()) {
+    for (boolean hasBlock = blocks.moveToStart(); hasBlock; hasBlock = blocks.moveToNext()) {
       int count = timedOnly ? blocks.timedCount() : blocks.recordCount();
       if (count > 0 && blocks.isWhollyVisible()) {
         return true;
@@ -210,15 +218,18 @@ final class IndexSearch implements RecordSearch {
         && blocks.endOffset() <= range.endOffset();
   }
 
-  /** Returns the largest timestamp of the blocks that are visible as a whole; negative for none. */
+  /**
+   * Returns the largest timestamp among the fully visible blocks, or a negative value if there is
+   * none.
+   */
   private long largestOfWholeBlocks() {
     long largest = -1;
-    boolean more = blocks.moveToStart();
-    while (more && largest < Long.MAX_VALUE && blocks.seekForward(largest + 1)) {
+    boolean hasBlock = blocks.moveToStart();
+    while (hasBlock && largest < Long.MAX_VALUE && blocks.seekForward(largest + 1)) {
       if (blocks.isWhollyVisible()) {
         largest = blocks.maxMs();
       }
-      more = blocks.moveToNext();
+      hasBlock = blocks.moveToNext();
     }
     return largest;
   }

@@ -21,18 +21,20 @@ import io.whence.timeline.RecordTally;
 
 /**
  * Resolves lookups against one log snapshot. Every result equals that of a brute-force scan of the
- * visible records (I5), or fails with {@code DAMAGED_LOG}, {@code STORAGE_ERROR} or, on
- * cancellation, {@code DEADLINE_EXCEEDED}. All methods except {@link #resolveFromMemory} may read
- * files and must not run on an event loop. Except for {@link #resolveFromLog} and the survey, they
- * read only segments whose complete timeline is not in memory. Thread safety: thread-safe.
+ * visible records (invariant I5 in docs/ARCHITECTURE.md). Otherwise the lookup fails with {@code
+ * DAMAGED_LOG}, {@code STORAGE_ERROR} or, on cancellation, {@code DEADLINE_EXCEEDED}.
+ *
+ * <p>All methods except {@link #resolveFromMemory} may read files and must not run on an event
+ * loop. Apart from {@link #resolveFromLog} and {@link #surveyTimestamps}, they read only the
+ * segments whose complete timeline is not in memory. Thread safety: thread-safe.
  */
 public final class LogResolver implements PartitionResolver {
   /** Resolves from memory if possible, and otherwise from the log. */
   public Resolution resolve(
       LogSnapshot log, Position position, IsolationLevel isolation, Cancellation cancellation) {
-    PositionResult answer = new PositionResult();
-    return resolveFromMemory(log, position, isolation, answer)
-        ? answer.toResolution()
+    PositionResult result = new PositionResult();
+    return resolveFromMemory(log, position, isolation, result)
+        ? result.toResolution()
         : resolveFromLog(log, position, isolation, cancellation);
   }
 
@@ -44,8 +46,8 @@ public final class LogResolver implements PartitionResolver {
 
   @Override
   public boolean resolveFromMemory(
-      LogSnapshot log, Position position, IsolationLevel isolation, PositionResult answer) {
-    return answer.resolver().resolve(log, position, isolation, answer);
+      LogSnapshot log, Position position, IsolationLevel isolation, PositionResult result) {
+    return result.resolver().resolve(log, position, isolation, result);
   }
 
   @Override
@@ -79,7 +81,10 @@ public final class LogResolver implements PartitionResolver {
     return times(log, range, isolation, cancellation).recordCount();
   }
 
-  /** Summarizes visible records from a non-negative offset, clamped to the log start. */
+  /**
+   * Summarizes the visible records from a non-negative offset to the log end. An offset below the
+   * log start is treated as the log start.
+   */
   public UnreadRecords unread(
       LogSnapshot log, long fromOffset, IsolationLevel isolation, Cancellation cancellation) {
     UnreadCounter counter = new UnreadCounter();
@@ -98,8 +103,9 @@ public final class LogResolver implements PartitionResolver {
   }
 
   /**
-   * Finds unusual timestamps in local records at READ_UNCOMMITTED, reading only the blocks that
-   * have some. Timestamps after {@code nowMs} count as future.
+   * Finds future, missing and out-of-order timestamps among the local records at READ_UNCOMMITTED.
+   * Only the blocks that contain such timestamps are read. A timestamp after {@code nowMs} is in
+   * the future.
    */
   public TimestampSurvey surveyTimestamps(LogSnapshot log, long nowMs, Cancellation cancellation) {
     IndexSearch search = new IndexSearch(log, IsolationLevel.READ_UNCOMMITTED, cancellation);
@@ -111,7 +117,10 @@ public final class LogResolver implements PartitionResolver {
     return surveyor.survey();
   }
 
-  /** Counts the local records per bucket. An unindexed head marks buckets instead of failing. */
+  /**
+   * Counts the local records per bucket. If older offsets are not indexed, the buckets that they
+   * may affect are marked as incomplete, and the lookup does not fail.
+   */
   public Histogram histogram(
       LogSnapshot log, TimeBuckets buckets, IsolationLevel isolation, Cancellation cancellation) {
     long[] counts = new long[buckets.count()];

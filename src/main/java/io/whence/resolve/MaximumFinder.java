@@ -8,7 +8,10 @@ import io.whence.record.RecordCursor;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the first record with the largest timestamp of a block, if that is above a floor. */
+/**
+ * Finds the first record with the largest timestamp in a block, provided that this timestamp is
+ * above a given floor.
+ */
 final class MaximumFinder implements RecordVisitor {
   private long floorMs;
   private @Nullable RecordStamp found;
@@ -22,7 +25,7 @@ final class MaximumFinder implements RecordVisitor {
     return Optional.ofNullable(found);
   }
 
-  /** Returns the floor, or the largest timestamp that was found above it. */
+  /** Returns the largest timestamp found, or the initial floor if no timestamp exceeded it. */
   long floorMs() {
     return floorMs;
   }

@@ -21,10 +21,10 @@ final class MemoryResolver {
 
   /** Returns false if the lookup needs a timeline that is not loaded. */
   boolean resolve(
-      LogSnapshot log, Position position, IsolationLevel isolation, PositionResult answer) {
-    answer.begin(log, isolation);
+      LogSnapshot log, Position position, IsolationLevel isolation, PositionResult result) {
+    result.begin(log, isolation);
     if (position instanceof Position.Latest) {
-      answer.found(answer.endOffset());
+      result.found(result.endOffset());
       return true;
     }
     if (position instanceof Position.Tiered) {
@@ -38,15 +38,15 @@ final class MemoryResolver {
     }
 
     if (position instanceof Position.AtOrAfter p) {
-      return atOrAfter(log, search, Math.max(p.targetTimestampMs(), 0), isolation, answer);
+      return atOrAfter(log, search, Math.max(p.targetTimestampMs(), 0), isolation, result);
     } else if (position instanceof Position.AtOrBefore p) {
-      return atOrBefore(log, search, p.targetTimestampMs(), isolation, answer);
+      return atOrBefore(log, search, p.targetTimestampMs(), isolation, result);
     } else if (position instanceof Position.AllAfter p) {
-      return allAfter(log, search, p.targetTimestampMs(), isolation, answer);
+      return allAfter(log, search, p.targetTimestampMs(), isolation, result);
     } else if (position instanceof Position.Earliest) {
-      return earliest(log, search, isolation, answer);
+      return earliest(log, search, isolation, result);
     }
-    return maxTimestamp(log, search, isolation, answer);
+    return maxTimestamp(log, search, isolation, result);
   }
 
   private boolean atOrAfter(
@@ -54,26 +54,29 @@ final class MemoryResolver {
       TimelineSearch search,
       long targetMs,
       IsolationLevel isolation,
-      PositionResult answer) {
-    Result result = search.firstAtOrAfter(targetMs, hit);
-    if (result == Result.NOT_LOADED) {
+      PositionResult result) {
+    Result searchResult = search.firstAtOrAfter(targetMs, hit);
+    if (searchResult == Result.NOT_LOADED) {
       return false;
     }
-    boolean found = result == Result.FOUND;
-    long end = found ? hit.offset() : answer.endOffset();
-    requireReadable(log, answer.logStartOffset(), end, targetMs, isolation);
+    boolean found = searchResult == Result.FOUND;
+    long end = found ? hit.offset() : result.endOffset();
+    requireReadable(log, result.logStartOffset(), end, targetMs, isolation);
     if (!found) {
-      return nothingAfter(log, search, isolation, answer);
+      return noMatchAfter(log, search, isolation, result);
     }
-    answer.found(hit.offset());
-    setRecord(hit, answer);
-    return !isCut(answer) || log.head() != null || setStartCutIfFirst(search, answer);
+    result.found(hit.offset());
+    setRecord(hit, result);
+    return !hasDeletedRecords(result) || log.head() != null || setStartCutIfFirst(search, result);
   }
 
-  /** If the result is the first remaining record, a deleted one might have matched too. */
-  private boolean setStartCutIfFirst(TimelineSearch search, PositionResult answer) {
+  /**
+   * Sets the start-cut flag if the result is the first remaining record, because a deleted record
+   * might have matched too. Returns false if a required timeline is not loaded.
+   */
+  private boolean setStartCutIfFirst(TimelineSearch search, PositionResult result) {
     Result first = search.first(scratch);
-    answer.setStartCut(first == Result.FOUND && scratch.offset() == answer.offset());
+    result.setStartCut(first == Result.FOUND && scratch.offset() == result.offset());
     return first != Result.NOT_LOADED;
   }
 
@@ -82,19 +85,19 @@ final class MemoryResolver {
       TimelineSearch search,
       long targetMs,
       IsolationLevel isolation,
-      PositionResult answer) {
-    Result result = search.lastAtOrBefore(targetMs, hit, next);
-    if (result == Result.NOT_LOADED) {
+      PositionResult result) {
+    Result searchResult = search.lastAtOrBefore(targetMs, hit, next);
+    if (searchResult == Result.NOT_LOADED) {
       return false;
     }
-    boolean found = result == Result.FOUND;
+    boolean found = searchResult == Result.FOUND;
     requireReadable(
-        log, found ? hit.offset() + 1 : answer.logStartOffset(), answer.endOffset(), isolation);
+        log, found ? hit.offset() + 1 : result.logStartOffset(), result.endOffset(), isolation);
     if (!found) {
-      return nothing(search, Outcome.BEFORE_START, isCut(answer), answer);
+      return noMatch(search, Outcome.BEFORE_START, hasDeletedRecords(result), result);
     }
-    answer.found(hit.offset());
-    setRecord(hit, answer);
+    result.found(hit.offset());
+    setRecord(hit, result);
     return true;
   }
 
@@ -103,98 +106,105 @@ final class MemoryResolver {
       TimelineSearch search,
       long targetMs,
       IsolationLevel isolation,
-      PositionResult answer) {
-    // Nothing precedes the smallest long, and subtracting one would overflow.
+      PositionResult result) {
+    // No timestamp is below Long.MIN_VALUE, and subtracting one would overflow.
     Result before =
         targetMs == Long.MIN_VALUE ? Result.NONE : search.lastAtOrBefore(targetMs - 1, hit, next);
     if (before == Result.NOT_LOADED) {
       return false;
     }
-    boolean someBefore = before == Result.FOUND;
-    long boundary = someBefore ? hit.offset() + 1 : answer.logStartOffset();
-    requireReadable(log, boundary, answer.endOffset(), isolation);
-    answer.setBoundaryOffset(boundary);
-    answer.setStartCut(isCut(answer) && boundary == answer.logStartOffset());
-    Result following = someBefore ? search.next(hit, next) : search.first(next);
+    boolean hasEarlierRecord = before == Result.FOUND;
+    long boundary = hasEarlierRecord ? hit.offset() + 1 : result.logStartOffset();
+    requireReadable(log, boundary, result.endOffset(), isolation);
+    result.setBoundaryOffset(boundary);
+    result.setStartCut(hasDeletedRecords(result) && boundary == result.logStartOffset());
+    Result following = hasEarlierRecord ? search.next(hit, next) : search.first(next);
     if (following == Result.NOT_LOADED) {
       return false;
     }
-    // A timestamped record follows the boundary exactly if the last such record does.
+    // Check whether any record at or after the boundary has a timestamp, by finding the last record
+    // that has one.
     Result lastTimed = search.lastAtOrBefore(Long.MAX_VALUE, hit, scratch);
     if (lastTimed == Result.NOT_LOADED) {
       return false;
     }
     if (lastTimed == Result.FOUND && hit.offset() >= boundary) {
-      answer.found(boundary);
-      setRecord(next, answer);
+      result.found(boundary);
+      setRecord(next, result);
       return true;
     }
-    if (someBefore) {
-      answer.nothing(Outcome.AFTER_END);
+    if (hasEarlierRecord) {
+      result.notFound(Outcome.AFTER_END);
       return true;
     }
-    return emptyOrWithoutTimestamp(search, answer);
+    return emptyOrWithoutTimestamp(search, result);
   }
 
   private boolean earliest(
-      LogSnapshot log, TimelineSearch search, IsolationLevel isolation, PositionResult answer) {
+      LogSnapshot log, TimelineSearch search, IsolationLevel isolation, PositionResult result) {
     Result first = search.first(hit);
-    answer.found(answer.logStartOffset());
+    result.found(result.logStartOffset());
     // Corruption cannot change the log start, but it may hide the first record.
-    boolean known =
+    boolean firstRecordKnown =
         first == Result.FOUND
             && (log.isWhole(isolation)
-                || log.isReadable(answer.logStartOffset(), hit.offset(), isolation));
-    if (known) {
-      setRecord(hit, answer);
+                || log.isReadable(result.logStartOffset(), hit.offset(), isolation));
+    if (firstRecordKnown) {
+      setRecord(hit, result);
     }
     return first != Result.NOT_LOADED;
   }
 
   private boolean maxTimestamp(
-      LogSnapshot log, TimelineSearch search, IsolationLevel isolation, PositionResult answer) {
-    Result result = search.firstOfLargest(hit);
-    if (result == Result.NOT_LOADED) {
+      LogSnapshot log, TimelineSearch search, IsolationLevel isolation, PositionResult result) {
+    Result searchResult = search.firstOfLargest(hit);
+    if (searchResult == Result.NOT_LOADED) {
       return false;
     }
-    long fromMs = result == Result.FOUND ? hit.timestampMs() : Long.MIN_VALUE;
-    requireReadable(log, answer.logStartOffset(), answer.endOffset(), fromMs, isolation);
-    if (result == Result.NONE) {
-      return emptyOrWithoutTimestamp(search, answer);
+    long fromMs = searchResult == Result.FOUND ? hit.timestampMs() : Long.MIN_VALUE;
+    requireReadable(log, result.logStartOffset(), result.endOffset(), fromMs, isolation);
+    if (searchResult == Result.NONE) {
+      return emptyOrWithoutTimestamp(search, result);
     }
-    answer.found(hit.offset());
-    setRecord(hit, answer);
+    result.found(hit.offset());
+    setRecord(hit, result);
     return true;
   }
 
-  /** No record is late enough, so the earlier ones determine the outcome. */
-  private boolean nothingAfter(
-      LogSnapshot log, TimelineSearch search, IsolationLevel isolation, PositionResult answer) {
+  /**
+   * Sets the outcome when no record is at or after the target. The outcome then depends on the
+   * earlier records.
+   */
+  private boolean noMatchAfter(
+      LogSnapshot log, TimelineSearch search, IsolationLevel isolation, PositionResult result) {
     if (log.head() != null && search.anyRecord(true, scratch) == Result.NONE) {
-      requireReadable(log, answer.logStartOffset(), answer.endOffset(), isolation);
+      requireReadable(log, result.logStartOffset(), result.endOffset(), isolation);
     }
-    return nothing(search, Outcome.AFTER_END, false, answer);
+    return noMatch(search, Outcome.AFTER_END, false, result);
   }
 
-  private boolean nothing(
-      TimelineSearch search, Outcome whenTimed, boolean startCutWhenTimed, PositionResult answer) {
+  private boolean noMatch(
+      TimelineSearch search,
+      Outcome outcomeIfTimestamped,
+      boolean startCutIfTimestamped,
+      PositionResult result) {
     Result timed = search.anyRecord(true, scratch);
     if (timed == Result.NOT_LOADED) {
       return false;
     }
     if (timed == Result.FOUND) {
-      answer.nothing(whenTimed);
-      answer.setStartCut(startCutWhenTimed);
+      result.notFound(outcomeIfTimestamped);
+      result.setStartCut(startCutIfTimestamped);
       return true;
     }
-    answer.setStartCut(isCut(answer));
-    return emptyOrWithoutTimestamp(search, answer);
+    result.setStartCut(hasDeletedRecords(result));
+    return emptyOrWithoutTimestamp(search, result);
   }
 
-  private boolean emptyOrWithoutTimestamp(TimelineSearch search, PositionResult answer) {
-    Result any = search.anyRecord(false, scratch);
-    answer.nothing(any == Result.FOUND ? Outcome.NO_TIMESTAMP : Outcome.EMPTY);
-    return any != Result.NOT_LOADED;
+  private boolean emptyOrWithoutTimestamp(TimelineSearch search, PositionResult result) {
+    Result anyRecord = search.anyRecord(false, scratch);
+    result.notFound(anyRecord == Result.FOUND ? Outcome.NO_TIMESTAMP : Outcome.EMPTY);
+    return anyRecord != Result.NOT_LOADED;
   }
 
   private static void requireReadable(
@@ -209,12 +219,12 @@ final class MemoryResolver {
     }
   }
 
-  private static void setRecord(TimelineHit record, PositionResult answer) {
-    answer.setRecord(
+  private static void setRecord(TimelineHit record, PositionResult result) {
+    result.setRecord(
         record.offset(), record.timestampMs(), record.timestampType(), record.leaderEpoch());
   }
 
-  private static boolean isCut(PositionResult answer) {
-    return answer.logStartOffset() > 0;
+  private static boolean hasDeletedRecords(PositionResult result) {
+    return result.logStartOffset() > 0;
   }
 }

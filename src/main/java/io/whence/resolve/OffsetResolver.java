@@ -19,11 +19,11 @@ final class OffsetResolver {
     search.requireReadable(
         offset, hit.map(RecordStamp::offset).orElse(search.bounds().endOffset()));
     if (hit.isEmpty()) {
-      boolean any = search.hasRecords(false);
-      if (!any) {
+      boolean hasRecords = search.hasRecords(false);
+      if (!hasRecords) {
         search.requireAllReadable();
       }
-      Outcome outcome = any ? Outcome.AFTER_END : Outcome.EMPTY;
+      Outcome outcome = hasRecords ? Outcome.AFTER_END : Outcome.EMPTY;
       return new OffsetResolution(outcome, false, null, search.bounds(), startCut, search.origin());
     }
     RecordStamp record = hit.get();

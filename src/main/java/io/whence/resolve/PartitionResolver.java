@@ -12,19 +12,19 @@ import io.whence.model.WindowResolution;
 /** The lookups that the service layer uses. Thread safety: implementations are thread-safe. */
 public interface PartitionResolver {
   /**
-   * Resolves a position without blocking, so an event loop may call it.
+   * Resolves a position without blocking, so it may be called on an event loop.
    *
-   * @param answer receives the result; undefined if this returns false
+   * @param result receives the result; undefined if this method returns false
    * @return false if the lookup needs {@link #resolveFromLog}
    */
   boolean resolveFromMemory(
-      LogSnapshot log, Position position, IsolationLevel isolation, PositionResult answer);
+      LogSnapshot log, Position position, IsolationLevel isolation, PositionResult result);
 
   /**
-   * Resolves the common case of a {@linkplain SearchBatch#supports supported} position for the
-   * first {@code count} logs of a batch, without blocking.
+   * Resolves a {@linkplain SearchBatch#supports supported} position for the first {@code count}
+   * logs of a batch, without blocking. Only simple matches are resolved.
    *
-   * @return the resolved indexes as a bit mask; the others need {@link #resolveFromMemory}
+   * @return a bit mask of the resolved indexes; the other logs need {@link #resolveFromMemory}
    */
   long resolveBatch(SearchBatch batch, int count, Position position, IsolationLevel isolation);
 

@@ -7,7 +7,10 @@ import io.whence.model.Resolution;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Resolves a position. An instance serves one lookup. */
+/**
+ * Resolves a {@link Position} to an offset with a {@link RecordSearch}. Each instance serves one
+ * lookup.
+ */
 final class PositionResolver {
   private final RecordSearch search;
   private final long logStartOffset;
@@ -42,10 +45,10 @@ final class PositionResolver {
       if (!search.hasRecords(true)) {
         search.requireAllReadable();
       }
-      return nothing(Outcome.AFTER_END, false);
+      return noMatch(Outcome.AFTER_END, false);
     }
     RecordStamp record = hit.get();
-    return found(record.offset(), record, 0, isFirstOfCutLog(record));
+    return found(record.offset(), record, 0, isFirstAfterDeletedRecords(record));
   }
 
   private Resolution atOrBefore(long targetMs) {
@@ -53,16 +56,16 @@ final class PositionResolver {
     search.requireReadable(
         hit.map(record -> record.offset() + 1).orElse(logStartOffset), endOffset);
     return hit.map(record -> found(record.offset(), record, 0, false))
-        .orElseGet(() -> nothing(Outcome.BEFORE_START, isCut()));
+        .orElseGet(() -> noMatch(Outcome.BEFORE_START, hasDeletedRecords()));
   }
 
   private Resolution allAfter(long targetMs) {
-    // Nothing precedes the smallest long, and subtracting one would overflow.
+    // No timestamp is below Long.MIN_VALUE, and subtracting one would overflow.
     Optional<RecordStamp> lastBefore =
         targetMs == Long.MIN_VALUE ? Optional.empty() : search.lastAtOrBefore(targetMs - 1);
     long boundary = lastBefore.map(record -> record.offset() + 1).orElse(logStartOffset);
     search.requireReadable(boundary, endOffset);
-    boolean startCut = isCut() && boundary == logStartOffset;
+    boolean startCut = hasDeletedRecords() && boundary == logStartOffset;
     if (search.firstAtOrAfter(boundary, 0).isPresent()) {
       RecordStamp record = search.firstFrom(boundary).orElse(null);
       return found(boundary, record, boundary, startCut);
@@ -103,22 +106,22 @@ final class PositionResolver {
         Outcome.FOUND, offset, record, boundaryOffset, search.bounds(), startCut, search.origin());
   }
 
-  private Resolution nothing(Outcome whenTimed, boolean startCutWhenTimed) {
-    boolean timed = search.hasRecords(true);
-    Outcome outcome = timed ? whenTimed : emptyOr(Outcome.NO_TIMESTAMP);
-    boolean startCut = timed ? startCutWhenTimed : isCut();
+  private Resolution noMatch(Outcome outcomeIfTimestamped, boolean startCutIfTimestamped) {
+    boolean hasTimestamps = search.hasRecords(true);
+    Outcome outcome = hasTimestamps ? outcomeIfTimestamped : emptyOr(Outcome.NO_TIMESTAMP);
+    boolean startCut = hasTimestamps ? startCutIfTimestamped : hasDeletedRecords();
     return new Resolution(outcome, 0, null, 0, search.bounds(), startCut, search.origin());
   }
 
-  private Outcome emptyOr(Outcome other) {
-    return search.hasRecords(false) ? other : Outcome.EMPTY;
+  private Outcome emptyOr(Outcome outcomeIfNotEmpty) {
+    return search.hasRecords(false) ? outcomeIfNotEmpty : Outcome.EMPTY;
   }
 
-  private boolean isFirstOfCutLog(RecordStamp record) {
-    return isCut() && search.isFirst(record.offset());
+  private boolean isFirstAfterDeletedRecords(RecordStamp record) {
+    return hasDeletedRecords() && search.isFirst(record.offset());
   }
 
-  private boolean isCut() {
+  private boolean hasDeletedRecords() {
     return logStartOffset > 0;
   }
 }

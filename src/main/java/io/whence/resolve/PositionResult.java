@@ -14,7 +14,7 @@ import io.whence.model.TimestampType;
  * single-writer.
  */
 public final class PositionResult {
-  /** Kept here because it is reused and confined in the same way. */
+  /** Stored here because, like this result, it is reused and confined to one thread. */
   private final MemoryResolver resolver = new MemoryResolver();
 
   private Outcome outcome = Outcome.EMPTY;
@@ -34,7 +34,7 @@ public final class PositionResult {
     return resolver;
   }
 
-  /** Resets this to a log's bounds, without a record. */
+  /** Resets this result to the bounds of a log, with no record. */
   void begin(LogSnapshot log, IsolationLevel isolation) {
     logStartOffset = log.logStartOffset();
     endOffset = log.endOffset(isolation);
@@ -89,7 +89,7 @@ public final class PositionResult {
     offset = foundOffset;
   }
 
-  void nothing(Outcome newOutcome) {
+  void notFound(Outcome newOutcome) {
     outcome = newOutcome;
   }
 
@@ -110,7 +110,9 @@ public final class PositionResult {
     return offset;
   }
 
-  /** Returns the boundary of an {@code AllAfter}; 0 for other positions. */
+  /**
+   * Returns the boundary offset of a {@link Position.AllAfter} lookup, or 0 for other positions.
+   */
   public long boundaryOffset() {
     return boundaryOffset;
   }

@@ -3,17 +3,22 @@ package io.whence.resolve;
 import io.whence.log.BlockCursor;
 import io.whence.timeline.SegmentTimeline;
 
-/** A visitor that can also take whole segments and complete timelines, without any block index. */
+/**
+ * A {@link RangeVisitor} that can also process whole segments and complete timelines, without a
+ * block index.
+ */
 interface RangeCounter extends RangeVisitor {
   /**
-   * Takes the summary of a block or segment whose records are all visible and in the range. The
-   * timestamps have no meaning if {@code timed} is 0.
+   * Visits the summary of a block or segment whose records are all visible and in the range.
    *
-   * @return whether the summary suffices; otherwise the records follow in more detail
+   * @param timed the number of records with a timestamp; if it is 0, {@code minMs} and {@code
+   *     maxMs} are undefined
+   * @return whether the summary was sufficient; otherwise the same records are visited again in
+   *     more detail
    */
   boolean visitSummary(long records, long timed, long minMs, long maxMs);
 
-  /** Takes the records in {@code [startOffset, endOffset)} of a complete timeline. */
+  /** Visits the records in {@code [startOffset, endOffset)} of a complete timeline. */
   void visitTimeline(SegmentTimeline timeline, long startOffset, long endOffset);
 
   @Override

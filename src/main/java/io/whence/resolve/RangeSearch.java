@@ -8,9 +8,9 @@ import io.whence.model.TimeWindow;
 import java.util.Optional;
 
 /**
- * The searches over visible records from which window and offset lookups are built. They skip
- * unreadable ranges, so the caller states which offsets its result depends on. An instance serves
- * one lookup.
+ * The primitive searches over visible records that window and offset lookups use. The searches skip
+ * unreadable ranges, so the caller must call {@link #requireReadable} for the offsets that its
+ * result depends on. Each instance serves one lookup.
  */
 interface RangeSearch {
   LogBounds bounds();
@@ -18,8 +18,8 @@ interface RangeSearch {
   Origin origin();
 
   /**
-   * Fails if {@code [startOffset, endOffset)} may have an unknown record at or after {@code
-   * fromMs}.
+   * Throws if {@code [startOffset, endOffset)} may contain an unreadable or unindexed record with a
+   * timestamp at or after {@code fromMs}.
    */
   void requireReadable(long startOffset, long endOffset, long fromMs);
 
@@ -34,10 +34,10 @@ interface RangeSearch {
   /** Finds the first record at or above an offset, with or without a timestamp. */
   Optional<RecordStamp> firstFrom(long startOffset);
 
-  /** Returns whether it is certain that no visible record precedes the one at an offset. */
+  /** Returns whether the record at an offset is known to be the first visible record. */
   boolean isFirst(long offset);
 
-  /** Returns whether a record is at or after a non-negative timestamp. */
+  /** Returns whether any record has a timestamp at or after the given non-negative timestamp. */
   boolean hasRecordAtOrAfter(long timestampMs);
 
   boolean hasRecords(boolean timedOnly);
@@ -46,9 +46,15 @@ interface RangeSearch {
 
   Optional<RecordStamp> lastIn(TimeWindow window);
 
-  /** Counts the range from a window's first record through its last. */
+  /**
+   * Counts the records in {@code range}, which must extend from the window's first record through
+   * its last.
+   */
   WindowCounter count(OffsetRange range, TimeWindow window);
 
-  /** Returns whether a timestamp precedes a window that has no records. */
+  /**
+   * Returns whether any record has a timestamp before the window. The window must contain no
+   * records.
+   */
   boolean hasRecordBefore(TimeWindow window);
 }

@@ -4,12 +4,15 @@ import io.whence.log.BlockCursor;
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
 
-/** Visits the visible records of an offset range, as whole blocks where their summaries suffice. */
+/**
+ * Visits the visible records of an offset range. A whole block can be visited through its summary,
+ * without reading its records.
+ */
 interface RangeVisitor {
   /**
    * Visits a block whose records are all visible and in the range.
    *
-   * @return whether its summary suffices; otherwise its records are visited next
+   * @return whether the block's summary was sufficient; otherwise its records are visited next
    */
   boolean visitBlock(BlockCursor block);
 

@@ -14,17 +14,17 @@ final class RecordFinder implements RecordVisitor {
   /** A condition on a record. */
   @FunctionalInterface
   interface Condition {
-    /** Returns whether a record with this offset and timestamp (negative for none) is meant. */
+    /** Returns whether the record matches. The timestamp is negative if the record has none. */
     boolean test(long offset, long timestampMs);
   }
 
   private final Condition condition;
-  private final boolean first;
+  private final boolean stopAtFirst;
   private @Nullable RecordStamp found;
 
-  private RecordFinder(Condition condition, boolean first) {
+  private RecordFinder(Condition condition, boolean stopAtFirst) {
     this.condition = condition;
-    this.first = first;
+    this.stopAtFirst = stopAtFirst;
   }
 
   static Optional<RecordStamp> first(BlockCursor block, Condition condition) {
@@ -44,7 +44,7 @@ final class RecordFinder implements RecordVisitor {
   public boolean visit(RecordBatch batch, RecordCursor record) {
     if (condition.test(record.offset(), record.timestampMs())) {
       found = LogSnapshot.stampOf(batch, record);
-      return !first;
+      return !stopAtFirst;
     }
     return true;
   }

@@ -3,16 +3,22 @@ package io.whence.resolve;
 import io.whence.model.RecordStamp;
 import java.util.Optional;
 
-/** Adds the searches that positions need. An instance serves one lookup. */
+/**
+ * Extends {@link RangeSearch} with the searches that position lookups need. Each instance serves
+ * one lookup.
+ */
 interface RecordSearch extends RangeSearch {
   boolean isReadable(long startOffset, long endOffset);
 
-  /** Finds the first record from an offset that is at or after a non-negative timestamp. */
+  /**
+   * Finds the first record at or after {@code startOffset} whose timestamp is at or after the given
+   * non-negative timestamp.
+   */
   Optional<RecordStamp> firstAtOrAfter(long startOffset, long timestampMs);
 
   Optional<RecordStamp> lastAtOrBefore(long timestampMs);
 
-  /** Finds the first of the records with the largest timestamp. */
+  /** Finds the record with the largest timestamp. Ties go to the lowest offset. */
   Optional<RecordStamp> firstOfLargest();
 
   @Override

@@ -8,9 +8,10 @@ import io.whence.timeline.TimelineHit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves one position for several logs at once, so that their cache misses overlap. It covers
- * only the common case: the outcome is FOUND, from memory, and no deleted, corrupt or unindexed
- * record could change it. {@link MemoryResolver} handles the rest. Thread safety: single-writer.
+ * Resolves one position in several logs together, so that their CPU cache misses overlap. It covers
+ * only the common case: the outcome is FOUND, the result comes from memory, and no deleted, corrupt
+ * or unindexed record could change it. {@link MemoryResolver} handles all other cases. Thread
+ * safety: single-writer.
  */
 public final class SearchBatch {
   public static final int CAPACITY = TimelineBatch.CAPACITY;
@@ -30,7 +31,7 @@ public final class SearchBatch {
             && before.targetTimestampMs() < Long.MAX_VALUE);
   }
 
-  /** Sets the log at an index below {@link #CAPACITY}; null skips it. */
+  /** Sets the log at an index below {@link #CAPACITY}. An index with a null log is skipped. */
   public void set(int index, @Nullable LogSnapshot log) {
     logs[index] = log;
   }
@@ -45,7 +46,10 @@ public final class SearchBatch {
     records.clear();
   }
 
-  /** Returns the resolved indexes among the first {@code count}, as a bit mask. */
+  /**
+   * Resolves a position in the first {@code count} logs, and returns a bit mask of the resolved
+   * indexes.
+   */
   long resolve(int count, Position position, IsolationLevel isolation) {
     long present = 0;
     for (int i = 0; i < count; i++) {
@@ -71,7 +75,8 @@ public final class SearchBatch {
     }
     long found = records.firstAtOrAfter(count, targetMs);
     for (int i = 0; i < count; i++) {
-      // The first remaining record of a log may need the start_cut flag.
+      // Leave a match on the first remaining record unresolved, because it may need the start_cut
+      // flag.
       if (logStartOffsets[i] > 0 && !records.hasPredecessor(i)) {
         found &= ~(1L << i);
       }
@@ -87,17 +92,20 @@ public final class SearchBatch {
     return records.lastAtOrBefore(count, targetMs);
   }
 
-  /** Returns the log start offsets. As in the other results, only resolved indexes are defined. */
+  /** Returns the log start offsets. In all result arrays, only the resolved indexes are defined. */
   public long[] logStartOffsets() {
     return logStartOffsets;
   }
 
-  /** Returns the ends for the isolation level, which are the result of {@code Latest}. */
+  /**
+   * Returns the end offsets for the isolation level. They are also the results for {@link
+   * Position.Latest}.
+   */
   public long[] endOffsets() {
     return endOffsets;
   }
 
-  /** Returns the offsets of the records found for the other positions. */
+  /** Returns the offsets of the matching records, for timestamp positions. */
   public long[] offsets() {
     return records.offsets();
   }
@@ -106,12 +114,12 @@ public final class SearchBatch {
     return records.timestampsMs();
   }
 
-  /** An unknown epoch is -1. */
+  /** Returns the leader epochs of the matching records, with -1 for an unknown epoch. */
   public int[] leaderEpochs() {
     return records.leaderEpochs();
   }
 
-  /** Returns a bit for each record with a log append time instead of a create time. */
+  /** Returns a bit mask of the matching records whose timestamp type is LogAppendTime. */
   public long appendTimes() {
     return records.appendTimes();
   }

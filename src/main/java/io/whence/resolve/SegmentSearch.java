@@ -17,9 +17,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches a snapshot segment by segment. Summaries and complete timelines need no file and no
- * lock. Only the remaining segments go through an {@link IndexSearch}. Thread safety: one thread at
- * a time.
+ * Searches a snapshot segment by segment. It uses in-memory segment summaries and complete
+ * timelines where possible, which needs no file access and no lock. The other segments are searched
+ * with an {@link IndexSearch}. Thread safety: one thread at a time.
  */
 final class SegmentSearch implements RangeSearch {
   private final LogSnapshot log;
@@ -30,7 +30,7 @@ final class SegmentSearch implements RangeSearch {
   private final TimelineHit hit = new TimelineHit();
   private final TimelineHit next = new TimelineHit();
 
-  private @Nullable IndexSearch lastFallback;
+  private @Nullable IndexSearch lastIndexSearch;
   private Origin earlierOrigin = Origin.MEMORY;
 
   SegmentSearch(
@@ -57,9 +57,9 @@ final class SegmentSearch implements RangeSearch {
 
   @Override
   public Origin origin() {
-    return lastFallback == null || earlierOrigin == Origin.LOG_SCAN
+    return lastIndexSearch == null || earlierOrigin == Origin.LOG_SCAN
         ? earlierOrigin
-        : lastFallback.origin();
+        : lastIndexSearch.origin();
   }
 
   @Override
@@ -76,10 +76,12 @@ final class SegmentSearch implements RangeSearch {
   @Override
   public Optional<RecordStamp> firstFrom(long startOffset) {
     long from = Math.max(startOffset, log.firstOffset());
-    for (int at = timelines.segmentOf(from); at < timelines.segmentCount(); at++) {
-      SegmentTimeline timeline = timelines.complete(at);
+    for (int segment = timelines.segmentOf(from); segment < timelines.segmentCount(); segment++) {
+      SegmentTimeline timeline = timelines.complete(segment);
       Optional<RecordStamp> first =
-          timeline == null ? fallback(at).firstFrom(from) : found(timeline.firstFrom(from, hit));
+          timeline == null
+              ? indexSearch(segment).firstFrom(from)
+              : found(timeline.firstFrom(from, hit));
       if (first.isPresent()) {
         return first;
       }
@@ -90,8 +92,11 @@ final class SegmentSearch implements RangeSearch {
   @Override
   public Optional<RecordStamp> firstIn(TimeWindow window) {
     int last = timelines.lastSegmentReaching(window.toMs() - 1);
-    for (int at = timelines.firstSegmentReaching(window.fromMs()); at <= last; at++) {
-      Optional<RecordStamp> first = overlaps(at, window) ? firstIn(at, window) : Optional.empty();
+    for (int segment = timelines.firstSegmentReaching(window.fromMs());
+        segment <= last;
+        segment++) {
+      Optional<RecordStamp> first =
+          overlaps(segment, window) ? firstIn(segment, window) : Optional.empty();
       if (first.isPresent()) {
         return first;
       }
@@ -99,18 +104,19 @@ final class SegmentSearch implements RangeSearch {
     return Optional.empty();
   }
 
-  private Optional<RecordStamp> firstIn(int at, TimeWindow window) {
-    SegmentTimeline timeline = timelines.complete(at);
+  private Optional<RecordStamp> firstIn(int segment, TimeWindow window) {
+    SegmentTimeline timeline = timelines.complete(segment);
     if (timeline == null) {
-      return fallback(at).firstIn(window);
+      return indexSearch(segment).firstIn(window);
     }
     return found(timeline.firstIn(log.firstOffset(), window.fromMs(), window.toMs(), hit));
   }
 
   @Override
   public Optional<RecordStamp> lastIn(TimeWindow window) {
-    for (int at = timelines.lastSegmentReaching(window.toMs() - 1); at >= 0; at--) {
-      Optional<RecordStamp> last = overlaps(at, window) ? lastIn(at, window) : Optional.empty();
+    for (int segment = timelines.lastSegmentReaching(window.toMs() - 1); segment >= 0; segment--) {
+      Optional<RecordStamp> last =
+          overlaps(segment, window) ? lastIn(segment, window) : Optional.empty();
       if (last.isPresent()) {
         return last;
       }
@@ -118,10 +124,10 @@ final class SegmentSearch implements RangeSearch {
     return Optional.empty();
   }
 
-  private Optional<RecordStamp> lastIn(int at, TimeWindow window) {
-    SegmentTimeline timeline = timelines.complete(at);
+  private Optional<RecordStamp> lastIn(int segment, TimeWindow window) {
+    SegmentTimeline timeline = timelines.complete(segment);
     if (timeline == null) {
-      return fallback(at).lastIn(window);
+      return indexSearch(segment).lastIn(window);
     }
     return found(
         timeline.lastIn(window.fromMs(), window.toMs(), hit) && hit.offset() >= log.firstOffset());
@@ -136,18 +142,21 @@ final class SegmentSearch implements RangeSearch {
 
   /** Visits the visible records of a range within the bounds. */
   void visit(long startOffset, long endOffset, RangeCounter counter) {
-    for (int at = timelines.segmentOf(startOffset); at < timelines.segmentCount(); at++) {
-      if (timelines.baseOffset(at) >= endOffset) {
+    for (int segment = timelines.segmentOf(startOffset);
+        segment < timelines.segmentCount();
+        segment++) {
+      if (timelines.baseOffset(segment) >= endOffset) {
         return;
       }
       boolean covered =
-          timelines.baseOffset(at) >= startOffset && timelines.nextOffset(at) <= endOffset;
-      if (covered && visitSummary(timelines.timestamps(at), counter)) {
+          timelines.baseOffset(segment) >= startOffset
+              && timelines.nextOffset(segment) <= endOffset;
+      if (covered && visitSummary(timelines.timestamps(segment), counter)) {
         continue;
       }
-      SegmentTimeline timeline = timelines.complete(at);
+      SegmentTimeline timeline = timelines.complete(segment);
       if (timeline == null) {
-        fallback(at).visit(new OffsetRange(startOffset, endOffset), counter);
+        indexSearch(segment).visit(new OffsetRange(startOffset, endOffset), counter);
       } else {
         counter.visitTimeline(timeline, startOffset, endOffset);
       }
@@ -163,12 +172,12 @@ final class SegmentSearch implements RangeSearch {
     }
   }
 
-  private static boolean visitSummary(TimestampHealth times, RangeCounter counter) {
+  private static boolean visitSummary(TimestampHealth timestamps, RangeCounter counter) {
     return counter.visitSummary(
-        times.recordCount(),
-        times.recordCount() - times.withoutTimestampCount(),
-        times.minMs(),
-        times.maxMs());
+        timestamps.recordCount(),
+        timestamps.recordCount() - timestamps.withoutTimestampCount(),
+        timestamps.minMs(),
+        timestamps.maxMs());
   }
 
   @Override
@@ -178,14 +187,14 @@ final class SegmentSearch implements RangeSearch {
     }
     return timelines.first(hit) == Result.FOUND
         ? hit.offset() >= offset
-        : fallback(bounds).isFirst(offset);
+        : indexSearch(bounds).isFirst(offset);
   }
 
   @Override
   public boolean hasRecords(boolean timedOnly) {
     Result result = timelines.anyRecord(timedOnly, hit);
     return result == Result.NOT_LOADED
-        ? fallback(bounds).hasRecords(timedOnly)
+        ? indexSearch(bounds).hasRecords(timedOnly)
         : result == Result.FOUND;
   }
 
@@ -193,7 +202,7 @@ final class SegmentSearch implements RangeSearch {
   public boolean hasRecordAtOrAfter(long timestampMs) {
     Result result = timelines.firstAtOrAfter(timestampMs, hit);
     return result == Result.NOT_LOADED
-        ? fallback(bounds).hasRecordAtOrAfter(timestampMs)
+        ? indexSearch(bounds).hasRecordAtOrAfter(timestampMs)
         : result == Result.FOUND;
   }
 
@@ -201,7 +210,7 @@ final class SegmentSearch implements RangeSearch {
   public boolean hasRecordBefore(TimeWindow window) {
     Result result = timelines.lastAtOrBefore(window.toMs() - 1, hit, next);
     return result == Result.NOT_LOADED
-        ? fallback(bounds).hasRecordBefore(window)
+        ? indexSearch(bounds).hasRecordBefore(window)
         : result == Result.FOUND;
   }
 
@@ -209,26 +218,26 @@ final class SegmentSearch implements RangeSearch {
     return isHit ? Optional.of(stamp(hit)) : Optional.empty();
   }
 
-  private boolean overlaps(int at, TimeWindow window) {
-    TimestampHealth times = timelines.timestamps(at);
-    return times.minMs() < window.toMs() && times.maxMs() >= window.fromMs();
+  private boolean overlaps(int segment, TimeWindow window) {
+    TimestampHealth timestamps = timelines.timestamps(segment);
+    return timestamps.minMs() < window.toMs() && timestamps.maxMs() >= window.fromMs();
   }
 
-  private LogBounds boundsOf(int at) {
-    long start = Math.max(timelines.baseOffset(at), log.firstOffset());
+  private LogBounds boundsOf(int segment) {
+    long start = Math.max(timelines.baseOffset(segment), log.firstOffset());
     return new LogBounds(
-        start, Math.max(start, Math.min(timelines.nextOffset(at), bounds.endOffset())));
+        start, Math.max(start, Math.min(timelines.nextOffset(segment), bounds.endOffset())));
   }
 
-  private IndexSearch fallback(int at) {
-    return fallback(boundsOf(at));
+  private IndexSearch indexSearch(int segment) {
+    return indexSearch(boundsOf(segment));
   }
 
-  private IndexSearch fallback(LogBounds part) {
-    if (lastFallback == null || !lastFallback.bounds().equals(part)) {
+  private IndexSearch indexSearch(LogBounds part) {
+    if (lastIndexSearch == null || !lastIndexSearch.bounds().equals(part)) {
       earlierOrigin = origin();
-      lastFallback = new IndexSearch(log, part, isolation, cancellation);
+      lastIndexSearch = new IndexSearch(log, part, isolation, cancellation);
     }
-    return lastFallback;
+    return lastIndexSearch;
   }
 }

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class TimestampSurveyor implements RangeVisitor {
   private final long nowMs;
-  private final Found future = new Found();
-  private final Found missing = new Found();
-  private final Found disordered = new Found();
+  private final AnomalyCollector future = new AnomalyCollector();
+  private final AnomalyCollector missing = new AnomalyCollector();
+  private final AnomalyCollector disordered = new AnomalyCollector();
   private long recordCount;
   private long largestMs = -1;
   private long maxDisorderMs;
@@ -36,16 +36,16 @@ final class TimestampSurveyor implements RangeVisitor {
     if (block.recordCount() == 0) {
       return true;
     }
-    boolean isUsual =
+    boolean hasNoAnomaly =
         block.timedCount() == block.recordCount()
             && block.maxMs() <= nowMs
             && block.minMs() >= largestMs
             && block.isInOrder();
-    if (isUsual) {
+    if (hasNoAnomaly) {
       recordCount += block.recordCount();
       largestMs = block.maxMs();
     }
-    return isUsual;
+    return hasNoAnomaly;
   }
 
   @Override
@@ -66,8 +66,8 @@ final class TimestampSurveyor implements RangeVisitor {
     largestMs = Math.max(largestMs, timestampMs);
   }
 
-  /** Records that are unusual in one way. */
-  private static final class Found {
+  /** Collects the records with one kind of timestamp anomaly. */
+  private static final class AnomalyCollector {
     private long count;
     private @Nullable RecordStamp first;
     private @Nullable RecordStamp last;

@@ -11,8 +11,9 @@ import io.whence.timeline.TimelineHit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Summarizes the visible records from an offset to the log end. Of the blocks whose summaries
- * suffice, it reads only the one with the first record. Thread safety: one thread at a time.
+ * Summarizes the visible records from an offset to the log end. It uses block summaries, and reads
+ * a fully visible block only if that block contains the first record. Thread safety: one thread at
+ * a time.
  */
 final class UnreadCounter implements RangeCounter {
   private long recordCount;

@@ -6,7 +6,10 @@ import io.whence.record.RecordCursor;
 import io.whence.timeline.RecordTally;
 import io.whence.timeline.SegmentTimeline;
 
-/** Counts records, and those outside a window. Thread safety: one thread at a time. */
+/**
+ * Counts all visited records, and separately those whose timestamp is outside a window. Thread
+ * safety: one thread at a time.
+ */
 final class WindowCounter implements RangeCounter {
   private final TimeWindow window;
   private long recordCount;

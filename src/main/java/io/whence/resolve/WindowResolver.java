@@ -7,7 +7,7 @@ import io.whence.model.TimeWindow;
 import io.whence.model.WindowResolution;
 import java.util.Optional;
 
-/** Resolves a time window. An instance serves one lookup. */
+/** Resolves a time window to an offset range. Each instance serves one lookup. */
 final class WindowResolver {
   private final RangeSearch search;
   private final TimeWindow window;
@@ -15,7 +15,7 @@ final class WindowResolver {
 
   WindowResolver(RangeSearch search, TimeWindow window) {
     this.search = search;
-    // Records without a timestamp have negative ones, and are in no window.
+    // Clamp to 0: a negative timestamp means that a record has none, so it belongs to no window.
     this.window = new TimeWindow(Math.max(window.fromMs(), 0), Math.max(window.toMs(), 0));
     this.logStartOffset = search.bounds().logStartOffset();
   }
@@ -25,7 +25,7 @@ final class WindowResolver {
     search.requireReadable(logStartOffset, search.bounds().endOffset(), window.fromMs());
     Optional<RecordStamp> first = search.firstIn(window);
     if (first.isEmpty()) {
-      return nothing();
+      return noMatch();
     }
     RecordStamp last = search.lastIn(window).orElseThrow();
     OffsetRange range = new OffsetRange(first.get().offset(), last.offset() + 1);
@@ -43,15 +43,15 @@ final class WindowResolver {
         search.origin());
   }
 
-  private WindowResolution nothing() {
-    Outcome outcome = outcomeOfNothing();
+  private WindowResolution noMatch() {
+    Outcome outcome = noMatchOutcome();
     boolean startCut =
         logStartOffset > 0 && outcome != Outcome.AFTER_END && outcome != Outcome.NONE_IN_WINDOW;
     return new WindowResolution(
         outcome, null, 0, 0, null, null, search.bounds(), startCut, search.origin());
   }
 
-  private Outcome outcomeOfNothing() {
+  private Outcome noMatchOutcome() {
     if (!search.hasRecords(true)) {
       search.requireAllReadable();
       return search.hasRecords(false) ? Outcome.NO_TIMESTAMP : Outcome.EMPTY;

@@ -21,56 +21,60 @@ class PlacementTest {
     return new Node(new Member("whence-" + number, "", "zone" + number % zones, ""), state);
   }
 
-  private static Placement placement(int warm, int zones, int factor, Node... more) {
-    Stream<Node> nodes = IntStream.range(0, warm).mapToObj(i -> node(i, zones, Node.State.WARM));
-    return new Placement("whence-0", Stream.concat(nodes, Stream.of(more)).toList(), factor);
+  private static Placement placement(
+      int warmNodes, int zones, int replicationFactor, Node... extraNodes) {
+    Stream<Node> nodes =
+        IntStream.range(0, warmNodes).mapToObj(i -> node(i, zones, Node.State.WARM));
+    return new Placement(
+        "whence-0", Stream.concat(nodes, Stream.of(extraNodes)).toList(), replicationFactor);
   }
 
   @Test
-  void thousandPartitionsOnFiveNodes_areBalanced_andAJoinMovesLittle() {
-    Placement five = placement(5, 1, 2);
-    Placement six = placement(6, 1, 2);
+  void placement_isBalancedAndNodeJoinMovesReplicasOnlyToNewNode() {
+    Placement fiveNodes = placement(5, 1, 2);
+    Placement sixNodes = placement(6, 1, 2);
     for (int seed = 0; seed < 100; seed++) {
       TopicId topic = new TopicId(new UUID(seed, seed));
-      Map<Member, Integer> load = new HashMap<>();
-      List<Member> gained = new ArrayList<>();
+      Map<Member, Integer> replicasPerNode = new HashMap<>();
+      List<Member> newReplicaHosts = new ArrayList<>();
       for (int partition = 0; partition < 1_000; partition++) {
-        List<Member> before = five.replicas(topic, partition);
-        before.forEach(member -> load.merge(member, 1, Integer::sum));
-        six.replicas(topic, partition).stream()
+        List<Member> before = fiveNodes.replicas(topic, partition);
+        before.forEach(member -> replicasPerNode.merge(member, 1, Integer::sum));
+        sixNodes.replicas(topic, partition).stream()
             .filter(member -> !before.contains(member))
-            .forEach(gained::add);
+            .forEach(newReplicaHosts::add);
       }
-      assertThat(load.values())
+      assertThat(replicasPerNode.values())
           .as("seed %d", seed)
           .hasSize(5)
           .allMatch(count -> Math.abs(count - 400) <= 60);
-      assertThat(gained)
+      assertThat(newReplicaHosts)
           .as("seed %d", seed)
           .hasSizeLessThanOrEqualTo(400)
-          .containsOnly(six.members().get(5));
+          .containsOnly(sixNodes.members().get(5));
     }
   }
 
   @ParameterizedTest
   @CsvSource({"6,3,2", "6,3,3", "5,2,3", "2,2,3"})
-  void replicas_useAsManyZonesAsPossible(int nodes, int zones, int factor) {
-    Placement placement = placement(nodes, zones, factor);
+  void replicas_useAsManyZonesAsPossible(int nodes, int zones, int replicationFactor) {
+    Placement placement = placement(nodes, zones, replicationFactor);
     for (int partition = 0; partition < 300; partition++) {
       List<Member> replicas = placement.replicas(TOPIC, partition);
-      assertThat(replicas).doesNotHaveDuplicates().hasSize(Math.min(nodes, factor));
-      assertThat(replicas.stream().map(Member::zone).distinct()).hasSize(Math.min(zones, factor));
+      assertThat(replicas).doesNotHaveDuplicates().hasSize(Math.min(nodes, replicationFactor));
+      assertThat(replicas.stream().map(Member::zone).distinct())
+          .hasSize(Math.min(zones, replicationFactor));
     }
   }
 
   @Test
-  void warmingNode_comesAfterThePreviousOwners_whichKeepTheirReplicas() {
+  void warmingNodeJoins_previousOwnersStayFirstAndKeepReplicas() {
     Placement before = placement(3, 1, 2);
-    Placement during = placement(3, 1, 2, node(3, 1, Node.State.WARMING));
+    Placement duringJoin = placement(3, 1, 2, node(3, 1, Node.State.WARMING));
     for (int partition = 0; partition < 300; partition++) {
-      assertThat(during.replicas(TOPIC, partition).subList(0, 2))
+      assertThat(duringJoin.replicas(TOPIC, partition).subList(0, 2))
           .isEqualTo(before.replicas(TOPIC, partition));
-      assertThat(List.of(before.role(TOPIC, partition), during.role(TOPIC, partition)))
+      assertThat(List.of(before.role(TOPIC, partition), duringJoin.role(TOPIC, partition)))
           .isNotEqualTo(List.of(Role.OWNER, Role.NONE));
     }
   }
@@ -89,12 +93,12 @@ class PlacementTest {
   }
 
   @Test
-  void emptyView_neitherHostsNorDeletes() {
+  void emptyMembership_roleIsStandby() {
     assertThat(placement(0, 1, 2).role(TOPIC, Integer.MAX_VALUE)).isEqualTo(Role.STANDBY);
   }
 
   @Test
-  void owners_areTheSameInEveryRelease() {
+  void placementOfFixedTopicId_matchesEarlierReleases() {
     Placement placement = placement(5, 1, 1);
     assertThat(
             IntStream.range(0, 12)

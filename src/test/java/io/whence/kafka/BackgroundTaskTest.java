@@ -9,30 +9,30 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class BackgroundTaskTest {
-  private final AtomicInteger rounds = new AtomicInteger();
+  private final AtomicInteger iterations = new AtomicInteger();
   private final BackgroundTask task = new BackgroundTask(Thread::new, this::run);
 
   private void run() throws InterruptedException {
     while (task.pause(Duration.ofDays(1))) {
-      rounds.incrementAndGet();
+      iterations.incrementAndGet();
     }
   }
 
   @Test
-  void wakeUpsBeforeAPause_endItOnce_andStopEndsTheNext() {
+  void twoWakeUpsBeforePause_runOneIteration() {
     task.wakeUp();
     task.wakeUp();
     task.start();
-    await().until(() -> rounds.get() > 0);
+    await().until(() -> iterations.get() > 0);
 
     task.stop();
 
     assertThat(task.awaitStop(Deadline.in(Duration.ofMinutes(1)))).isTrue();
-    assertThat(rounds).hasValue(1);
+    assertThat(iterations).hasValue(1);
   }
 
   @Test
-  void blockedBody_survivesStop_butNotAnInterrupt() {
+  void blockedTask_ignoresStopButTerminatesOnInterrupt() {
     BackgroundTask blocked = new BackgroundTask(Thread::new, new CountDownLatch(1)::await);
     blocked.start();
 

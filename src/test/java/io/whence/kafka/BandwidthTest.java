@@ -11,7 +11,7 @@ class BandwidthTest {
   private final Bandwidth bandwidth = new Bandwidth(1_000, nanos::get);
 
   @Test
-  void readers_waitForEachOthersBytes() {
+  void consecutiveDownloads_accumulateWaitTime() {
     assertThat(bandwidth.charge(2_000)).isEqualTo(2_000);
     assertThat(bandwidth.charge(500)).isEqualTo(2_500);
     assertThat(bandwidth.charge(0)).isZero();
@@ -24,7 +24,7 @@ class BandwidthTest {
   }
 
   @Test
-  void unlimited_neverPauses() {
+  void unlimitedBandwidth_neverDelaysReaders() {
     Bandwidth.UNLIMITED.throttled();
     assertThat(Bandwidth.UNLIMITED.bytesPerSecond()).isEqualTo(Long.MAX_VALUE);
     assertThat(Bandwidth.UNLIMITED.charge(Integer.MAX_VALUE)).isZero();

@@ -15,7 +15,7 @@ class ClientPropertiesTest {
   @TempDir private Path directory;
 
   @Test
-  void javaPropertiesFile_isRead() throws IOException {
+  void javaPropertiesFile_isParsedIntoSettings() throws IOException {
     Path file = directory.resolve("client.properties");
     Files.writeString(file, "# TLS\nsecurity.protocol=SSL\nssl.truststore.location = /a b\n");
 

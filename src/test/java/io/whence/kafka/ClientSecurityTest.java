@@ -56,7 +56,7 @@ class ClientSecurityTest {
   }
 
   @Test
-  void bothSpellings_keepTheJavaSettingsAndReportTheOthers() throws IOException {
+  void javaAndLibrdkafkaKeysBothSet_keepsJavaKeysAndReportsOthersAsUnknown() throws IOException {
     Map<String, Object> settings =
         normalize(
             "security.protocol=SASL_SSL",
@@ -84,8 +84,8 @@ class ClientSecurityTest {
     "ssl.ca.location=missing.pem, SSL, missing.pem is not a readable PEM file",
     "enable.ssl.certificate.verification=false, SSL, ssl.ca.location=FILE"
   })
-  void settingWithoutEffect_warnsWithoutItsValue(String line, String protocol, String warning)
-      throws IOException {
+  void ineffectiveSetting_logsWarningWithoutSecretValue(
+      String line, String protocol, String warning) throws IOException {
     normalize(line, "security.protocol=" + protocol);
 
     assertThat(warnings).singleElement().asString().contains(warning).doesNotContain("secret");
@@ -98,7 +98,8 @@ class ClientSecurityTest {
     "sasl.mechanisms=SCRAM-SHA-256, ScramLoginModule required username=",
     "sasl.mechanism=OAUTHBEARER, OAuthBearerLoginCallbackHandler"
   })
-  void incompleteLogin_showsTheLineToWrite(String line, String advice) throws IOException {
+  void incompleteSaslSettings_adviceNamesMissingSetting(String line, String advice)
+      throws IOException {
     assertThat(ClientSecurity.loginAdvice(normalize(line, "security.protocol=SASL_SSL")))
         .get()
         .asString()

@@ -13,9 +13,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Clients act on error reasons, so these must not change between releases. */
+/** Clients depend on error reasons, so the mapping must not change between releases. */
 class KafkaErrorsTest {
-  /** The reasons for READ, FETCH, TOPIC_CHANGE and GROUP. A dash stands for LEADER_UNAVAILABLE. */
+  /**
+   * Each row lists a Kafka error and its expected reasons for READ, FETCH, TOPIC_CHANGE and GROUP.
+   * A dash stands for LEADER_UNAVAILABLE.
+   */
   @ParameterizedTest
   @CsvSource(
       delimiter = ' ',
@@ -70,7 +73,7 @@ class KafkaErrorsTest {
           FENCED_MEMBER_EPOCH - - - GROUP_ACTIVE
           STALE_MEMBER_EPOCH - - - GROUP_ACTIVE
           """)
-  void errorCode_keepsItsReasons(
+  void kafkaErrorCode_mapsToExpectedReasonPerRequestKind(
       Errors error, String read, String fetch, String change, String group) {
     assertThat(Stream.of(KafkaErrors.values()).map(kind -> kind.reason(error.exception()).name()))
         .containsExactlyElementsOf(
@@ -81,7 +84,7 @@ class KafkaErrorsTest {
 
   @ParameterizedTest
   @EnumSource
-  void wrappers_areIgnored(KafkaErrors kind) {
+  void wrappedException_mapsToReasonOfItsCause(KafkaErrors kind) {
     var denied = Errors.TOPIC_AUTHORIZATION_FAILED.exception();
     var wrapped = new CompletionException(new ExecutionException(new KafkaException(denied)));
 
@@ -90,7 +93,7 @@ class KafkaErrorsTest {
   }
 
   @Test
-  void unexpectedFailure_isInternalOnlyForGroups() {
+  void unexpectedException_mapsToInternalOnlyForGroupRequests() {
     assertThat(
             Stream.of(KafkaErrors.values())
                 .filter(kind -> kind.reason(new IllegalStateException()) == ErrorReason.INTERNAL))

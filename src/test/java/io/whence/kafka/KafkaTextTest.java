@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class KafkaTextTest {
   @Test
-  void timedOutCall_isNamedWithoutTimestamps() {
+  void adminTimeoutMessage_keepsCallNameAndDropsTimestamps() {
     TimeoutException failure =
         new TimeoutException(
             "Call(callName=listOffsets(api=LIST_OFFSETS), deadlineMs=1796076186435, tries=1,"
@@ -22,25 +22,26 @@ class KafkaTextTest {
             new DisconnectException("Cancelled LIST_OFFSETS request with correlation id 7"));
     assertThat(KafkaText.of(new ExecutionException(failure)))
         .isEqualTo("listOffsets(api=LIST_OFFSETS) timed out");
-    for (String waited : List.of("for a node assignment", "to send the call")) {
-      failure = new TimeoutException("Timed out waiting " + waited + ". Call: listTopics");
+    for (String waitReason : List.of("for a node assignment", "to send the call")) {
+      failure = new TimeoutException("Timed out waiting " + waitReason + ". Call: listTopics");
       assertThat(KafkaText.of(failure)).isEqualTo("listTopics timed out");
     }
   }
 
   @Test
-  void realAdminTimeout_hasStableText() {
+  void repeatedAdminTimeout_producesIdenticalText() {
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:1"))) {
-      String first = timedOut(admin);
+      String first = listTopicsTimeoutText(admin);
       assertThat(first).contains("listTopics").doesNotContainPattern("\\d");
-      assertThat(timedOut(admin)).isEqualTo(first);
+      assertThat(listTopicsTimeoutText(admin)).isEqualTo(first);
       admin.close(Duration.ZERO);
     }
   }
 
-  private static String timedOut(Admin admin) {
+  private static String listTopicsTimeoutText(Admin admin) {
     try {
-      return "answered: " + admin.listTopics(new ListTopicsOptions().timeoutMs(1)).names().get();
+      return "unexpected response: "
+          + admin.listTopics(new ListTopicsOptions().timeoutMs(1)).names().get();
     } catch (ExecutionException e) {
       return KafkaText.of(e);
     } catch (InterruptedException e) {
@@ -49,7 +50,7 @@ class KafkaTextTest {
   }
 
   @Test
-  void failureWithoutAMessage_isNamedByItsClass() {
+  void exceptionWithoutMessage_isDescribedByClassName() {
     assertThat(KafkaText.of(new TimeoutException(""))).isEqualTo("TimeoutException");
     assertThat(KafkaText.of(new ExecutionException(new DisconnectException())))
         .isEqualTo("DisconnectException");

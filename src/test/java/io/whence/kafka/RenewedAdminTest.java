@@ -17,22 +17,22 @@ import org.apache.kafka.common.MetricName;
 import org.junit.jupiter.api.Test;
 
 class RenewedAdminTest {
-  private static final Duration SILENCE = Duration.ofSeconds(2);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(6);
 
   private final AtomicLong nanos = new AtomicLong(Long.MAX_VALUE - 5_000_000_000L);
-  private final List<Client> clients = new ArrayList<>();
+  private final List<FakeAdmin> clients = new ArrayList<>();
   private boolean canConnect = true;
-  private Runnable atMaking = () -> {};
+  private Runnable onCreate = () -> {};
   private final RenewedAdmin admin =
-      new RenewedAdmin(this::client, SILENCE, REQUEST_TIMEOUT, nanos::get);
+      new RenewedAdmin(this::client, RESPONSE_TIMEOUT, REQUEST_TIMEOUT, nanos::get);
 
   @Test
-  void responses_keepTheClient() {
+  void regularResponses_clientIsNotReplaced() {
     call();
     for (int i = 0; i < 10; i++) {
-      clients.get(0).heard++;
-      advance(SILENCE);
+      clients.get(0).responseCount++;
+      advance(RESPONSE_TIMEOUT);
       call();
     }
     assertThat(clients).hasSize(1);
@@ -40,9 +40,9 @@ class RenewedAdminTest {
   }
 
   @Test
-  void silence_replacesTheClientAtTheLimit() {
+  void noResponseWithinTimeout_clientIsReplaced() {
     call();
-    advance(SILENCE.minusNanos(1));
+    advance(RESPONSE_TIMEOUT.minusNanos(1));
     call();
     assertThat(clients).hasSize(1);
     advance(Duration.ofNanos(1));
@@ -51,22 +51,22 @@ class RenewedAdminTest {
   }
 
   @Test
-  void idleTime_doesNotCountAsSilence() {
+  void idlePeriodWithoutRequests_clientIsNotReplaced() {
     call();
-    clients.get(0).heard++;
+    clients.get(0).responseCount++;
     advance(Duration.ofDays(1));
     call();
-    advance(SILENCE.minusNanos(1));
+    advance(RESPONSE_TIMEOUT.minusNanos(1));
     call();
     assertThat(clients).hasSize(1);
   }
 
   @Test
-  void replacement_getsTheFullSilenceLimit() {
+  void replacementClient_getsFullResponseTimeout() {
     call();
-    advance(SILENCE);
+    advance(RESPONSE_TIMEOUT);
     call();
-    advance(SILENCE.minusNanos(1));
+    advance(RESPONSE_TIMEOUT.minusNanos(1));
     call();
     assertThat(clients).hasSize(2);
     advance(Duration.ofNanos(1));
@@ -77,21 +77,21 @@ class RenewedAdminTest {
   @Test
   void replacedClient_isClosedAfterItsCallsExpire() {
     call();
-    advance(SILENCE);
+    advance(RESPONSE_TIMEOUT);
     call();
-    clients.get(1).heard++;
+    clients.get(1).responseCount++;
     advance(REQUEST_TIMEOUT);
     call();
-    assertThat(clients.get(0).closed).isZero();
+    assertThat(clients.get(0).closeCount).isZero();
     advance(Duration.ofNanos(1));
     call();
-    assertThat(clients).extracting(client -> client.closed).containsExactly(1, 0);
+    assertThat(clients).extracting(client -> client.closeCount).containsExactly(1, 0);
   }
 
   @Test
   void failedReplacement_keepsTheOldClientAndIsRetried() {
     call();
-    advance(SILENCE);
+    advance(RESPONSE_TIMEOUT);
     canConnect = false;
     call();
     canConnect = true;
@@ -102,11 +102,11 @@ class RenewedAdminTest {
   @Test
   void close_closesAllClientsAndCreatesNoMore() {
     call();
-    advance(SILENCE);
+    advance(RESPONSE_TIMEOUT);
     call();
     admin.close();
-    assertThat(clients).extracting(client -> client.closed).containsExactly(1, 1);
-    advance(SILENCE);
+    assertThat(clients).extracting(client -> client.closeCount).containsExactly(1, 1);
+    advance(RESPONSE_TIMEOUT);
     call();
     assertThat(clients).hasSize(2);
   }
@@ -114,11 +114,11 @@ class RenewedAdminTest {
   @Test
   void closingReplacedClients_doesNotBlockOtherCallers() throws Exception {
     call();
-    advance(SILENCE);
+    advance(RESPONSE_TIMEOUT);
     call();
-    clients.get(0).atClose = () -> CompletableFuture.runAsync(this::call).join();
+    clients.get(0).onClose = () -> CompletableFuture.runAsync(this::call).join();
     advance(REQUEST_TIMEOUT.plusNanos(1));
-    clients.get(1).heard++;
+    clients.get(1).responseCount++;
 
     CompletableFuture.runAsync(this::call).get(10, TimeUnit.SECONDS);
 
@@ -126,10 +126,10 @@ class RenewedAdminTest {
   }
 
   @Test
-  void creatingAReplacement_neitherBlocksOtherCallersNorHappensTwice() throws Exception {
+  void callDuringReplacement_doesNotBlockOrCreateSecondReplacement() throws Exception {
     call();
-    advance(SILENCE);
-    atMaking = () -> CompletableFuture.runAsync(this::call).join();
+    advance(RESPONSE_TIMEOUT);
+    onCreate = () -> CompletableFuture.runAsync(this::call).join();
 
     CompletableFuture.runAsync(this::call).get(10, TimeUnit.SECONDS);
 
@@ -139,10 +139,10 @@ class RenewedAdminTest {
   @Test
   void replacementCreatedDuringClose_isClosed() {
     call();
-    advance(SILENCE);
-    atMaking = admin::close;
+    advance(RESPONSE_TIMEOUT);
+    onCreate = admin::close;
     call();
-    assertThat(clients).extracting(client -> client.closed).containsExactly(1, 1);
+    assertThat(clients).extracting(client -> client.closeCount).containsExactly(1, 1);
   }
 
   private void call() {
@@ -157,10 +157,10 @@ class RenewedAdminTest {
     if (!canConnect) {
       throw new KafkaException("No resolvable bootstrap urls");
     }
-    Runnable first = atMaking;
-    atMaking = () -> {};
-    first.run();
-    Client client = new Client();
+    Runnable callback = onCreate;
+    onCreate = () -> {};
+    callback.run();
+    FakeAdmin client = new FakeAdmin();
     clients.add(client);
     return (Admin)
         Proxy.newProxyInstance(
@@ -170,11 +170,11 @@ class RenewedAdminTest {
   }
 
   /** A fake admin client's calls and response count. */
-  private static final class Client {
+  private static final class FakeAdmin {
     private int calls;
-    private int closed;
-    private double heard;
-    private Runnable atClose = () -> {};
+    private int closeCount;
+    private double responseCount;
+    private Runnable onClose = () -> {};
 
     private Object invoke(String method) {
       switch (method) {
@@ -185,8 +185,8 @@ class RenewedAdminTest {
           return Map.of(name, metric(name));
         }
         case "close" -> {
-          closed++;
-          atClose.run();
+          closeCount++;
+          onClose.run();
         }
         default -> calls++;
       }
@@ -202,7 +202,7 @@ class RenewedAdminTest {
 
         @Override
         public Object metricValue() {
-          return heard;
+          return responseCount;
         }
       };
     }

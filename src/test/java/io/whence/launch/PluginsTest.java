@@ -18,13 +18,13 @@ class PluginsTest {
   }
 
   @Test
-  void missingAndEmptyEntries_areSkipped() throws IOException {
+  void missingOrEmptyClassPathEntries_areSkipped() throws IOException {
     file("plugins/README.txt");
     assertThat(new Plugins(root).find(":" + root + "/none/*:" + root + "/none.jar")).isEmpty();
   }
 
   @Test
-  void searchOrder_serverThenClassPathThenPluginDirectory() throws IOException {
+  void classLoader_searchesServerJarsThenClassPathThenPluginDirectory() throws IOException {
     Path[] expected = {
       file("quarkus/transformed.jar"),
       file("app/whence.jar"),

@@ -41,13 +41,13 @@ class ServeOptionsTest {
         "-Da.\"b.c\".d=\"x=y\"|a.\"b.c\".d|\"x=y\"",
         "-Da=|a|''"
       })
-  void validOptions_setOneKey(String line, String key, String value) {
+  void validOption_setsMatchingConfigKey(String line, String key, String value) {
     assertThat(apply(line)).isEmpty();
     assertThat(settings).isEqualTo(Map.of(key, value));
   }
 
   @Test
-  void repeatedOptions_allApply() {
+  void repeatableOptions_eachOccurrenceSetsItsKey() {
     assertThat(apply("--archive a=/x --archive b=/y -Dc=1 -Dd=2")).isEmpty();
     assertThat(settings)
         .containsOnlyKeys("whence.archive.a.dirs", "whence.archive.b.dirs", "c", "d");
@@ -71,14 +71,14 @@ class ServeOptionsTest {
         "--unknown|--unknown",
         "extra|extra"
       })
-  void invalidOptions_exit2(String line, String message) {
+  void invalidOption_printsUsageErrorAndExitsWithCode2(String line, String message) {
     assertThat(apply(line)).hasValue(2);
     assertThat(err.toString()).contains(message, "whence serve --help").doesNotContain("Exception");
     assertThat(out.toString()).isEmpty();
   }
 
   @Test
-  void help_exit0() {
+  void helpOption_printsUsageAndExitsWithCode0() {
     assertThat(apply("-h")).hasValue(0);
     assertThat(out.toString()).contains("Usage: whence serve", "--tls-client-ca");
   }

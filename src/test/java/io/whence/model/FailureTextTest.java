@@ -16,10 +16,10 @@ class FailureTextTest {
   @Test
   void rootCause_isAppendedOnceInParentheses() {
     Throwable root = new IllegalArgumentException("no such file: trust.jks");
-    Throwable outside =
+    Throwable wrapper =
         new IllegalStateException("no client", new IllegalStateException("no TLS", root));
 
-    assertThat(FailureText.of(outside)).isEqualTo("no client (no such file: trust.jks)");
+    assertThat(FailureText.of(wrapper)).isEqualTo("no client (no such file: trust.jks)");
     assertThat(FailureText.of(root)).isEqualTo("no such file: trust.jks");
     assertThat(FailureText.of(new ExecutionException(root)))
         .isEqualTo("java.lang.IllegalArgumentException: no such file: trust.jks");

@@ -22,29 +22,29 @@ class BatchFilterTest {
   private final BatchFilter filter = new BatchFilter(10_000_000);
 
   @Test
-  void filter_randomBatches_yieldsValidBatchesOfRetainedRecords() {
+  void filterRandomBatches_yieldsValidBatchesWithOnlyRetainedRecords() {
     System.out.println("BatchFilterTest.filter seed " + seed);
     for (int round = 0; round < ROUNDS; round++) {
-      String as = "seed " + seed + " round " + round;
+      String description = "seed " + seed + " round " + round;
       ByteBuffer original = ByteBuffer.wrap(batch());
       List<ReadRecord> records = ReadRecord.byKafka(original);
-      BitSet kept = new BitSet();
-      kept.set(random.nextInt(records.size()));
+      BitSet retainedIndexes = new BitSet();
+      retainedIndexes.set(random.nextInt(records.size()));
       for (int i = 0; i < records.size(); i++) {
         if (random.nextBoolean()) {
-          kept.set(i);
+          retainedIndexes.set(i);
         }
       }
       List<ReadRecord> expected = new ArrayList<>();
-      kept.stream().forEach(i -> expected.add(records.get(i)));
+      retainedIndexes.stream().forEach(i -> expected.add(records.get(i)));
 
-      ByteBuffer result = filter.filter(new RecordBatch().wrap(original, 0), kept::get);
+      ByteBuffer result = filter.filter(new RecordBatch().wrap(original, 0), retainedIndexes::get);
 
-      assertThat(ReadRecord.byKafka(result)).as(as).isEqualTo(expected);
-      assertThat(ReadRecord.byCursor(result)).as(as).isEqualTo(expected);
-      assertSameFrame(result, original, as);
+      assertThat(ReadRecord.byKafka(result)).as(description).isEqualTo(expected);
+      assertThat(ReadRecord.byCursor(result)).as(description).isEqualTo(expected);
+      assertSameFrame(result, original, description);
       assertThat(header(result).maxTimestamp())
-          .as(as)
+          .as(description)
           .isEqualTo(expected.stream().mapToLong(ReadRecord::timestampMs).max().orElse(-1));
       assertThat(header(result).compressionType()).isEqualTo(header(original).compressionType());
       assertThat(header(result).deleteHorizonMs()).isEqualTo(header(original).deleteHorizonMs());
@@ -52,44 +52,48 @@ class BatchFilterTest {
   }
 
   @Test
-  void emptied_randomBatches_areValidAndCoverTheOffsets() {
+  void emptiedBatch_isValidAndKeepsOriginalOffsetRange() {
     System.out.println("BatchFilterTest.emptied seed " + seed);
     for (int round = 0; round < ROUNDS; round++) {
-      String as = "seed " + seed + " round " + round;
+      String description = "seed " + seed + " round " + round;
       ByteBuffer original = ByteBuffer.wrap(batch());
 
       ByteBuffer result = BatchFilter.emptied(new RecordBatch().wrap(original, 0));
 
       assertThat(result.limit()).isEqualTo(BatchFormat.RECORDS);
-      assertThat(ReadRecord.byKafka(result)).as(as).isEmpty();
-      assertThat(ReadRecord.byCursor(result)).as(as).isEmpty();
-      assertSameFrame(result, original, as);
+      assertThat(ReadRecord.byKafka(result)).as(description).isEmpty();
+      assertThat(ReadRecord.byCursor(result)).as(description).isEmpty();
+      assertSameFrame(result, original, description);
       assertThat(header(result).maxTimestamp()).isEqualTo(-1);
     }
   }
 
   @Test
-  void filter_noRecordRetained_isRejected() {
+  void filterThatRetainsNoRecord_throwsIllegalArgument() {
     RecordBatch batch = new RecordBatch().wrap(ByteBuffer.wrap(batch()), 0);
     assertThatThrownBy(() -> filter.filter(batch, i -> false))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
-  private static void assertSameFrame(ByteBuffer result, ByteBuffer original, String as) {
+  private static void assertSameFrame(ByteBuffer result, ByteBuffer original, String description) {
     assertThat(BatchValidator.fault(new RecordBatch().wrap(result, 0), result.limit(), -1))
-        .as(as)
+        .as(description)
         .isEmpty();
-    MutableRecordBatch ours = header(result);
-    MutableRecordBatch theirs = header(original);
-    assertThat(ours.baseOffset()).as(as).isEqualTo(theirs.baseOffset());
-    assertThat(ours.lastOffset()).as(as).isEqualTo(theirs.lastOffset());
-    assertThat(ours.partitionLeaderEpoch()).as(as).isEqualTo(theirs.partitionLeaderEpoch());
-    assertThat(ours.timestampType()).as(as).isEqualTo(theirs.timestampType());
-    assertThat(ours.producerId()).as(as).isEqualTo(theirs.producerId());
-    assertThat(ours.producerEpoch()).as(as).isEqualTo(theirs.producerEpoch());
-    assertThat(ours.baseSequence()).as(as).isEqualTo(theirs.baseSequence());
-    assertThat(ours.lastSequence()).as(as).isEqualTo(theirs.lastSequence());
-    assertThat(ours.isTransactional()).as(as).isEqualTo(theirs.isTransactional());
+    MutableRecordBatch actual = header(result);
+    MutableRecordBatch expectedHeader = header(original);
+    assertThat(actual.baseOffset()).as(description).isEqualTo(expectedHeader.baseOffset());
+    assertThat(actual.lastOffset()).as(description).isEqualTo(expectedHeader.lastOffset());
+    assertThat(actual.partitionLeaderEpoch())
+        .as(description)
+        .isEqualTo(expectedHeader.partitionLeaderEpoch());
+    assertThat(actual.timestampType()).as(description).isEqualTo(expectedHeader.timestampType());
+    assertThat(actual.producerId()).as(description).isEqualTo(expectedHeader.producerId());
+    assertThat(actual.producerEpoch()).as(description).isEqualTo(expectedHeader.producerEpoch());
+    assertThat(actual.baseSequence()).as(description).isEqualTo(expectedHeader.baseSequence());
+    assertThat(actual.lastSequence()).as(description).isEqualTo(expectedHeader.lastSequence());
+    assertThat(actual.isTransactional())
+        .as(description)
+        .isEqualTo(expectedHeader.isTransactional());
   }
 
   private static MutableRecordBatch header(ByteBuffer buffer) {

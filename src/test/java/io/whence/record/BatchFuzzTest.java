@@ -10,7 +10,10 @@ import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Corrupt batches with an unverified CRC either parse or throw InvalidBatchException. */
+/**
+ * Tests that decoding a corrupt batch without a CRC check either succeeds or throws {@link
+ * InvalidBatchException}.
+ */
 class BatchFuzzTest {
   private static final int ROUNDS = 6_000;
   private static final int MAX_DECOMPRESSED_BYTES = 1 << 20;
@@ -20,7 +23,7 @@ class BatchFuzzTest {
   private final RecordBatch batch = new RecordBatch();
 
   @Test
-  void corruptBatches_areParsedOrRejected() {
+  void corruptBatches_parseOrThrowInvalidBatchException() {
     long seed = new Random().nextLong();
     System.out.println("BatchFuzzTest.damagedBatches seed " + seed);
     int rejected =
@@ -31,7 +34,7 @@ class BatchFuzzTest {
   }
 
   @Test
-  void randomBytes_areParsedOrRejected() {
+  void randomBytes_parseOrThrowInvalidBatchException() {
     long seed = new Random().nextLong();
     System.out.println("BatchFuzzTest.noise seed " + seed);
     Random random = new Random(seed);
@@ -90,7 +93,8 @@ class BatchFuzzTest {
   }
 
   private static int anyPosition(int length, Random random) {
-    // Corrupt the start half of the time: it holds the header and the lengths that codecs trust.
+    // Half of the time, pick one of the first 90 bytes, which hold the header and the length fields
+    // that the codecs rely on.
     return random.nextInt(random.nextBoolean() ? Math.min(length, 90) : length);
   }
 

@@ -16,7 +16,7 @@ import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
-/** Compares our batch encoding and decoding with Kafka's. */
+/** Compares Whence's batch encoding and decoding with Kafka's. */
 class BatchOracleTest {
   private static final int ROUNDS = 2_500;
 
@@ -25,10 +25,10 @@ class BatchOracleTest {
   private final RandomRecords randomRecords = new RandomRecords(random);
 
   @Test
-  void batchesWrittenByKafka_readTheSame() {
+  void batchesWrittenByKafka_decodeToSameRecordsAsKafka() {
     System.out.println("BatchOracleTest.batchesWrittenByKafka seed " + seed);
     for (int round = 0; round < ROUNDS; round++) {
-      ByteBuffer buffer = inAnyKindOfBuffer(writtenByKafka(randomRecords.next(30)));
+      ByteBuffer buffer = copyToRandomBufferType(writtenByKafka(randomRecords.next(30)));
 
       assertThat(ReadRecord.byCursor(buffer))
           .as("seed %d round %d", seed, round)
@@ -38,7 +38,7 @@ class BatchOracleTest {
   }
 
   @Test
-  void batchesWrittenByWhence_areValidAndReadTheSameInKafka() {
+  void batchesWrittenByWhence_areValidAndDecodeIdenticallyInKafka() {
     System.out.println("BatchOracleTest.batchesWrittenByUs seed " + seed);
     for (int round = 0; round < ROUNDS; round++) {
       List<SourceRecord> records = randomRecords.next(30);
@@ -49,7 +49,7 @@ class BatchOracleTest {
               ? RecordBatchBuilder.logAppendTime(records, codec, random.nextLong() >>> 1)
               : RecordBatchBuilder.createTime(records, codec, random.nextInt(100) - 50);
       RecordBatchBuilder.assignOffsets(batch, baseOffset, random.nextInt(100));
-      ByteBuffer buffer = inAnyKindOfBuffer(batch);
+      ByteBuffer buffer = copyToRandomBufferType(batch);
 
       List<ReadRecord> byKafka = ReadRecord.byKafka(buffer);
       assertThat(ReadRecord.byCursor(buffer))
@@ -61,10 +61,10 @@ class BatchOracleTest {
   }
 
   @Test
-  void compactedAndTransactionalBatches_readTheSame() {
+  void compactedAndTransactionalBatches_decodeToSameRecordsAsKafka() {
     System.out.println("BatchOracleTest.compactedAndTransactional seed " + seed);
     for (int round = 0; round < ROUNDS; round++) {
-      ByteBuffer buffer = inAnyKindOfBuffer(ByteBuffer.wrap(unusual()));
+      ByteBuffer buffer = copyToRandomBufferType(ByteBuffer.wrap(compactedOrTransactionalBatch()));
 
       assertThat(ReadRecord.byCursor(buffer))
           .as("seed %d round %d", seed, round)
@@ -73,7 +73,7 @@ class BatchOracleTest {
     }
   }
 
-  private byte[] unusual() {
+  private byte[] compactedOrTransactionalBatch() {
     long baseOffset = random.nextInt(1_000_000);
     if (random.nextInt(10) == 0) {
       return BatchBuilder.abort(baseOffset, random.nextInt(9), random.nextInt(9), 1_000);
@@ -123,26 +123,32 @@ class BatchOracleTest {
   }
 
   private void assertSameHeader(ByteBuffer buffer, String round) {
-    MutableRecordBatch theirs =
+    MutableRecordBatch kafkaBatch =
         MemoryRecords.readableRecords(buffer.duplicate()).batches().iterator().next();
-    RecordBatch ours = new RecordBatch().wrap(buffer, 0);
-    assertThat(BatchValidator.fault(ours, buffer.limit(), -1)).as(round).isEmpty();
-    assertThat(ours.baseOffset()).as(round).isEqualTo(theirs.baseOffset());
-    assertThat(ours.lastOffset()).as(round).isEqualTo(theirs.lastOffset());
-    assertThat(ours.nextOffset()).as(round).isEqualTo(theirs.nextOffset());
-    assertThat(ours.sizeInBytes()).as(round).isEqualTo(theirs.sizeInBytes());
-    assertThat(ours.partitionLeaderEpoch()).as(round).isEqualTo(theirs.partitionLeaderEpoch());
-    assertThat(ours.crc() & 0xFFFFFFFFL).as(round).isEqualTo(theirs.checksum());
-    assertThat(ours.codec().id()).as(round).isEqualTo(theirs.compressionType().id);
-    assertThat(ours.timestampType().name()).as(round).isEqualTo(theirs.timestampType().name());
-    assertThat(ours.isTransactional()).as(round).isEqualTo(theirs.isTransactional());
-    assertThat(ours.isControl()).as(round).isEqualTo(theirs.isControlBatch());
-    assertThat(ours.hasDeleteHorizon()).as(round).isEqualTo(theirs.deleteHorizonMs().isPresent());
-    assertThat(ours.maxTimestampMs()).as(round).isEqualTo(theirs.maxTimestamp());
-    assertThat(ours.producerId()).as(round).isEqualTo(theirs.producerId());
-    assertThat(ours.producerEpoch()).as(round).isEqualTo(theirs.producerEpoch());
-    assertThat(ours.baseSequence()).as(round).isEqualTo(theirs.baseSequence());
-    assertThat(ours.recordCount()).as(round).isEqualTo(theirs.countOrNull());
+    RecordBatch whenceBatch = new RecordBatch().wrap(buffer, 0);
+    assertThat(BatchValidator.fault(whenceBatch, buffer.limit(), -1)).as(round).isEmpty();
+    assertThat(whenceBatch.baseOffset()).as(round).isEqualTo(kafkaBatch.baseOffset());
+    assertThat(whenceBatch.lastOffset()).as(round).isEqualTo(kafkaBatch.lastOffset());
+    assertThat(whenceBatch.nextOffset()).as(round).isEqualTo(kafkaBatch.nextOffset());
+    assertThat(whenceBatch.sizeInBytes()).as(round).isEqualTo(kafkaBatch.sizeInBytes());
+    assertThat(whenceBatch.partitionLeaderEpoch())
+        .as(round)
+        .isEqualTo(kafkaBatch.partitionLeaderEpoch());
+    assertThat(whenceBatch.crc() & 0xFFFFFFFFL).as(round).isEqualTo(kafkaBatch.checksum());
+    assertThat(whenceBatch.codec().id()).as(round).isEqualTo(kafkaBatch.compressionType().id);
+    assertThat(whenceBatch.timestampType().name())
+        .as(round)
+        .isEqualTo(kafkaBatch.timestampType().name());
+    assertThat(whenceBatch.isTransactional()).as(round).isEqualTo(kafkaBatch.isTransactional());
+    assertThat(whenceBatch.isControl()).as(round).isEqualTo(kafkaBatch.isControlBatch());
+    assertThat(whenceBatch.hasDeleteHorizon())
+        .as(round)
+        .isEqualTo(kafkaBatch.deleteHorizonMs().isPresent());
+    assertThat(whenceBatch.maxTimestampMs()).as(round).isEqualTo(kafkaBatch.maxTimestamp());
+    assertThat(whenceBatch.producerId()).as(round).isEqualTo(kafkaBatch.producerId());
+    assertThat(whenceBatch.producerEpoch()).as(round).isEqualTo(kafkaBatch.producerEpoch());
+    assertThat(whenceBatch.baseSequence()).as(round).isEqualTo(kafkaBatch.baseSequence());
+    assertThat(whenceBatch.recordCount()).as(round).isEqualTo(kafkaBatch.countOrNull());
   }
 
   private CompressionCodec codec() {
@@ -150,8 +156,11 @@ class BatchOracleTest {
     return codecs[random.nextInt(codecs.length)];
   }
 
-  /** Mapped files are direct and often read-only; client requests are on the heap. */
-  private ByteBuffer inAnyKindOfBuffer(ByteBuffer batch) {
+  /**
+   * Copies a batch to a random kind of buffer. Memory-mapped files are direct and often read-only,
+   * and client requests are on the heap.
+   */
+  private ByteBuffer copyToRandomBufferType(ByteBuffer batch) {
     ByteBuffer copy =
         random.nextBoolean()
             ? ByteBuffer.allocateDirect(batch.remaining())

@@ -14,7 +14,10 @@ import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.junit.jupiter.api.Test;
 
-/** Kafka's classes read the same offsets and timestamps from stripped and original batches. */
+/**
+ * Tests that Kafka's classes read the same offsets and timestamps from stripped and original
+ * batches.
+ */
 class BatchStripperTest {
   private static final int ROUNDS = 3_000;
   private static final int MAX_BYTES = 1 << 20;
@@ -28,7 +31,7 @@ class BatchStripperTest {
   private record SinkRecord(long offset, long timestampMs) {}
 
   @Test
-  void anyBatch_readByKafka_hasTheSameRecordsWithoutPayload() {
+  void strippedBatch_keepsOffsetsAndTimestampsWithoutPayload() {
     System.out.println("BatchStripperTest.anyBatch seed " + seed);
     int stripped = 0;
     for (int round = 0; round < ROUNDS; round++) {
@@ -61,44 +64,44 @@ class BatchStripperTest {
         (delta, timestampMs) -> received.add(new SinkRecord(baseOffset + delta, timestampMs)));
 
     ByteBuffer output = stripper.bytes().position(start).slice();
-    RecordBatch ours = new RecordBatch().wrap(output, 0);
-    assertThat(BatchValidator.fault(ours, output.limit(), -1)).as(round).isEmpty();
-    assertThat(ours.sizeInBytes()).as(round).isEqualTo(output.limit());
-    MutableRecordBatch found = kafkaBatch(output);
-    found.ensureValid();
-    assertSameHeader(found, expected, baseOffset, round);
+    RecordBatch strippedBatch = new RecordBatch().wrap(output, 0);
+    assertThat(BatchValidator.fault(strippedBatch, output.limit(), -1)).as(round).isEmpty();
+    assertThat(strippedBatch.sizeInBytes()).as(round).isEqualTo(output.limit());
+    MutableRecordBatch actual = kafkaBatch(output);
+    actual.ensureValid();
+    assertSameHeader(actual, expected, baseOffset, round);
     List<SinkRecord> records = new ArrayList<>();
-    List<Record> left = new ArrayList<>();
+    List<Record> retained = new ArrayList<>();
     for (Record record : expected) {
       if (record.offset() >= from) {
         records.add(new SinkRecord(record.offset(), record.timestamp()));
-        left.add(record);
+        retained.add(record);
       }
     }
     assertThat(received).as(round).isEqualTo(records);
-    assertSameRecords(found, left, expected.isControlBatch(), round);
+    assertSameRecords(actual, retained, expected.isControlBatch(), round);
   }
 
   private static void assertSameHeader(
-      MutableRecordBatch found, MutableRecordBatch expected, long baseOffset, String round) {
-    assertThat(found.baseOffset()).as(round).isEqualTo(baseOffset);
-    assertThat(found.lastOffset()).as(round).isEqualTo(expected.lastOffset());
-    assertThat(found.maxTimestamp()).as(round).isEqualTo(expected.maxTimestamp());
-    assertThat(found.timestampType()).as(round).isEqualTo(expected.timestampType());
-    assertThat(found.deleteHorizonMs()).as(round).isEqualTo(expected.deleteHorizonMs());
-    assertThat(found.partitionLeaderEpoch()).as(round).isEqualTo(expected.partitionLeaderEpoch());
-    assertThat(found.producerId()).as(round).isEqualTo(expected.producerId());
-    assertThat(found.producerEpoch()).as(round).isEqualTo(expected.producerEpoch());
-    assertThat(found.lastSequence()).as(round).isEqualTo(expected.lastSequence());
-    assertThat(found.isTransactional()).as(round).isEqualTo(expected.isTransactional());
-    assertThat(found.isControlBatch()).as(round).isEqualTo(expected.isControlBatch());
-    assertThat(found.isCompressed()).as(round).isFalse();
+      MutableRecordBatch actual, MutableRecordBatch expected, long baseOffset, String round) {
+    assertThat(actual.baseOffset()).as(round).isEqualTo(baseOffset);
+    assertThat(actual.lastOffset()).as(round).isEqualTo(expected.lastOffset());
+    assertThat(actual.maxTimestamp()).as(round).isEqualTo(expected.maxTimestamp());
+    assertThat(actual.timestampType()).as(round).isEqualTo(expected.timestampType());
+    assertThat(actual.deleteHorizonMs()).as(round).isEqualTo(expected.deleteHorizonMs());
+    assertThat(actual.partitionLeaderEpoch()).as(round).isEqualTo(expected.partitionLeaderEpoch());
+    assertThat(actual.producerId()).as(round).isEqualTo(expected.producerId());
+    assertThat(actual.producerEpoch()).as(round).isEqualTo(expected.producerEpoch());
+    assertThat(actual.lastSequence()).as(round).isEqualTo(expected.lastSequence());
+    assertThat(actual.isTransactional()).as(round).isEqualTo(expected.isTransactional());
+    assertThat(actual.isControlBatch()).as(round).isEqualTo(expected.isControlBatch());
+    assertThat(actual.isCompressed()).as(round).isFalse();
   }
 
   private static void assertSameRecords(
-      MutableRecordBatch found, List<Record> expected, boolean isControl, String round) {
+      MutableRecordBatch actual, List<Record> expected, boolean isControl, String round) {
     int i = 0;
-    for (Record record : found) {
+    for (Record record : actual) {
       Record original = expected.get(i++);
       assertThat(record.offset()).as(round).isEqualTo(original.offset());
       assertThat(record.timestamp()).as(round).isEqualTo(original.timestamp());
@@ -167,16 +170,18 @@ class BatchStripperTest {
 
   @Test
   void corruptRecords_leaveOutputUnchangedAndStripperUsable() {
-    byte[] good = BatchBuilder.batch(5).records(1, 2, 3).build();
-    byte[] bad = BatchBuilder.batch(8).codec(CompressionCodec.LZ4).records(4, 5).build();
-    bad[BatchFormat.RECORDS + 1] ^= 1;
-    stripper.strip(new RecordBatch().wrap(ByteBuffer.wrap(good), 0), 0, RecordSink.NOTHING);
+    byte[] validBatch = BatchBuilder.batch(5).records(1, 2, 3).build();
+    byte[] corruptBatch = BatchBuilder.batch(8).codec(CompressionCodec.LZ4).records(4, 5).build();
+    corruptBatch[BatchFormat.RECORDS + 1] ^= 1;
+    stripper.strip(new RecordBatch().wrap(ByteBuffer.wrap(validBatch), 0), 0, RecordSink.NOTHING);
     int size = stripper.sizeInBytes();
 
     assertThatThrownBy(
             () ->
                 stripper.strip(
-                    new RecordBatch().wrap(ByteBuffer.wrap(bad), 0), 0, RecordSink.NOTHING))
+                    new RecordBatch().wrap(ByteBuffer.wrap(corruptBatch), 0),
+                    0,
+                    RecordSink.NOTHING))
         .isInstanceOf(InvalidBatchException.class);
 
     assertThat(stripper.sizeInBytes()).isEqualTo(size);

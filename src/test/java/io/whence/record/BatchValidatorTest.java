@@ -30,16 +30,16 @@ class BatchValidatorTest {
   }
 
   @Test
-  void lengthBelowHeader_tooSmall() {
+  void lengthSmallerThanHeader_reportsLengthFault() {
     buffer.putInt(BatchFormat.LENGTH, 48);
-    assertBothFault(size, START_OF_LOG, "a batch length of at least 49", "length 48");
+    assertBothChecksReport(size, START_OF_LOG, "a batch length of at least 49", "length 48");
     buffer.putInt(BatchFormat.LENGTH, -1);
-    assertBothFault(size, START_OF_LOG, "a batch length of at least 49", "length -1");
+    assertBothChecksReport(size, START_OF_LOG, "a batch length of at least 49", "length -1");
   }
 
   @Test
-  void oneByteMissing_runsPastTheEnd() {
-    assertBothFault(
+  void lastByteMissing_reportsTruncatedBatch() {
+    assertBothChecksReport(
         size - 1,
         START_OF_LOG,
         "a batch of " + size + " bytes (declared length)",
@@ -47,16 +47,16 @@ class BatchValidatorTest {
   }
 
   @Test
-  void largestLength_runsPastTheEnd() {
+  void maxIntLength_reportsTruncatedBatchWithoutOverflow() {
     buffer.putInt(BatchFormat.LENGTH, Integer.MAX_VALUE);
-    assertBothFault(
+    assertBothChecksReport(
         size, START_OF_LOG, "a batch of 2147483659 bytes (declared length)", size + " bytes");
   }
 
   @Test
-  void olderMagic_isReported() {
+  void magicV1_reportsMagicFault() {
     buffer.put(BatchFormat.MAGIC, (byte) 1);
-    assertBothFault(size, START_OF_LOG, "magic 2", "magic 1");
+    assertBothChecksReport(size, START_OF_LOG, "magic 2", "magic 1");
   }
 
   @Test
@@ -74,14 +74,14 @@ class BatchValidatorTest {
   void lastOffsetBelowBaseOffset_isReported() {
     buffer.putInt(BatchFormat.LAST_OFFSET_DELTA, -1);
     fixCrc();
-    assertBothFault(
+    assertBothChecksReport(
         size, START_OF_LOG, "a last offset of at least the base offset 10", "last offset 9");
   }
 
   @Test
   void lastOffsetOverflow_isReported() {
     buffer.putLong(BatchFormat.BASE_OFFSET, Long.MAX_VALUE);
-    assertBothFault(
+    assertBothChecksReport(
         size,
         START_OF_LOG,
         "a last offset of at least the base offset " + Long.MAX_VALUE,
@@ -90,16 +90,17 @@ class BatchValidatorTest {
 
   @Test
   void baseOffsetNotAbovePreviousBatch_isReported() {
-    assertBothFault(size, 10, "a base offset above 10", "base offset 10");
+    assertBothChecksReport(size, 10, "a base offset above 10", "base offset 10");
   }
 
   @Test
-  void severalFaults_firstCheckIsReported() {
+  void severalFaults_reportsFirstFailedCheck() {
     buffer.put(BatchFormat.MAGIC, (byte) 0).putInt(BatchFormat.LENGTH, 0);
-    assertBothFault(size, 10, "a batch length of at least 49", "length 0");
+    assertBothChecksReport(size, 10, "a batch length of at least 49", "length 0");
   }
 
-  private void assertBothFault(long remaining, long previous, String expected, String found) {
+  private void assertBothChecksReport(
+      long remaining, long previous, String expected, String found) {
     Optional<BatchFault> fault = Optional.of(new BatchFault(expected, found));
     assertThat(BatchValidator.fault(view, remaining, previous)).isEqualTo(fault);
     assertThat(BatchValidator.headerFault(view, remaining, previous)).isEqualTo(fault);

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A codec library that cannot be extracted is not reported as a corrupt batch. */
+/**
+ * Tests that a native codec library that cannot be extracted is not reported as a corrupt batch.
+ */
 class CodecLibraryTest {
   @TempDir private Path directory;
 
@@ -30,21 +32,21 @@ class CodecLibraryTest {
     String failure = read(missing.toString(), file);
 
     assertThat(failure)
-        .as("also on later calls, which do not retry loading")
+        .as("every call fails, including calls after the first failed load")
         .matches("(?s)UNSUPPORTED .*, UNSUPPORTED .*, UNSUPPORTED .*")
         .contains(codec.name(), "java.io.tmpdir (" + missing, "noexec");
   }
 
-  private String read(String temporary, Path file) throws IOException, InterruptedException {
+  private String read(String tmpDir, Path file) throws IOException, InterruptedException {
     Path output = directory.resolve("output");
     Process child =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx64m",
-                "-Djava.io.tmpdir=" + temporary,
+                "-Djava.io.tmpdir=" + tmpDir,
                 "-cp",
                 System.getProperty("java.class.path"),
-                Reading.class.getName(),
+                CodecProcess.class.getName(),
                 file.toString(),
                 output.toString())
             .redirectErrorStream(true)
@@ -59,9 +61,12 @@ class CodecLibraryTest {
     return Files.readString(output);
   }
 
-  /** Reads a batch twice in a separate JVM. */
-  static final class Reading {
-    private Reading() {}
+  /**
+   * The main class of a child JVM that reads a batch twice and then compresses data with the same
+   * codec.
+   */
+  static final class CodecProcess {
+    private CodecProcess() {}
 
     public static void main(String[] args) throws IOException {
       ByteBuffer batch = ByteBuffer.wrap(Files.readAllBytes(Path.of(args[0])));

@@ -16,24 +16,24 @@ class ControlMarkerTest {
   }
 
   @Test
-  void nonTransactionControlTypes_areOther() {
+  void nonTransactionControlRecord_returnsOther() {
     assertThat(markerOf(controlBatch(0, 0, 0, 2))).isEqualTo(ControlMarker.OTHER);
     assertThat(markerOf(controlBatch(0, 0, 1, 0))).isEqualTo(ControlMarker.OTHER);
     assertThat(markerOf(controlBatch(0, 0, 255, 255))).isEqualTo(ControlMarker.OTHER);
   }
 
   @Test
-  void newerVersionWithLongerKey_typeIsStillRead() {
+  void newerKeyVersionWithExtraBytes_markerTypeIsStillRead() {
     assertThat(markerOf(controlBatch(0, 9, 0, 1, 42))).isEqualTo(ControlMarker.COMMIT);
   }
 
   @Test
-  void markerRemovedByCompaction_isOther() {
+  void controlBatchEmptiedByCompaction_returnsOther() {
     assertThat(markerOf(BatchBuilder.batch(3).control().build())).isEqualTo(ControlMarker.OTHER);
   }
 
   @Test
-  void shortKey_rejected() {
+  void controlKeyShorterThanFourBytes_throwsInvalidBatch() {
     assertThatThrownBy(() -> markerOf(controlBatch(0, 0, 1)))
         .isInstanceOf(InvalidBatchException.class)
         .hasMessageContaining("found 3 bytes");

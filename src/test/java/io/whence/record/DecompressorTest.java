@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class DecompressorTest {
   private static final int LIMIT = 1 << 20;
   private static final int HEAP = 256 << 10;
-  private static final LargeBatches ANY = new LargeBatches(LIMIT);
+  private static final LargeBatches LARGE_BATCHES = new LargeBatches(LIMIT);
 
   private static ByteBuffer zeros(CompressionCodec codec, int count) throws IOException {
     ByteBufferOutputStream out = new ByteBufferOutputStream(1 << 16);
@@ -29,7 +29,7 @@ class DecompressorTest {
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
   void batchTooLargeForHeap_failsAsUnsupported(CompressionCodec codec) throws IOException {
-    Decompressor decompressor = new Decompressor(LIMIT, HEAP, ANY);
+    Decompressor decompressor = new Decompressor(LIMIT, HEAP, LARGE_BATCHES);
     ByteBuffer large = zeros(codec, HEAP + 1);
 
     assertThatThrownBy(() -> decompressor.decompress(codec, large, Cancellation.NONE))
@@ -43,8 +43,9 @@ class DecompressorTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-  void batchOverSizeLimit_isInvalid(CompressionCodec codec) throws IOException {
-    Decompressor decompressor = new Decompressor(LIMIT, 4 * LIMIT, ANY);
+  void batchOverDecompressedSizeLimit_throwsInvalidBatch(CompressionCodec codec)
+      throws IOException {
+    Decompressor decompressor = new Decompressor(LIMIT, 4 * LIMIT, LARGE_BATCHES);
 
     ByteBuffer large = zeros(codec, LIMIT + 1);
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whence and Kafka's classes read the same records from a real broker's segments. */
+/** Tests that Whence and Kafka's classes read the same records from a real broker's segments. */
 class FixtureBatchesTest {
   @TempDir private Path directory;
 
@@ -27,7 +27,7 @@ class FixtureBatchesTest {
         "transactions",
         "consumer-offsets"
       })
-  void brokerSegments_readTheSameAsInKafka(String fixture) throws Exception {
+  void realBrokerSegments_decodeToSameRecordsAsKafka(String fixture) throws Exception {
     FixtureArchive.unpack(fixture, directory);
     List<Path> segments;
     try (Stream<Path> paths = Files.walk(directory)) {
@@ -47,9 +47,9 @@ class FixtureBatchesTest {
   private static void assertNoFaults(ByteBuffer buffer) {
     RecordBatch batch = new RecordBatch();
     long lastOffset = -1;
-    for (int at = 0; at < buffer.limit(); at += (int) batch.sizeInBytes()) {
-      batch.wrap(buffer, at);
-      assertThat(BatchValidator.fault(batch, buffer.limit() - at, lastOffset)).isEmpty();
+    for (int position = 0; position < buffer.limit(); position += (int) batch.sizeInBytes()) {
+      batch.wrap(buffer, position);
+      assertThat(BatchValidator.fault(batch, buffer.limit() - position, lastOffset)).isEmpty();
       lastOffset = batch.lastOffset();
     }
   }

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** Large batches are decompressed one at a time, without delaying small ones. */
+/** Tests that large batches are decompressed one at a time, without delaying small batches. */
 class LargeBatchesTest {
   private static final int THRESHOLD = 256 << 10;
   private static final int LIMIT = 16 * THRESHOLD;
@@ -68,8 +68,8 @@ class LargeBatchesTest {
         CompletableFuture.supplyAsync(() -> read(second, LARGE, Cancellation.NONE));
     await().atMost(Duration.ofSeconds(60)).until(() -> largeBatches.waiting() == 1);
     assertThat(read(cursor(largeBatches), SMALL, Cancellation.NONE)).isEqualTo(2);
-    RecordBatch stored = batch(4 * THRESHOLD, CompressionCodec.NONE);
-    assertThat(read(cursor(largeBatches), stored, Cancellation.NONE)).isEqualTo(2);
+    RecordBatch uncompressed = batch(4 * THRESHOLD, CompressionCodec.NONE);
+    assertThat(read(cursor(largeBatches), uncompressed, Cancellation.NONE)).isEqualTo(2);
     assertThat(first.next()).isTrue();
     assertThat(first.value()).hasSize(4 * THRESHOLD);
     assertThat(read).isNotDone();
@@ -125,7 +125,7 @@ class LargeBatchesTest {
     assertThat(order).containsExactly(0, 1, 2, 3);
   }
 
-  /** A cancelled caller that still reports the given remaining time. */
+  /** Returns a cancellation that has been triggered but still reports the given remaining time. */
   private static Cancellation cancelled(long remainingNanos) {
     return new Cancellation() {
       @Override

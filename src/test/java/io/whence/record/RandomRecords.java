@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** Random records for oracle tests: nulls, empties, headers, any timestamps. */
+/**
+ * Generates random records, including null and empty keys and values, headers and extreme
+ * timestamps.
+ */
 final class RandomRecords {
   private final Random random;
 

@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 /** A record read by Whence or by Kafka, in comparable form. */
 record ReadRecord(long offset, long timestampMs, String key, String value, String headers) {
 
-  /** Reads all batches of a buffer with our cursor. */
+  /** Reads all batches of a buffer with Whence's {@link RecordCursor}. */
   static List<ReadRecord> byCursor(ByteBuffer buffer) {
     List<ReadRecord> records = new ArrayList<>();
     RecordCursor cursor = new RecordCursor(10_000_000);
     RecordBatch batch = new RecordBatch();
-    for (int at = 0; at < buffer.limit(); at += (int) batch.sizeInBytes()) {
-      cursor.reset(batch.wrap(buffer, at));
+    for (int position = 0; position < buffer.limit(); position += (int) batch.sizeInBytes()) {
+      cursor.reset(batch.wrap(buffer, position));
       while (cursor.next()) {
         records.add(of(cursor));
       }

@@ -17,7 +17,7 @@ class RecordBatchBuilderTest {
 
   @ParameterizedTest
   @EnumSource
-  void randomRecords_roundTrip(CompressionCodec codec) {
+  void randomRecords_roundTripUnchangedWithEveryCodec(CompressionCodec codec) {
     long seed = new Random().nextLong();
     System.out.println("RecordBatchBuilderTest seed " + seed);
     List<SourceRecord> records = new RandomRecords(new Random(seed)).next(500);
@@ -32,7 +32,7 @@ class RecordBatchBuilderTest {
   }
 
   @Test
-  void createTime_appliesDefaultAndSetsMaxTimestamp() {
+  void createTimeBatch_fillsMissingTimestampsAndSetsMaxTimestamp() {
     ByteBuffer batch =
         RecordBatchBuilder.createTime(
             List.of(record(50), record(-1), record(20)), CompressionCodec.NONE, 70);
@@ -46,7 +46,7 @@ class RecordBatchBuilderTest {
   }
 
   @Test
-  void createTimeWithoutAnyTimestamp_maxIsMinusOne() {
+  void createTimeBatchWithoutTimestamps_maxTimestampIsMinusOne() {
     view.wrap(
         RecordBatchBuilder.createTime(List.of(record(-1), record(-7)), CompressionCodec.NONE, -5),
         0);
@@ -66,7 +66,7 @@ class RecordBatchBuilderTest {
   }
 
   @Test
-  void assignedOffsets_crcStaysValid() {
+  void assignOffsets_updatesHeaderAndKeepsCrcValid() {
     ByteBuffer batch =
         RecordBatchBuilder.createTime(List.of(record(1), record(2)), CompressionCodec.LZ4, -1);
 
@@ -81,7 +81,7 @@ class RecordBatchBuilderTest {
   }
 
   @Test
-  void noRecords_rejected() {
+  void emptyRecordList_throwsIllegalArgument() {
     assertThatThrownBy(() -> RecordBatchBuilder.createTime(List.of(), CompressionCodec.NONE, 0))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> RecordBatchBuilder.logAppendTime(List.of(), CompressionCodec.NONE, 0))

@@ -12,7 +12,7 @@ class RecordBatchTest {
   private final RecordBatch view = new RecordBatch();
 
   @Test
-  void secondBatchInBuffer_readsItsOwnFields() {
+  void wrapSecondBatchInBuffer_readsSecondBatchHeader() {
     byte[] first = batch(5).records(1, 2).build();
     byte[] second =
         batch(7)
@@ -50,7 +50,7 @@ class RecordBatchTest {
   }
 
   @Test
-  void reading_leavesPositionAndLimit() {
+  void crcCheck_leavesBufferPositionAndLimitUnchanged() {
     byte[] bytes = batch(0).records(1, 2).build();
     ByteBuffer buffer = ByteBuffer.allocate(200).put(3, bytes).position(50).limit(150);
 
@@ -61,7 +61,7 @@ class RecordBatchTest {
   }
 
   @Test
-  void limitMovedAfterWrap_crcStillComputed() {
+  void bufferLimitChangedAfterWrap_crcIsStillValid() {
     byte[] bytes = batch(0).records(1, 2).build();
     ByteBuffer buffer = ByteBuffer.allocate(200).limit(0);
     view.wrap(buffer, 0);
@@ -71,7 +71,7 @@ class RecordBatchTest {
   }
 
   @Test
-  void unknownCodec_rejected() {
+  void unknownCodecId_throwsInvalidBatch() {
     ByteBuffer buffer = ByteBuffer.wrap(batch(0).record(1).build());
     buffer.putShort(BatchFormat.ATTRIBUTES, (short) 5);
 

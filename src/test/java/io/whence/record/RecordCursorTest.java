@@ -18,19 +18,19 @@ class RecordCursorTest {
   private final RecordCursor cursor = new RecordCursor(1 << 20);
 
   @Test
-  void outOfOrderTimestamps_eachRecordHasItsOwn() {
+  void outOfOrderTimestamps_areReturnedUnchanged() {
     assertThat(stamps(batch(40).records(100, 999, 200).build()))
         .containsExactly("40@100", "41@999", "42@200");
   }
 
   @Test
-  void deltasBeyond32Bits_exact() {
+  void timestampDeltasBeyond32Bits_areDecodedExactly() {
     assertThat(stamps(batch(0).records(60 * DAY_MS, 0, 120 * DAY_MS, Long.MAX_VALUE).build()))
         .containsExactly("0@" + 60 * DAY_MS, "1@0", "2@" + 120 * DAY_MS, "3@" + Long.MAX_VALUE);
   }
 
   @Test
-  void offsetGaps_offsetsFollowDeltas() {
+  void batchWithOffsetGaps_returnsEachRecordsActualOffset() {
     assertThat(
             stamps(
                 batch(40).recordAt(3, 1).recordAt(4, 2).recordAt(9, 3).lastOffsetDelta(20).build()))
@@ -38,7 +38,7 @@ class RecordCursorTest {
   }
 
   @Test
-  void logAppendTime_batchMaximumForEveryRecord() {
+  void logAppendTimeBatch_everyRecordHasBatchMaxTimestamp() {
     assertThat(stamps(batch(0).records(1, 2, 3).logAppendTime(500).build()))
         .containsExactly("0@500", "1@500", "2@500");
   }
@@ -55,12 +55,12 @@ class RecordCursorTest {
   }
 
   @Test
-  void emptiedByCompaction_noRecords() {
+  void batchEmptiedByCompaction_yieldsNoRecords() {
     assertThat(stamps(batch(5).lastOffsetDelta(4).maxTimestamp(900).build())).isEmpty();
   }
 
   @Test
-  void emptiedByCompactionWithCodec_noRecords() {
+  void compressedBatchEmptiedByCompaction_yieldsNoRecords() {
     ByteBuffer buffer = ByteBuffer.wrap(batch(5).lastOffsetDelta(4).build());
     buffer.putShort(BatchFormat.ATTRIBUTES, (short) CompressionCodec.ZSTD.id());
     assertThat(stamps(buffer.array())).isEmpty();
@@ -68,7 +68,7 @@ class RecordCursorTest {
 
   @ParameterizedTest
   @EnumSource
-  void fieldsInAnyOrder_sameValues(CompressionCodec codec) {
+  void keyValueAndHeadersReadInAnyOrder_returnSameValues(CompressionCodec codec) {
     SourceRecord record =
         new SourceRecord(
             7,
@@ -91,14 +91,14 @@ class RecordCursorTest {
   }
 
   @Test
-  void cursorBeforeFirstRecord_hasNoFields() {
+  void keyBeforeFirstRecord_throwsIllegalState() {
     reset(batch(0).record(1).build());
     assertThatThrownBy(cursor::key).isInstanceOf(IllegalStateException.class);
   }
 
   @ParameterizedTest
   @EnumSource
-  void countTooHigh_rejected(CompressionCodec codec) {
+  void recordCountTooHigh_throwsInvalidBatch(CompressionCodec codec) {
     byte[] bytes = batch(0).codec(codec).records(1, 2).build();
     ByteBuffer.wrap(bytes).putInt(BatchFormat.RECORD_COUNT, 3);
     assertInvalid(bytes, "expected 3 records, found 2");
@@ -106,7 +106,7 @@ class RecordCursorTest {
 
   @ParameterizedTest
   @EnumSource
-  void countTooLow_rejected(CompressionCodec codec) {
+  void recordCountTooLow_throwsInvalidBatch(CompressionCodec codec) {
     byte[] bytes = batch(0).codec(codec).records(1, 2).build();
     ByteBuffer.wrap(bytes).putInt(BatchFormat.RECORD_COUNT, 1);
     assertInvalid(bytes, "expected the end after 1 records, found");
@@ -114,14 +114,14 @@ class RecordCursorTest {
 
   @ParameterizedTest
   @ValueSource(ints = {-1, Integer.MIN_VALUE})
-  void negativeCount_rejected(int count) {
+  void negativeRecordCount_throwsInvalidBatch(int count) {
     byte[] bytes = batch(0).records(1, 2).build();
     ByteBuffer.wrap(bytes).putInt(BatchFormat.RECORD_COUNT, count);
     assertInvalid(bytes, "expected a record count, found " + count);
   }
 
   @Test
-  void offsetBeyondLastOffset_rejected() {
+  void recordOffsetBeyondLastOffset_throwsInvalidBatch() {
     assertInvalid(
         batch(0).recordAt(0, 1).recordAt(5, 2).lastOffsetDelta(4).build(),
         "expected an offset delta of 1 to 4, found 5");
@@ -129,42 +129,42 @@ class RecordCursorTest {
 
   @ParameterizedTest
   @ValueSource(ints = {-1, 2, 3})
-  void nonIncreasingOffset_rejected(int delta) {
+  void nonIncreasingRecordOffset_throwsInvalidBatch(int delta) {
     assertInvalid(
         batch(0).recordAt(3, 1).recordAt(delta, 2).lastOffsetDelta(9).build(),
         "expected an offset delta of 4 to 9, found " + delta);
   }
 
   @Test
-  void recordLengthBeyondBatch_rejected() {
+  void recordLengthBeyondBatchEnd_throwsInvalidBatch() {
     assertInvalid(withRecordBytes(0x7E, 0, 0, 0, 1, 1, 0), "expected a record of 0 to 6 bytes");
   }
 
   @Test
-  void negativeRecordLength_rejected() {
+  void negativeRecordLength_throwsInvalidBatch() {
     assertInvalid(withRecordBytes(0x01), "found length -1");
   }
 
   @Test
-  void varintBeyond32Bits_rejected() {
+  void varintBeyond32Bits_throwsInvalidBatch() {
     assertInvalid(withRecordBytes(0xFF, 0xFF, 0xFF, 0xFF, 0x1F), "expected a varint of 32 bits");
     assertInvalid(withRecordBytes(0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 1), "expected a varint of 32 bits");
   }
 
   @Test
-  void varlongBeyond64Bits_rejected() {
+  void varlongBeyond64Bits_throwsInvalidBatch() {
     assertInvalid(
         withRecordBytes(30, 0, 255, 255, 255, 255, 255, 255, 255, 255, 255, 3, 0, 1, 1, 0),
         "expected a varint of 64 bits");
   }
 
   @Test
-  void keyBeyondRecord_rejected() {
+  void keyLengthBeyondRecordEnd_throwsInvalidBatch() {
     assertInvalid(withRecordBytes(12, 0, 0, 0, 6, 1, 0), "expected a key of 0 to 2 bytes");
   }
 
   @Test
-  void headerCountWithoutHeaders_rejected() {
+  void invalidHeaderCount_throwsInvalidBatch() {
     assertInvalid(
         withRecordBytes(20, 0, 0, 0, 1, 1, 0xFE, 0xFF, 0xFF, 0xFF, 0x0F),
         "found the end of the record");
@@ -172,13 +172,13 @@ class RecordCursorTest {
   }
 
   @Test
-  void bytesAfterHeaders_rejected() {
+  void trailingBytesAfterHeaders_throwsInvalidBatch() {
     assertInvalid(withRecordBytes(14, 0, 0, 0, 1, 1, 0, 9), "after its headers, found 1 bytes");
   }
 
   @ParameterizedTest
   @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-  void compressedGarbage_rejectedWithCause(CompressionCodec codec) {
+  void invalidCompressedData_throwsInvalidBatchWithCodecCause(CompressionCodec codec) {
     byte[] bytes = withRecordBytes(9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9);
     ByteBuffer.wrap(bytes).putShort(BatchFormat.ATTRIBUTES, (short) codec.id());
     assertThatThrownBy(() -> stamps(bytes))
@@ -189,7 +189,7 @@ class RecordCursorTest {
 
   @ParameterizedTest
   @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-  void decompressedBeyondLimit_rejected(CompressionCodec codec) {
+  void decompressedSizeOverLimit_throwsInvalidBatch(CompressionCodec codec) {
     byte[] bytes =
         batch(0)
             .codec(codec)
@@ -200,36 +200,37 @@ class RecordCursorTest {
 
   @ParameterizedTest
   @EnumSource
-  void decompressedExactlyLimit_read(CompressionCodec codec) {
-    byte[] plain = batch(0).record(new SourceRecord(1, null, new byte[200_000], List.of())).build();
-    RecordCursor exact = new RecordCursor(plain.length - BatchFormat.RECORDS);
+  void decompressedSizeEqualToLimit_isReadSuccessfully(CompressionCodec codec) {
+    byte[] uncompressed =
+        batch(0).record(new SourceRecord(1, null, new byte[200_000], List.of())).build();
+    RecordCursor cursorAtLimit = new RecordCursor(uncompressed.length - BatchFormat.RECORDS);
     byte[] bytes =
         batch(0)
             .codec(codec)
             .record(new SourceRecord(1, null, new byte[200_000], List.of()))
             .build();
 
-    exact.reset(new RecordBatch().wrap(ByteBuffer.wrap(bytes), 0));
+    cursorAtLimit.reset(new RecordBatch().wrap(ByteBuffer.wrap(bytes), 0));
 
-    assertThat(exact.next()).isTrue();
-    assertThat(exact.value()).hasSize(200_000);
-    assertThat(exact.next()).isFalse();
+    assertThat(cursorAtLimit.next()).isTrue();
+    assertThat(cursorAtLimit.value()).hasSize(200_000);
+    assertThat(cursorAtLimit.next()).isFalse();
   }
 
   @Test
-  void afterFailure_nextBatchReadsNormally() {
-    byte[] bad = batch(0).codec(CompressionCodec.GZIP).records(1, 2).build();
-    bad[BatchFormat.RECORDS] ^= 0x55;
-    assertThatThrownBy(() -> stamps(bad)).isInstanceOf(InvalidBatchException.class);
+  void cursorReusedAfterInvalidBatch_readsNextBatch() {
+    byte[] corrupt = batch(0).codec(CompressionCodec.GZIP).records(1, 2).build();
+    corrupt[BatchFormat.RECORDS] ^= 0x55;
+    assertThatThrownBy(() -> stamps(corrupt)).isInstanceOf(InvalidBatchException.class);
     assertThat(cursor.next()).isFalse();
     assertThat(stamps(batch(3).record(4).build())).containsExactly("3@4");
   }
 
   @Test
-  void truncatedBatch_rejected() {
+  void truncatedBatch_throwsInvalidBatch() {
     byte[] bytes = batch(0).records(1, 2).build();
-    ByteBuffer cut = ByteBuffer.wrap(bytes).limit(bytes.length - 1);
-    assertThatThrownBy(() -> cursor.reset(new RecordBatch().wrap(cut, 0)))
+    ByteBuffer truncated = ByteBuffer.wrap(bytes).limit(bytes.length - 1);
+    assertThatThrownBy(() -> cursor.reset(new RecordBatch().wrap(truncated, 0)))
         .isInstanceOf(InvalidBatchException.class)
         .hasMessageContaining("(declared length)");
   }

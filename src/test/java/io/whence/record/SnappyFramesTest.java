@@ -13,7 +13,7 @@ class SnappyFramesTest {
   };
 
   @Test
-  void validFrames_accepted() {
+  void concatenatedValidFrames_areAccepted() {
     ByteBuffer data =
         ByteBuffer.allocate(100).put(HEADER).putInt(2).put(block(5, 2)).put(HEADER).putInt(1);
     data.put(block(3, 1)).flip();
@@ -23,27 +23,27 @@ class SnappyFramesTest {
   }
 
   @Test
-  void chunkBeyondEnd_rejected() {
+  void chunkSizeBeyondInput_throwsInvalidBatch() {
     assertRejected(frame(4, block(5, 3)), "snappy chunk of at most 3 bytes, found one of 4");
     assertRejected(frame(1 << 29, block(5, 3)), "found one of 536870912");
     assertRejected(frame(-1, block(5, 3)), "found one of -1");
   }
 
   @Test
-  void blockAboveLimit_rejected() {
+  void framedBlockAboveSizeLimit_throwsInvalidBatch() {
     assertRejected(frame(3, block(101, 3)), "found a snappy block of 101");
     assertRejected(frame(5, new byte[] {-1, -1, -1, -1, 15}), "found a snappy block of 4294967295");
   }
 
   @Test
-  void bareBlockAboveLimit_rejected() {
+  void unframedBlockAboveSizeLimit_throwsInvalidBatch() {
     assertThatCode(() -> SnappyFrames.check(ByteBuffer.wrap(block(100, 30)), 100))
         .doesNotThrowAnyException();
     assertRejected(ByteBuffer.wrap(block(101, 30)), "found a snappy block of 101");
   }
 
   @Test
-  void headerAfterHeader_rejected() {
+  void consecutiveFrameHeadersWithoutChunk_throwsInvalidBatch() {
     ByteBuffer data = ByteBuffer.allocate(32).put(HEADER).put(HEADER).flip();
     assertRejected(data, "snappy chunk");
   }

@@ -20,8 +20,8 @@ public final class Batches {
   private Batches() {}
 
   /**
-   * Fails if a batch resolves a position differently. It must resolve every FOUND in a complete
-   * log.
+   * Asserts that a {@link SearchBatch} gives the same result as a single lookup. In a log without
+   * deleted or unreadable records, the batch must also resolve every position that has a match.
    */
   public static void requireConsistent(
       LogSnapshot log, Position position, IsolationLevel isolation) {
@@ -31,9 +31,10 @@ public final class Batches {
         SearchBatch.supports(position) ? batch.resolve(LAST + 1, position, isolation) : 0;
     if (resolved == 0) {
       if (SearchBatch.supports(position) && log.logStartOffset() == 0 && log.isWhole(isolation)) {
-        PositionResult answer = new PositionResult();
-        boolean inMemory = new LogResolver().resolveFromMemory(log, position, isolation, answer);
-        assertThat(inMemory && answer.outcome() == Outcome.FOUND)
+        PositionResult singleResult = new PositionResult();
+        boolean inMemory =
+            new LogResolver().resolveFromMemory(log, position, isolation, singleResult);
+        assertThat(inMemory && singleResult.outcome() == Outcome.FOUND)
             .as("left unresolved: %s %s", position, isolation)
             .isFalse();
       }

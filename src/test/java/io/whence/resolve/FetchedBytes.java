@@ -10,22 +10,29 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** Simulates Fetch responses and torn files. Thread safety: stateless. */
+/** Simulates Fetch responses and torn writes. Thread safety: stateless. */
 final class FetchedBytes {
   private FetchedBytes() {}
 
-  /** A Fetch response often ends with a partial batch. */
-  static ByteBuffer joined(List<byte[]> portion, Optional<byte[]> next, Random random) {
-    int size = portion.stream().mapToInt(batch -> batch.length).sum();
+  /**
+   * Concatenates batches, followed by the first bytes of {@code next}, because a Fetch response
+   * often ends with a partial batch.
+   */
+  static ByteBuffer joined(List<byte[]> batches, Optional<byte[]> next, Random random) {
+    int size = batches.stream().mapToInt(batch -> batch.length).sum();
     ByteBuffer bytes = ByteBuffer.allocate(size + 100 + 30);
     bytes.position(random.nextInt(30));
     int start = bytes.position();
-    portion.forEach(bytes::put);
-    next.ifPresent(cut -> bytes.put(cut, 0, Math.min(cut.length - 1, random.nextInt(100))));
+    batches.forEach(bytes::put);
+    next.ifPresent(
+        partial -> bytes.put(partial, 0, Math.min(partial.length - 1, random.nextInt(100))));
     return bytes.limit(bytes.position()).position(start);
   }
 
-  /** Simulates a power loss by truncating the last .log file or appending garbage. */
+  /**
+   * Simulates a power loss by randomly appending zeros to the last .log file, overwriting its last
+   * bytes, or leaving it intact.
+   */
   static String tear(Path directory, Random random) throws IOException {
     Path last;
     try (Stream<Path> files = Files.list(directory)) {

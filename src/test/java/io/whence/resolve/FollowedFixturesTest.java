@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Replicas of real broker logs must equal a brute-force scan. */
+/** Tests that lookups on replicas of real broker logs equal a brute-force scan. */
 class FollowedFixturesTest {
   /** Logs of this size are slow for the oracle, so they are compared only once. */
   private static final int MANY_RECORDS = 20_000;
@@ -43,29 +43,29 @@ class FollowedFixturesTest {
 
   @ParameterizedTest
   @MethodSource("fixtures")
-  void everyQuery_equalsBruteForce(String fixture) throws IOException {
+  void replicaOfRealBrokerLog_everyQueryEqualsBruteForce(String fixture) throws IOException {
     Path broker = Fixtures.unpack(fixture, directory.resolve("broker"));
     long seed = System.nanoTime();
     System.out.println("FollowedFixturesTest " + fixture + " seed " + seed);
     Random random = new Random(seed);
-    long questions = 0;
+    long queryCount = 0;
     for (Partition partition : Fixtures.load(fixture).partitions()) {
       List<byte[]> batches = batches(broker.resolve(partition.dir()), partition.highWatermark());
-      Path followed = directory.resolve("followed-" + partition.dir());
-      FollowedLog log = open(followed, partition);
+      Path replicaDir = directory.resolve("followed-" + partition.dir());
+      FollowedLog log = open(replicaDir, partition);
 
       follow(log, batches, partition, random);
       if (log.snapshot().highWatermark() < MANY_RECORDS) {
-        questions += compare(log.snapshot(), fixture, partition, random);
+        queryCount += compare(log.snapshot(), fixture, partition, random);
       }
       log.close();
-      log = open(followed, partition);
-      questions += compare(log.snapshot(), fixture, partition, random);
+      log = open(replicaDir, partition);
+      queryCount += compare(log.snapshot(), fixture, partition, random);
 
       assertThat(log.position().nextOffset()).isEqualTo(partition.highWatermark());
       log.close();
     }
-    assertThat(questions).isGreaterThan(300);
+    assertThat(queryCount).isGreaterThan(300);
   }
 
   private static FollowedLog open(Path directory, Partition partition) throws IOException {
@@ -88,15 +88,15 @@ class FollowedFixturesTest {
         new FollowedEnds(
             partition.logStartOffset(), partition.highWatermark(), partition.lastStableOffset());
     log.confirm(ends);
-    int at = 0;
-    while (at < batches.size()) {
-      int end = Math.min(batches.size(), at + 1 + random.nextInt(12));
-      List<byte[]> portion = batches.subList(at, end);
+    int batchIndex = 0;
+    while (batchIndex < batches.size()) {
+      int end = Math.min(batches.size(), batchIndex + 1 + random.nextInt(12));
+      List<byte[]> fetchedBatches = batches.subList(batchIndex, end);
       ByteBuffer bytes =
-          ByteBuffer.allocate(portion.stream().mapToInt(batch -> batch.length).sum());
-      portion.forEach(bytes::put);
+          ByteBuffer.allocate(fetchedBatches.stream().mapToInt(batch -> batch.length).sum());
+      fetchedBatches.forEach(bytes::put);
       log.append(bytes.flip(), ends);
-      at = end;
+      batchIndex = end;
     }
   }
 
@@ -128,7 +128,7 @@ class FollowedFixturesTest {
       assertThat(log.timelines(isolation)).as("%s in memory", isolation).isNotNull();
     }
     List<OracleRecord> records = Fixtures.records(fixture, partition.dir());
-    RandomLog asked =
+    RandomLog expectedLog =
         new RandomLog(
             List.of(new RandomLog.Segment(partition.logStartOffset())),
             records,
@@ -137,7 +137,8 @@ class FollowedFixturesTest {
             partition.highWatermark(),
             partition.lastStableOffset(),
             500);
-    return new RandomQueries(log, Fixtures.oracle(fixture, partition), asked, random.nextLong())
-        .askAll();
+    return new RandomQueries(
+            log, Fixtures.oracle(fixture, partition), expectedLog, random.nextLong())
+        .checkAll();
   }
 }

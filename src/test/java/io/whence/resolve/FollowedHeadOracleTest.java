@@ -40,20 +40,20 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Compares partial replicas with a scan of their leaders' complete logs. A lookup may fail only if
- * its result could be in the unreplicated head. Set the seed with {@code -Dwhence.oracle.seed} and
- * the number of logs with {@code -Dwhence.oracle.followed}.
+ * its result could be in the <i>head</i>, the older offsets that are not replicated. Set the seed
+ * with {@code -Dwhence.oracle.seed} and the number of logs with {@code -Dwhence.oracle.followed}.
  */
 class FollowedHeadOracleTest {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
   private static final int LOGS = Integer.getInteger("whence.oracle.followed", 200);
-  private static final int QUESTIONS = 60;
+  private static final int QUERIES = 60;
 
   private final LogResolver resolver = new LogResolver();
-  private long answered;
-  private long refused;
-  private long backfilled;
-  private long expired;
-  private long bounded;
+  private long resolvedCount;
+  private long notFollowedCount;
+  private long backfillCount;
+  private long expiryCount;
+  private long boundedResultCount;
 
   @Test
   void partialReplica_equalsBruteForceOfTheCompleteLog() throws IOException {
@@ -66,11 +66,11 @@ class FollowedHeadOracleTest {
         throw new AssertionError("seed " + SEED + " log " + index + ": " + e, e);
       }
     }
-    assertThat(answered).isGreaterThan(20L * LOGS);
-    assertThat(bounded).isPositive();
-    assertThat(refused).isGreaterThan(20L * LOGS);
-    assertThat(backfilled).isGreaterThan(LOGS / 5);
-    assertThat(expired).isGreaterThan(LOGS / 20);
+    assertThat(resolvedCount).isGreaterThan(20L * LOGS);
+    assertThat(boundedResultCount).isPositive();
+    assertThat(notFollowedCount).isGreaterThan(20L * LOGS);
+    assertThat(backfillCount).isGreaterThan(LOGS / 5);
+    assertThat(expiryCount).isGreaterThan(LOGS / 20);
   }
 
   private void check(long seed) throws IOException {
@@ -88,19 +88,20 @@ class FollowedHeadOracleTest {
     try {
       FollowedLog log = open(directory, random, from);
       follow(log, batches, leader, start);
-      long belowMs = prove(log, leader, start, from, random);
-      new Questions(log.snapshot(), leader, start, from, belowMs, random).ask();
+      long belowMs = setHeadTimestampBound(log, leader, start, from, random);
+      new QueryChecker(log.snapshot(), leader, start, from, belowMs, random).checkAll();
       if (log.canPrepend()) {
         LogSnapshot before = log.snapshot();
         long earlier = between(random, start, from - 1);
         if (earlier > start && backfill(log, earlier, batches, ends(leader, start))) {
-          new Questions(before, leader, start, from, belowMs, random).ask();
-          new Questions(log.snapshot(), leader, start, earlier, belowMs, random).ask();
+          new QueryChecker(before, leader, start, from, belowMs, random).checkAll();
+          new QueryChecker(log.snapshot(), leader, start, earlier, belowMs, random).checkAll();
           log.abandon();
           log = open(directory, random, 0);
           log.confirm(ends(leader, start));
-          new Questions(log.snapshot(), leader, start, earlier, Long.MAX_VALUE, random).ask();
-          backfilled++;
+          new QueryChecker(log.snapshot(), leader, start, earlier, Long.MAX_VALUE, random)
+              .checkAll();
+          backfillCount++;
         }
       }
       expire(log, leader, start, random);
@@ -126,12 +127,12 @@ class FollowedHeadOracleTest {
 
   private static boolean backfill(
       FollowedLog log, long from, List<byte[]> batches, FollowedEnds ends) throws IOException {
-    BackfillLog older = BackfillLog.open(log, from, Long.MAX_VALUE);
+    BackfillLog backfillLog = BackfillLog.open(log, from, Long.MAX_VALUE);
     for (byte[] batch : batches) {
-      older.append(ByteBuffer.wrap(batch), ends);
+      backfillLog.append(ByteBuffer.wrap(batch), ends);
     }
-    assertThat(older.isComplete()).isTrue();
-    return log.prepend(older);
+    assertThat(backfillLog.isComplete()).isTrue();
+    return log.prepend(backfillLog);
   }
 
   private void expire(FollowedLog log, LeaderHistory leader, long start, Random random)
@@ -139,19 +140,21 @@ class FollowedHeadOracleTest {
     long first = log.firstOffset();
     log.expireBefore(Math.max(0, log.snapshot().segment(0).index().timestamps().maxMs() + 1));
     if (log.firstOffset() > first) {
-      new Questions(
+      new QueryChecker(
               log.snapshot(),
               leader,
               start,
               log.firstOffset(),
               log.snapshot().head().belowMs(),
               random)
-          .ask();
-      expired++;
+          .checkAll();
+      expiryCount++;
     }
   }
 
-  /** With a broker, every lookup has a result, whether or not there is a replica. */
+  /**
+   * Checks that every lookup has a result when a broker is available, with or without a replica.
+   */
   private void checkWithBroker(FakeBrokers broker, LogSnapshot replica, Random random) {
     broker.hasMaxTimestamp = random.nextBoolean();
     broker.fetchLimit = 1 << random.nextInt(13);
@@ -164,7 +167,7 @@ class FollowedHeadOracleTest {
               isolation,
               random);
       views.check(4);
-      bounded += views.bounded;
+      boundedResultCount += views.bounded;
     }
   }
 
@@ -199,8 +202,11 @@ class FollowedHeadOracleTest {
     log.confirm(ends);
   }
 
-  /** Gives the replica an exact, a loose or no timestamp bound for its head. */
-  private static long prove(
+  /**
+   * Gives the replica an exact timestamp bound for its head, a loose bound or no bound, chosen at
+   * random.
+   */
+  private static long setHeadTimestampBound(
       FollowedLog log, LeaderHistory leader, long start, long from, Random random) {
     int kind = random.nextInt(3);
     if (kind == 0) {
@@ -222,8 +228,8 @@ class FollowedHeadOracleTest {
     return belowMs;
   }
 
-  /** The queries against one log. */
-  private final class Questions {
+  /** Runs random queries on one replica snapshot and compares them with the oracle. */
+  private final class QueryChecker {
     private final LogSnapshot log;
     private final BruteForce oracle;
     private final List<OracleRecord> records;
@@ -231,7 +237,7 @@ class FollowedHeadOracleTest {
     private final long belowMs;
     private final Random random;
 
-    Questions(
+    QueryChecker(
         LogSnapshot log, LeaderHistory leader, long start, long from, long belowMs, Random random) {
       this.log = log;
       this.oracle =
@@ -243,23 +249,23 @@ class FollowedHeadOracleTest {
       this.random = random;
     }
 
-    void ask() {
+    void checkAll() {
       assertThat(log.firstOffset()).isEqualTo(from);
       for (IsolationLevel isolation : IsolationLevel.values()) {
         assertThat(log.bounds(isolation)).isEqualTo(oracle.bounds(isolation));
-        ask(new Position.Earliest(), isolation);
-        ask(new Position.Latest(), isolation);
-        ask(new Position.MaxTimestamp(), isolation);
-        for (int i = 0; i < QUESTIONS / 6; i++) {
-          ask(new Position.AtOrAfter(time()), isolation);
-          ask(new Position.AtOrBefore(time()), isolation);
-          ask(new Position.AllAfter(time()), isolation);
-          askWindow(time(), time(), isolation);
+        checkQuery(new Position.Earliest(), isolation);
+        checkQuery(new Position.Latest(), isolation);
+        checkQuery(new Position.MaxTimestamp(), isolation);
+        for (int i = 0; i < QUERIES / 6; i++) {
+          checkQuery(new Position.AtOrAfter(time()), isolation);
+          checkQuery(new Position.AtOrBefore(time()), isolation);
+          checkQuery(new Position.AllAfter(time()), isolation);
+          checkWindow(time(), time(), isolation);
           RandomQueries.buckets(time(), time(), random)
-              .ifPresent(buckets -> askHistogram(buckets, isolation));
+              .ifPresent(buckets -> checkHistogram(buckets, isolation));
           long offset = between(random, Math.max(0, from - 20), from + 20);
-          askOffset(offset, isolation);
-          askUnread(offset, isolation);
+          checkOffset(offset, isolation);
+          checkUnread(offset, isolation);
         }
       }
     }
@@ -272,35 +278,37 @@ class FollowedHeadOracleTest {
       return timestampMs + random.nextInt(3) - 1;
     }
 
-    private void ask(Position position, IsolationLevel isolation) {
+    private void checkQuery(Position position, IsolationLevel isolation) {
       Batches.requireConsistent(log, position, isolation);
       Resolution expected = oracle.resolve(position, isolation);
       PositionResult fromMemory = new PositionResult();
       Optional<Resolution> memory =
-          answer(
+          runQuery(
               () -> {
                 assertThat(resolver.resolveFromMemory(log, position, isolation, fromMemory))
                     .isTrue();
                 return fromMemory.toResolution();
               });
       Optional<Resolution> files =
-          answer(() -> resolver.resolveFromLog(log, position, isolation, Cancellation.NONE));
+          runQuery(() -> resolver.resolveFromLog(log, position, isolation, Cancellation.NONE));
       assertThat(memory.map(BruteForce::comparable))
           .as("memory and files: %s %s", position, isolation)
           .isEqualTo(files.map(BruteForce::comparable));
       if (memory.isEmpty()) {
-        assertThat(isKnown(position, expected, isolation))
-            .as("%s %s is known: %s", position, isolation, expected)
+        assertThat(isIndependentOfHead(position, expected, isolation))
+            .as(
+                "%s %s failed although the replica has the result: %s",
+                position, isolation, expected)
             .isFalse();
       } else {
         assertThat(BruteForce.comparable(memory.get()))
             .as("%s %s", position, isolation)
-            .isEqualTo(told(position, expected));
+            .isEqualTo(expectedFromPartialReplica(position, expected));
       }
     }
 
-    /** Removes the fields that a partial replica does not report. */
-    private Resolution told(Position position, Resolution expected) {
+    /** Returns the expected result without the fields that a partial replica does not report. */
+    private Resolution expectedFromPartialReplica(Position position, Resolution expected) {
       boolean isEarliest = position instanceof Position.Earliest;
       return new Resolution(
           expected.outcome(),
@@ -312,50 +320,58 @@ class FollowedHeadOracleTest {
           expected.origin());
     }
 
-    /** If the head has no visible records, the first record is known. */
+    /**
+     * Returns whether the replica starts at or before the log start, so that it has the first
+     * record.
+     */
     private boolean isFirstFollowed(Resolution expected) {
       return expected.bounds().logStartOffset() >= from;
     }
 
     /** Returns whether the result is independent of the head's contents. */
-    private boolean isKnown(Position position, Resolution expected, IsolationLevel isolation) {
-      boolean someTimed =
+    private boolean isIndependentOfHead(
+        Position position, Resolution expected, IsolationLevel isolation) {
+      boolean hasTimestampedRecord =
           oracle.visible(isolation).stream()
               .anyMatch(record -> record.offset() >= from && record.isTimed());
       if (position instanceof Position.AtOrAfter p) {
-        return someTimed && isProven(p.targetTimestampMs());
+        return hasTimestampedRecord && isAboveHeadBound(p.targetTimestampMs());
       }
       boolean isFound = expected.outcome() == Outcome.FOUND && expected.offset() >= from;
       if (position instanceof Position.AllAfter) {
         return expected.boundaryOffset() > from;
       }
       if (position instanceof Position.MaxTimestamp) {
-        return isFound && expected.record() != null && isProven(expected.record().timestampMs());
+        return isFound
+            && expected.record() != null
+            && isAboveHeadBound(expected.record().timestampMs());
       }
       return isFound || !(position instanceof Position.AtOrBefore);
     }
 
-    private boolean isProven(long timestampMs) {
+    private boolean isAboveHeadBound(long timestampMs) {
       return belowMs < Long.MAX_VALUE && timestampMs >= belowMs;
     }
 
-    private void askWindow(long one, long other, IsolationLevel isolation) {
-      TimeWindow window = new TimeWindow(Math.min(one, other), Math.max(one, other));
-      answer(() -> resolver.resolveWindow(log, window, isolation, Cancellation.NONE))
+    private void checkWindow(long firstMs, long secondMs, IsolationLevel isolation) {
+      TimeWindow window = new TimeWindow(Math.min(firstMs, secondMs), Math.max(firstMs, secondMs));
+      runQuery(() -> resolver.resolveWindow(log, window, isolation, Cancellation.NONE))
           .ifPresentOrElse(
               found -> {
                 WindowResolution expected = oracle.resolveWindow(window, isolation);
                 assertThat(BruteForce.comparable(found))
                     .as("%s %s", window, isolation)
-                    .isEqualTo(withoutCut(expected));
+                    .isEqualTo(withoutStartCut(expected));
               },
               () ->
-                  assertThat(isProven(window.fromMs()) && isAnyBefore(window.toMs(), isolation))
-                      .as("%s %s is known", window, isolation)
+                  assertThat(
+                          isAboveHeadBound(window.fromMs())
+                              && hasReplicatedRecordBefore(window.toMs(), isolation))
+                      .as("%s %s failed although the replica has the result", window, isolation)
                       .isFalse());
     }
 
-    private void askHistogram(TimeBuckets buckets, IsolationLevel isolation) {
+    private void checkHistogram(TimeBuckets buckets, IsolationLevel isolation) {
       Histogram found = resolver.histogram(log, buckets, isolation, Cancellation.NONE);
       assertThat(found.counts())
           .as("%s %s", buckets, isolation)
@@ -363,19 +379,19 @@ class FollowedHeadOracleTest {
       long[] complete = oracle.histogram(buckets, 0, isolation);
       for (int i = 0; i < complete.length; i++) {
         if (i < found.unindexedBuckets()) {
-          assertThat(isProven(buckets.fromMs() + i * buckets.widthMs())).isFalse();
+          assertThat(isAboveHeadBound(buckets.fromMs() + i * buckets.widthMs())).isFalse();
         } else {
           assertThat(found.counts()[i]).as("unmarked bucket %d", i).isEqualTo(complete[i]);
         }
       }
     }
 
-    private boolean isAnyBefore(long timeMs, IsolationLevel isolation) {
+    private boolean hasReplicatedRecordBefore(long timeMs, IsolationLevel isolation) {
       return oracle.visible(isolation).stream()
           .anyMatch(r -> r.offset() >= from && r.isTimed() && r.timestampMs() < timeMs);
     }
 
-    private static WindowResolution withoutCut(WindowResolution expected) {
+    private static WindowResolution withoutStartCut(WindowResolution expected) {
       return new WindowResolution(
           expected.outcome(),
           expected.range(),
@@ -388,22 +404,22 @@ class FollowedHeadOracleTest {
           expected.origin());
     }
 
-    private void askOffset(long offset, IsolationLevel isolation) {
-      answer(() -> resolver.resolveOffset(log, offset, isolation, Cancellation.NONE))
+    private void checkOffset(long offset, IsolationLevel isolation) {
+      runQuery(() -> resolver.resolveOffset(log, offset, isolation, Cancellation.NONE))
           .ifPresentOrElse(
               found ->
                   assertThat(BruteForce.comparable(found))
                       .as("offset %s %s", offset, isolation)
                       .isEqualTo(oracle.resolveOffset(offset, isolation)),
-              () -> assertThat(offset < from || !isAny(isolation)).isTrue());
+              () -> assertThat(offset < from || !hasReplicatedRecord(isolation)).isTrue());
     }
 
-    private boolean isAny(IsolationLevel isolation) {
+    private boolean hasReplicatedRecord(IsolationLevel isolation) {
       return oracle.visible(isolation).stream().anyMatch(record -> record.offset() >= from);
     }
 
-    private void askUnread(long offset, IsolationLevel isolation) {
-      answer(() -> resolver.unread(log, offset, isolation, Cancellation.NONE))
+    private void checkUnread(long offset, IsolationLevel isolation) {
+      runQuery(() -> resolver.unread(log, offset, isolation, Cancellation.NONE))
           .ifPresentOrElse(
               found ->
                   assertThat(found)
@@ -412,15 +428,15 @@ class FollowedHeadOracleTest {
               () -> assertThat(offset).isLessThan(from));
     }
 
-    private <A> Optional<A> answer(Supplier<A> question) {
+    private <A> Optional<A> runQuery(Supplier<A> query) {
       try {
-        A found = question.get();
-        answered++;
+        A found = query.get();
+        resolvedCount++;
         return Optional.of(found);
       } catch (WhenceException e) {
         assertThat(e.reason()).as(e.getMessage()).isEqualTo(ErrorReason.NOT_FOLLOWED);
         assertThat(e).hasMessageContaining("whence.kafka.prod.start");
-        refused++;
+        notFollowedCount++;
         return Optional.empty();
       }
     }

@@ -12,8 +12,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * After each step, compares every kind of query on a replica with a brute-force scan of its leader.
- * {@link RandomLogs} describes how to set the seed and the log.
+ * Applies random replication steps to a replica. After each step, it compares every kind of query
+ * with a brute-force scan of the leader's log. {@link RandomLogs} describes how to set the seed and
+ * select a log.
  */
 class FollowedLogOracleTest {
 
@@ -21,24 +22,26 @@ class FollowedLogOracleTest {
   private static final int THREADS = 2;
 
   private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
-  private final AtomicLong questions = new AtomicLong();
+  private final AtomicLong queryCount = new AtomicLong();
   private long baseSeed;
 
-  /** Checks the same logs in every run. The endurance test draws new ones. */
+  /**
+   * Uses a fixed seed, so every run checks the same logs. The endurance test uses a random seed.
+   */
   @Test
   @Tag(Tags.SLOW)
-  void replicas_everyQueryAfterEachStep_equalBruteForce() {
+  void randomReplicationSteps_everyQueryEqualsBruteForce() {
     check(Integer.getInteger("whence.oracle.followed", 200), 8_144_995_598_278L);
   }
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void manyReplicas_everyQueryAfterEachStep_equalBruteForce() {
+  void randomReplicationStepsWithRandomSeed_everyQueryEqualsBruteForce() {
     check(200, System.nanoTime());
   }
 
   @Test
-  void reopenedAboveItsStoredStart_thenTruncatedToEmpty_equalsBruteForce() {
+  void replicaReopenedAboveStoredStartThenTruncatedToEmpty_queriesEqualBruteForce() {
     baseSeed = 8_219_515_365_240L;
     follow(1420);
 
@@ -52,7 +55,7 @@ class FollowedLogOracleTest {
     IntStream.range(0, THREADS).parallel().forEach(thread -> followLogs(thread, logs));
 
     assertThat(failures).isEmpty();
-    assertThat(questions.get()).isGreaterThan(ONLY_LOG < 0 ? 500L * logs : 0);
+    assertThat(queryCount.get()).isGreaterThan(ONLY_LOG < 0 ? 500L * logs : 0);
   }
 
   private void followLogs(int thread, int logs) {
@@ -65,12 +68,12 @@ class FollowedLogOracleTest {
 
   private void follow(int index) {
     long seed = baseSeed * 31 + index;
-    RandomLog made = new RandomLogGenerator(seed).generate();
+    RandomLog generatedLog = new RandomLogGenerator(seed).generate();
     Path directory = Directories.temporary("whence-followed");
     try {
-      questions.addAndGet(new FollowedTraffic(made, directory, seed).run());
+      queryCount.addAndGet(new ReplicationSimulation(generatedLog, directory, seed).run());
     } catch (AssertionError | RuntimeException e) {
-      failures.add("seed " + baseSeed + " log " + index + ": " + e + "\n" + made);
+      failures.add("seed " + baseSeed + " log " + index + ": " + e + "\n" + generatedLog);
     } finally {
       Directories.delete(directory);
     }

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** During replication, lookups from memory and from files give the same results. */
+/**
+ * Tests that lookups from memory and from files give the same results during replication and
+ * compaction.
+ */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class FollowedReadersTest {
   private static final int APPENDS = 1_500;
@@ -41,14 +44,14 @@ class FollowedReadersTest {
     long seed = System.nanoTime();
     System.out.println("FollowedReadersTest seed " + seed);
     FollowedLog log = open();
-    CompletableFuture<Void> following =
+    CompletableFuture<Void> replication =
         CompletableFuture.runAsync(() -> follow(log, new Random(seed)));
-    CompletableFuture<Long> cleaning =
-        CompletableFuture.supplyAsync(() -> clean(log, following, new Random(seed + 1)));
+    CompletableFuture<Long> compaction =
+        CompletableFuture.supplyAsync(() -> clean(log, replication, new Random(seed + 1)));
     Random random = new Random(~seed);
 
     long compared = 0;
-    while (!following.isDone() || compared < 100) {
+    while (!replication.isDone() || compared < 100) {
       LogSnapshot snapshot = log.snapshot();
       for (IsolationLevel isolation : IsolationLevel.values()) {
         compare(snapshot, new Position.AtOrAfter(random.nextInt(3_000)), isolation);
@@ -59,8 +62,8 @@ class FollowedReadersTest {
       }
     }
 
-    following.get(20, TimeUnit.SECONDS);
-    assertThat(cleaning.get(20, TimeUnit.SECONDS)).isPositive();
+    replication.get(20, TimeUnit.SECONDS);
+    assertThat(compaction.get(20, TimeUnit.SECONDS)).isPositive();
     log.close();
   }
 
@@ -96,20 +99,20 @@ class FollowedReadersTest {
   }
 
   /** Compacts until the appends end, despite concurrent truncations. */
-  private static long clean(FollowedLog log, CompletableFuture<Void> following, Random random) {
+  private static long clean(FollowedLog log, CompletableFuture<Void> replication, Random random) {
     long removed = 0;
     try {
       do {
-        removed += log.keepOnly(new Sparse(random)).orElse(0);
-      } while (!following.isDone() || removed == 0);
+        removed += log.keepOnly(new RandomlyCompactedLeader(random)).orElse(0);
+      } while (!replication.isDone() || removed == 0);
       return removed;
     } catch (IOException e) {
       throw new AssertionError(e);
     }
   }
 
-  /** A leader that has most of the records. */
-  private record Sparse(Random random) implements LeaderRecords {
+  /** A leader on which about one record in eight has been compacted away. */
+  private record RandomlyCompactedLeader(Random random) implements LeaderRecords {
     @Override
     public boolean has(long offset, long timestampMs) {
       return random.nextInt(8) > 0;

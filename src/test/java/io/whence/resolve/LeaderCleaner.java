@@ -30,18 +30,18 @@ final class LeaderCleaner {
   int clean(LeaderHistory leader, FollowedLog log) throws IOException {
     LogSnapshot before = log.snapshot();
     long stable = Math.min(leader.firstOpenOffset(), before.lastStableOffset());
-    int share = random.nextInt(4);
+    int removedQuarters = random.nextInt(4);
     int count = 0;
     for (OracleRecord record : leader.records()) {
       boolean isCleanable =
           record.offset() >= before.logStartOffset()
               && record.offset() < stable
               && record.kind() != Kind.CONTROL;
-      if (isCleanable && random.nextInt(4) < share && removed.add(record.offset())) {
+      if (isCleanable && random.nextInt(4) < removedQuarters && removed.add(record.offset())) {
         count++;
       }
     }
-    assertThat(log.keepOnly(new Cleaned(removed, new HashSet<>()))).hasValue(count);
+    assertThat(log.keepOnly(new CompactedLeader(removed, new HashSet<>()))).hasValue(count);
     endOffset = before.highWatermark();
     return count;
   }
@@ -55,21 +55,24 @@ final class LeaderCleaner {
     return removed.contains(offset);
   }
 
-  /** Records that the offsets from here on are fetched again, uncompacted. */
+  /**
+   * Records that the offsets at and after {@code fromOffset} will be fetched again, uncompacted.
+   */
   void fetchedAgain(long fromOffset) {
     removed.removeIf(offset -> offset >= fromOffset);
   }
 
   /** Records that the log has restarted empty. */
-  void beginAnew() {
+  void reset() {
     endOffset = 0;
   }
 
-  private record Cleaned(Set<Long> gone, Set<Long> asked) implements LeaderRecords {
+  private record CompactedLeader(Set<Long> removedOffsets, Set<Long> queriedOffsets)
+      implements LeaderRecords {
     @Override
     public boolean has(long offset, long timestampMs) {
-      assertThat(asked.add(offset)).as("asked once for %s", offset).isTrue();
-      return !gone.contains(offset);
+      assertThat(queriedOffsets.add(offset)).as("offset %s is queried only once", offset).isTrue();
+      return !removedOffsets.contains(offset);
     }
 
     @Override

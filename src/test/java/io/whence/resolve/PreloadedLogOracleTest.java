@@ -53,7 +53,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Preloaded replicas must equal brute force without reading a log or loading a block index. */
+/**
+ * Tests that lookups on preloaded replicas equal a brute-force scan, without reading a log file or
+ * loading a block index.
+ */
 class PreloadedLogOracleTest {
   private static final int SMALL_SEGMENT_BYTES = 4_096;
 
@@ -65,7 +68,7 @@ class PreloadedLogOracleTest {
 
   @TempDir private Path directory;
 
-  enum Shape {
+  enum TimestampPattern {
     ORDERED,
     JITTERED,
     OUTLIERS,
@@ -80,31 +83,31 @@ class PreloadedLogOracleTest {
   }
 
   @Test
-  void orderedReplicas_afterTheirFilesAreDeleted_equalBruteForce() throws IOException {
-    checkVariants(Shape.ORDERED, Restart.NONE, Restart.CLEAN);
+  void preloadedOrderedReplicaWithFilesDeleted_lookupsEqualBruteForce() throws IOException {
+    checkVariants(TimestampPattern.ORDERED, Restart.NONE, Restart.CLEAN);
   }
 
   @Test
-  void jitteredReplicas_afterTheirFilesAreDeleted_equalBruteForce() throws IOException {
-    checkVariants(Shape.JITTERED, Restart.UPGRADE);
+  void preloadedOutOfOrderReplicaWithFilesDeleted_lookupsEqualBruteForce() throws IOException {
+    checkVariants(TimestampPattern.JITTERED, Restart.UPGRADE);
   }
 
   @ParameterizedTest
   @EnumSource
   @Tag(Tags.SLOW)
-  void everyShape_afterEveryKindOfRestart_equalsBruteForceWithoutFiles(Shape shape)
-      throws IOException {
-    checkVariants(shape, Restart.values());
+  void everyTimestampPatternAndRestartKind_lookupsEqualBruteForceWithoutFiles(
+      TimestampPattern pattern) throws IOException {
+    checkVariants(pattern, Restart.values());
   }
 
   @Test
   @Tag(Tags.SLOW)
-  void sigkillDuringIndexUpgrade_everyShapeStillEqualsBruteForce() throws IOException {
+  void sigkillDuringIndexUpgrade_lookupsStillEqualBruteForce() throws IOException {
     List<LeaderHistory> leaders = new ArrayList<>();
     List<FollowedEnds> ends = new ArrayList<>();
     List<String> replicas = new ArrayList<>();
     for (int i = 0; i < 24; i++) {
-      generate(Shape.values()[i % 4], (i & 4) != 0, (i & 8) != 0);
+      generate(TimestampPattern.values()[i % 4], (i & 4) != 0, (i & 8) != 0);
       leaders.add(LeaderHistory.of(batches));
       ends.add(
           new FollowedEnds(0, nextOffset, Math.min(leaders.get(i).firstOpenOffset(), nextOffset)));
@@ -150,10 +153,10 @@ class PreloadedLogOracleTest {
     }
   }
 
-  private void checkVariants(Shape shape, Restart... restarts) throws IOException {
+  private void checkVariants(TimestampPattern pattern, Restart... restarts) throws IOException {
     for (Restart restart : restarts) {
       for (int variant = 0; variant < 16; variant++) {
-        generate(shape, (variant & 1) != 0, (variant & 2) != 0);
+        generate(pattern, (variant & 1) != 0, (variant & 2) != 0);
         check((variant & 4) != 0, restart, (variant & 8) != 0 ? SMALL_SEGMENT_BYTES : 1 << 20);
       }
     }
@@ -249,9 +252,9 @@ class PreloadedLogOracleTest {
         .isEqualTo(new RecordTimes(times.length, timed.length, timed.length == 0 ? -1 : timed[0]));
   }
 
-  private long timestamp(Shape shape) {
+  private long timestamp(TimestampPattern pattern) {
     boolean isRare = random.nextInt(200) == 0;
-    return switch (shape) {
+    return switch (pattern) {
       case ORDERED -> nowMs;
       case JITTERED -> nowMs - random.nextInt(100);
       case OUTLIERS -> isRare ? random.nextLong(2 * nowMs) : nowMs;
@@ -259,23 +262,23 @@ class PreloadedLogOracleTest {
     };
   }
 
-  private void generate(Shape shape, boolean compacted, boolean transactional) {
+  private void generate(TimestampPattern pattern, boolean compacted, boolean transactional) {
     batches.clear();
     nextOffset = 0;
     nowMs = 1_000;
     int recordsPerTime = 1 << random.nextInt(7);
-    for (int left = random.nextInt(20, 200); left > 0; left--) {
+    for (int batchesLeft = random.nextInt(20, 200); batchesLeft > 0; batchesLeft--) {
       BatchBuilder batch = BatchBuilder.batch(nextOffset);
       int delta = 0;
       for (int records = random.nextInt(1, 40); records > 0; records--) {
         nowMs += random.nextInt(recordsPerTime) == 0 ? random.nextInt(1, 9) : 0;
         delta += compacted ? random.nextInt(3) : 0;
-        batch.recordAt(delta++, timestamp(shape));
+        batch.recordAt(delta++, timestamp(pattern));
       }
       nextOffset += delta;
       batches.add((transactional ? batch.producer(7, 0).transactional() : batch).build());
       // The last transaction stays open.
-      if (transactional && left > 1) {
+      if (transactional && batchesLeft > 1) {
         batches.add(
             random.nextInt(4) == 0
                 ? BatchBuilder.abort(nextOffset++, 7, 0, nowMs)
@@ -296,21 +299,21 @@ class PreloadedLogOracleTest {
   }
 
   @Test
-  void oneUnloadedSegment_isReadOnlyIfTheWindowEndsInIt() throws IOException {
+  void segmentWithoutLoadedTimeline_isReadOnlyWhenWindowEndsInsideIt() throws IOException {
     try (TestLogs.Loaded loaded =
         new WrittenLog(directory).write("0:10 1:20 || 2:50 3:30 4:40 || 5:60 6:70").load()) {
       Files.delete(directory.resolve("%020d.log".formatted(0)));
       Files.delete(directory.resolve("%020d.log".formatted(5)));
       loaded.log().segment(1).slot().drop();
-      WindowResolution across =
+      WindowResolution spanningWindow =
           resolver.resolveWindow(loaded.log(), new TimeWindow(15, 65), READ_UNCOMMITTED, NONE);
-      assertThat(across.recordCount()).isEqualTo(5);
-      assertThat(across.origin()).isEqualTo(Origin.MEMORY);
-      WindowResolution into =
+      assertThat(spanningWindow.recordCount()).isEqualTo(5);
+      assertThat(spanningWindow.origin()).isEqualTo(Origin.MEMORY);
+      WindowResolution windowEndingInSegment =
           resolver.resolveWindow(loaded.log(), new TimeWindow(15, 35), READ_UNCOMMITTED, NONE);
-      assertThat(into.range()).isEqualTo(new OffsetRange(1, 4));
-      assertThat(into.outsideCount()).isEqualTo(1);
-      assertThat(into.origin()).isEqualTo(Origin.LOG_SCAN);
+      assertThat(windowEndingInSegment.range()).isEqualTo(new OffsetRange(1, 4));
+      assertThat(windowEndingInSegment.outsideCount()).isEqualTo(1);
+      assertThat(windowEndingInSegment.origin()).isEqualTo(Origin.LOG_SCAN);
     }
   }
 }

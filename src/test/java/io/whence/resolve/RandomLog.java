@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  *
  * @param logStartOffset the checkpointed log start offset
  * @param endOffset the offset after the last batch
- * @param firstOpenOffset the start of the first open transaction, or else the high watermark
+ * @param firstOpenOffset the start of the first open transaction, or the high watermark if there is
+ *     none
  */
 public record RandomLog(
     List<Segment> segments,
@@ -55,7 +56,7 @@ public record RandomLog(
     return records.stream().mapToLong(OracleRecord::timestampMs).sorted().distinct().toArray();
   }
 
-  /** Replaces the contents of a directory by the .log files. */
+  /** Replaces the contents of a directory with this log's segment files. */
   public void write(Path directory) {
     try {
       try (Stream<Path> old = Files.list(directory)) {

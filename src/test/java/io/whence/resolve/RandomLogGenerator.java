@@ -14,8 +14,9 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Generates a log with every feature that Kafka can leave in one. The expected records come from
- * the generator's input, never from reading the log. An instance generates one log.
+ * Generates a random log with the features that Kafka logs can have, such as compaction gaps,
+ * transactions and empty batches. The expected records come from the generator's input, never from
+ * reading the log. Each instance generates one log.
  */
 public final class RandomLogGenerator {
   private static final long[] FIRST_OFFSETS = {0, 0, 0, 1, 1000, (1L << 31) - 3, 1L << 40};
@@ -24,7 +25,7 @@ public final class RandomLogGenerator {
   private final Random random;
   private final RandomTimes times;
 
-  /** Whether each batch becomes a block and there are many, so that searches pass over groups. */
+  /** Whether the log has many single-batch blocks, so that searches skip whole groups of blocks. */
   private final boolean dense;
 
   private final int recordLimit;
@@ -37,11 +38,11 @@ public final class RandomLogGenerator {
   private final List<RandomLog.Segment> segments = new ArrayList<>();
   private final List<OracleRecord> records = new ArrayList<>();
 
-  /** By producer: where its open transaction begins. */
+  /** The first offset of each producer's open transaction. */
   private final Map<Long, Long> openTransactions = new TreeMap<>();
 
   /** The indexes of the records in each producer's open transaction. */
-  private final Map<Long, List<Integer>> undecided = new TreeMap<>();
+  private final Map<Long, List<Integer>> openTransactionRecords = new TreeMap<>();
 
   private boolean transactional;
   private long nextOffset;
@@ -76,12 +77,12 @@ public final class RandomLogGenerator {
     }
     while (records.size() < recordLimit && segments.size() <= 8) {
       maybeRoll();
-      addSomething();
+      addRandomBatch();
     }
     endTransactions();
     if (random.nextInt(5) == 0) {
-      segments.add(new RandomLog.Segment(nextOffset)); // Just rolled; may equal the one before.
-      removeTwin();
+      segments.add(new RandomLog.Segment(nextOffset)); // A newly rolled, empty segment.
+      removeDuplicateLastSegment();
     }
     return log();
   }
@@ -116,13 +117,13 @@ public final class RandomLogGenerator {
       nextOffset += random.nextInt(5);
     }
     segments.add(new RandomLog.Segment(nextOffset));
-    removeTwin();
+    removeDuplicateLastSegment();
     if (random.nextInt(4) == 0) {
       addMarkersOnly();
     }
   }
 
-  private void removeTwin() {
+  private void removeDuplicateLastSegment() {
     int last = segments.size() - 1;
     if (last > 0 && segments.get(last - 1).baseOffset() == segments.get(last).baseOffset()) {
       segments.remove(last);
@@ -138,7 +139,7 @@ public final class RandomLogGenerator {
     segments.add(new RandomLog.Segment(nextOffset));
   }
 
-  private void addSomething() {
+  private void addRandomBatch() {
     if (random.nextInt(10) == 0) {
       leaderEpoch += random.nextInt(3);
     }
@@ -172,13 +173,13 @@ public final class RandomLogGenerator {
       long timestampMs = i == 0 ? Math.max(-1, nextMs) : nextMs;
       addRecord(batch, delta, timestampMs);
       long storedMs = logAppendTime ? appendTimeMs : timestampMs;
-      note(nextOffset + delta, storedMs, logAppendTime, producer, text);
+      addExpectedRecord(nextOffset + delta, storedMs, logAppendTime, producer, text);
       largestMs = Math.max(largestMs, storedMs);
       delta += 1 + (compacted && random.nextInt(4) == 0 ? random.nextInt(4) : 0);
     }
     int lastDelta = compacted && random.nextInt(4) == 0 ? delta + random.nextInt(4) : delta - 1;
     batch.lastOffsetDelta(lastDelta);
-    dress(batch, text, appendTimeMs, largestMs);
+    randomizeBatchProperties(batch, text, appendTimeMs, largestMs);
     append(batch, lastDelta, text);
   }
 
@@ -191,18 +192,19 @@ public final class RandomLogGenerator {
     }
   }
 
-  private void note(
+  private void addExpectedRecord(
       long offset, long timestampMs, boolean logAppendTime, long producer, StringBuilder text) {
     TimestampType type = logAppendTime ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME;
     if (producer >= 0) {
-      undecided.computeIfAbsent(producer, id -> new ArrayList<>()).add(records.size());
+      openTransactionRecords.computeIfAbsent(producer, id -> new ArrayList<>()).add(records.size());
     }
     records.add(new OracleRecord(offset, timestampMs, type, leaderEpoch, Kind.DATA));
     text.append(offset).append(':').append(timestampMs).append(' ');
   }
 
   /** Randomizes the batch properties that must not affect results. */
-  private void dress(BatchBuilder batch, StringBuilder text, long appendTimeMs, long largestMs) {
+  private void randomizeBatchProperties(
+      BatchBuilder batch, StringBuilder text, long appendTimeMs, long largestMs) {
     if (random.nextInt(5) < 2) {
       CompressionCodec codec = CompressionCodec.values()[random.nextInt(5)];
       batch.codec(codec);
@@ -251,7 +253,7 @@ public final class RandomLogGenerator {
             ? BatchBuilder.commit(nextOffset, producer, 0, timestampMs)
             : BatchBuilder.abort(nextOffset, producer, 0, timestampMs);
     transactional = true;
-    decide(producer, commits ? Kind.DATA : Kind.ABORTED);
+    setTransactionOutcome(producer, commits ? Kind.DATA : Kind.ABORTED);
     openTransactions.remove(producer);
     addControl(bytes, (commits ? "commit p" : "abort p") + producer, timestampMs);
   }
@@ -286,12 +288,12 @@ public final class RandomLogGenerator {
     nextOffset += lastDelta + 1;
   }
 
-  private void decide(long producer, Kind kind) {
-    List<Integer> places = undecided.remove(producer);
-    for (int place : places == null ? List.<Integer>of() : places) {
-      OracleRecord old = records.get(place);
+  private void setTransactionOutcome(long producer, Kind kind) {
+    List<Integer> recordIndexes = openTransactionRecords.remove(producer);
+    for (int recordIndex : recordIndexes == null ? List.<Integer>of() : recordIndexes) {
+      OracleRecord old = records.get(recordIndex);
       records.set(
-          place,
+          recordIndex,
           new OracleRecord(
               old.offset(), old.timestampMs(), old.timestampType(), old.leaderEpoch(), kind));
     }
@@ -304,7 +306,7 @@ public final class RandomLogGenerator {
       if (random.nextInt(4) > 0) {
         addMarker(producer);
       } else {
-        decide(producer, Kind.OPEN_TXN);
+        setTransactionOutcome(producer, Kind.OPEN_TXN);
       }
     }
   }

@@ -22,6 +22,6 @@ class RandomLogOracleTest {
         "RandomLogOracleTest",
         logs,
         50,
-        (log, snapshot, seed) -> new RandomQueries(snapshot, log.oracle(), log, seed).askAll());
+        (log, snapshot, seed) -> new RandomQueries(snapshot, log.oracle(), log, seed).checkAll());
   }
 }

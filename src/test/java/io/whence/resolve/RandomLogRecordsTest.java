@@ -37,13 +37,13 @@ class RandomLogRecordsTest {
         for (long from : List.of(0L, start, start + random.nextInt(20), log.highWatermark())) {
           assertThat(visit(loaded.log(), from))
               .as("%s from %s", log, from)
-              .isEqualTo(of(log, from));
+              .isEqualTo(expectedRecords(log, from));
         }
       }
     }
   }
 
-  private static List<Visited> of(RandomLog log, long from) {
+  private static List<Visited> expectedRecords(RandomLog log, long from) {
     return log.records().stream()
         .filter(record -> record.offset() >= Math.max(from, log.effectiveStartOffset()))
         .filter(record -> record.offset() < log.highWatermark())
@@ -62,9 +62,9 @@ class RandomLogRecordsTest {
   }
 
   private static OracleRecord.Kind kind(LogSnapshot log, RecordBatch batch) {
-    TransactionOutcome fate = log.transactionOutcome(batch);
-    assertThat(fate == TransactionOutcome.NONE).isEqualTo(!batch.isTransactional());
-    return switch (fate) {
+    TransactionOutcome outcome = log.transactionOutcome(batch);
+    assertThat(outcome == TransactionOutcome.NONE).isEqualTo(!batch.isTransactional());
+    return switch (outcome) {
       case NONE, COMMITTED -> OracleRecord.Kind.DATA;
       case ABORTED -> OracleRecord.Kind.ABORTED;
       case OPEN -> OracleRecord.Kind.OPEN_TXN;

@@ -23,7 +23,7 @@ public final class RandomLogs {
   private final int count;
   private final Check check;
   private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
-  private final AtomicLong questions = new AtomicLong();
+  private final AtomicLong queryCount = new AtomicLong();
 
   private RandomLogs(int count, Check check) {
     this.count = count;
@@ -34,19 +34,19 @@ public final class RandomLogs {
    * Checks many logs and fails at the first mismatch.
    *
    * @param test the test name, printed with the seed
-   * @param usualCount the number of logs, unless the system property overrides it
+   * @param defaultCount the number of logs, unless the system property overrides it
    * @param minQueries the minimum average number of queries per log
    * @param check called by several threads
    */
-  public static void check(String test, int usualCount, int minQueries, Check check) {
-    int count = Integer.getInteger("whence.oracle.logs", usualCount);
+  public static void check(String test, int defaultCount, int minQueries, Check check) {
+    int count = Integer.getInteger("whence.oracle.logs", defaultCount);
     System.out.println(test + " seed=" + SEED + " logs=" + count);
     RandomLogs logs = new RandomLogs(count, check);
 
     IntStream.range(0, THREADS).parallel().forEach(logs::checkLogs);
 
     assertThat(logs.failures).isEmpty();
-    assertThat(logs.questions.get()).isGreaterThan(ONLY_LOG < 0 ? (long) minQueries * count : 0);
+    assertThat(logs.queryCount.get()).isGreaterThan(ONLY_LOG < 0 ? (long) minQueries * count : 0);
   }
 
   private void checkLogs(int thread) {
@@ -54,7 +54,7 @@ public final class RandomLogs {
     try {
       for (int index = thread; index < count && failures.isEmpty(); index += THREADS) {
         if (ONLY_LOG < 0 || ONLY_LOG == index) {
-          questions.addAndGet(checkLog(directory, index));
+          queryCount.addAndGet(checkLog(directory, index));
         }
       }
     } finally {

@@ -21,9 +21,12 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeSet;
 
-/** Runs the same queries on a resolver and the oracle. Thread safety: single-writer. */
+/**
+ * Runs the same random queries on a {@link LogResolver} and on the brute-force oracle, and compares
+ * the results. Thread safety: single-writer.
+ */
 final class RandomQueries {
-  private static final int FEW = 12;
+  private static final int SAMPLE_SIZE = 12;
   private static final int WINDOWS = 8;
 
   private final LogResolver resolver = new LogResolver();
@@ -34,7 +37,7 @@ final class RandomQueries {
   private final TreeSet<Long> targets = new TreeSet<>();
   private final PositionResult fromMemory = new PositionResult();
 
-  private long asked;
+  private long queryCount;
 
   RandomQueries(LogSnapshot snapshot, BruteForce oracle, RandomLog log, long seed) {
     this.snapshot = snapshot;
@@ -44,24 +47,24 @@ final class RandomQueries {
   }
 
   /** Runs all queries and returns their number. */
-  long askAll() {
+  long checkAll() {
     collectTargets();
     for (IsolationLevel isolation : IsolationLevel.values()) {
-      askPositions(isolation);
-      askWindows(isolation);
-      askOffsets(isolation);
-      askCounts(isolation);
-      askForTimesThatExist(isolation);
+      checkPositions(isolation);
+      checkWindows(isolation);
+      checkOffsets(isolation);
+      checkCounts(isolation);
+      checkExistingTimestamps(isolation);
     }
-    return asked;
+    return queryCount;
   }
 
   private void collectTargets() {
     targets.addAll(List.of(0L, -1L, -7L, Long.MIN_VALUE, Long.MAX_VALUE));
     long[] times = log.distinctTimestamps();
-    int count = Math.min(times.length, FEW);
+    int count = Math.min(times.length, SAMPLE_SIZE);
     for (int i = 0; i < count; i++) {
-      long timeMs = times.length <= FEW ? times[i] : times[random.nextInt(times.length)];
+      long timeMs = times.length <= SAMPLE_SIZE ? times[i] : times[random.nextInt(times.length)];
       targets.add(timeMs);
       // An overflow still gives a valid target.
       targets.add(timeMs - 1);
@@ -74,15 +77,15 @@ final class RandomQueries {
     }
   }
 
-  private void askPositions(IsolationLevel isolation) {
-    ask(new Position.Earliest(), isolation);
-    ask(new Position.Latest(), isolation);
-    ask(new Position.MaxTimestamp(), isolation);
+  private void checkPositions(IsolationLevel isolation) {
+    check(new Position.Earliest(), isolation);
+    check(new Position.Latest(), isolation);
+    check(new Position.MaxTimestamp(), isolation);
     long from = Long.MIN_VALUE;
     for (long target : targets) {
-      Resolution start = ask(new Position.AtOrAfter(target), isolation);
-      ask(new Position.AtOrBefore(target), isolation);
-      ask(new Position.AllAfter(target), isolation);
+      Resolution start = check(new Position.AtOrAfter(target), isolation);
+      check(new Position.AtOrBefore(target), isolation);
+      check(new Position.AllAfter(target), isolation);
       // A later time never resolves to an earlier offset.
       long to = start.outcome() == Outcome.FOUND ? start.offset() : start.bounds().endOffset();
       assertThat(to).as("order at %d", target).isGreaterThanOrEqualTo(from);
@@ -90,67 +93,75 @@ final class RandomQueries {
     }
   }
 
-  /** A visible record's timestamp is always found, and never resolves to an earlier record time. */
-  private void askForTimesThatExist(IsolationLevel isolation) {
+  /**
+   * Checks that a lookup of any visible record's timestamp finds a record with that timestamp or a
+   * later one.
+   */
+  private void checkExistingTimestamps(IsolationLevel isolation) {
     List<OracleRecord> visible =
         oracle.visible(isolation).stream().filter(OracleRecord::isTimed).toList();
-    for (int i = 0; i < Math.min(visible.size(), 2 * FEW); i++) {
-      int place = visible.size() <= 2 * FEW ? i : random.nextInt(visible.size());
-      long timestampMs = visible.get(place).timestampMs();
-      Resolution answer = ask(new Position.AtOrAfter(timestampMs), isolation);
-      assertThat(answer.outcome()).as("time %d exists", timestampMs).isEqualTo(Outcome.FOUND);
-      assertThat(Objects.requireNonNull(answer.record()).timestampMs())
+    for (int i = 0; i < Math.min(visible.size(), 2 * SAMPLE_SIZE); i++) {
+      int index = visible.size() <= 2 * SAMPLE_SIZE ? i : random.nextInt(visible.size());
+      long timestampMs = visible.get(index).timestampMs();
+      Resolution actual = check(new Position.AtOrAfter(timestampMs), isolation);
+      assertThat(actual.outcome()).as("time %d exists", timestampMs).isEqualTo(Outcome.FOUND);
+      assertThat(Objects.requireNonNull(actual.record()).timestampMs())
           .isGreaterThanOrEqualTo(timestampMs);
     }
   }
 
-  private Resolution ask(Position position, IsolationLevel isolation) {
-    asked++;
-    Resolution answer = resolver.resolveFromLog(snapshot, position, isolation, Cancellation.NONE);
+  private Resolution check(Position position, IsolationLevel isolation) {
+    queryCount++;
+    Resolution actual = resolver.resolveFromLog(snapshot, position, isolation, Cancellation.NONE);
     Resolution expected = oracle.resolve(position, isolation);
     boolean inMemory = resolver.resolveFromMemory(snapshot, position, isolation, fromMemory);
-    boolean all = snapshot.timelines(isolation) != null || position instanceof Position.Latest;
+    boolean expectedInMemory =
+        snapshot.timelines(isolation) != null || position instanceof Position.Latest;
     assertThat(inMemory)
         .as("all timelines are in memory: %s %s", position, isolation)
-        .isEqualTo(all);
+        .isEqualTo(expectedInMemory);
     if (inMemory) {
-      Resolution known = fromMemory.toResolution();
-      assertThat(known.origin()).isEqualTo(Origin.MEMORY);
+      Resolution memoryResult = fromMemory.toResolution();
+      assertThat(memoryResult.origin()).isEqualTo(Origin.MEMORY);
       Batches.requireConsistent(snapshot, position, isolation);
-      if (!BruteForce.comparable(known).equals(expected)) {
+      if (!BruteForce.comparable(memoryResult).equals(expected)) {
         throw new AssertionError(
-            different("memory: " + position + " " + isolation, expected, known));
+            mismatchMessage("memory: " + position + " " + isolation, expected, memoryResult));
       }
     }
-    if (!BruteForce.comparable(answer).equals(expected)) {
-      throw new AssertionError(different(position + " " + isolation, expected, answer));
+    if (!BruteForce.comparable(actual).equals(expected)) {
+      throw new AssertionError(mismatchMessage(position + " " + isolation, expected, actual));
     }
-    return answer;
+    return actual;
   }
 
-  private void askWindows(IsolationLevel isolation) {
+  private void checkWindows(IsolationLevel isolation) {
     List<Long> ends = List.copyOf(targets);
-    ask(new TimeWindow(Long.MIN_VALUE, Long.MAX_VALUE), isolation);
+    check(new TimeWindow(Long.MIN_VALUE, Long.MAX_VALUE), isolation);
     for (int i = 0; i < WINDOWS; i++) {
-      long one = ends.get(random.nextInt(ends.size()));
-      long other = ends.get(random.nextInt(ends.size()));
-      ask(new TimeWindow(Math.min(one, other), Math.max(one, other)), isolation);
-      buckets(one, other, random).ifPresent(buckets -> ask(buckets, isolation));
+      long bound1 = ends.get(random.nextInt(ends.size()));
+      long bound2 = ends.get(random.nextInt(ends.size()));
+      check(new TimeWindow(Math.min(bound1, bound2), Math.max(bound1, bound2)), isolation);
+      buckets(bound1, bound2, random).ifPresent(buckets -> check(buckets, isolation));
     }
   }
 
-  /** Divides the period between two times, unless it is empty or overflows. */
-  static Optional<TimeBuckets> buckets(long one, long other, Random random) {
-    long fromMs = Math.min(one, other);
-    long toMs = Math.max(one, other);
+  /**
+   * Divides the period between two timestamps into a random number of buckets. Returns empty if the
+   * period is empty or its length overflows.
+   */
+  static Optional<TimeBuckets> buckets(long bound1, long bound2, Random random) {
+    long fromMs = Math.min(bound1, bound2);
+    long toMs = Math.max(bound1, bound2);
     return toMs - fromMs > 0
         ? Optional.of(
-            new TimeBuckets(fromMs, toMs, Math.max(1, (toMs - fromMs) / random.nextInt(1, FEW))))
+            new TimeBuckets(
+                fromMs, toMs, Math.max(1, (toMs - fromMs) / random.nextInt(1, SAMPLE_SIZE))))
         : Optional.empty();
   }
 
-  private void ask(TimeBuckets buckets, IsolationLevel isolation) {
-    asked++;
+  private void check(TimeBuckets buckets, IsolationLevel isolation) {
+    queryCount++;
     Histogram histogram = resolver.histogram(snapshot, buckets, isolation, Cancellation.NONE);
     assertThat(histogram.counts())
         .as("%s %s", buckets, isolation)
@@ -158,79 +169,81 @@ final class RandomQueries {
     assertThat(histogram.unindexedBuckets()).isZero();
   }
 
-  private void ask(TimeWindow window, IsolationLevel isolation) {
-    asked++;
-    Object answer =
+  private void check(TimeWindow window, IsolationLevel isolation) {
+    queryCount++;
+    Object actual =
         BruteForce.comparable(
             resolver.resolveWindow(snapshot, window, isolation, Cancellation.NONE));
     Object expected = oracle.resolveWindow(window, isolation);
-    if (!answer.equals(expected)) {
-      throw new AssertionError(different(window + " " + isolation, expected, answer));
+    if (!actual.equals(expected)) {
+      throw new AssertionError(mismatchMessage(window + " " + isolation, expected, actual));
     }
   }
 
-  private void askOffsets(IsolationLevel isolation) {
+  private void checkOffsets(IsolationLevel isolation) {
     long first = Math.max(0, log.segments().get(0).baseOffset() - 1);
     long end = log.highWatermark() + 2;
-    ask(0, isolation);
-    ask(Long.MAX_VALUE, isolation);
-    ask(log.effectiveStartOffset(), isolation);
-    int count = (int) Math.min(end - first, 2 * FEW);
+    check(0, isolation);
+    check(Long.MAX_VALUE, isolation);
+    check(log.effectiveStartOffset(), isolation);
+    int count = (int) Math.min(end - first, 2 * SAMPLE_SIZE);
     for (int i = 0; i < count; i++) {
       long offset =
-          end - first <= 2 * FEW
+          end - first <= 2 * SAMPLE_SIZE
               ? first + i
               : first + random.nextInt((int) Math.min(Integer.MAX_VALUE, end - first));
-      ask(offset, isolation);
+      check(offset, isolation);
     }
   }
 
-  private void ask(long offset, IsolationLevel isolation) {
-    asked++;
-    Object answer =
+  private void check(long offset, IsolationLevel isolation) {
+    queryCount++;
+    Object actual =
         BruteForce.comparable(
             resolver.resolveOffset(snapshot, offset, isolation, Cancellation.NONE));
     Object expected = oracle.resolveOffset(offset, isolation);
-    if (!answer.equals(expected)) {
-      throw new AssertionError(different("offset " + offset + " " + isolation, expected, answer));
+    if (!actual.equals(expected)) {
+      throw new AssertionError(
+          mismatchMessage("offset " + offset + " " + isolation, expected, actual));
     }
   }
 
   /** Checks record counts and unread summaries for arbitrary offset ranges. */
-  private void askCounts(IsolationLevel isolation) {
+  private void checkCounts(IsolationLevel isolation) {
     long first = Math.max(0, log.segments().get(0).baseOffset() - 2);
     int span = (int) Math.min(1 << 20, log.highWatermark() + 3 - first);
-    for (int i = 0; i < FEW; i++) {
-      long one = first + random.nextInt(span);
-      long other = i == 0 ? Long.MAX_VALUE : first + random.nextInt(span);
-      askCount(new OffsetRange(Math.min(one, other), Math.max(one, other)), isolation);
-      askUnread(i == 1 ? 0 : one, isolation);
+    for (int i = 0; i < SAMPLE_SIZE; i++) {
+      long bound1 = first + random.nextInt(span);
+      long bound2 = i == 0 ? Long.MAX_VALUE : first + random.nextInt(span);
+      checkCount(new OffsetRange(Math.min(bound1, bound2), Math.max(bound1, bound2)), isolation);
+      checkUnread(i == 1 ? 0 : bound1, isolation);
     }
   }
 
-  private void askCount(OffsetRange range, IsolationLevel isolation) {
-    asked++;
-    long answer = resolver.countRecords(snapshot, range, isolation, Cancellation.NONE);
+  private void checkCount(OffsetRange range, IsolationLevel isolation) {
+    queryCount++;
+    long actual = resolver.countRecords(snapshot, range, isolation, Cancellation.NONE);
     long expected =
         oracle.visible(isolation).stream()
             .filter(r -> r.offset() >= range.startOffset() && r.offset() < range.endOffset())
             .count();
-    if (answer != expected) {
-      throw new AssertionError(different("count " + range + " " + isolation, expected, answer));
-    }
-  }
-
-  private void askUnread(long fromOffset, IsolationLevel isolation) {
-    asked++;
-    UnreadRecords answer = resolver.unread(snapshot, fromOffset, isolation, Cancellation.NONE);
-    UnreadRecords expected = oracle.unread(fromOffset, isolation);
-    if (!answer.equals(expected)) {
+    if (actual != expected) {
       throw new AssertionError(
-          different("unread from " + fromOffset + " " + isolation, expected, answer));
+          mismatchMessage("count " + range + " " + isolation, expected, actual));
     }
   }
 
-  private static String different(String question, Object expected, Object found) {
-    return question + "\n  expected " + expected + "\n  found    " + found;
+  private void checkUnread(long fromOffset, IsolationLevel isolation) {
+    queryCount++;
+    UnreadRecords actual = resolver.unread(snapshot, fromOffset, isolation, Cancellation.NONE);
+    UnreadRecords expected = oracle.unread(fromOffset, isolation);
+    if (!actual.equals(expected)) {
+      throw new AssertionError(
+          mismatchMessage("unread from " + fromOffset + " " + isolation, expected, actual));
+    }
+  }
+
+  private static String mismatchMessage(String query, Object expected, Object found) {
+    return query + "\n  expected " + expected + "\n  found    " + found;
   }
 }

@@ -47,7 +47,7 @@ final class RandomTimes {
     };
   }
 
-  /** Returns a timestamp that is independent of the records. */
+  /** Returns a timestamp that is unrelated to the sequence that {@link #next} generates. */
   long unrelated() {
     return random.nextBoolean() ? outlier() : nowMs + random.nextInt(100 * stepMs);
   }

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Without timelines, counts come from the block index and read only partly covered blocks. */
+/**
+ * Tests that without timelines, record counts come from the block index, and only partly covered
+ * blocks are read.
+ */
 class RecordCountTest {
   private final LogResolver resolver = new LogResolver();
   @TempDir Path directory;
@@ -37,7 +40,7 @@ class RecordCountTest {
   }
 
   @Test
-  void wholeBlocks_count_readsNoFile() throws IOException {
+  void countOfWholeBlocks_readsNoFile() throws IOException {
     delete(0);
     delete(4);
 
@@ -49,7 +52,7 @@ class RecordCountTest {
   }
 
   @Test
-  void partOfABlock_count_readsThatBlock() throws IOException {
+  void countOfPartialBlock_readsOnlyThatBlock() throws IOException {
     assertThat(count(1, 8)).isEqualTo(6);
     delete(4);
 
@@ -59,7 +62,7 @@ class RecordCountTest {
   }
 
   @Test
-  void unread_sum_readsTheBlockOfTheFirstRecordOnly() throws IOException {
+  void unreadSummary_readsOnlyBlockOfFirstRecord() throws IOException {
     delete(4);
 
     UnreadRecords unread = resolver.unread(log.log(), 1, READ_COMMITTED, Cancellation.NONE);
@@ -70,7 +73,7 @@ class RecordCountTest {
   }
 
   @Test
-  void nothingUnread_sum_readsNoFile() throws IOException {
+  void unreadSummaryAtLogEnd_readsNoFile() throws IOException {
     delete(0);
     delete(4);
 

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Queries run while segments roll, expire and are trimmed, and while timelines are evicted and
+ * Runs queries while segments roll, expire and are trimmed, and while timelines are evicted and
  * loaded. Every result must equal a brute-force scan of its snapshot. {@code
  * -Dwhence.stress.seconds} sets the duration.
  */
@@ -53,8 +53,8 @@ class TimelineStressTest {
   private static final long SEED = Long.getLong("whence.seed", System.nanoTime());
   private static final Duration DELETE_DELAY = Duration.ofMillis(300);
   private static final int MAX_RECORDS = 4_000_000;
-  private static final TopicPartition LOG = new TopicPartition("fire", 0);
-  private static final Map<String, String> SMALL =
+  private static final TopicPartition LOG = new TopicPartition("stress", 0);
+  private static final Map<String, String> SMALL_LOG_CONFIG =
       Map.of("segment.bytes", "20000", "retention.bytes", "200000", "index.interval.bytes", "500");
 
   private final AtomicLongArray timestamps = new AtomicLongArray(MAX_RECORDS);
@@ -66,10 +66,12 @@ class TimelineStressTest {
   private volatile boolean done;
 
   @Test
-  void resultsDuringConcurrentChanges_equalBruteForce(@TempDir Path directory) throws Exception {
+  void lookupsDuringConcurrentAppendsAndTrims_equalBruteForce(@TempDir Path directory)
+      throws Exception {
     System.out.println("TimelineStressTest seed " + SEED + " seconds " + SECONDS);
     ExecutorService pool = Executors.newCachedThreadPool();
-    // The budget fits only some segments, so that others are evicted and reloaded after a trim.
+    // The memory budget fits only some timelines, so that the others are evicted and then reloaded
+    // after a trim.
     Preload preload =
         new Preload(new PreloadOptions(9_000, PreloadOptions.Mode.ALL, 0), PreloadEvents.NOOP);
     EmbeddedOptions options =
@@ -85,7 +87,7 @@ class TimelineStressTest {
             new LogMemory(new BlockIndexCache(1 << 20), preload));
     try (EmbeddedSource source = EmbeddedSource.open("local", options)) {
       preload.add(source);
-      burn(source, preload, pool);
+      runWorkload(source, preload, pool);
     } finally {
       done = true;
       scheduler.shutdownNow();
@@ -96,16 +98,17 @@ class TimelineStressTest {
     assertThat(trims).hasPositiveValue();
   }
 
-  private void burn(EmbeddedSource source, Preload preload, ExecutorService pool) throws Exception {
-    source.createTopic(LOG.topic(), 1, SMALL);
+  private void runWorkload(EmbeddedSource source, Preload preload, ExecutorService pool)
+      throws Exception {
+    source.createTopic(LOG.topic(), 1, SMALL_LOG_CONFIG);
     List<Future<Void>> tasks = new ArrayList<>();
-    tasks.add(pool.submit(until(() -> append(source, new Random(SEED)))));
-    Random trimming = new Random(SEED + 1);
-    every(40, () -> trim(source, trimming));
-    every(2, () -> preload.loadNext(Long.MAX_VALUE));
+    tasks.add(pool.submit(repeatUntilDone(() -> append(source, new Random(SEED)))));
+    Random trimRandom = new Random(SEED + 1);
+    repeatEvery(40, () -> trim(source, trimRandom));
+    repeatEvery(2, () -> preload.loadNext(Long.MAX_VALUE));
     for (int reader = 0; reader < 2; reader++) {
       Random random = new Random(SEED + 2 + reader);
-      tasks.add(pool.submit(until(() -> query(source, random))));
+      tasks.add(pool.submit(repeatUntilDone(() -> query(source, random))));
     }
     scheduler.schedule(() -> done = true, SECONDS, TimeUnit.SECONDS);
     for (Future<Void> task : tasks) {
@@ -113,19 +116,19 @@ class TimelineStressTest {
     }
     assertThat(failures).isEmpty();
     System.out.printf(
-        "TimelineStressTest %d answers from memory, %d from the log; %d records, %d trims%n",
+        "TimelineStressTest %d results from memory, %d from the log; %d records, %d trims%n",
         fromMemory.get(),
         fromLog.get(),
         source.logs(LOG.topic()).snapshot(0).highWatermark(),
         trims.get());
   }
 
-  /** Repeats a step; a failure ends the test. */
-  private Callable<Void> until(Step step) {
+  /** Returns a task that repeats a step until the test ends. A failure ends the test. */
+  private Callable<Void> repeatUntilDone(Step step) {
     return () -> {
       try {
         while (!done) {
-          step.take();
+          step.run();
         }
         return null;
       } finally {
@@ -135,22 +138,22 @@ class TimelineStressTest {
   }
 
   /** Repeats a step periodically; a failure ends the test. */
-  private void every(int ms, Step step) {
-    Runnable once =
+  private void repeatEvery(int ms, Step step) {
+    Runnable guardedStep =
         () -> {
           try {
-            step.take();
+            step.run();
           } catch (Exception e) {
             failures.add(e);
             done = true;
           }
         };
-    scheduler.scheduleWithFixedDelay(once, ms, ms, TimeUnit.MILLISECONDS);
+    scheduler.scheduleWithFixedDelay(guardedStep, ms, ms, TimeUnit.MILLISECONDS);
   }
 
   @FunctionalInterface
   private interface Step {
-    void take() throws Exception;
+    void run() throws Exception;
   }
 
   private void append(EmbeddedSource source, Random random) {
@@ -163,7 +166,8 @@ class TimelineStressTest {
     List<SourceRecord> records = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       long ms = Clock.systemUTC().millis() - random.nextInt(1 << random.nextInt(12));
-      // Store it first, because a reader may see the record before the append returns.
+      // Store the expected timestamp first, because a reader may see the record before the append
+      // returns.
       timestamps.set((int) next + i, ms);
       records.add(new SourceRecord(ms, null, new byte[10], List.of()));
     }
@@ -187,7 +191,7 @@ class TimelineStressTest {
   private void query(EmbeddedSource source, Random random) {
     long startNanos = System.nanoTime();
     try {
-      ask(source.logs(LOG.topic()).snapshot(0), random);
+      checkQueries(source.logs(LOG.topic()).snapshot(0), random);
     } catch (WhenceException e) {
       // Removed segments stay readable only for the delete delay, which a stalled reader can
       // exceed.
@@ -198,7 +202,7 @@ class TimelineStressTest {
     }
   }
 
-  private void ask(LogSnapshot log, Random random) {
+  private void checkQueries(LogSnapshot log, Random random) {
     List<OracleRecord> records = new ArrayList<>();
     for (long offset = log.logStartOffset(); offset < log.highWatermark(); offset++) {
       records.add(OracleRecord.data(offset, timestamps.get((int) offset)));
@@ -206,20 +210,20 @@ class TimelineStressTest {
     long end = log.highWatermark();
     BruteForce oracle = new BruteForce(records, log.logStartOffset(), end, end);
     LogResolver resolver = new LogResolver();
-    PositionResult answer = new PositionResult();
+    PositionResult memoryResult = new PositionResult();
     for (int i = 0; i < 30; i++) {
       Position position = position(records, random);
       Resolution expected = oracle.resolve(position, IsolationLevel.READ_UNCOMMITTED);
-      boolean known =
-          resolver.resolveFromMemory(log, position, IsolationLevel.READ_UNCOMMITTED, answer);
+      boolean resolvedInMemory =
+          resolver.resolveFromMemory(log, position, IsolationLevel.READ_UNCOMMITTED, memoryResult);
       Resolution found =
-          known
-              ? answer.toResolution()
+          resolvedInMemory
+              ? memoryResult.toResolution()
               : resolver.resolveFromLog(
                   log, position, IsolationLevel.READ_UNCOMMITTED, Cancellation.NONE);
-      (known ? fromMemory : fromLog).incrementAndGet();
+      (resolvedInMemory ? fromMemory : fromLog).incrementAndGet();
       assertThat(BruteForce.comparable(found))
-          .as("%s, from memory: %s, bounds %s", position, known, found.bounds())
+          .as("%s, from memory: %s, bounds %s", position, resolvedInMemory, found.bounds())
           .isEqualTo(expected);
     }
   }

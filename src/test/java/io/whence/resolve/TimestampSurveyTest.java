@@ -23,7 +23,7 @@ class TimestampSurveyTest {
   @TempDir private Path directory;
 
   @Test
-  void randomLogs_equalBruteForce() {
+  void randomLogs_timestampSurveyEqualsBruteForce() {
     AtomicIntegerArray unusual = new AtomicIntegerArray(3);
     RandomLogs.check(
         "TimestampSurveyTest",
@@ -81,14 +81,14 @@ class TimestampSurveyTest {
   }
 
   @Test
-  void orderedTimestamps_needNoFileRead() {
+  void orderedTimestamps_surveyReadsNoBlock() {
     try (var loaded = new WrittenLog(directory).write("0:10 1:20 | 2:20 || 3:40 | 4:90").load()) {
       TimestampSurvey survey =
           resolver.surveyTimestamps(
               loaded.log(),
               NOW_MS,
               () -> {
-                throw new AssertionError("a block is read");
+                throw new AssertionError("no block should be read");
               });
       assertThat(survey)
           .isEqualTo(
@@ -98,7 +98,7 @@ class TimestampSurveyTest {
   }
 
   @Test
-  void disorderAcrossSegments_found() {
+  void outOfOrderTimestampsAcrossSegments_areReported() {
     try (var loaded = new WrittenLog(directory).write("0:10 1:70 || 2:20 3:80 || 4:75").load()) {
       TimestampSurvey survey = resolver.surveyTimestamps(loaded.log(), NOW_MS, Cancellation.NONE);
       assertThat(survey.disordered().count()).isEqualTo(2);

@@ -10,8 +10,9 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /**
- * Writes the .log files of a test: {@code 0:10 1:20 | 2:30 || 3:40} are the offsets and timestamps
- * of two batches in one segment and one batch in the next. Thread safety: single-writer.
+ * Writes a test's .log files from a compact notation. Each record is written as {@code
+ * offset:timestamp}, {@code |} starts a new batch and {@code ||} starts a new segment, as in {@code
+ * 0:10 1:20 | 2:30 || 3:40}. Thread safety: single-writer.
  */
 public final class WrittenLog {
   private final Path directory;
@@ -39,7 +40,10 @@ public final class WrittenLog {
     return this;
   }
 
-  /** Writes all segments. The first has base offset 0, and an empty one starts at the log end. */
+  /**
+   * Writes all segments. The first segment has base offset 0, and an empty segment starts at the
+   * log end.
+   */
   public WrittenLog write(String notation) {
     String[] segments = notation.split("\\|\\|", -1);
     for (int i = 0; i < segments.length; i++) {

@@ -26,14 +26,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Writes, opens and queries small logs. */
 abstract class WrittenLogFixture {
   final LogResolver resolver = new LogResolver();
-  private final List<TestLogs.Loaded> open = new ArrayList<>();
+  private final List<TestLogs.Loaded> openLogs = new ArrayList<>();
 
   @TempDir Path directory;
 
   @AfterEach
   void closeFiles() {
-    open.forEach(TestLogs.Loaded::close);
-    open.clear();
+    openLogs.forEach(TestLogs.Loaded::close);
+    openLogs.clear();
   }
 
   WrittenLog empty() {
@@ -46,7 +46,7 @@ abstract class WrittenLogFixture {
 
   LogSnapshot load(WrittenLog written) {
     TestLogs.Loaded loaded = written.load();
-    open.add(loaded);
+    openLogs.add(loaded);
     return loaded.log();
   }
 
@@ -78,15 +78,15 @@ abstract class WrittenLogFixture {
     return resolver.resolveOffset(log, offset, isolation, Cancellation.NONE);
   }
 
-  static void assertFound(Resolution answer, long offset, long timestampMs) {
-    assertThat(answer.outcome()).isEqualTo(Outcome.FOUND);
-    assertThat(answer.offset()).isEqualTo(offset);
-    assertThat(Objects.requireNonNull(answer.record()).timestampMs()).isEqualTo(timestampMs);
+  static void assertFound(Resolution result, long offset, long timestampMs) {
+    assertThat(result.outcome()).isEqualTo(Outcome.FOUND);
+    assertThat(result.offset()).isEqualTo(offset);
+    assertThat(Objects.requireNonNull(result.record()).timestampMs()).isEqualTo(timestampMs);
   }
 
-  static void assertNothing(Resolution answer, Outcome outcome, long endOffset) {
-    assertThat(answer.outcome()).isEqualTo(outcome);
-    assertThat(answer.record()).isNull();
-    assertThat(answer.bounds().endOffset()).isEqualTo(endOffset);
+  static void assertNoMatch(Resolution result, Outcome outcome, long endOffset) {
+    assertThat(result.outcome()).isEqualTo(outcome);
+    assertThat(result.record()).isNull();
+    assertThat(result.bounds().endOffset()).isEqualTo(endOffset);
   }
 }

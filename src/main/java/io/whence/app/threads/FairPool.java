@@ -17,14 +17,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bounded pool that schedules owners round-robin, so that one owner's backlog delays another by
- * only one task. A task blocked in a {@link KafkaWait} frees its slot. Thread safety: thread-safe.
+ * A bounded thread pool with one task queue per owner, such as a client connection. The queues are
+ * served round-robin, so the backlog of one owner delays another owner by only one task. A task
+ * that blocks in a {@link KafkaWait} releases its slot in the pool. Thread safety: thread-safe.
  */
 final class FairPool {
   /** The latest task has a weight of 1/16 in the moving average. */
   private static final int SMOOTHING_BITS = 4;
 
-  /** Limits threads blocked on Kafka, which are additional to the running ones. */
+  /** The maximum number of threads blocked on Kafka. They do not count towards the pool size. */
   private static final int MAX_BROKER_WAITS = 256;
 
   private static final int IDLE_SECONDS = 60;
@@ -43,11 +44,14 @@ final class FairPool {
   private final Deque<Object> rotation = new ArrayDeque<>();
 
   @GuardedBy("lock")
-  private int waiting;
+  private int queuedTasks;
 
-  /** Running tasks not blocked on Kafka. May exceed {@code threads} after blocked ones resume. */
+  /**
+   * The number of running tasks that are not blocked on Kafka. It can exceed {@code threads} after
+   * blocked tasks resume.
+   */
   @GuardedBy("lock")
-  private int busy;
+  private int runningTasks;
 
   @GuardedBy("lock")
   private int brokerWaits;
@@ -79,7 +83,7 @@ final class FairPool {
   void execute(Object owner, Runnable task) {
     synchronized (lock) {
       // Tasks pass through the queue even when a thread is free.
-      if (waiting >= capacity || pool.isShutdown()) {
+      if (queuedTasks >= capacity || pool.isShutdown()) {
         throw new RejectedExecutionException(
             capacity + " tasks are waiting, or the pool was stopped");
       }
@@ -90,7 +94,7 @@ final class FairPool {
         rotation.add(owner);
       }
       tasks.add(task);
-      waiting++;
+      queuedTasks++;
       startThread();
     }
   }
@@ -98,44 +102,47 @@ final class FairPool {
   /** Starts a thread if a task is queued and a slot is free. */
   @GuardedBy("lock")
   private void startThread() {
-    if (waiting > 0 && busy < threads && !pool.isShutdown()) {
+    if (queuedTasks > 0 && runningTasks < threads && !pool.isShutdown()) {
       pool.execute(this::runTasks);
-      busy++;
+      runningTasks++;
     }
   }
 
   private void runTasks() {
-    boolean ended = false;
+    boolean completedNormally = false;
     try {
       for (Runnable task = next(); task != null; task = next()) {
         run(task);
       }
-      ended = true;
+      completedNormally = true;
     } finally {
-      if (!ended) {
+      if (!completedNormally) {
         replaceThread();
       }
     }
   }
 
   private void run(Runnable task) {
-    Waits waits = new Waits();
+    KafkaWaitTracker waitTracker = new KafkaWaitTracker();
     long startNanos = System.nanoTime();
     try {
-      KafkaWait.run(task, waits);
+      KafkaWait.run(task, waitTracker);
     } finally {
-      long nanos = System.nanoTime() - startNanos - waits.nanos;
+      long nanos = System.nanoTime() - startNanos - waitTracker.nanos;
       synchronized (lock) {
         averageNanos += (nanos - averageNanos) >> SMOOTHING_BITS;
       }
     }
   }
 
-  /** Returns null and frees the slot if the queue is empty or too many tasks are running. */
+  /**
+   * Returns the next task. If the queue is empty or too many tasks are running, releases this
+   * thread's slot and returns null.
+   */
   private @Nullable Runnable next() {
     synchronized (lock) {
-      if (rotation.isEmpty() || busy > threads) {
-        busy--;
+      if (rotation.isEmpty() || runningTasks > threads) {
+        runningTasks--;
         return null;
       }
       Object owner = rotation.remove();
@@ -149,43 +156,45 @@ final class FairPool {
       } else {
         rotation.add(owner);
       }
-      waiting--;
+      queuedTasks--;
       return task;
     }
   }
 
-  /** Replaces a thread whose task threw. */
+  /** Starts a replacement for a thread that is terminating because its task threw an exception. */
   private void replaceThread() {
     synchronized (lock) {
-      busy--;
+      runningTasks--;
       startThread();
     }
   }
 
   int waiting() {
     synchronized (lock) {
-      return waiting;
+      return queuedTasks;
     }
   }
 
-  /** Excludes threads that are blocked on Kafka. */
+  /** Returns the number of running tasks, excluding those that are blocked on Kafka. */
   int busy() {
     synchronized (lock) {
-      return busy;
+      return runningTasks;
     }
   }
 
   /** Estimates queue time from recent task durations. Returns 0 if the queue is empty. */
   long expectedWaitNanos(Object owner) {
     synchronized (lock) {
-      Deque<Runnable> own = byOwner.get(owner);
-      long before =
-          own == null ? rotation.size() : Math.min(waiting, (own.size() + 1L) * rotation.size());
-      return busy < threads ? 0 : before * averageNanos / threads;
+      Deque<Runnable> ownerTasks = byOwner.get(owner);
+      long tasksAhead =
+          ownerTasks == null
+              ? rotation.size()
+              : Math.min(queuedTasks, (ownerTasks.size() + 1L) * rotation.size());
+      return runningTasks < threads ? 0 : tasksAhead * averageNanos / threads;
     }
   }
 
-  /** Rejects new tasks, and interrupts those still running after the timeout. */
+  /** Rejects new tasks, and interrupts the tasks that are still running after the timeout. */
   void stop(Duration timeout) throws InterruptedException {
     synchronized (lock) {
       pool.shutdown();
@@ -195,9 +204,9 @@ final class FairPool {
     }
   }
 
-  /** Frees a task's slot while it blocks on Kafka. Thread safety: single-writer. */
-  private final class Waits implements KafkaWait.Waiter {
-    private long beganNanos;
+  /** Releases a task's slot while the task blocks on Kafka. Thread safety: single-writer. */
+  private final class KafkaWaitTracker implements KafkaWait.Waiter {
+    private long waitStartNanos;
     private long nanos;
 
     @Override
@@ -208,28 +217,28 @@ final class FairPool {
               ErrorReason.OVERLOADED,
               MAX_BROKER_WAITS + " calls are already waiting for Kafka brokers; retry later");
         }
-        boolean begun = false;
+        boolean succeeded = false;
         brokerWaits++;
-        busy--;
+        runningTasks--;
         try {
           startThread();
-          begun = true;
+          succeeded = true;
         } finally {
-          if (!begun) { // Starting a thread failed, so the task keeps its slot.
+          if (!succeeded) { // Starting a thread failed, so the task keeps its slot.
             brokerWaits--;
-            busy++;
+            runningTasks++;
           }
         }
       }
-      beganNanos = System.nanoTime();
+      waitStartNanos = System.nanoTime();
     }
 
     @Override
     public void waitEnds() {
-      nanos += System.nanoTime() - beganNanos;
+      nanos += System.nanoTime() - waitStartNanos;
       synchronized (lock) {
         brokerWaits--;
-        busy++;
+        runningTasks++;
       }
     }
   }

@@ -52,7 +52,7 @@ public class Workers implements CallWorkers {
     }
   }
 
-  /** Rejects new tasks, and interrupts those still running after the timeout. */
+  /** Rejects new tasks, and interrupts the tasks that are still running after the timeout. */
   public void stop(Duration timeout) throws InterruptedException {
     try {
       lookups.stop(timeout);

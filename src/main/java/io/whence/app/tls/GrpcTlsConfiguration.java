@@ -19,11 +19,11 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's certificates, as an entry of Quarkus's TLS registry. It holds only validated files.
- * A reload rejects invalid ones and logs each cause once. Thread safety: thread-safe.
+ * The server's certificates, as an entry in Quarkus's TLS registry. Only validated files are used.
+ * A reload rejects invalid files and logs each distinct cause once. Thread safety: thread-safe.
  */
 public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
-  /** Its name in the registry. */
+  /** The name of this configuration in the TLS registry. */
   public static final String NAME = "whence";
 
   private static final Logger LOG = Logger.getLogger("io.whence");
@@ -32,8 +32,8 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
   private final TlsFiles files;
   private final InstantSource clock;
   private final Runnable onFailedReload;
-  private final SwappedSslContext context;
-  private final SwappedSslContext peerContext;
+  private final SwappableSslContext context;
+  private final SwappableSslContext peerContext;
   private volatile ServerCredentials credentials;
   private volatile Instant expiry;
   private volatile Optional<Instant> clientCaExpiry;
@@ -48,8 +48,8 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
     credentials.check(clock.instant());
     this.expiry = credentials.expiry();
     this.clientCaExpiry = credentials.clientCaExpiry();
-    this.context = new SwappedSslContext(forServer(credentials));
-    this.peerContext = new SwappedSslContext(forPeers(credentials));
+    this.context = new SwappableSslContext(forServer(credentials));
+    this.peerContext = new SwappableSslContext(forPeers(credentials));
   }
 
   /**
@@ -62,7 +62,10 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
     return new GrpcTlsConfiguration(files, clock, onFailedReload);
   }
 
-  /** Returns the server context, which follows each {@link #reload}. */
+  /**
+   * Returns the server context, which uses the new certificates after each successful {@link
+   * #reload}.
+   */
   public SslContext context() {
     return context;
   }
@@ -86,7 +89,7 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
     try {
       return credentials.keyStore();
     } catch (TlsFault e) {
-      throw new IllegalStateException(e); // Validated when they were loaded.
+      throw new IllegalStateException(e); // Unreachable: the files were validated on load.
     }
   }
 
@@ -95,11 +98,13 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
     try {
       return credentials.trustStore();
     } catch (TlsFault e) {
-      throw new IllegalStateException(e); // Validated when they were loaded.
+      throw new IllegalStateException(e); // Unreachable: the files were validated on load.
     }
   }
 
-  /** Returns the time until the served chain expires; negative once it has. */
+  /**
+   * Returns the time until the server's certificate chain expires, which is negative after expiry.
+   */
   public Duration validity() {
     return Duration.between(clock.instant(), expiry);
   }
@@ -110,39 +115,43 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
   }
 
   /**
-   * Applies changed, valid files to new connections, and returns whether it did. Unchanged files
-   * stay in use after they expire, which only {@link #validity} reports.
+   * Reloads the files if they have changed and are valid, and returns whether they were reloaded.
+   * The new certificates apply to new connections. Unchanged certificates stay in use after they
+   * expire; only {@link #validity} reports the expiry.
    */
   @Override
   public synchronized boolean reload() {
     try {
-      ServerCredentials read = ServerCredentials.read(files);
-      if (!read.equals(credentials)) {
-        read.check(clock.instant());
-        install(read);
+      ServerCredentials loaded = ServerCredentials.read(files);
+      if (!loaded.equals(credentials)) {
+        loaded.check(clock.instant());
+        install(loaded);
         return true;
       }
       lastFault = "";
     } catch (TlsFault e) {
-      failed(String.valueOf(e.getMessage()));
+      reportFailedReload(String.valueOf(e.getMessage()));
     }
     return false;
   }
 
-  /** Changes nothing on failure, so the next reload tries the files again. */
-  private void install(ServerCredentials read) throws TlsFault {
-    SslContext next = forServer(read);
-    SslContext nextForPeers = forPeers(read);
-    expiry = read.expiry();
-    clientCaExpiry = read.clientCaExpiry();
-    credentials = read;
-    context.swap(next);
-    peerContext.swap(nextForPeers);
+  /**
+   * Switches to the new credentials. A failure changes nothing, so the next reload tries the files
+   * again.
+   */
+  private void install(ServerCredentials loaded) throws TlsFault {
+    SslContext serverContext = forServer(loaded);
+    SslContext newPeerContext = forPeers(loaded);
+    expiry = loaded.expiry();
+    clientCaExpiry = loaded.clientCaExpiry();
+    credentials = loaded;
+    context.swap(serverContext);
+    peerContext.swap(newPeerContext);
     lastFault = "";
     LOG.infof("certificates reloaded: file=%s expires=%s", files.certificate(), expiry);
   }
 
-  private void failed(String fault) {
+  private void reportFailedReload(String fault) {
     onFailedReload.run();
     if (!fault.equals(lastFault)) {
       LOG.warnf("certificates not reloaded, keeping the previous ones: %s", fault);
@@ -156,11 +165,11 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
       SslContextBuilder builder =
           GrpcSslContexts.configure(SslContextBuilder.forServer(keys(credentials)), SslProvider.JDK)
               .protocols(PROTOCOLS);
-      KeyStore clients = credentials.trustStore();
-      if (clients != null) {
+      KeyStore clientCas = credentials.trustStore();
+      if (clientCas != null) {
         TrustManagerFactory trust =
             TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(clients);
+        trust.init(clientCas);
         builder.trustManager(trust).clientAuth(ClientAuth.REQUIRE);
       }
       return builder.build();

@@ -31,7 +31,7 @@ record PemFile(String setting, Path path, String text) {
   private static final long MAX_BYTES = 1 << 20;
   private static final Pattern CERTIFICATE = block("CERTIFICATE");
   private static final Pattern KEY = block("PRIVATE KEY");
-  private static final Pattern OTHER_KEY =
+  private static final Pattern UNSUPPORTED_KEY =
       Pattern.compile("-----BEGIN ((?:RSA|EC|DSA|ENCRYPTED) PRIVATE KEY)-----");
   private static final List<String> KEY_ALGORITHMS = List.of("RSA", "EC", "EdDSA");
 
@@ -54,7 +54,7 @@ record PemFile(String setting, Path path, String text) {
     List<X509Certificate> certificates = new ArrayList<>();
     Matcher block = CERTIFICATE.matcher(text);
     while (block.find()) {
-      certificates.add(certificate(decoded(block.group(1))));
+      certificates.add(certificate(decodeBase64(block.group(1))));
     }
     if (certificates.isEmpty()) {
       throw fault("contains no certificate; expected PEM (-----BEGIN CERTIFICATE-----)");
@@ -74,15 +74,15 @@ record PemFile(String setting, Path path, String text) {
   PrivateKey privateKey() throws TlsFault {
     Matcher block = KEY.matcher(text);
     if (!block.find()) {
-      Matcher other = OTHER_KEY.matcher(text);
+      Matcher unsupportedKey = UNSUPPORTED_KEY.matcher(text);
       throw fault(
-          other.find()
+          unsupportedKey.find()
               ? "contains an "
-                  + other.group(1)
+                  + unsupportedKey.group(1)
                   + "; convert it to unencrypted PKCS#8 with openssl pkcs8 -topk8 -nocrypt"
               : "contains no private key; expected PKCS#8 PEM (-----BEGIN PRIVATE KEY-----)");
     }
-    PKCS8EncodedKeySpec encoded = new PKCS8EncodedKeySpec(decoded(block.group(1)));
+    PKCS8EncodedKeySpec encoded = new PKCS8EncodedKeySpec(decodeBase64(block.group(1)));
     for (String algorithm : KEY_ALGORITHMS) {
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(encoded);
@@ -95,7 +95,7 @@ record PemFile(String setting, Path path, String text) {
     throw fault("contains a malformed or unsupported key; use RSA, EC or Ed25519");
   }
 
-  private byte[] decoded(String base64) throws TlsFault {
+  private byte[] decodeBase64(String base64) throws TlsFault {
     try {
       return Base64.getMimeDecoder().decode(base64);
     } catch (IllegalArgumentException e) {
@@ -103,16 +103,16 @@ record PemFile(String setting, Path path, String text) {
     }
   }
 
-  TlsFault fault(String rule) {
-    return new TlsFault(setting, path, rule);
+  TlsFault fault(String problem) {
+    return new TlsFault(setting, path, problem);
   }
 
-  TlsFault fault(String rule, GeneralSecurityException cause) {
-    return fault(setting, path, rule, cause);
+  TlsFault fault(String problem, GeneralSecurityException cause) {
+    return fault(setting, path, problem, cause);
   }
 
-  private static TlsFault fault(String setting, Path path, String rule, Exception cause) {
-    TlsFault fault = new TlsFault(setting, path, rule);
+  private static TlsFault fault(String setting, Path path, String problem, Exception cause) {
+    TlsFault fault = new TlsFault(setting, path, problem);
     fault.initCause(cause);
     return fault;
   }

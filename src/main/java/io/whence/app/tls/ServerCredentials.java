@@ -38,8 +38,8 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
   }
 
   /**
-   * Requires that the key matches the certificate, that every certificate of the chain is valid now
-   * and followed by its issuer, and that at least one client CA is valid now.
+   * Verifies that the key matches the certificate, that every certificate in the chain is currently
+   * valid and is followed by its issuer, and that at least one client CA is currently valid.
    */
   void check(Instant now) throws TlsFault {
     List<X509Certificate> chain = certificate.certificates();
@@ -82,23 +82,25 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
   }
 
   private static void requireAnyValid(PemFile file, Instant now) throws TlsFault {
-    Instant next = Instant.MAX;
+    Instant earliestValidFrom = Instant.MAX;
     for (X509Certificate ca : file.certificates()) {
-      Instant from = ca.getNotBefore().toInstant();
+      Instant validFrom = ca.getNotBefore().toInstant();
       if (!now.isAfter(ca.getNotAfter().toInstant())) {
-        if (!now.isBefore(from)) {
+        if (!now.isBefore(validFrom)) {
           return;
         }
-        next = from.isBefore(next) ? from : next;
+        earliestValidFrom = validFrom.isBefore(earliestValidFrom) ? validFrom : earliestValidFrom;
       }
     }
     throw file.fault(
-        next.equals(Instant.MAX)
+        earliestValidFrom.equals(Instant.MAX)
             ? "all its certificates have expired, so no client could connect"
-            : "none of its certificates is valid before " + next + ", so no client could connect");
+            : "none of its certificates is valid before "
+                + earliestValidFrom
+                + ", so no client could connect");
   }
 
-  /** Signs and verifies a sample, which works for every key type. */
+  /** Checks the key pair by signing and verifying sample data, which works for every key type. */
   private void requireMatchingKey(PrivateKey privateKey, PublicKey publicKey) throws TlsFault {
     try {
       Signature signature = Signature.getInstance(signatureOf(privateKey));
@@ -131,7 +133,7 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
   /** Returns the earliest expiry in the chain. */
   Instant expiry() throws TlsFault {
     return certificate.certificates().stream()
-        .map(one -> one.getNotAfter().toInstant())
+        .map(cert -> cert.getNotAfter().toInstant())
         .min(Comparator.naturalOrder())
         .orElseThrow();
   }
@@ -141,11 +143,13 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
     return clientCa == null
         ? Optional.empty()
         : clientCa.certificates().stream()
-            .map(one -> one.getNotAfter().toInstant())
+            .map(cert -> cert.getNotAfter().toInstant())
             .max(Comparator.naturalOrder());
   }
 
-  /** Returns key and chain in a store without a password. */
+  /**
+   * Returns a key store, without a password, that holds the private key and the certificate chain.
+   */
   KeyStore keyStore() throws TlsFault {
     KeyStore store = emptyStore();
     try {
@@ -178,7 +182,10 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
     }
   }
 
-  /** A peer must present this node's certificate, or one from its issuers or a client CA. */
+  /**
+   * Returns the certificates trusted for peer connections: this node's own chain and the client
+   * CAs.
+   */
   List<X509Certificate> peerTrustAnchors() throws TlsFault {
     List<X509Certificate> anchors = new ArrayList<>(certificate.certificates());
     if (clientCa != null) {

@@ -37,10 +37,10 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 
 /**
- * One set of broker connections. Kafka's {@link NetworkClient} underneath refreshes metadata,
- * reconnects with backoff, honours throttling and times out requests. Response handlers run only
- * inside {@link #poll}, which propagates their exceptions. Used by one thread at a time, except
- * where noted.
+ * A set of broker connections for sending Kafka protocol requests directly. The underlying {@link
+ * NetworkClient} refreshes metadata, reconnects with backoff, honours throttling and times out
+ * requests. Response handlers run only inside {@link #poll}, which propagates their exceptions.
+ * Used by one thread at a time, except where noted.
  */
 public final class BrokerClient implements AutoCloseable {
   private static final int MAX_IN_FLIGHT = 5;
@@ -51,19 +51,19 @@ public final class BrokerClient implements AutoCloseable {
   private final long maxIdleMs;
   private final Metrics metrics = new Metrics();
   private final ApiVersions versions = new ApiVersions();
-  private final List<Runnable> arrived = new ArrayList<>();
+  private final List<Runnable> pendingHandlers = new ArrayList<>();
   private final Map<String, Long> lastUsedMs = new HashMap<>();
   private final LeaderMetadata metadata;
   private final NetworkClient client;
   private final long openedMs;
-  private long polledMs;
+  private long lastPollMs;
 
   BrokerClient(Connector connector, ClientFactory factory, Runnable onMetadataRequest) {
     this.connector = connector;
     AbstractConfig config = connector.config();
     time = connector.time();
     openedMs = time.milliseconds();
-    polledMs = openedMs;
+    lastPollMs = openedMs;
     maxIdleMs = config.getLong(CONNECTIONS_MAX_IDLE_MS_CONFIG);
     String clientId = config.getString(CLIENT_ID_CONFIG);
     LogContext log = new LogContext("[" + clientId + "] ");
@@ -93,7 +93,7 @@ public final class BrokerClient implements AutoCloseable {
             config.getBoolean(METADATA_CLUSTER_CHECK_ENABLE_CONFIG));
   }
 
-  /** Names a broker in an error message. */
+  /** Returns a broker's ID and address, for error messages. */
   public static String describe(Node broker) {
     return "broker " + broker.id() + " at " + broker.host() + ":" + broker.port();
   }
@@ -111,7 +111,7 @@ public final class BrokerClient implements AutoCloseable {
     return Optional.ofNullable(versions.get(broker.idString()));
   }
 
-  /** Returns a broker for a request that any can serve, or none while all are in backoff. */
+  /** Returns the least loaded broker, or empty if all brokers are in reconnect backoff. */
   public Optional<Node> anyBroker() {
     closeExpiredConnections();
     return metadata.fetch().nodes().isEmpty()
@@ -126,24 +126,25 @@ public final class BrokerClient implements AutoCloseable {
   }
 
   /**
-   * Kafka closes idle connections only while it is polled. After a longer gap, a load balancer may
-   * have dropped one silently, and a request on it would wait for its whole timeout.
+   * Closes connections that have been idle for too long. {@link NetworkClient} does this only while
+   * it is being polled. After a long gap between polls, a load balancer may have dropped a
+   * connection silently, and a request on that connection would wait for its whole timeout.
    */
   private void closeExpiredConnections() {
     long nowMs = nowMs();
-    if (maxIdleMs < 0 || nowMs - polledMs <= Math.min(maxIdleMs, MAX_POLL_MS)) {
+    if (maxIdleMs < 0 || nowMs - lastPollMs <= Math.min(maxIdleMs, MAX_POLL_MS)) {
       return;
     }
-    polledMs = nowMs;
+    lastPollMs = nowMs;
     metadata.fetch().nodes().forEach(broker -> lastUsedMs.putIfAbsent(broker.idString(), openedMs));
-    for (Map.Entry<String, Long> used : lastUsedMs.entrySet()) {
-      if (nowMs - used.getValue() > maxIdleMs) {
-        if (client.hasInFlightRequests(used.getKey())) {
-          client.disconnect(used.getKey()); // Unlike close, this completes the requests.
+    for (Map.Entry<String, Long> lastUse : lastUsedMs.entrySet()) {
+      if (nowMs - lastUse.getValue() > maxIdleMs) {
+        if (client.hasInFlightRequests(lastUse.getKey())) {
+          client.disconnect(lastUse.getKey()); // Unlike close(), this fails in-flight requests.
         } else {
-          client.close(used.getKey());
+          client.close(lastUse.getKey());
         }
-        used.setValue(nowMs);
+        lastUse.setValue(nowMs);
       }
     }
   }
@@ -159,7 +160,8 @@ public final class BrokerClient implements AutoCloseable {
   }
 
   /**
-   * Sends a request to a {@link #ready} broker, in at most its {@link ProtocolVersions} version.
+   * Sends a request to a {@link #ready} broker. The API version is capped by {@link
+   * ProtocolVersions}.
    */
   public void send(
       Node broker,
@@ -176,7 +178,7 @@ public final class BrokerClient implements AutoCloseable {
             true,
             timeoutMs,
             // NetworkClient would swallow the handler's exceptions.
-            response -> arrived.add(() -> handle(response, handler))),
+            response -> pendingHandlers.add(() -> handle(response, handler))),
         nowMs);
   }
 
@@ -191,26 +193,29 @@ public final class BrokerClient implements AutoCloseable {
   public void poll(long timeoutMs) {
     closeExpiredConnections();
     client.poll(Math.min(MAX_POLL_MS, timeoutMs), nowMs());
-    polledMs = nowMs();
-    List<Runnable> handlers = List.copyOf(arrived);
-    arrived.clear();
+    lastPollMs = nowMs();
+    List<Runnable> handlers = List.copyOf(pendingHandlers);
+    pendingHandlers.clear();
     handlers.forEach(Runnable::run);
   }
 
   /** Drops the connection to a broker, so that an abandoned request cannot be sent later. */
   public void disconnect(Node broker) {
-    // The delay is zero for a broker that was never contacted, which NetworkClient rejects.
+    // NetworkClient throws when disconnecting a broker that it never contacted. Such a broker has a
+    // connection delay of zero.
     if (client.connectionDelay(broker, nowMs()) > 0) {
       client.disconnect(broker.idString());
     }
   }
 
-  /** Returns why a broker rejected the last login, if it did. */
+  /**
+   * Returns the authentication failure of the last login to a broker, if that login was rejected.
+   */
   public Optional<AuthenticationException> loginFailure(Node broker) {
     return Optional.ofNullable(client.authenticationException(broker));
   }
 
-  /** Returns and clears the rejection of any login since the last call. */
+  /** Returns and clears any authentication failure that occurred since the last call. */
   public Optional<AuthenticationException> takeLoginFailure() {
     try {
       metadata.maybeThrowAnyException();
@@ -224,8 +229,8 @@ public final class BrokerClient implements AutoCloseable {
   }
 
   /**
-   * Throws if any login was rejected since the last call, and starts the {@link Connector}'s
-   * backoff. The caller must then close this client, which would keep trying.
+   * Throws if any login was rejected since the last call, and starts the {@link Connector}'s login
+   * backoff. The caller must then close this client, which would otherwise keep retrying the login.
    */
   public void requireLogin() {
     Optional<AuthenticationException> failure = takeLoginFailure();
@@ -242,7 +247,7 @@ public final class BrokerClient implements AutoCloseable {
     }
   }
 
-  /** Ends the current {@link #poll}, or the next one. Safe to call from any thread. */
+  /** Makes the current or next {@link #poll} return immediately. Safe to call from any thread. */
   public void wakeup() {
     client.wakeup();
   }

@@ -21,11 +21,14 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Configures the Kafka clients of one source. It remembers the cluster's brokers, so that a client
- * created later does not depend on the bootstrap address still working. Thread-safe.
+ * Configures the Kafka clients of one source. It caches the addresses of the Kafka brokers, so that
+ * a client created later can connect even if the bootstrap address no longer works. Thread-safe.
  */
 public final class ClientFactory {
-  /** Enough to survive a few outages, without resolving every broker's name for each client. */
+  /**
+   * Enough addresses to survive a few broker outages, without a DNS lookup of every broker for each
+   * new client.
+   */
   private static final int MAX_KNOWN_BROKERS = 5;
 
   /** Below the idle timeouts of common load balancers, which drop connections silently. */
@@ -41,7 +44,10 @@ public final class ClientFactory {
   private volatile List<InetSocketAddress> knownBrokers = List.of();
   private volatile TopicObserver observer = (topic, id, partitionCount) -> {};
 
-  /** {@code settings} are the operator's, by Kafka's names, and include the bootstrap servers. */
+  /**
+   * Creates a factory from the operator's Kafka client settings, which must include the bootstrap
+   * servers.
+   */
   public ClientFactory(Map<String, ?> settings) {
     this(settings, Network.TCP);
   }
@@ -52,8 +58,8 @@ public final class ClientFactory {
   }
 
   /**
-   * Returns the operator's settings for a client that is created now, such as a consumer. The known
-   * brokers are added to the bootstrap servers.
+   * Returns the operator's settings for a new client, such as a consumer, with the known brokers
+   * added to the bootstrap servers.
    */
   public Map<String, Object> settings() {
     return withKnownBrokers(configured);
@@ -76,12 +82,13 @@ public final class ClientFactory {
   List<String> bootstrapServers(List<?> configuredServers) {
     return Stream.concat(
             configuredServers.stream().map(String::valueOf),
-            knownBrokers.stream().map(at -> Utils.formatAddress(at.getHostString(), at.getPort())))
+            knownBrokers.stream()
+                .map(address -> Utils.formatAddress(address.getHostString(), address.getPort())))
         .distinct()
         .toList();
   }
 
-  /** Replaces the known brokers with those that the cluster just reported, if there are any. */
+  /** Replaces the known brokers with a sample of the given brokers. An empty list is ignored. */
   public void rememberBrokers(Collection<Node> brokers) {
     List<InetSocketAddress> addresses =
         brokers.stream()
@@ -99,7 +106,9 @@ public final class ClientFactory {
     return knownBrokers;
   }
 
-  /** Sets the observer of all raw clients, including those that are already open. */
+  /**
+   * Sets the topic observer for all {@link BrokerClient}s, including those that are already open.
+   */
   public void observeTopics(TopicObserver newObserver) {
     observer = newObserver;
   }
@@ -113,7 +122,8 @@ public final class ClientFactory {
   }
 
   /**
-   * Returns a connector whose client ID is the operator's, or "whence", followed by the role.
+   * Returns a connector with the client ID {@code PREFIX-ROLE}, where the prefix is the configured
+   * {@code client.id} or "whence".
    *
    * @throws IllegalArgumentException if a setting is invalid
    */
@@ -121,7 +131,10 @@ public final class ClientFactory {
     return connector(role, requestTimeout, Map.of());
   }
 
-  /** The operator's settings override {@code defaults}, which override this class's. */
+  /**
+   * Returns a connector with additional defaults. The operator's settings override {@code
+   * defaults}, which override the built-in defaults.
+   */
   public Connector connector(String role, Duration requestTimeout, Map<String, ?> defaults) {
     // A long request timeout must not delay failover from a broker that accepts no connections.
     long timeoutMs = Math.max(MIN_CONNECTION_SETUP_MS, requestTimeout.toMillis());
@@ -142,28 +155,29 @@ public final class ClientFactory {
   }
 
   /**
-   * Returns a connector with complete settings of the caller's own.
+   * Returns a connector that uses the given settings instead of the operator's settings.
    *
    * @throws IllegalArgumentException if a setting is invalid
    */
   public Connector connector(Map<String, ?> settings) {
-    Map<String, Object> all = new HashMap<>(settings);
-    all.putIfAbsent(CommonClientConfigs.CONNECTIONS_MAX_IDLE_MS_CONFIG, MAX_IDLE_MS);
-    return new Connector(this, parse(all));
+    Map<String, Object> merged = new HashMap<>(settings);
+    merged.putIfAbsent(CommonClientConfigs.CONNECTIONS_MAX_IDLE_MS_CONFIG, MAX_IDLE_MS);
+    return new Connector(this, parse(merged));
   }
 
   /**
-   * Parses settings as a consumer does, so that whatever secures a consumer secures a raw client.
+   * Parses settings with the consumer's config definition, so that a {@link BrokerClient} supports
+   * the same security settings as a consumer.
    *
    * @throws IllegalArgumentException if a setting is invalid
    */
   public static AbstractConfig parse(Map<String, ?> settings) {
-    Map<String, Object> all = new HashMap<>(settings);
-    all.put(ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
-    all.put(ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
+    Map<String, Object> merged = new HashMap<>(settings);
+    merged.put(ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
+    merged.put(ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
     try {
       // Unlike ConsumerConfig, this does not log every setting.
-      return new AbstractConfig(ConsumerConfig.configDef(), all, false);
+      return new AbstractConfig(ConsumerConfig.configDef(), merged, false);
     } catch (ConfigException e) {
       throw new IllegalArgumentException(
           "invalid Kafka client configuration: " + e.getMessage(), e);

@@ -7,8 +7,9 @@ import org.apache.kafka.common.utils.internals.ExponentialBackoff;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the {@link BrokerClient}s of one role, such as lookups or commits. After a rejected login
- * it opens none for a while, because repeated attempts can lock an account. Thread-safe.
+ * Opens the {@link BrokerClient}s for one purpose, such as lookups or commits. After a rejected
+ * login, {@link #open} fails for a backoff period, because repeated login attempts can lock an
+ * account. Thread-safe.
  */
 public final class Connector {
   /** The pause after consecutive rejected logins: one second, doubling up to a minute. */
@@ -19,7 +20,8 @@ public final class Connector {
   private final AbstractConfig config;
   private volatile @Nullable Rejection rejection;
 
-  private record Rejection(AuthenticationException failure, int inRow, long untilMs) {}
+  private record Rejection(
+      AuthenticationException failure, int consecutiveFailures, long untilMs) {}
 
   Connector(ClientFactory factory, AbstractConfig config) {
     this.factory = factory;
@@ -36,9 +38,10 @@ public final class Connector {
   }
 
   /**
-   * Creates a client. It connects on first use, but this may resolve names and run a login module.
+   * Creates a client. The client connects on first use, but creating it may resolve hostnames and
+   * run a login module.
    *
-   * @throws AuthenticationException the last rejection, during the login backoff
+   * @throws AuthenticationException the most recent login failure, during the login backoff
    * @throws org.apache.kafka.common.KafkaException if the client cannot be created
    */
   public BrokerClient open() {
@@ -47,20 +50,22 @@ public final class Connector {
 
   /** Like {@link #open()}, with a callback for each Metadata request. */
   public BrokerClient open(Runnable onMetadataRequest) {
-    Rejection last = rejection;
-    if (last != null && time().milliseconds() < last.untilMs()) {
-      throw last.failure();
+    Rejection lastRejection = rejection;
+    if (lastRejection != null && time().milliseconds() < lastRejection.untilMs()) {
+      throw lastRejection.failure();
     }
     return new BrokerClient(this, factory, onMetadataRequest);
   }
 
-  /** Starts the next backoff. Concurrent clients that fail together count once. */
+  /** Records a rejected login and starts a backoff. Failures during a backoff do not extend it. */
   synchronized AuthenticationException loginRejected(AuthenticationException failure) {
-    Rejection last = rejection;
+    Rejection lastRejection = rejection;
     long nowMs = time().milliseconds();
-    if (last == null || nowMs >= last.untilMs()) {
-      int before = last == null ? 0 : last.inRow();
-      rejection = new Rejection(failure, before + 1, nowMs + LOGIN_BACKOFF.backoff(before));
+    if (lastRejection == null || nowMs >= lastRejection.untilMs()) {
+      int previousFailures = lastRejection == null ? 0 : lastRejection.consecutiveFailures();
+      rejection =
+          new Rejection(
+              failure, previousFailures + 1, nowMs + LOGIN_BACKOFF.backoff(previousFailures));
     }
     return failure;
   }

@@ -30,12 +30,13 @@ import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.utils.internals.LogContext;
 
 /**
- * The partition leaders of the topics that one client uses. Kafka's client refreshes it when it is
- * old, and with backoff while a topic or leader is missing. Confined to the client's thread.
+ * The partition leaders of the topics that one client uses. {@code NetworkClient} refreshes this
+ * metadata when it expires, and retries with backoff while a topic or leader is missing. Confined
+ * to the client's thread.
  */
 public final class LeaderMetadata extends Metadata {
   private final ClientFactory factory;
-  private final boolean rebootstraps;
+  private final boolean rebootstrapEnabled;
   private final Runnable onRequest;
   private List<InetSocketAddress> bootstrapAddresses = List.of();
   private Set<String> topics = Set.of();
@@ -44,7 +45,7 @@ public final class LeaderMetadata extends Metadata {
   private int urgentRefreshes;
   private boolean outdated;
 
-  /** Where to send a partition's requests. */
+  /** The result of looking up a partition's leader. */
   public sealed interface Location {}
 
   /** No Metadata response has mentioned the topic yet. */
@@ -69,40 +70,51 @@ public final class LeaderMetadata extends Metadata {
     this.factory = factory;
     this.onRequest = onRequest;
     String recovery = config.getString(CommonClientConfigs.METADATA_RECOVERY_STRATEGY_CONFIG);
-    rebootstraps =
+    rebootstrapEnabled =
         MetadataRecoveryStrategy.forName(recovery) == MetadataRecoveryStrategy.REBOOTSTRAP;
   }
 
-  /** Starts from the known brokers alone, provided that the client can fall back to the others. */
+  /**
+   * Bootstraps from the known brokers if there are any and rebootstrapping is enabled. Otherwise
+   * uses the configured addresses.
+   */
   @Override
   public synchronized void bootstrap(List<InetSocketAddress> addresses) {
     bootstrapAddresses = addresses;
-    List<InetSocketAddress> known = factory.knownBrokers();
-    super.bootstrap(rebootstraps && !known.isEmpty() ? known : addresses);
+    List<InetSocketAddress> knownBrokers = factory.knownBrokers();
+    super.bootstrap(rebootstrapEnabled && !knownBrokers.isEmpty() ? knownBrokers : addresses);
   }
 
-  /** Kafka would try only the original addresses, which may have been retired since. */
+  /**
+   * Bootstraps again from both the configured addresses and the known brokers. Kafka's default uses
+   * only the original addresses, which may no longer be in service.
+   */
   @Override
   public synchronized void rebootstrap() {
     super.bootstrap(
         Stream.concat(bootstrapAddresses.stream(), factory.knownBrokers().stream())
-            .map(at -> InetSocketAddress.createUnresolved(at.getHostString(), at.getPort()))
+            .map(
+                address ->
+                    InetSocketAddress.createUnresolved(address.getHostString(), address.getPort()))
             .distinct()
             .toList());
   }
 
   /** Replaces the tracked topics, and requests an update if any is new. */
-  public void track(Collection<String> wanted) {
-    boolean more = !topics.containsAll(wanted);
-    topics = Set.copyOf(wanted);
-    if (more) {
+  public void track(Collection<String> newTopics) {
+    boolean hasNewTopics = !topics.containsAll(newTopics);
+    topics = Set.copyOf(newTopics);
+    if (hasNewTopics) {
       refreshNow();
     }
   }
 
-  /** Requests an update without backoff. A request that is already in flight does not count. */
+  /**
+   * Requests a metadata update without backoff. A Metadata request that is already in flight does
+   * not satisfy this update.
+   */
   public void refreshNow() {
-    requestUpdateForNewTopics(); // Increments the request version that update receives.
+    requestUpdateForNewTopics(); // Increments the requestVersion passed to update().
     urgentRefreshes++;
     outdated = true;
   }
@@ -164,12 +176,15 @@ public final class LeaderMetadata extends Metadata {
     leaderHints++;
   }
 
-  /** Returns a number that changes whenever a location may have changed. */
+  /** Returns a number that changes whenever a partition's leader may have changed. */
   public long version() {
     return updateVersion() + leaderHints;
   }
 
-  /** Locates a partition. A topic with the same name but another ID counts as missing. */
+  /**
+   * Looks up a partition's leader. A topic with the same name but a different ID is reported as
+   * {@link Missing}.
+   */
   public Location locate(TopicPartition partition, Uuid topicId) {
     Errors error = topicErrors.get(partition.topic());
     if (error == null) {
@@ -178,11 +193,11 @@ public final class LeaderMetadata extends Metadata {
     if (error != Errors.NONE) {
       return new Missing(fault("the cluster", error));
     }
-    Uuid found = topicIds().get(partition.topic());
-    if (found != null && !found.equals(topicId)) {
+    Uuid currentId = topicIds().get(partition.topic());
+    if (currentId != null && !currentId.equals(topicId)) {
       String message =
           "topic '%s' was recreated: its ID changed from %s to %s"
-              .formatted(partition.topic(), topicId, found);
+              .formatted(partition.topic(), topicId, currentId);
       return new Missing(new KafkaFault(ErrorReason.STALE_TOPIC, message));
     }
     return leader(partition);

@@ -14,23 +14,26 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.requests.AbstractRequest;
 
 /**
- * Routes work to partition leaders, with one request in flight per broker, so that work that queues
- * up meanwhile shares the next request. It keeps metadata for the topics in use. Confined to the
- * thread of its {@link NetworkLoop}.
+ * Routes work to partition leaders, and tracks metadata for the topics in use. Each broker has at
+ * most one request in flight, so work that arrives in the meantime is batched into the next
+ * request. Confined to the thread of its {@link NetworkLoop}.
  */
 public final class LeaderRouter {
-  /** Unused topics are dropped, because the client keeps refreshing metadata for a deleted one. */
+  /**
+   * The interval at which unused topics are dropped. Otherwise the client would keep refreshing the
+   * metadata of deleted topics.
+   */
   private static final long EXPIRY_INTERVAL_MS = 120_000;
 
   private final BrokerClient client;
   private final int timeoutMs;
-  private final Set<Node> busy = new HashSet<>();
+  private final Set<Node> busyBrokers = new HashSet<>();
 
   /** Whether each tracked topic was used in the current expiry interval. */
   private final Map<String, Boolean> topics = new HashMap<>();
 
   private boolean topicsChanged;
-  private boolean responded;
+  private boolean receivedResponse;
   private long nextExpiryMs;
 
   /** Work for one partition. */
@@ -39,7 +42,7 @@ public final class LeaderRouter {
 
     Uuid topicId();
 
-    /** Backs off or fails, because the partition has no reachable leader. */
+    /** Called when the partition has no reachable leader. The work must back off or fail. */
     void retry(KafkaFault cause, long nowMs);
   }
 
@@ -72,8 +75,8 @@ public final class LeaderRouter {
   }
 
   /**
-   * Returns the leader if it can take a request now. Otherwise the caller tries again after the
-   * next poll, or after the backoff that {@link Routable#retry} chose.
+   * Returns the leader if it is ready for a request. If the result is empty, the caller must try
+   * again after the next poll, or after the backoff set by {@link Routable#retry}.
    */
   public Optional<Node> route(Routable work) {
     TopicPartition partition = work.partition();
@@ -84,7 +87,7 @@ public final class LeaderRouter {
       if (isReady(broker)) {
         return Optional.of(broker);
       }
-      if (busy.contains(broker) || !client.hasFailed(broker)) {
+      if (busyBrokers.contains(broker) || !client.hasFailed(broker)) {
         return Optional.empty();
       }
       work.retry(
@@ -96,10 +99,10 @@ public final class LeaderRouter {
     return Optional.empty();
   }
 
-  /** Returns whether a broker can take a request now, and starts to connect if necessary. */
+  /** Returns whether a broker is ready for a request, and starts to connect if necessary. */
   public boolean isReady(Node broker) {
     client.requireLogin(broker);
-    return !busy.contains(broker) && client.ready(broker);
+    return !busyBrokers.contains(broker) && client.ready(broker);
   }
 
   /** Requests new metadata, which Kafka's client fetches after its retry backoff. */
@@ -107,17 +110,19 @@ public final class LeaderRouter {
     metadata().requestUpdate(false);
   }
 
-  /** Sends a request to a ready broker. The handler also sees timeouts and disconnects. */
+  /**
+   * Sends a request to a ready broker. The handler is also called after a timeout or disconnect.
+   */
   public void send(
       Node broker, AbstractRequest.Builder<?> request, Consumer<ClientResponse> handler) {
-    busy.add(broker);
+    busyBrokers.add(broker);
     client.send(
         broker,
         request,
         timeoutMs,
         response -> {
-          busy.remove(broker);
-          responded = true;
+          busyBrokers.remove(broker);
+          receivedResponse = true;
           handler.accept(response);
         });
   }
@@ -132,7 +137,7 @@ public final class LeaderRouter {
     client.requireLogin();
   }
 
-  /** Drops unused topics, and returns true once nothing has happened for a whole interval. */
+  /** Drops unused topics. Returns true if the router has been idle for a whole expiry interval. */
   boolean expire() {
     long nowMs = nowMs();
     if (nowMs < nextExpiryMs) {
@@ -141,8 +146,8 @@ public final class LeaderRouter {
     nextExpiryMs = nowMs + EXPIRY_INTERVAL_MS;
     topicsChanged |= topics.values().removeIf(used -> !used);
     topics.replaceAll((topic, used) -> false);
-    boolean idle = topics.isEmpty() && busy.isEmpty() && !responded;
-    responded = false;
+    boolean idle = topics.isEmpty() && busyBrokers.isEmpty() && !receivedResponse;
+    receivedResponse = false;
     return idle;
   }
 }

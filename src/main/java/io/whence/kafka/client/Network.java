@@ -11,13 +11,16 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 
 /**
- * The sockets and the clock under Kafka's {@code NetworkClient}. Tests substitute both, and so
- * still exercise its version negotiation, timeouts, throttling and reconnects.
+ * The sockets and the clock that Kafka's {@code NetworkClient} uses. Tests replace both, so that
+ * they still exercise its version negotiation, timeouts, throttling and reconnects.
  */
 interface Network {
   Network TCP =
       new Network() {
-        /** Above any batch, and below the size that the text "HTTP" decodes to. */
+        /**
+         * Larger than any record batch, but smaller than the bytes "HTTP" read as a size prefix, so
+         * that a response from an HTTP server is rejected.
+         */
         private static final int MAX_RESPONSE_BYTES = 256 << 20;
 
         @Override

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An I/O thread with its own connections, which passes work of type {@code T} to a {@link Session}
- * in submission order. It starts on demand and ends when idle. If the client fails as a whole, as
- * after a rejected login, all pending work fails and new work is rejected for a while. Thread-safe.
+ * in submission order. The thread starts on demand and exits when idle. If the whole client fails,
+ * for example after a rejected login, all pending work fails and new work is rejected for a backoff
+ * period. Thread-safe.
  */
 public final class NetworkLoop<T> implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger(NetworkLoop.class);
@@ -33,12 +34,13 @@ public final class NetworkLoop<T> implements AutoCloseable {
   private final Connector connector;
   private final int timeoutMs;
   private final ThreadFactory threads;
-  private final Function<LeaderRouter, Session<T>> sessions;
+  private final Function<LeaderRouter, Session<T>> sessionFactory;
   private final BiConsumer<T, KafkaFault> reject;
   private final Queue<T> queued = new ConcurrentLinkedQueue<>();
 
   /**
-   * While this is set, the I/O thread will look at the queue again, so submitting needs no lock.
+   * While this is non-null, the I/O thread is guaranteed to drain the queue again, so {@link
+   * #submit} needs no lock.
    */
   private volatile @Nullable BrokerClient client;
 
@@ -57,7 +59,10 @@ public final class NetworkLoop<T> implements AutoCloseable {
   public interface Session<T> {
     void add(T work);
 
-    /** Sends what it can, and returns the longest time until it must be called again. */
+    /**
+     * Sends the requests that are ready, and returns the maximum delay in milliseconds before the
+     * next call.
+     */
     long send(long nowMs);
 
     /** Fails all work that is waiting or in flight. */
@@ -65,18 +70,21 @@ public final class NetworkLoop<T> implements AutoCloseable {
   }
 
   /**
-   * {@code reject} fails work that reached no session. It can run on any thread and must not block.
+   * Creates the loop without starting its thread.
+   *
+   * @param reject fails work that was never passed to a session; it can run on any thread and must
+   *     not block
    */
   public NetworkLoop(
       Connector connector,
       Duration requestTimeout,
       ThreadFactory threads,
-      Function<LeaderRouter, Session<T>> sessions,
+      Function<LeaderRouter, Session<T>> sessionFactory,
       BiConsumer<T, KafkaFault> reject) {
     this.connector = connector;
     this.timeoutMs = Math.toIntExact(requestTimeout.toMillis());
     this.threads = threads;
-    this.sessions = sessions;
+    this.sessionFactory = sessionFactory;
     this.reject = reject;
   }
 
@@ -125,13 +133,13 @@ public final class NetworkLoop<T> implements AutoCloseable {
   private void run() {
     Session<T> session = null;
     KafkaFault failure = null;
-    try (BrokerClient opened = connector.open()) {
-      LeaderRouter router = new LeaderRouter(opened, timeoutMs);
-      session = sessions.apply(router);
-      client = opened;
+    try (BrokerClient brokerClient = connector.open()) {
+      LeaderRouter router = new LeaderRouter(brokerClient, timeoutMs);
+      session = sessionFactory.apply(router);
+      client = brokerClient;
       while (!closed && !router.expire()) {
         drain(session::add);
-        router.poll(session.send(opened.nowMs()));
+        router.poll(session.send(brokerClient.nowMs()));
       }
     } catch (RuntimeException e) {
       LOG.debug("the Kafka client failed", e);

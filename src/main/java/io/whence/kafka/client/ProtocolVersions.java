@@ -10,7 +10,7 @@ import org.apache.kafka.common.requests.AbstractRequest;
  * Raise a version only after reading what changed in it.
  */
 public final class ProtocolVersions {
-  /** The first Fetch version that reports divergence, and the last that names its topics. */
+  /** The only Fetch version that both reports log divergence and identifies topics by name. */
   public static final short FETCH_BY_NAME = 12;
 
   private static final Map<ApiKeys, Integer> NEWEST =
@@ -30,7 +30,10 @@ public final class ProtocolVersions {
 
   private ProtocolVersions() {}
 
-  /** Throws {@link IllegalArgumentException} for a request that is not in the table. */
+  /**
+   * Returns the newest version to send. Throws {@link IllegalArgumentException} for an API that is
+   * not in the table.
+   */
   public static short newest(ApiKeys api) {
     Integer version = NEWEST.get(api);
     if (version == null) {

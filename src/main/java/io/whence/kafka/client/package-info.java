@@ -1,6 +1,6 @@
 /**
- * The network layer under every raw Kafka request. Clients share this code but not their
- * connections, so a long poll cannot block a lookup and each keeps its own client ID and quota.
+ * The network layer for the Kafka protocol requests that Whence sends directly. Each kind of client
+ * has its own connections, client ID and quota, so a long-polling Fetch cannot block a lookup.
  *
  * <p>Entry point: {@link io.whence.kafka.client.ClientFactory}.
  */

@@ -33,10 +33,10 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * Stages the records that precede a replica, in a subdirectory, until {@link FollowedLog#prepend}
- * adopts them.
+ * A staging log for records that are older than a replica's first offset. They are written to a
+ * subdirectory until {@link FollowedLog#prepend} adds them to the replica.
  *
- * <p>Invariant: a complete range ends exactly at the replica's first offset, because recovery
+ * <p>Invariant: a complete backfill ends exactly at the replica's first offset, because recovery
  * treats a gap between segments as a lost file. Thread safety: one writer at a time.
  */
 public final class BackfillLog {
@@ -56,9 +56,9 @@ public final class BackfillLog {
   }
 
   /**
-   * Stages the last {@code maxOffsets} offsets of the range from {@code fromOffset} up to the
-   * replica. An interrupted backfill that reached into this range is resumed with its original
-   * start offset.
+   * Opens a staging log for the offsets from {@code fromOffset} up to the replica's first offset,
+   * limited to the last {@code maxOffsets} of them. If an interrupted backfill has already fetched
+   * part of this range, it is resumed with its original start offset.
    */
   public static BackfillLog open(FollowedLog replica, long fromOffset, long maxOffsets)
       throws IOException {
@@ -87,7 +87,10 @@ public final class BackfillLog {
         fromOffset);
   }
 
-  /** Repeats the partition directory's name, which is part of every index file's fingerprint. */
+  /**
+   * Returns the staging directory. It has the same name as the partition directory, because that
+   * name is part of every index file's fingerprint.
+   */
   private static Path directory(FollowedLog replica) {
     return replica
         .directory()
@@ -101,7 +104,8 @@ public final class BackfillLog {
     if (!Files.exists(directory)) {
       return;
     }
-    // Without the state file, recovery discards whatever a crash leaves here.
+    // Delete the state file first. Without it, recovery discards any files that a crash leaves
+    // here.
     Files.deleteIfExists(directory.resolve(FollowedState.FILE_NAME));
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.toList()) {
@@ -137,15 +141,17 @@ public final class BackfillLog {
   public void append(ByteBuffer batches, FollowedEnds ends) throws IOException {
     ByteBuffer in = batches.slice();
     RecordBatch batch = new RecordBatch();
-    int below = 0;
-    while (below < in.limit() && batch.wrap(in, below).lastOffset() < endOffset) {
-      below += (int) batch.sizeInBytes();
+    int bytesInRange = 0;
+    while (bytesInRange < in.limit() && batch.wrap(in, bytesInRange).lastOffset() < endOffset) {
+      bytesInRange += (int) batch.sizeInBytes();
     }
-    staged.append(in.slice(0, below), ends);
-    if (below < in.limit() && !isComplete()) {
-      staged.append(batch.baseOffset() < endOffset ? shortened(batch) : padding(), ends);
+    staged.append(in.slice(0, bytesInRange), ends);
+    if (bytesInRange < in.limit() && !isComplete()) {
+      staged.append(
+          batch.baseOffset() < endOffset ? truncateToRange(batch) : emptyLastBatch(), ends);
     }
-    // Staged timelines are outside the preload budget, and nothing reads them.
+    // Release the timelines of sealed segments. They do not count towards the preload budget, and
+    // no lookup reads a staging log.
     for (SegmentView view : staged.snapshot().views()) {
       if (view.index().blocks() instanceof StoredBlocks) {
         view.slot().set(Optional.empty());
@@ -153,7 +159,7 @@ public final class BackfillLog {
     }
   }
 
-  private ByteBuffer shortened(RecordBatch batch) {
+  private ByteBuffer truncateToRange(RecordBatch batch) {
     Optional<BatchFault> fault =
         BatchValidator.fault(batch, batch.sizeInBytes(), FollowPosition.NO_EPOCH);
     if (fault.isPresent()) {
@@ -170,8 +176,11 @@ public final class BackfillLog {
     return stripper.bytes();
   }
 
-  /** Returns an empty batch for the last offset of the range, which compaction has removed. */
-  private ByteBuffer padding() {
+  /**
+   * Returns an empty batch at the last offset of the range. It is appended if compaction has
+   * removed that offset, so that the staging log still ends at the replica's first offset.
+   */
+  private ByteBuffer emptyLastBatch() {
     byte[] header = new byte[BatchFormat.RECORDS];
     Arrays.fill(header, (byte) -1); // No epoch, timestamps or producer.
     ByteBuffer batch =
@@ -192,22 +201,23 @@ public final class BackfillLog {
     staged.close();
   }
 
-  /** The sealed segments of a complete range, and the state that belongs to them. */
+  /** The sealed segments of a complete backfill, with their state and leader epochs. */
   record Prefix(List<LogSegment> segments, FollowedState state, LeaderEpochs epochs) {}
 
   /**
-   * Moves the closed segments into the replica's directory. They lie below its stored log start, so
-   * recovery deletes them unless the caller lowers that.
+   * Moves the closed segments into the replica's directory. They are below the replica's stored log
+   * start offset, so recovery deletes them unless the caller lowers that offset.
    */
   Prefix moveInto(LogContext replica) throws IOException {
     FollowedState state =
         FollowedState.read(staged.directory(), FollowedLoader.nameOf(staged.partition()))
             .orElseThrow(() -> new IOException(staged.directory() + " has lost its checkpoint"));
-    deleteMoved(replica);
+    deletePreviouslyMovedSegments(replica);
     LogSnapshot log = staged.snapshot();
     List<LogSegment> segments = new ArrayList<>();
     long nextBase = endOffset;
-    // Newest first: after a crash, the remaining staged segments are still a valid log.
+    // Move the newest segment first, so that the segments left after a crash still form a valid
+    // log.
     for (int i = log.segmentCount() - 1; i >= 0; i--) {
       SegmentIndex index = log.segment(i).index();
       if (index.baseOffset() < endOffset) {
@@ -220,7 +230,7 @@ public final class BackfillLog {
   }
 
   /** Deletes the segments that an earlier, failed attempt left below the replica. */
-  private void deleteMoved(LogContext replica) throws IOException {
+  private void deletePreviouslyMovedSegments(LogContext replica) throws IOException {
     try (Stream<Path> files = Files.list(replica.directory())) {
       for (Path file : files.toList()) {
         long base =

@@ -21,19 +21,19 @@ import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 
 /**
- * Removes the records that the leader's log cleaner has removed. Queries the leader and writes
- * files outside the log's lock. Thread safety: thread-safe; one pass at a time.
+ * Removes from a replica the records that the leader's log cleaner has removed. It queries the
+ * leader and writes files outside the log's lock. Thread safety: thread-safe; one pass at a time.
  *
- * <p>Invariant: swaps and truncations never overlap. A truncating thread calls {@link #interrupt}
- * and then takes {@code rewriting}.
+ * <p>Invariant: segment swaps and truncations never overlap. A truncating thread calls {@link
+ * #interrupt} and then acquires {@code rewriteLock}.
  */
 final class FollowedCompactor {
   /** Held while files are swapped or truncated; taken before the log's lock. */
-  private final Object rewriting;
+  private final Object rewriteLock;
 
   private final Object lock;
 
-  @GuardedBy("rewriting")
+  @GuardedBy("rewriteLock")
   private final SegmentCleaner cleaner;
 
   private final LogContext context;
@@ -53,12 +53,12 @@ final class FollowedCompactor {
   }
 
   FollowedCompactor(
-      Object rewriting,
+      Object rewriteLock,
       Object lock,
       LogContext context,
       ReadyContents contents,
       Supplier<LogSnapshot> publisher) {
-    this.rewriting = rewriting;
+    this.rewriteLock = rewriteLock;
     this.lock = lock;
     this.cleaner = new SegmentCleaner(context);
     this.context = context;
@@ -66,16 +66,16 @@ final class FollowedCompactor {
     this.publisher = publisher;
   }
 
-  /** Cancels the running pass, which then releases {@code rewriting}. */
+  /** Cancels the running pass, which then releases {@code rewriteLock}. */
   void interrupt() {
     synchronized (this) {
       interrupts++;
     }
   }
 
-  /** Records that all log files were deleted; the caller already holds {@code rewriting}. */
+  /** Records that all log files were deleted; the caller already holds {@code rewriteLock}. */
   void filesDeleted() {
-    synchronized (rewriting) {
+    synchronized (rewriteLock) {
       cleaner.filesDeleted();
     }
   }
@@ -109,7 +109,10 @@ final class FollowedCompactor {
     }
   }
 
-  /** Records below the log start are invisible but show which transactions began there. */
+  /**
+   * Returns whether to keep a record. Records below the log start are always kept: readers cannot
+   * see them, but they show which transactions began there.
+   */
   private static boolean keeps(LogSnapshot log, LeaderRecords leader, RecordCursor record) {
     long offset = record.offset();
     return offset < log.firstOffset() || leader.has(offset, record.timestampMs());
@@ -123,7 +126,10 @@ final class FollowedCompactor {
     };
   }
 
-  /** Returns whether consecutive segments are still part of the log: its start may have risen. */
+  /**
+   * Returns whether consecutive segments are still part of the log. They may have been deleted
+   * because the log start offset advanced.
+   */
   private boolean isInLog(Pass pass, List<LogSegment> segments) {
     synchronized (lock) {
       return pass.contents().segments().contains(segments);
@@ -134,37 +140,38 @@ final class FollowedCompactor {
     if (!pass.leader().isOfSameLog()) {
       throw new CancellationException("the leader's log was replaced");
     }
-    CompactionGroup left = remaining(pass, group);
-    while (left.isDue()) {
-      if (tryReplace(pass, left)) {
-        return left.droppedCount();
+    CompactionGroup remainingGroup = remaining(pass, group);
+    while (remainingGroup.isDue()) {
+      if (tryReplace(pass, remainingGroup)) {
+        return remainingGroup.droppedCount();
       }
-      left = remaining(pass, left); // The log start rose, so each retry has fewer segments.
+      remainingGroup =
+          remaining(pass, remainingGroup); // The log start advanced, so this has fewer segments.
     }
     return 0;
   }
 
   /** Returns the part of a group that is still in the log. */
   private CompactionGroup remaining(Pass pass, CompactionGroup group) {
-    CompactionGroup left = new CompactionGroup(context.config());
+    CompactionGroup remainingGroup = new CompactionGroup(context.config());
     synchronized (lock) {
       for (SegmentSurvey survey : group.surveys()) {
         if (pass.contents().segments().contains(List.of(survey.segment()))) {
-          left.tryAdd(survey);
+          remainingGroup.tryAdd(survey);
         }
       }
     }
-    return left;
+    return remainingGroup;
   }
 
-  /** Replaces a group; returns false if it is no longer part of the log. */
+  /** Replaces a group of segments. Returns false if the group is no longer part of the log. */
   private boolean tryReplace(Pass pass, CompactionGroup group) throws IOException {
-    synchronized (rewriting) {
+    synchronized (rewriteLock) {
       pass.cancellation().check();
       cleaner.requireFinished();
       LogSnapshot log;
       synchronized (lock) {
-        log = requireSame(pass);
+        log = requireNotReloaded(pass);
       }
       CleanedSegment cleaned;
       try {
@@ -173,27 +180,27 @@ final class FollowedCompactor {
         if (isInLog(pass, group.segments())) {
           throw e;
         }
-        return false; // A file of the group was closed meanwhile.
+        return false; // A segment was deleted during the rewrite.
       }
       return swap(pass, group, log, cleaned);
     }
   }
 
   @GuardedBy("lock")
-  private LogSnapshot requireSame(Pass pass) throws IOException {
+  private LogSnapshot requireNotReloaded(Pass pass) throws IOException {
     if (contents.get() != pass.contents()) {
       throw new CancellationException("the log was reloaded");
     }
     return publisher.get();
   }
 
-  @GuardedBy("rewriting")
+  @GuardedBy("rewriteLock")
   private boolean swap(Pass pass, CompactionGroup group, LogSnapshot log, CleanedSegment cleaned)
       throws IOException {
     LogSegment segment = cleaned.asSegment(context.nowMs());
     Optional<SegmentView> committed;
     try {
-      committed = FollowedCommitted.committedViewOf(log, segment.view(), pass.cancellation());
+      committed = ReadCommittedTimelines.committedViewOf(log, segment.view(), pass.cancellation());
     } catch (RuntimeException e) {
       cleaned.discard(e);
       throw e;

@@ -24,9 +24,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments and transaction state of an open followed log. Invariant: no offset is stable until
- * the leader reports that all transactions begun before the followed range have completed. Thread
- * safety: single-writer; guarded by the log's lock.
+ * The segments and transaction state of an open {@link FollowedLog}.
+ *
+ * <p>Invariant: no offset is stable until the leader reports that all transactions that began
+ * before the first fetched offset have completed. Thread safety: single-writer; guarded by the
+ * log's lock.
  */
 final class FollowedContents {
   private static final FollowedEnds NO_ENDS = new FollowedEnds(0, 0, 0);
@@ -35,17 +37,20 @@ final class FollowedContents {
   private final FollowedSegments segments;
   private final TransactionTracker transactions;
   private final FollowedEpochs epochs;
-  private final FollowedIntake intake;
-  private final FollowedCommitted committed = new FollowedCommitted();
+  private final ReplicaAppender appender;
+  private final ReadCommittedTimelines committed = new ReadCommittedTimelines();
   private final LeaderHead head;
 
-  /** Earlier offsets were never fetched and may contain the start of a transaction. */
+  /** The first offset that was ever fetched. A transaction may have begun before it. */
   private final long followedFrom;
 
   private boolean earlierTransactionsComplete;
-  private final List<Damage> unknown;
+  private final List<Damage> unknownOutcomes;
 
-  /** Whether the state file is stale, and whether recovering from it would be incorrect. */
+  /**
+   * {@code stateChanged} means that the state file is outdated. {@code mustWriteState} means that
+   * recovery from the outdated file would be incorrect.
+   */
   private boolean stateChanged;
 
   private boolean mustWriteState;
@@ -54,7 +59,7 @@ final class FollowedContents {
   private FollowedEnds latestEnds = NO_ENDS;
 
   private FollowedEnds previousEnds = NO_ENDS;
-  private @Nullable LogSnapshot last;
+  private @Nullable LogSnapshot lastSnapshot;
 
   private FollowedContents(LogContext context, FollowedLoader.Loaded loaded, LeaderHead head)
       throws IOException {
@@ -63,23 +68,23 @@ final class FollowedContents {
     this.segments = loaded.segments();
     this.followedFrom = loaded.state().followedFrom();
     this.earlierTransactionsComplete = loaded.state().earlierTransactionsComplete();
-    this.unknown = new ArrayList<>(loaded.state().unknown());
+    this.unknownOutcomes = new ArrayList<>(loaded.state().unknownOutcomes());
     this.transactions =
         new TransactionTracker(
             Map.of(), segments.corruptRanges().stream().map(CorruptRange::damage).toList());
     for (LogSegment segment : segments.all()) {
       segment.view().index().transactions().forEach(transactions::add);
     }
-    transactions.addUnknown(unknown);
+    transactions.addUnknown(unknownOutcomes);
     this.epochs = readEpochs();
-    this.intake = new FollowedIntake(context, segments, transactions, epochs, readLastEpoch());
+    this.appender = new ReplicaAppender(context, segments, transactions, epochs, readLastEpoch());
   }
 
   /** Opens a log as {@link FollowedLoader#load} does, rebuilding corrupt indexes. */
   static FollowedContents load(
-      LogContext context, long startOffset, List<LogSegment> kept, LeaderHead head)
+      LogContext context, long startOffset, List<LogSegment> openSegments, LeaderHead head)
       throws IOException {
-    FollowedLoader.Loaded loaded = FollowedLoader.load(context, startOffset, kept);
+    FollowedLoader.Loaded loaded = FollowedLoader.load(context, startOffset, openSegments);
     try {
       return new FollowedContents(context, loaded, head);
     } catch (CorruptFileException | WhenceException e) {
@@ -119,7 +124,7 @@ final class FollowedContents {
   }
 
   FollowPosition position() {
-    return new FollowPosition(segments.endOffset(), intake.lastEpoch());
+    return new FollowPosition(segments.endOffset(), appender.lastEpoch());
   }
 
   /** See {@link FollowedLog#endOffset}. */
@@ -128,22 +133,22 @@ final class FollowedContents {
   }
 
   /** Appends fetched batches and applies the leader's offsets. */
-  void take(ByteBuffer batches, FollowedEnds ends) throws IOException {
+  void append(ByteBuffer batches, FollowedEnds ends) throws IOException {
     if (mustWriteState) {
       writeState();
     }
     try {
-      if (intake.take(batches, ends.highWatermark())) {
+      if (appender.append(batches, ends.highWatermark())) {
         mustWriteState = true; // Recovery would mistake the corrupt range for a gap.
         writeState();
       }
     } finally {
-      note(ends);
+      applyLeaderOffsets(ends);
     }
   }
 
   /** Applies the leader's offsets; returns whether anything changed. */
-  boolean note(FollowedEnds ends) {
+  boolean applyLeaderOffsets(FollowedEnds ends) {
     boolean changed = false;
     if (!earlierTransactionsComplete
         && ends.provesCompletedBelow(ends.lastStableOffset())
@@ -160,8 +165,9 @@ final class FollowedContents {
   }
 
   /**
-   * Stops waiting for overdue transaction markers. Uses three responses: one may come from a
-   * previous leader, and one may be inconsistent because the leader reads its last stable offset
+   * Completes open transactions whose markers will never arrive, for example after compaction, and
+   * marks their outcome as unknown. This compares three Fetch responses, because one may come from
+   * a previous leader, and one may be inconsistent because the leader reads its last stable offset
    * after its high watermark.
    */
   private boolean endOrphans(FollowedEnds ends) {
@@ -175,12 +181,12 @@ final class FollowedContents {
     if (endOffset < highWatermark || !ends.provesCompletedBelow(stableOffset)) {
       return false;
     }
-    List<Damage> found =
+    List<Damage> newUnknownOutcomes =
         transactions.endOrphans(
             stableOffset, endOffset, FollowedLoader.nameOf(context.partition()));
-    unknown.addAll(found);
-    stateChanged |= !found.isEmpty();
-    return !found.isEmpty();
+    unknownOutcomes.addAll(newUnknownOutcomes);
+    stateChanged |= !newUnknownOutcomes.isEmpty();
+    return !newUnknownOutcomes.isEmpty();
   }
 
   LogSnapshot snapshot() {
@@ -189,20 +195,24 @@ final class FollowedContents {
         earlierTransactionsComplete
             ? transactions.transactions()
             : transactions.transactions(OptionalLong.of(firstUnstableOffset(unfollowed)));
-    LogSnapshot now = segments.snapshot(abortedTransactions, null, unfollowed, epochs.all());
-    if (now.hasTransactions()) {
-      LogSnapshot before = last;
-      if (before != null && !before.hasTransactions()) {
-        committed.begin(before);
+    LogSnapshot snapshot = segments.snapshot(abortedTransactions, null, unfollowed, epochs.all());
+    if (snapshot.hasTransactions()) {
+      LogSnapshot previousSnapshot = lastSnapshot;
+      if (previousSnapshot != null && !previousSnapshot.hasTransactions()) {
+        committed.begin(previousSnapshot);
       }
-      now =
-          segments.snapshot(abortedTransactions, committed.advance(now), unfollowed, epochs.all());
+      snapshot =
+          segments.snapshot(
+              abortedTransactions, committed.advance(snapshot), unfollowed, epochs.all());
     }
-    last = now;
-    return now;
+    lastSnapshot = snapshot;
+    return snapshot;
   }
 
-  /** No followed offset is stable yet; below them, the leader's last stable offset applies. */
+  /**
+   * Returns the first unstable offset while no replicated offset is known to be stable. The
+   * leader's last stable offset applies to the offsets before the replica.
+   */
   private long firstUnstableOffset(@Nullable UnfollowedHead unfollowed) {
     return unfollowed == null ? 0 : Math.min(latestEnds.lastStableOffset(), unfollowed.endOffset());
   }
@@ -215,30 +225,29 @@ final class FollowedContents {
     } else {
       state(newLogStartOffset, firstBase).write(context.directory());
     }
-    List<LogSegment> below = segments.raiseStart(newLogStartOffset);
-    for (LogSegment segment : below) {
+    List<LogSegment> removedSegments = segments.raiseStart(newLogStartOffset);
+    for (LogSegment segment : removedSegments) {
       try {
         CommittedFile.delete(context.directory(), segment.baseOffset());
         context.deleteLater(segment);
       } catch (IOException e) {
-        // The segment is below the log start; recovery deletes it.
+        // Recovery deletes the segment later, because it is below the log start.
         context.warn("could not delete a segment: " + e);
       }
     }
   }
 
-  /**
-   * Returns whether the leader has older records, and no local segment holds any of their offsets.
-   */
+  /** Returns whether the leader has older records whose offsets are not in any local segment. */
   boolean canPrepend() {
     long start = segments.logStartOffset();
     return head.before(start) != null && segments.all().get(0).baseOffset() == start;
   }
 
   /**
-   * Returns the contents with older segments in front, or empty if those belong to another history.
-   * Transactions are replayed from all segment indexes, which resolves those that span both parts.
-   * Writing the state file commits the change; until then this object stays valid.
+   * Returns new contents with older segments prepended, or empty if their leader epochs show that
+   * the leader's log has diverged. Transactions are replayed from all segment indexes, which
+   * resolves the transactions that span the old and new segments. Writing the state file commits
+   * the change; until then this object stays valid.
    */
   Optional<FollowedContents> prepend(BackfillLog.Prefix prefix) throws IOException {
     long first = segments.logStartOffset();
@@ -254,7 +263,7 @@ final class FollowedContents {
             segments.endOffset(),
             state(first, first).earlierTransactionsComplete(),
             concat(older.corruptRanges(), segments.corruptRanges()),
-            concat(older.unknown(), unknown));
+            concat(older.unknownOutcomes(), unknownOutcomes));
     FollowedSegments combined =
         new FollowedSegments(
             context,
@@ -263,7 +272,7 @@ final class FollowedContents {
             older.logStartOffset());
     FollowedContents merged =
         new FollowedContents(context, new FollowedLoader.Loaded(combined, state), head);
-    merged.note(latestEnds);
+    merged.applyLeaderOffsets(latestEnds);
     merged.raiseStart(start);
     merged.writeState();
     head.shrinkTo(start);
@@ -287,13 +296,13 @@ final class FollowedContents {
   }
 
   /**
-   * Installs a compacted segment; {@code committedView} is its read-committed view, if that
-   * differs.
+   * Installs a compacted segment. {@code committedView} is its READ_COMMITTED view, if that differs
+   * from its ordinary view.
    */
   void replace(List<LogSegment> old, LogSegment replacement, Optional<SegmentView> committedView) {
-    for (LogSegment each : old) {
+    for (LogSegment segment : old) {
       try {
-        CommittedFile.delete(context.directory(), each.baseOffset());
+        CommittedFile.delete(context.directory(), segment.baseOffset());
       } catch (IOException e) {
         // The stale file does not match the new segment and is ignored.
         context.warn("could not delete a timeline: " + e);
@@ -304,9 +313,9 @@ final class FollowedContents {
         old.stream().map(LogSegment::baseOffset).toList(), replacement.view(), committedView);
   }
 
-  /** Records that the index of a sealed segment has moved to files. */
+  /** Called when the index of a sealed segment has been written to disk. */
   void settled(LogSegment segment) {
-    LogSnapshot log = last;
+    LogSnapshot log = lastSnapshot;
     if (log != null) {
       committed.settled(log, segment.view());
     }
@@ -330,7 +339,10 @@ final class FollowedContents {
     mustWriteState = false;
   }
 
-  /** Returns the state to store. Recovery cannot see transactions begun below {@code firstBase}. */
+  /**
+   * Returns the state to store. Recovery cannot detect transactions that began below {@code
+   * firstBase}, so they are marked as unresolved if any is still open.
+   */
   private FollowedState state(long logStartOffset, long firstBase) {
     FollowedState state =
         new FollowedState(
@@ -339,15 +351,16 @@ final class FollowedContents {
             segments.endOffset(),
             earlierTransactionsComplete,
             segments.corruptRanges(),
-            unknown);
-    boolean keepsOpenStarts = transactions.firstOpenOffset().orElse(firstBase) >= firstBase;
-    return keepsOpenStarts ? state : state.withEarlierTransactionsUnresolved(firstBase);
+            unknownOutcomes);
+    boolean openTransactionsRecoverable =
+        transactions.firstOpenOffset().orElse(firstBase) >= firstBase;
+    return openTransactionsRecoverable ? state : state.withEarlierTransactionsUnresolved(firstBase);
   }
 
   /** Moves a truncation offset inside a corrupt range back to the start of that range. */
   private long truncationOffset(long offset) {
-    for (CorruptRange each : segments.corruptRanges()) {
-      OffsetRange range = each.damage().range();
+    for (CorruptRange corrupt : segments.corruptRanges()) {
+      OffsetRange range = corrupt.damage().range();
       if (range.startOffset() < offset && offset < range.endOffset()) {
         return range.startOffset();
       }
@@ -355,32 +368,38 @@ final class FollowedContents {
     return offset;
   }
 
-  /** Truncates from the batch or corrupt range containing an offset. Invalidates this object. */
+  /**
+   * Truncates the files at the start of the batch or corrupt range that contains an offset. This
+   * object must not be used afterwards.
+   */
   void truncateFiles(long offset) throws IOException {
     long end = truncationOffset(offset);
-    List<CorruptRange> kept =
+    List<CorruptRange> retainedRanges =
         segments.corruptRanges().stream()
-            .filter(each -> each.damage().range().endOffset() <= end)
+            .filter(corrupt -> corrupt.damage().range().endOffset() <= end)
             .toList();
     List<Damage> stillUnknown =
-        unknown.stream().filter(each -> each.range().startOffset() < end).toList();
+        unknownOutcomes.stream().filter(damage -> damage.range().startOffset() < end).toList();
     long start = segments.logStartOffset();
     long firstBase = segments.firstBaseOffset(start);
     state(start, firstBase)
-        .with(kept, stillUnknown)
+        .with(retainedRanges, stillUnknown)
         .withEarlierTransactionsUnresolved(firstBase)
         .write(context.directory());
     new LogTruncator(context).truncate(segments.all(), end);
   }
 
-  /** Returns the segments whose files are unchanged, even after a failed truncation. */
+  /**
+   * Returns the segments whose files have not been renamed for deletion. Also valid after a failed
+   * truncation.
+   */
   List<LogSegment> onDisk() {
     return segments.all().stream()
         .filter(segment -> segment.file().path().toString().endsWith(SegmentNames.LOG))
         .toList();
   }
 
-  /** Deletes all segments. Invalidates this object. */
+  /** Deletes all segments. This object must not be used afterwards. */
   void deleteFiles() throws IOException {
     new LogTruncator(context).truncate(segments.all(), 0);
   }

@@ -1,9 +1,10 @@
 package io.whence.log.follower;
 
 /**
- * A partition's offsets as reported by its leader. Thread safety: immutable.
+ * A partition's log offsets as reported by its leader in a Fetch response. Thread safety:
+ * immutable.
  *
- * @param lastStableOffset may be older than the high watermark
+ * @param lastStableOffset may be outdated compared with the high watermark
  */
 public record FollowedEnds(long logStartOffset, long highWatermark, long lastStableOffset) {
   /** Rejects negative offsets, which mean that the leader reported none. */
@@ -21,9 +22,10 @@ public record FollowedEnds(long logStartOffset, long highWatermark, long lastSta
   }
 
   /**
-   * Returns whether a last stable offset proves that all transactions begun below it have
-   * completed. When DeleteRecords removes the beginning of an open transaction, Kafka moves the
-   * last stable offset up to the log start, or to the start of the batch that contains it.
+   * Returns whether a last stable offset proves that all transactions that began below it have
+   * completed. An offset at or below the log start does not: when DeleteRecords removes the
+   * beginning of an open transaction, Kafka moves the last stable offset up to the log start, or to
+   * the start of the batch that contains the log start.
    */
   boolean provesCompletedBelow(long stableOffset) {
     return logStartOffset == 0 || stableOffset > logStartOffset;

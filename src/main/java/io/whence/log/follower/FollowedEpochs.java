@@ -14,11 +14,11 @@ import java.util.List;
  */
 final class FollowedEpochs {
   private final LeaderEpochCheckpoint file;
-  private LeaderEpochs all;
+  private LeaderEpochs epochHistory;
 
-  private FollowedEpochs(LeaderEpochCheckpoint file, LeaderEpochs all) {
+  private FollowedEpochs(LeaderEpochCheckpoint file, LeaderEpochs epochHistory) {
     this.file = file;
-    this.all = all;
+    this.epochHistory = epochHistory;
   }
 
   /**
@@ -30,7 +30,7 @@ final class FollowedEpochs {
     FollowedEpochs epochs = empty(directory);
     List<EpochEntry> entries = new ArrayList<>(epochs.file.read());
     entries.removeIf(entry -> entry.startOffset() >= endOffset);
-    epochs.all = new LeaderEpochs(entries);
+    epochs.epochHistory = new LeaderEpochs(entries);
     return epochs;
   }
 
@@ -40,58 +40,58 @@ final class FollowedEpochs {
     return new FollowedEpochs(new LeaderEpochCheckpoint(path), LeaderEpochs.NONE);
   }
 
-  /** Adds the epoch of a batch, if it is a new one. */
+  /** Records the leader epoch of a batch, if it is newer than the last recorded epoch. */
   void add(int epoch, long startOffset) throws IOException {
-    List<EpochEntry> entries = all.entries();
-    int last =
+    List<EpochEntry> entries = epochHistory.entries();
+    int lastEpoch =
         entries.isEmpty() ? FollowPosition.NO_EPOCH : entries.get(entries.size() - 1).epoch();
-    if (epoch > last) {
-      List<EpochEntry> grown = new ArrayList<>(entries);
+    if (epoch > lastEpoch) {
+      List<EpochEntry> updated = new ArrayList<>(entries);
       // A failed write can leave an epoch without records.
-      grown.removeIf(entry -> entry.startOffset() >= startOffset);
-      grown.add(new EpochEntry(epoch, startOffset));
-      file.write(grown);
-      all = new LeaderEpochs(grown);
+      updated.removeIf(entry -> entry.startOffset() >= startOffset);
+      updated.add(new EpochEntry(epoch, startOffset));
+      file.write(updated);
+      epochHistory = new LeaderEpochs(updated);
     }
   }
 
   /**
    * Adds the epochs of records that precede {@code firstOffset}.
    *
-   * @return false, without a change, if they are newer than this log's: the leader's log has
-   *     diverged
+   * @return false if those epochs are newer than this log's, which means that the leader's log has
+   *     diverged; nothing is changed in that case
    */
   boolean prepend(LeaderEpochs older, long firstOffset) throws IOException {
     List<EpochEntry> merged = new ArrayList<>(older.entries());
     if (merged.isEmpty()) {
       return true;
     }
-    EpochEntry last = merged.get(merged.size() - 1);
-    for (EpochEntry entry : all.entries()) {
-      if (entry.epoch() < last.epoch() && entry.startOffset() >= firstOffset) {
+    EpochEntry lastEntry = merged.get(merged.size() - 1);
+    for (EpochEntry entry : epochHistory.entries()) {
+      if (entry.epoch() < lastEntry.epoch() && entry.startOffset() >= firstOffset) {
         return false;
       }
-      if (entry.epoch() > last.epoch() && entry.startOffset() > last.startOffset()) {
+      if (entry.epoch() > lastEntry.epoch() && entry.startOffset() > lastEntry.startOffset()) {
         merged.add(entry);
       }
     }
     file.write(merged);
-    all = new LeaderEpochs(merged);
+    epochHistory = new LeaderEpochs(merged);
     return true;
   }
 
   LeaderEpochs all() {
-    return all;
+    return epochHistory;
   }
 
   /**
-   * Returns the end offset of the largest epoch up to the given one.
+   * Returns the end offset of the largest epoch that is at most {@code epoch}.
    *
-   * @param firstOffset the result if all epochs are larger
-   * @param endOffset the end of the last epoch
+   * @param firstOffset the offset to return if all epochs are larger
+   * @param endOffset the end offset of the last epoch
    */
   long endOffset(int epoch, long firstOffset, long endOffset) {
-    List<EpochEntry> entries = all.entries();
+    List<EpochEntry> entries = epochHistory.entries();
     long end = endOffset;
     for (int i = entries.size() - 1; i >= 0; i--) {
       if (entries.get(i).epoch() <= epoch) {

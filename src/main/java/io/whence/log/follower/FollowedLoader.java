@@ -26,16 +26,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Recovers a followed log after a shutdown or crash. Truncates at the first corruption, because the
- * data can be fetched again. Thread safety: single-writer; one per directory.
+ * Recovers a {@link FollowedLog} after a shutdown or crash. It truncates the log at the first
+ * corruption, because the data can be fetched again. Thread safety: single-writer; one per
+ * directory.
  */
 final class FollowedLoader {
   /** Suffixes of temporary files that no reader has open. */
-  private static final List<String> LEFTOVERS =
+  private static final List<String> TEMPORARY_SUFFIXES =
       List.of(SegmentNames.CLEANED, AtomicFile.TEMPORARY_SUFFIX);
 
-  /** A gap of this size or more between segments is an offset gap, not a lost file. */
-  private static final long LARGEST_LOST_GAP = 1L << 30;
+  /**
+   * A gap of at least this many offsets between segments is treated as a gap in the leader's log. A
+   * smaller gap means that a segment file was lost.
+   */
+  private static final long MIN_OFFSET_GAP = 1L << 30;
 
   private final LogContext context;
   private final List<LogSegment> segments = new ArrayList<>();
@@ -62,7 +66,9 @@ final class FollowedLoader {
   /** The recovered segments and the state that cannot be derived from them. */
   record Loaded(FollowedSegments segments, FollowedState state) {}
 
-  /** Finishes the previous process's deletions. The log must have no readers. */
+  /**
+   * Deletes the files that the previous process marked for deletion. The log must have no readers.
+   */
   static void deleteLeftovers(Path directory) throws IOException {
     List<Path> leftovers;
     try (Stream<Path> files = Files.list(directory)) {
@@ -99,7 +105,7 @@ final class FollowedLoader {
 
   private Loaded load(boolean hasStateFile, long startOffset) throws IOException {
     TreeMap<Long, Path> logs =
-        PartitionFiles.cleanAndListLogs(context.directory(), LEFTOVERS, context::warn);
+        PartitionFiles.cleanAndListLogs(context.directory(), TEMPORARY_SUFFIXES, context::warn);
     if (!hasStateFile) {
       // Refetch everything: without the state file, corrupt ranges would look like gaps and open
       // transactions would be missed.
@@ -152,7 +158,7 @@ final class FollowedLoader {
             ? state.logStartOffset()
             : FollowedSegments.endOf(lastEnd, state.corruptRanges());
     boolean continuesLog =
-        baseOffset >= lastEnd && (baseOffset <= end || baseOffset - end >= LARGEST_LOST_GAP);
+        baseOffset >= lastEnd && (baseOffset <= end || baseOffset - end >= MIN_OFFSET_GAP);
     truncated = !continuesLog;
     return continuesLog;
   }
@@ -164,10 +170,10 @@ final class FollowedLoader {
   private void loadSegment(long baseOffset, Path path, TreeMap<Long, Path> logs)
       throws IOException {
     Long nextBase = logs.higherKey(baseOffset);
-    LogSegment open = openSegments.get(baseOffset);
-    if (open != null) {
-      appendable = nextBase == null && !open.isSettled();
-      segments.add(open);
+    LogSegment openSegment = openSegments.get(baseOffset);
+    if (openSegment != null) {
+      appendable = nextBase == null && !openSegment.isSettled();
+      segments.add(openSegment);
       return;
     }
     LoadedSegment loaded = read(path, baseOffset, nextBase == null ? Long.MAX_VALUE : nextBase);
@@ -235,24 +241,27 @@ final class FollowedLoader {
     }
   }
 
-  /** Forgets corruption after a lost range; fetching finds it again. */
+  /**
+   * Discards the corrupt ranges that lie beyond the recovered log. They are detected again when
+   * those offsets are refetched.
+   */
   private void dropCorruptRangesAfterGap() {
     long end = segments.isEmpty() ? state.logStartOffset() : lastEnd();
     List<CorruptRange> retained = new ArrayList<>();
-    for (CorruptRange each : state.corruptRanges()) {
-      OffsetRange range = each.damage().range();
+    for (CorruptRange corrupt : state.corruptRanges()) {
+      OffsetRange range = corrupt.damage().range();
       if (range.startOffset() <= end && range.endOffset() > state.logStartOffset()) {
-        retained.add(each);
+        retained.add(corrupt);
         end = Math.max(end, range.endOffset());
       }
     }
     long recoveredEnd = end;
-    List<Damage> unknown =
-        state.unknown().stream()
-            .filter(each -> each.range().startOffset() < recoveredEnd)
-            .filter(each -> each.range().endOffset() > state.logStartOffset())
+    List<Damage> unknownOutcomes =
+        state.unknownOutcomes().stream()
+            .filter(damage -> damage.range().startOffset() < recoveredEnd)
+            .filter(damage -> damage.range().endOffset() > state.logStartOffset())
             .toList();
-    state = state.with(retained, unknown);
+    state = state.with(retained, unknownOutcomes);
     if (end < state.endOffset() && !segments.isEmpty()) {
       state = state.withEarlierTransactionsUnresolved(segments.get(0).baseOffset());
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #snapshot} and never block. Thread safety: thread-safe; one writer at a time.
  *
  * <p>Invariants: snapshots are unaffected by later truncation. The high watermark equals the fetch
- * position, and every followed record below it is present or covered by a {@link
+ * position, and every replicated record below it is either present or covered by a {@link
  * io.whence.log.file.Damage}. The last stable offset decreases only on truncation or restart.
  */
 public final class FollowedLog {
@@ -35,7 +35,7 @@ public final class FollowedLog {
   private final LogWatchers watchers = new LogWatchers();
 
   /** Held while files are truncated or swapped; always taken before {@code lock}. */
-  private final Object rewriting = new Object();
+  private final Object rewriteLock = new Object();
 
   private final FollowedCompactor compactor;
 
@@ -45,16 +45,18 @@ public final class FollowedLog {
   @GuardedBy("lock")
   private FollowedContents contents;
 
-  /** The first offset if nothing is stored. */
+  /** The offset at which the log starts if it has no stored segments. */
   @GuardedBy("lock")
   private long startOffset;
 
-  /** A change to several files is incomplete, so the contents must be reloaded. */
+  /**
+   * Whether a multi-file change failed partway, so that the contents must be reloaded from disk.
+   */
   @GuardedBy("lock")
-  private boolean broken;
+  private boolean needsReload;
 
   @GuardedBy("lock")
-  private @Nullable ErrorReason stopped;
+  private @Nullable ErrorReason closeReason;
 
   private volatile LogSnapshot snapshot;
 
@@ -70,7 +72,7 @@ public final class FollowedLog {
     this.startOffset = Math.min(startOffset, contents.segments().logStartOffset());
     this.snapshot = contents.snapshot();
     this.compactor =
-        new FollowedCompactor(rewriting, lock, context, this::makeReady, this::publish);
+        new FollowedCompactor(rewriteLock, lock, context, this::makeReady, this::publish);
   }
 
   /**
@@ -127,29 +129,32 @@ public final class FollowedLog {
     }
   }
 
-  /** Returns the first followed offset without blocking. */
+  /** Returns the first replicated offset without blocking. */
   public long firstOffset() {
     return snapshot.firstOffset();
   }
 
   /**
-   * Records that no unfollowed record below {@code endOffset} has a timestamp at or after {@code
-   * belowMs}. Valid until the log restarts.
+   * Records that all of the leader's records before this replica and below {@code endOffset} have
+   * timestamps below {@code belowMs}. Lookups of later timestamps can then use the replica alone.
+   * The bound is valid until {@link #restartAt} is called.
    */
   public void proveHead(long endOffset, long belowMs) {
     synchronized (lock) {
-      // A backfill may have shortened the head since the caller read it.
-      if (stopped == null && !broken && head.prove(Math.min(endOffset, firstOffset()), belowMs)) {
+      // A backfill may have lowered the first offset since the caller read it.
+      if (closeReason == null
+          && !needsReload
+          && head.prove(Math.min(endOffset, firstOffset()), belowMs)) {
         publish();
       }
     }
-    watchers.notifyAllListeners(); // A watch for that timestamp may now have a result.
+    watchers.notifyAllListeners(); // The new bound may resolve a pending watch.
   }
 
   /**
-   * Returns the exclusive end offset of the largest epoch up to {@code leaderEpoch}, or the first
-   * offset if there is none. A diverged log is truncated there, unless the leader's epoch ends
-   * earlier.
+   * Returns the exclusive end offset of the largest epoch that is at most {@code leaderEpoch}, or
+   * the first offset if there is no such epoch. A diverged log is truncated at this offset, unless
+   * the epoch ends earlier on the leader.
    */
   public long endOffset(int leaderEpoch) {
     synchronized (lock) {
@@ -158,13 +163,13 @@ public final class FollowedLog {
   }
 
   /**
-   * Deletes all data and continues at an offset. Read-committed clients see nothing until the
-   * leader reports that all transactions begun below it have completed.
+   * Deletes all data and continues at the given offset. READ_COMMITTED clients see no records until
+   * the leader reports that all transactions that began below that offset have completed.
    */
   public void restartAt(long offset) throws IOException {
     requireNotNegative(offset);
     compactor.interrupt();
-    synchronized (rewriting) {
+    synchronized (rewriteLock) {
       synchronized (lock) {
         makeReady();
         restart(offset);
@@ -180,7 +185,7 @@ public final class FollowedLog {
 
   @GuardedBy("lock")
   private void restart(long offset) throws IOException {
-    broken = true;
+    needsReload = true;
     startOffset = offset;
     head.forgetProof();
     contents.deleteFiles();
@@ -205,7 +210,7 @@ public final class FollowedLog {
       synchronized (lock) {
         makeReady();
         try {
-          contents.take(batches, ends);
+          contents.append(batches, ends);
         } finally {
           publish();
         }
@@ -220,7 +225,7 @@ public final class FollowedLog {
   public void confirm(FollowedEnds ends) {
     synchronized (lock) {
       requireOpen();
-      if (contents.note(ends)) {
+      if (contents.applyLeaderOffsets(ends)) {
         publish();
       }
     }
@@ -228,20 +233,20 @@ public final class FollowedLog {
   }
 
   /**
-   * Truncates after a leader change. Whole batches are removed, so the log may end before {@code
-   * offset}. An offset at or above the end has no effect; one at or below the first offset restarts
-   * the log there.
+   * Truncates the log after a leader change. Whole batches are removed, so the log may end before
+   * {@code offset}. An offset at or above the log end has no effect. An offset at or below the
+   * first offset restarts the log at that offset.
    */
   public void truncateTo(long offset) throws IOException {
     requireNotNegative(offset);
     compactor.interrupt();
-    synchronized (rewriting) {
+    synchronized (rewriteLock) {
       synchronized (lock) {
         makeReady();
         if (offset <= contents.segments().logStartOffset()) {
           restart(offset);
         } else if (offset < contents.position().nextOffset()) {
-          broken = true;
+          needsReload = true;
           contents.truncateFiles(offset);
           reload();
         }
@@ -249,7 +254,10 @@ public final class FollowedLog {
     }
   }
 
-  /** Raises the log start to the leader's; restarts the log if that exceeds the fetch position. */
+  /**
+   * Advances the log start offset to the leader's. If the new offset is beyond the fetch position,
+   * the log restarts there.
+   */
   public void raiseStart(long logStartOffset) throws IOException {
     synchronized (lock) {
       makeReady();
@@ -270,26 +278,27 @@ public final class FollowedLog {
   /** Returns whether the leader has older records that a {@link BackfillLog} can add. */
   public boolean canPrepend() {
     synchronized (lock) {
-      return stopped == null && !broken && contents.canPrepend();
+      return closeReason == null && !needsReload && contents.canPrepend();
     }
   }
 
   /**
-   * Closes a complete backfill and atomically adds its records. Appends continue while its files
-   * are moved.
+   * Closes a complete backfill and atomically adds its records to the start of this log. Appends
+   * continue while its files are moved.
    *
-   * @return false if the range no longer adjoins this log
+   * @return false if the backfill no longer ends at this log's first offset, or the leader's log
+   *     has diverged
    */
-  public boolean prepend(BackfillLog older) throws IOException {
-    older.close();
+  public boolean prepend(BackfillLog backfill) throws IOException {
+    backfill.close();
     compactor.interrupt();
-    synchronized (rewriting) {
-      if (!adjoins(older)) {
+    synchronized (rewriteLock) {
+      if (!adjoins(backfill)) {
         return false;
       }
-      BackfillLog.Prefix prefix = older.moveInto(context);
+      BackfillLog.Prefix prefix = backfill.moveInto(context);
       synchronized (lock) {
-        if (!adjoins(older)) {
+        if (!adjoins(backfill)) {
           return false;
         }
         storeCommittedTimeline();
@@ -298,7 +307,7 @@ public final class FollowedLog {
           return false;
         }
         contents = merged.get();
-        startOffset = Math.min(startOffset, older.startOffset());
+        startOffset = Math.min(startOffset, backfill.startOffset());
         publish();
       }
     }
@@ -306,7 +315,10 @@ public final class FollowedLog {
     return true;
   }
 
-  /** Seals the active segment if a prepend would otherwise rescan it under the lock. */
+  /**
+   * Seals the active segment if it has aborted records, so that a prepend does not have to rescan
+   * it under the lock.
+   */
   @GuardedBy("lock")
   private void storeCommittedTimeline() throws IOException {
     if (snapshot.hidesSome(contents.segments().active().view().index())) {
@@ -315,13 +327,14 @@ public final class FollowedLog {
     }
   }
 
-  private boolean adjoins(BackfillLog older) {
-    return canPrepend() && older.nextOffset() == firstOffset();
+  private boolean adjoins(BackfillLog backfill) {
+    return canPrepend() && backfill.nextOffset() == firstOffset();
   }
 
   /**
-   * Drops the leading segments that are older than {@code cutoffMs}. Call it only once the leader's
-   * log start is known, so that they do not appear deleted.
+   * Drops the leading segments that are older than {@code cutoffMs}. Call this only after the
+   * leader's log start offset is known. Otherwise the dropped records would appear to have been
+   * deleted from Kafka.
    */
   public void expireBefore(long cutoffMs) throws IOException {
     synchronized (lock) {
@@ -335,7 +348,7 @@ public final class FollowedLog {
   /** Trims the first timeline to the log start. Call after loading a timeline. */
   public void trimLoadedTimeline() {
     synchronized (lock) {
-      if (stopped == null && !broken && contents.segments().trimToLogStart()) {
+      if (closeReason == null && !needsReload && contents.segments().trimToLogStart()) {
         publish();
       }
     }
@@ -345,11 +358,12 @@ public final class FollowedLog {
    * Removes records that the leader has compacted, keeping transaction markers. Appends continue
    * and existing snapshots are unaffected.
    *
-   * @param leader queried in offset order; one pass at a time
-   * @return the number removed; empty if truncation, restart or a replaced log cancelled the pass
-   * @throws IOException if a write fails or the leader cannot confirm the log's identity; the log
-   *     stays valid
-   * @throws WhenceException as for {@link #append} when closed, or if the log is unreadable
+   * @param leader queried in offset order; only one pass may run at a time
+   * @return the number of records removed, or empty if the pass was cancelled by a truncation, a
+   *     restart or a replacement of the leader's log
+   * @throws IOException if a write fails or the identity of the leader's log cannot be confirmed;
+   *     the log stays valid
+   * @throws WhenceException if the log is unreadable, or closed (see {@link #append})
    */
   public OptionalLong keepOnly(LeaderRecords leader) throws IOException {
     return compactor.keepOnly(leader);
@@ -377,14 +391,14 @@ public final class FollowedLog {
   /** Flushes and closes the log; idempotent. Data that fails to flush is refetched at startup. */
   public void close() throws IOException {
     compactor.interrupt();
-    synchronized (rewriting) {
+    synchronized (rewriteLock) {
       synchronized (lock) {
-        if (stopped != null) {
+        if (closeReason != null) {
           return;
         }
-        stopped = ErrorReason.DRAINING;
+        closeReason = ErrorReason.DRAINING;
         try {
-          if (!broken) {
+          if (!needsReload) {
             contents.seal();
           }
         } finally {
@@ -398,9 +412,9 @@ public final class FollowedLog {
   public void abandon() throws IOException {
     compactor.interrupt();
     try {
-      synchronized (rewriting) {
+      synchronized (rewriteLock) {
         synchronized (lock) {
-          stopped = ErrorReason.STALE_TOPIC;
+          closeReason = ErrorReason.STALE_TOPIC;
           contents.segments().retire();
         }
       }
@@ -412,7 +426,7 @@ public final class FollowedLog {
   @GuardedBy("lock")
   private FollowedContents makeReady() throws IOException {
     requireOpen();
-    if (broken) {
+    if (needsReload) {
       reload();
     }
     return contents;
@@ -420,29 +434,30 @@ public final class FollowedLog {
 
   @GuardedBy("lock")
   private void requireOpen() {
-    if (stopped != null) {
-      throw context.closedError(stopped);
+    if (closeReason != null) {
+      throw context.closedError(closeReason);
     }
   }
 
   @GuardedBy("lock")
   private void reload() throws IOException {
     contents = FollowedContents.load(context, startOffset, contents.onDisk(), head);
-    broken = false;
+    needsReload = false;
     publish();
     watchers.forget(snapshot.highWatermark());
   }
 
   @GuardedBy("lock")
   private LogSnapshot publish() {
-    LogSnapshot before = snapshot;
-    LogSnapshot now = contents.snapshot();
-    subscriber.accept(now);
-    snapshot = now;
-    if (before.lastStableOffset() < Math.min(before.highWatermark(), now.lastStableOffset())) {
+    LogSnapshot previous = snapshot;
+    LogSnapshot current = contents.snapshot();
+    subscriber.accept(current);
+    snapshot = current;
+    if (previous.lastStableOffset()
+        < Math.min(previous.highWatermark(), current.lastStableOffset())) {
       // Earlier records have just become visible to read-committed watches.
-      watchers.forget(before.lastStableOffset());
+      watchers.forget(previous.lastStableOffset());
     }
-    return now;
+    return current;
   }
 }

@@ -22,9 +22,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments of a followed log and its corrupt (unreadable) offset ranges. Invariant: the log
- * ends after the last segment or after the corrupt ranges adjoining it. Thread safety:
- * single-writer; guarded by the log's lock.
+ * The segments of a {@link FollowedLog} and its corrupt (unreadable) offset ranges.
+ *
+ * <p>Invariant: the log ends after the last segment, or after the corrupt ranges that directly
+ * follow it. Thread safety: single-writer; guarded by the log's lock.
  */
 final class FollowedSegments extends LogSegments {
   private final LogContext context;
@@ -33,11 +34,12 @@ final class FollowedSegments extends LogSegments {
 
   private long endOffset;
 
-  /** The corrupt ranges as snapshots expose them; empty after a change. */
+  /** The cached corrupt ranges for snapshots. Cleared whenever the ranges change. */
   private Optional<List<Damage>> damages = Optional.empty();
 
   /**
-   * Corrupt ranges must be ordered and adjoin the segments; the log start must not exceed the end.
+   * Creates the segment list. The corrupt ranges must be in offset order and adjacent to the
+   * segments, and the log start offset must not exceed the log end.
    */
   FollowedSegments(
       LogContext context,
@@ -52,24 +54,25 @@ final class FollowedSegments extends LogSegments {
   }
 
   /**
-   * Extends the end offset of the last segment over adjoining corrupt ranges, ordered by offset.
+   * Returns the log end offset: the last segment's end, extended over any corrupt ranges that
+   * directly follow it. The ranges must be in offset order.
    */
   static long endOf(long nextOffset, List<CorruptRange> corruptRanges) {
     long end = nextOffset;
-    for (CorruptRange each : corruptRanges) {
-      if (each.damage().range().startOffset() <= end) {
-        end = Math.max(end, each.damage().range().endOffset());
+    for (CorruptRange corrupt : corruptRanges) {
+      if (corrupt.damage().range().startOffset() <= end) {
+        end = Math.max(end, corrupt.damage().range().endOffset());
       }
     }
     return end;
   }
 
-  /** Returns a live view, ordered by base offset. */
+  /** Returns a live view of the segments, ordered by base offset. */
   List<LogSegment> all() {
     return segments;
   }
 
-  /** Returns a live view, ordered by offset. */
+  /** Returns a live view of the corrupt ranges, ordered by offset. */
   List<CorruptRange> corruptRanges() {
     return corruptRanges;
   }
@@ -79,12 +82,18 @@ final class FollowedSegments extends LogSegments {
     return endOffset;
   }
 
-  /** Returns where the first segment would begin if the log began at an offset. */
+  /**
+   * Returns the base offset of the segment that would be first if the log started at {@code
+   * startOffset}.
+   */
   long firstBaseOffset(long startOffset) {
     return segments.get(countBelow(startOffset)).baseOffset();
   }
 
-  /** Returns all written data; {@code head} is null if the leader has no earlier records. */
+  /**
+   * Returns a snapshot of all written data. {@code head} describes the leader's records before this
+   * replica, and is null if there are none.
+   */
   LogSnapshot snapshot(
       AbortedTransactions transactions,
       @Nullable TimelineSearch committedTimelines,
@@ -140,7 +149,7 @@ final class FollowedSegments extends LogSegments {
   @Override
   public List<LogSegment> raiseStart(long newLogStartOffset) {
     List<LogSegment> removedSegments = super.raiseStart(newLogStartOffset);
-    corruptRanges.removeIf(each -> each.damage().range().endOffset() <= newLogStartOffset);
+    corruptRanges.removeIf(corrupt -> corrupt.damage().range().endOffset() <= newLogStartOffset);
     damages = Optional.empty();
     trimToLogStart();
     return removedSegments;

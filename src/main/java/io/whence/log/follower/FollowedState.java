@@ -29,7 +29,7 @@ import java.util.Optional;
  * @param earlierTransactionsComplete whether all transactions that began below {@code followedFrom}
  *     are known to be complete; valid only if the log still reaches {@code endOffset}
  * @param corruptRanges the unreadable ranges, by offset
- * @param unknown the ranges whose transaction outcome is unknown
+ * @param unknownOutcomes the ranges whose transaction outcome is unknown
  */
 record FollowedState(
     long logStartOffset,
@@ -37,18 +37,18 @@ record FollowedState(
     long endOffset,
     boolean earlierTransactionsComplete,
     List<CorruptRange> corruptRanges,
-    List<Damage> unknown) {
+    List<Damage> unknownOutcomes) {
   static final String FILE_NAME = "followed-checkpoint";
 
   private static final int FIELDS = 6;
   private static final String START = "start";
   private static final String POISON = "poison"; // The stored keyword for a corrupt range.
   private static final String UNKNOWN = "unknown";
-  private static final String NOTHING = "-";
+  private static final String EMPTY_FIELD = "-";
 
   FollowedState {
     corruptRanges = List.copyOf(corruptRanges);
-    unknown = List.copyOf(unknown);
+    unknownOutcomes = List.copyOf(unknownOutcomes);
   }
 
   /** An unreadable batch. Its leader epoch comes from the header, and is negative for none. */
@@ -62,23 +62,23 @@ record FollowedState(
   /**
    * Reads the file if it exists.
    *
-   * @param log the name of the log in error messages
+   * @param logName the name of the log in error messages
    * @throws CorruptFileException if the file is malformed
    */
-  static Optional<FollowedState> read(Path directory, String log) throws IOException {
+  static Optional<FollowedState> read(Path directory, String logName) throws IOException {
     AtomicFile file = new AtomicFile(directory.resolve(FILE_NAME));
     FollowedState state = null;
     List<CorruptRange> corruptRanges = new ArrayList<>();
-    List<Damage> unknown = new ArrayList<>();
+    List<Damage> unknownOutcomes = new ArrayList<>();
     for (Line line : CheckpointLines.read(file, FIELDS)) {
       switch (line.text(0)) {
         case START -> state = start(line);
-        case POISON -> corruptRanges.add(new CorruptRange(damage(line, log), epoch(line)));
-        case UNKNOWN -> unknown.add(damage(line, log));
+        case POISON -> corruptRanges.add(new CorruptRange(damage(line, logName), epoch(line)));
+        case UNKNOWN -> unknownOutcomes.add(damage(line, logName));
         default -> throw line.corrupt("start, poison or unknown", "'" + line.text(0) + "'");
       }
     }
-    return Optional.ofNullable(state).map(start -> start.with(corruptRanges, unknown));
+    return Optional.ofNullable(state).map(start -> start.with(corruptRanges, unknownOutcomes));
   }
 
   private static FollowedState start(Line line) {
@@ -91,21 +91,22 @@ record FollowedState(
         List.of());
   }
 
-  FollowedState with(List<CorruptRange> newCorruptRanges, List<Damage> otherUnknown) {
+  FollowedState with(List<CorruptRange> newCorruptRanges, List<Damage> newUnknownOutcomes) {
     return new FollowedState(
         logStartOffset,
         followedFrom,
         endOffset,
         earlierTransactionsComplete,
         newCorruptRanges,
-        otherUnknown);
+        newUnknownOutcomes);
   }
 
   /**
-   * Returns the state after losing part of the log, when a completed transaction may be open again.
+   * Returns the state to use after part of the log was lost. A transaction that was complete may
+   * then be open again.
    *
-   * @param firstBase the first segment's base offset; transactions that began below it are
-   *     invisible
+   * @param firstBase the first segment's base offset; recovery cannot detect transactions that
+   *     began below it
    */
   FollowedState withEarlierTransactionsUnresolved(long firstBase) {
     return new FollowedState(
@@ -114,21 +115,21 @@ record FollowedState(
         endOffset,
         false,
         corruptRanges,
-        unknown);
+        unknownOutcomes);
   }
 
-  private static Damage damage(Line line, String log) {
+  private static Damage damage(Line line, String logName) {
     long from = line.number(1, Long.MAX_VALUE);
     OffsetRange range = new OffsetRange(from, Math.max(from, line.number(2, Long.MAX_VALUE)));
     try {
-      return new Damage(range, log, 0, decoded(line.text(4)), decoded(line.text(5)));
+      return new Damage(range, logName, 0, decodeField(line.text(4)), decodeField(line.text(5)));
     } catch (IllegalArgumentException e) {
       throw line.corrupt("URL-encoded text", "an invalid escape");
     }
   }
 
   private static int epoch(Line line) {
-    return line.text(3).equals(NOTHING)
+    return line.text(3).equals(EMPTY_FIELD)
         ? FollowPosition.NO_EPOCH
         : (int) line.number(3, Integer.MAX_VALUE);
   }
@@ -144,9 +145,10 @@ record FollowedState(
             Long.toString(followedFrom),
             Long.toString(endOffset),
             earlierTransactionsComplete ? "1" : "0",
-            NOTHING));
-    corruptRanges.forEach(each -> lines.add(line(POISON, each.damage(), each.leaderEpoch())));
-    unknown.forEach(each -> lines.add(line(UNKNOWN, each, FollowPosition.NO_EPOCH)));
+            EMPTY_FIELD));
+    corruptRanges.forEach(
+        corrupt -> lines.add(line(POISON, corrupt.damage(), corrupt.leaderEpoch())));
+    unknownOutcomes.forEach(damage -> lines.add(line(UNKNOWN, damage, FollowPosition.NO_EPOCH)));
     CheckpointLines.write(new AtomicFile(directory.resolve(FILE_NAME)), lines);
   }
 
@@ -156,17 +158,17 @@ record FollowedState(
         kind,
         Long.toString(damage.range().startOffset()),
         Long.toString(damage.range().endOffset()),
-        epoch < 0 ? NOTHING : Integer.toString(epoch),
-        encoded(damage.expected()),
-        encoded(damage.found()));
+        epoch < 0 ? EMPTY_FIELD : Integer.toString(epoch),
+        encodeField(damage.expected()),
+        encodeField(damage.found()));
   }
 
-  /** Fields must not contain white space. */
-  private static String encoded(String text) {
-    return text.isEmpty() ? NOTHING : URLEncoder.encode(text, StandardCharsets.UTF_8);
+  /** URL-encodes a field, because fields must not contain white space. */
+  private static String encodeField(String text) {
+    return text.isEmpty() ? EMPTY_FIELD : URLEncoder.encode(text, StandardCharsets.UTF_8);
   }
 
-  private static String decoded(String text) {
-    return text.equals(NOTHING) ? "" : URLDecoder.decode(text, StandardCharsets.UTF_8);
+  private static String decodeField(String text) {
+    return text.equals(EMPTY_FIELD) ? "" : URLDecoder.decode(text, StandardCharsets.UTF_8);
   }
 }

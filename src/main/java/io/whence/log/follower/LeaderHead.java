@@ -4,8 +4,9 @@ import io.whence.log.UnfollowedHead;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the leader's offsets that precede a partial replica. Thread safety: single-writer; guarded
- * by the log's lock.
+ * Tracks the <i>head</i> of the leader's log: the offsets before the start of a partial replica. It
+ * also holds a verified upper bound on their timestamps, so that lookups of later timestamps need
+ * only the replica. Thread safety: single-writer; guarded by the log's lock.
  */
 final class LeaderHead {
   private static final long UNKNOWN = -1;
@@ -15,10 +16,10 @@ final class LeaderHead {
   /** The leader's log start offset. */
   private long startOffset = UNKNOWN;
 
-  /** No record below this offset is at or after {@link #provenMs}. */
-  private long provenEnd;
+  /** All records below this offset have timestamps below {@link #timestampBoundMs}. */
+  private long boundEndOffset;
 
-  private long provenMs = Long.MAX_VALUE;
+  private long timestampBoundMs = Long.MAX_VALUE;
 
   LeaderHead(String source) {
     this.source = source;
@@ -26,44 +27,56 @@ final class LeaderHead {
 
   /** Sets the leader's log start offset; returns whether it changed. */
   boolean setStart(long offset) {
-    boolean isNew = offset != startOffset;
+    boolean changed = offset != startOffset;
     startOffset = offset;
-    return isNew;
+    return changed;
   }
 
   /**
-   * Records that no record below an offset is at or after a time. A proof with a higher offset
-   * wins, and at equal offsets the earlier time.
+   * Records that all records below {@code endOffset} have timestamps below {@code belowMs}. This
+   * replaces the current bound if it covers more offsets, or the same offsets with a lower
+   * timestamp.
    *
-   * @return whether the proof changed
+   * @return whether the bound changed
    */
   boolean prove(long endOffset, long belowMs) {
-    boolean isNew = endOffset > provenEnd || (endOffset == provenEnd && belowMs < provenMs);
-    if (isNew) {
-      provenEnd = endOffset;
-      provenMs = belowMs;
+    boolean changed =
+        endOffset > boundEndOffset || (endOffset == boundEndOffset && belowMs < timestampBoundMs);
+    if (changed) {
+      boundEndOffset = endOffset;
+      timestampBoundMs = belowMs;
     }
-    return isNew;
+    return changed;
   }
 
-  /** Narrows the proof to a head that a backfill has shortened, so that it can be improved. */
+  /**
+   * Limits the bound to the offsets that are still not replicated after a backfill, so that a lower
+   * timestamp bound can replace it.
+   */
   void shrinkTo(long endOffset) {
-    provenEnd = Math.min(provenEnd, endOffset);
+    boundEndOffset = Math.min(boundEndOffset, endOffset);
   }
 
-  /** Discards the proof, because the earlier offsets may now belong to another history. */
+  /**
+   * Discards the timestamp bound, because the leader's log may now hold different records at those
+   * offsets.
+   */
   void forgetProof() {
-    provenEnd = 0;
-    provenMs = Long.MAX_VALUE;
+    boundEndOffset = 0;
+    timestampBoundMs = Long.MAX_VALUE;
   }
 
-  /** Returns the leader's offsets below the replica's first one, or null if there are none. */
+  /**
+   * Returns the leader's offset range below the replica's first offset, or null if that range is
+   * empty or unknown.
+   */
   @Nullable UnfollowedHead before(long firstOffset) {
     if (startOffset == UNKNOWN || startOffset >= firstOffset) {
       return null;
     }
-    // Until the replica restarts, earlier records can only be removed, so the proof stays valid.
-    long belowMs = firstOffset <= provenEnd ? provenMs : Long.MAX_VALUE;
+    // The bound stays valid until the replica restarts, because earlier records can only be
+    // removed.
+    long belowMs = firstOffset <= boundEndOffset ? timestampBoundMs : Long.MAX_VALUE;
     return new UnfollowedHead(source, startOffset, firstOffset, belowMs);
   }
 }

@@ -8,16 +8,16 @@ import java.io.IOException;
  */
 public interface LeaderRecords {
   /**
-   * Returns whether the leader has a record with this offset and timestamp. Offsets ascend from
-   * call to call.
+   * Returns whether the leader has a record with this offset and timestamp. Called in ascending
+   * offset order.
    */
   boolean has(long offset, long timestampMs);
 
   /**
-   * Returns whether the results so far came from the replicated log, and not from one that replaced
-   * it. Called before any record is removed.
+   * Returns whether the results so far came from the log that was replicated, and not from a log
+   * that replaced it, such as that of a recreated topic. Called before any record is removed.
    *
-   * @throws IOException if that cannot be determined
+   * @throws IOException if the identity of the log cannot be determined
    */
   boolean isOfSameLog() throws IOException;
 }

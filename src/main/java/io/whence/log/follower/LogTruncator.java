@@ -21,8 +21,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
- * Truncates a followed log. The shortened segment gets a new file, so existing snapshots are
- * unaffected. Invariant: after a crash the files hold a prefix of the old log. Thread safety:
+ * Truncates a {@link FollowedLog}. The shortened segment is copied to a new file, so existing
+ * snapshots are unaffected.
+ *
+ * <p>Invariant: after a crash, the files hold a prefix of the old log. Thread safety:
  * single-writer; guarded by the log's lock.
  */
 final class LogTruncator {
@@ -37,7 +39,8 @@ final class LogTruncator {
   /**
    * Removes every batch with an offset at or above {@code endOffset}.
    *
-   * @param segments by base offset; afterwards only {@link LogSegment#file} may be used
+   * @param segments the segments in base offset order; after this call, only their {@link
+   *     LogSegment#file} may be used
    */
   void truncate(List<LogSegment> segments, long endOffset) throws IOException {
     for (int i = segments.size() - 1; i >= 0; i--) {
@@ -55,7 +58,7 @@ final class LogTruncator {
     }
   }
 
-  /** Returns the position of the first batch that reaches {@code offset}. */
+  /** Returns the file position of the first batch whose last offset is at least {@code offset}. */
   private static int positionOf(LogSegment segment, long offset) {
     SegmentIndex index = segment.view().index();
     BlockIndex blocks = index.blocks().load();
@@ -112,13 +115,13 @@ final class LogTruncator {
   private void shorten(LogSegment segment, int sizeBytes) throws IOException {
     Path log = segment.file().path();
     Path copy = log.resolveSibling(log.getFileName() + SegmentNames.CLEANED);
-    copyHead(segment.file(), sizeBytes, copy);
+    copyPrefix(segment.file(), sizeBytes, copy);
     context.deleteLater(segment);
     Files.move(copy, log, StandardCopyOption.ATOMIC_MOVE);
     AtomicFile.forceDirectory(context.directory());
   }
 
-  private static void copyHead(SegmentFile from, int sizeBytes, Path to) throws IOException {
+  private static void copyPrefix(SegmentFile from, int sizeBytes, Path to) throws IOException {
     ByteBuffer chunk = ByteBuffer.allocate(Math.min(sizeBytes, COPY_BYTES));
     try (FileChannel out =
         FileChannel.open(
@@ -126,8 +129,8 @@ final class LogTruncator {
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE,
             StandardOpenOption.TRUNCATE_EXISTING)) {
-      for (int done = 0; done < sizeBytes; done += chunk.limit()) {
-        from.read(done, Math.min(chunk.capacity(), sizeBytes - done), chunk);
+      for (int copiedBytes = 0; copiedBytes < sizeBytes; copiedBytes += chunk.limit()) {
+        from.read(copiedBytes, Math.min(chunk.capacity(), sizeBytes - copiedBytes), chunk);
         while (chunk.hasRemaining()) {
           out.write(chunk);
         }

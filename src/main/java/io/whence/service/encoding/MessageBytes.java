@@ -12,8 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Writes protobuf fields to a reusable, growing buffer. Numeric writes do not check capacity, so
- * call {@link #ensure} first. Thread safety: single-writer.
+ * Writes protobuf fields to a reusable, growing buffer. Numeric writes do not check the capacity,
+ * so call {@link #ensure} first. Thread safety: single-writer.
  */
 public final class MessageBytes {
   /** The maximum size of a tag and a varint, for field numbers below 16. */
@@ -21,7 +21,7 @@ public final class MessageBytes {
 
   private static final int INITIAL_BYTES = 4096;
   private static final int LENGTH_BYTES = 5;
-  private static final int MORE = 0x80;
+  private static final int CONTINUATION_BIT = 0x80;
   private static final int SEVEN_BITS = 0x7f;
   private static final int TAG_TYPE_BITS = 3;
 
@@ -57,26 +57,29 @@ public final class MessageBytes {
     }
   }
 
-  /** Writes a field with explicit presence. */
+  /** Writes a varint field even if it is zero, for fields with explicit presence. */
   public void number(int field, long value) {
     position = number(bytes, position, field, value);
   }
 
-  /** Writes a field with implicit presence. */
+  /** Writes a varint field unless it is zero, for fields with implicit presence. */
   public void numberUnlessZero(int field, long value) {
     if (value != 0) {
       number(field, value);
     }
   }
 
-  /** Writes a field at a position that the caller keeps in a register, and returns the next one. */
-  public static int number(byte[] to, int at, int field, long value) {
-    to[at] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_VARINT);
-    return varint(to, at + 1, value);
+  /**
+   * Writes a varint field at the given position and returns the next position. This static form
+   * lets a hot loop keep the position in a local variable.
+   */
+  public static int number(byte[] target, int index, int field, long value) {
+    target[index] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_VARINT);
+    return varint(target, index + 1, value);
   }
 
-  public static int numberUnlessZero(byte[] to, int at, int field, long value) {
-    return value == 0 ? at : number(to, at, field, value);
+  public static int numberUnlessZero(byte[] target, int index, int field, long value) {
+    return value == 0 ? index : number(target, index, field, value);
   }
 
   /** Like {@link #numberUnlessZero}, but preserves the bytes after the field. */
@@ -87,7 +90,7 @@ public final class MessageBytes {
     }
   }
 
-  /** Writes a string unless it is empty. Grows the buffer. */
+  /** Writes a string field unless it is empty. Grows the buffer if needed. */
   public void text(int field, String text) {
     if (!text.isEmpty()) {
       byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
@@ -98,14 +101,14 @@ public final class MessageBytes {
     }
   }
 
-  /** Writes a message. Grows the buffer. */
+  /** Writes a message field. Grows the buffer if needed. */
   public void message(int field, MessageLite message) {
     ensure(1 + LENGTH_BYTES);
     lengthDelimited(field, message.getSerializedSize());
     fields(message);
   }
 
-  /** Writes the content of a message. Grows the buffer. */
+  /** Writes the fields of a message, without a tag or length prefix. Grows the buffer if needed. */
   public void fields(MessageLite message) {
     int size = message.getSerializedSize();
     ensure(size);
@@ -123,22 +126,25 @@ public final class MessageBytes {
     position += fields.length;
   }
 
-  /** Begins a nested message that is usually shorter than 128 bytes. Grows the buffer. */
+  /**
+   * Begins a nested message that is usually shorter than 128 bytes, and returns the position of its
+   * content for {@link #endMessage}. Grows the buffer if needed.
+   */
   public int beginMessage(int field, int maxBytes) {
     ensure(1 + LENGTH_BYTES + maxBytes);
     position = beginShort(bytes, position, field);
     return position;
   }
 
-  public void endMessage(int begun) {
-    int length = position - begun;
+  public void endMessage(int contentStart) {
+    int length = position - contentStart;
     int extra = varintBytes(length) - 1;
     if (extra > 0) {
       ensure(extra);
-      System.arraycopy(bytes, begun, bytes, begun + extra, length);
+      System.arraycopy(bytes, contentStart, bytes, contentStart + extra, length);
       position += extra;
     }
-    exactVarint(bytes, begun - 1, length);
+    exactVarint(bytes, contentStart - 1, length);
   }
 
   /** Writes a tag and a length prefix. */
@@ -148,66 +154,75 @@ public final class MessageBytes {
   }
 
   /** Begins a nested message of less than 128 bytes, and returns the position of its content. */
-  public static int beginShort(byte[] to, int at, int field) {
-    to[at] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_LENGTH_DELIMITED);
-    return at + 2;
+  public static int beginShort(byte[] target, int index, int field) {
+    target[index] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_LENGTH_DELIMITED);
+    return index + 2;
   }
 
-  public static void endShort(byte[] to, int begun, int end) {
-    to[begun - 1] = (byte) (end - begun);
+  public static void endShort(byte[] target, int contentStart, int end) {
+    target[contentStart - 1] = (byte) (end - contentStart);
   }
 
-  /** Begins a length-delimited field of any size. Grows the buffer. */
+  /**
+   * Begins a length-delimited field of any size, and returns the position of its content for {@link
+   * #endLong}. Grows the buffer if needed.
+   */
   public int beginLong(int field) {
-    ensure(2 + LENGTH_BYTES); // Fields from 16 on have a two-byte tag.
+    ensure(2 + LENGTH_BYTES); // Field numbers of 16 and above need a two-byte tag.
     int tag = (field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
     position = exactVarint(bytes, position, tag) + LENGTH_BYTES;
     return position;
   }
 
-  /** Writes the length, and moves the content over the reserved bytes that it did not need. */
-  public void endLong(int begun) {
-    int length = position - begun;
-    position = exactVarint(bytes, begun - LENGTH_BYTES, length);
-    System.arraycopy(bytes, begun, bytes, position, length);
+  /**
+   * Writes the length prefix, and shifts the content back over any unused bytes that were reserved
+   * for it.
+   */
+  public void endLong(int contentStart) {
+    int length = position - contentStart;
+    position = exactVarint(bytes, contentStart - LENGTH_BYTES, length);
+    System.arraycopy(bytes, contentStart, bytes, position, length);
     position += length;
   }
 
-  /** May overwrite bytes after the value, up to {@code start + 8}. */
-  static int varint(byte[] to, int start, long value) {
+  /**
+   * Writes a varint and returns the next position. May overwrite bytes after the value, up to
+   * {@code start + 8}.
+   */
+  static int varint(byte[] target, int start, long value) {
     if (value >>> 7 == 0) {
-      to[start] = (byte) value;
+      target[start] = (byte) value;
       return start + 1;
     }
     if (value >>> 14 == 0) {
-      to[start] = (byte) (value | MORE);
-      to[start + 1] = (byte) (value >>> 7);
+      target[start] = (byte) (value | CONTINUATION_BIT);
+      target[start + 1] = (byte) (value >>> 7);
       return start + 2;
     }
     if (value >>> 56 != 0) {
-      return exactVarint(to, start, value);
+      return exactVarint(target, start, value);
     }
     // Spreads the 7-bit groups over the bytes of one word.
     long word = (value & 0xfffffffL) | ((value >>> 28) << 32);
     word = (word & 0x00003fff00003fffL) | ((word & 0x0fffc0000fffc000L) << 2);
     word = (word & 0x007f007f007f007fL) | ((word & 0x3f803f803f803f80L) << 1);
     int lastByteShift = (Long.SIZE - 1 - Long.numberOfLeadingZeros(word)) & -Byte.SIZE;
-    WORDS.set(to, start, word | (0x8080808080808080L & ((1L << lastByteShift) - 1)));
+    WORDS.set(target, start, word | (0x8080808080808080L & ((1L << lastByteShift) - 1)));
     return start + (lastByteShift >>> 3) + 1;
   }
 
-  private static int exactVarint(byte[] to, int start, long value) {
-    int at = start;
-    long rest = value;
-    while ((rest & ~SEVEN_BITS) != 0) {
-      to[at++] = (byte) ((rest & SEVEN_BITS) | MORE);
-      rest >>>= 7;
+  private static int exactVarint(byte[] target, int start, long value) {
+    int index = start;
+    long remainingBits = value;
+    while ((remainingBits & ~SEVEN_BITS) != 0) {
+      target[index++] = (byte) ((remainingBits & SEVEN_BITS) | CONTINUATION_BIT);
+      remainingBits >>>= 7;
     }
-    to[at++] = (byte) rest;
-    return at;
+    target[index++] = (byte) remainingBits;
+    return index;
   }
 
-  /** Returns how many bytes a number takes without its tag. */
+  /** Returns the encoded size of a varint, without its tag. */
   public static int varintBytes(long value) {
     return CodedOutputStream.computeUInt64SizeNoTag(value);
   }

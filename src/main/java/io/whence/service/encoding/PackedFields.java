@@ -3,8 +3,8 @@ package io.whence.service.encoding;
 import com.google.protobuf.CodedOutputStream;
 
 /**
- * Writes the range {@code [from, to)} of arrays as packed repeated fields. The range must not be
- * empty. Thread safety: single-writer.
+ * Writes the elements {@code [from, to)} of arrays as packed repeated protobuf fields. The range
+ * must not be empty. Thread safety: single-writer.
  */
 public record PackedFields(MessageBytes out, int from, int to) {
   /** Writes enums or booleans, whose values must be below 128. */
@@ -24,35 +24,35 @@ public record PackedFields(MessageBytes out, int from, int to) {
   }
 
   private void ints(int field, int[] values, boolean zigZag) {
-    int begun = begin(field);
+    int contentStart = begin(field);
     byte[] bytes = out.array();
-    int at = begun;
+    int position = contentStart;
     for (int i = from; i < to; i++) {
-      at =
+      position =
           MessageBytes.varint(
-              bytes, at, zigZag ? CodedOutputStream.encodeZigZag64(values[i]) : values[i]);
+              bytes, position, zigZag ? CodedOutputStream.encodeZigZag64(values[i]) : values[i]);
     }
-    end(begun, at);
+    end(contentStart, position);
   }
 
   public void sint64(int field, long[] values) {
-    int begun = begin(field);
+    int contentStart = begin(field);
     byte[] bytes = out.array();
-    int at = begun;
+    int position = contentStart;
     for (int i = from; i < to; i++) {
-      at = MessageBytes.varint(bytes, at, CodedOutputStream.encodeZigZag64(values[i]));
+      position = MessageBytes.varint(bytes, position, CodedOutputStream.encodeZigZag64(values[i]));
     }
-    end(begun, at);
+    end(contentStart, position);
   }
 
   private int begin(int field) {
-    int begun = out.beginLong(field);
+    int contentStart = out.beginLong(field);
     out.ensure((to - from) * MessageBytes.MAX_NUMBER_BYTES);
-    return begun;
+    return contentStart;
   }
 
-  private void end(int begun, int at) {
-    out.moveTo(at);
-    out.endLong(begun);
+  private void end(int contentStart, int position) {
+    out.moveTo(position);
+    out.endLong(contentStart);
   }
 }

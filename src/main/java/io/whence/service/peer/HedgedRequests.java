@@ -17,21 +17,23 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Obtains one result per partition from its replicas, in one request per peer and from as few peers
- * as possible. A partition moves to its next replica when a peer fails or returns an incomplete
- * result, and is also sent there when a peer is slow. Thread-safe; used once.
+ * Obtains one result per partition from the Whence nodes that host its replicas. It sends one
+ * request per peer, and contacts as few peers as possible. If a peer fails or returns an incomplete
+ * result, its partitions are retried on their next replicas. If a peer is slow, the request is
+ * hedged: its partitions are also sent to their next replicas. Thread-safe; each instance is used
+ * once.
  */
 public final class HedgedRequests<K, V> {
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
 
   /**
-   * One kind of request. {@link #send} and {@link #isComplete} run on any thread and must not
-   * block.
+   * Defines one kind of peer request. {@link #send} and {@link #isComplete} may run on any thread
+   * and must not block.
    */
   public interface Protocol<K, V> {
     List<Member> replicas(K partition);
 
-    /** Returns the results in the order of the partitions. */
+    /** Sends a request for the partitions, and returns their results in the same order. */
     CompletableFuture<List<V>> send(Peer peer, List<K> partitions, Duration timeout);
 
     boolean isComplete(V result);
@@ -41,20 +43,22 @@ public final class HedgedRequests<K, V> {
   private final LogSource source;
   private final Protocol<K, V> protocol;
   private final long deadlineNanos;
-  private final List<Item> items = new ArrayList<>();
+  private final List<PartitionRequest> partitionRequests = new ArrayList<>();
   private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
-  private final AtomicInteger unsettled = new AtomicInteger();
+  private final AtomicInteger pendingCount = new AtomicInteger();
 
-  /** The mutable fields are guarded by the enclosing instance. */
-  private final class Item {
+  /**
+   * The state of one partition's request. The mutable fields are guarded by the enclosing instance.
+   */
+  private final class PartitionRequest {
     final K partition;
     final List<Peer> untried;
     int outstanding;
-    boolean settled;
+    boolean done;
     boolean complete;
     @Nullable V result;
 
-    Item(K partition, List<Peer> replicas) {
+    PartitionRequest(K partition, List<Peer> replicas) {
       this.partition = partition;
       this.untried = new ArrayList<>(replicas);
     }
@@ -65,11 +69,14 @@ public final class HedgedRequests<K, V> {
     this.peers = peers;
     this.source = source;
     this.protocol = protocol;
-    // The last third of the deadline is left for the brokers.
+    // Reserve the last third of the remaining time for searching on the Kafka brokers.
     deadlineNanos = System.nanoTime() + Math.min(MAX_TIMEOUT.toNanos(), remainingNanos / 3 * 2);
   }
 
-  /** Emits, in order, each partition's complete result, or else its last incomplete one, if any. */
+  /**
+   * Runs the requests and emits the results in partition order. Each is the partition's complete
+   * result if there is one, otherwise its last incomplete result, or empty if no peer responded.
+   */
   public static <K, V> Uni<List<Optional<V>>> run(
       Peers peers, LogSource source, List<K> partitions, Protocol<K, V> protocol, BrokerWait wait) {
     HedgedRequests<K, V> requests =
@@ -93,47 +100,53 @@ public final class HedgedRequests<K, V> {
   private void add(List<K> partitions) {
     IdentityHashMap<List<Member>, List<Peer>> resolved = new IdentityHashMap<>();
     for (K partition : partitions) {
-      items.add(
-          new Item(
+      partitionRequests.add(
+          new PartitionRequest(
               partition,
               resolved.computeIfAbsent(
                   protocol.replicas(partition), members -> peers.others(source, members))));
     }
-    unsettled.set(items.size());
+    pendingCount.set(partitionRequests.size());
   }
 
   private List<CompletableFuture<Boolean>> start() {
-    dispatch(items);
+    dispatch(partitionRequests);
     return List.of(finished);
   }
 
-  /** Sends the unsettled partitions to their next replicas, and returns whether there were any. */
-  private boolean dispatch(List<Item> candidates) {
-    Map<Peer, List<Item>> batches = finished.isDone() ? Map.of() : assign(candidates);
+  /**
+   * Sends the pending partitions to their next replicas, and returns whether any request was sent.
+   */
+  private boolean dispatch(List<PartitionRequest> candidates) {
+    Map<Peer, List<PartitionRequest>> batches = finished.isDone() ? Map.of() : assign(candidates);
     batches.forEach(this::send);
-    if (unsettled.get() == 0) {
+    if (pendingCount.get() == 0) {
       finished.complete(true);
     }
     return !batches.isEmpty();
   }
 
-  private synchronized Map<Peer, List<Item>> assign(List<Item> candidates) {
-    Map<Peer, List<Item>> batches = new HashMap<>();
-    for (Item item : candidates) {
-      Peer peer = item.settled || item.complete ? null : choose(item.untried, batches.keySet());
+  private synchronized Map<Peer, List<PartitionRequest>> assign(List<PartitionRequest> candidates) {
+    Map<Peer, List<PartitionRequest>> batches = new HashMap<>();
+    for (PartitionRequest request : candidates) {
+      Peer peer =
+          request.done || request.complete ? null : choose(request.untried, batches.keySet());
       if (peer != null) {
-        item.untried.remove(peer);
-        item.outstanding++;
-        batches.computeIfAbsent(peer, key -> new ArrayList<>()).add(item);
-      } else if (!item.settled && (item.complete || item.outstanding == 0)) {
-        item.settled = true;
-        unsettled.decrementAndGet();
+        request.untried.remove(peer);
+        request.outstanding++;
+        batches.computeIfAbsent(peer, key -> new ArrayList<>()).add(request);
+      } else if (!request.done && (request.complete || request.outstanding == 0)) {
+        request.done = true;
+        pendingCount.decrementAndGet();
       }
     }
     return batches;
   }
 
-  /** Prefers a responsive peer, and then one that receives a request anyway. */
+  /**
+   * Chooses a replica. It prefers responsive peers, and among those a peer that is already being
+   * contacted.
+   */
   private static @Nullable Peer choose(List<Peer> replicas, Set<Peer> contacted) {
     Peer best = null;
     int bestCost = Integer.MAX_VALUE;
@@ -147,9 +160,9 @@ public final class HedgedRequests<K, V> {
     return best;
   }
 
-  private void send(Peer peer, List<Item> batch) {
+  private void send(Peer peer, List<PartitionRequest> batch) {
     CompletableFuture<List<V>> response =
-        protocol.send(peer, batch.stream().map(item -> item.partition).toList(), remaining());
+        protocol.send(peer, batch.stream().map(request -> request.partition).toList(), remaining());
     Peer.whenSlow(
         response,
         () -> {
@@ -165,23 +178,23 @@ public final class HedgedRequests<K, V> {
             });
   }
 
-  private synchronized void store(List<Item> batch, List<V> results) {
+  private synchronized void store(List<PartitionRequest> batch, List<V> results) {
     for (int i = 0; i < batch.size(); i++) {
-      Item item = batch.get(i);
-      item.outstanding--;
-      if (!item.complete && results.size() == batch.size()) {
-        item.result = results.get(i);
-        item.complete = protocol.isComplete(results.get(i));
+      PartitionRequest request = batch.get(i);
+      request.outstanding--;
+      if (!request.complete && results.size() == batch.size()) {
+        request.result = results.get(i);
+        request.complete = protocol.isComplete(results.get(i));
       }
     }
   }
 
   private synchronized List<Optional<V>> results() {
-    List<Optional<V>> results = new ArrayList<>(items.size());
+    List<Optional<V>> results = new ArrayList<>(partitionRequests.size());
     int unserved = 0;
-    for (Item item : items) {
-      results.add(Optional.ofNullable(item.result));
-      unserved += item.complete ? 0 : 1;
+    for (PartitionRequest request : partitionRequests) {
+      results.add(Optional.ofNullable(request.result));
+      unserved += request.complete ? 0 : 1;
     }
     peers.listener().onUnserved(source.name(), unserved);
     return results;

@@ -16,18 +16,19 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another member and its reachability. A slow or failed request triggers a ping, which separates a
- * node that is busy or waiting for a broker from one that is dead or paused. A failed ping fails
- * all outstanding requests, and routing skips the member until a ping succeeds. Thread-safe.
+ * Another Whence node and its reachability. A slow or failed request triggers a ping, which
+ * distinguishes a node that is busy or waiting for a broker from a node that is dead or paused. A
+ * failed ping fails all outstanding requests, and routing skips the node until a ping succeeds.
+ * Thread-safe.
  */
 public final class Peer {
-  /** After this long, a request is hedged and its peer is pinged. */
+  /** The latency after which a request is hedged and its peer is pinged. */
   public static final Duration SLOW = Duration.ofMillis(100);
 
   private static final Logger LOG = Logger.getLogger("io.whence.cluster");
   private static final String PEER = "peer";
 
-  /** A member that is joining or leaving fails a few pings. */
+  /** A few failed pings are normal while a node is joining or leaving, so they are not logged. */
   private static final int FAILURES_BEFORE_LOGGING = 5;
 
   private final String source;
@@ -52,7 +53,10 @@ public final class Peer {
     this.pingTimeout = pingTimeout;
   }
 
-  /** Returns the failure of a request without a response. The peer may have executed it. */
+  /**
+   * Returns the error for a request that received no response. The peer may still have executed the
+   * request.
+   */
   public static WhenceException unreachable(Member member, String cause) {
     return WhenceException.of(
         ErrorReason.LEADER_UNAVAILABLE,
@@ -63,7 +67,8 @@ public final class Peer {
 
   public static boolean isUnreachable(Throwable failure) {
     Throwable cause = Failures.unwrap(failure);
-    return cause instanceof WhenceException known && known.metadata().containsKey(PEER);
+    return cause instanceof WhenceException whenceException
+        && whenceException.metadata().containsKey(PEER);
   }
 
   public Member member() {
@@ -87,7 +92,8 @@ public final class Peer {
     CompletableFuture<R> response = channel.call(method, request, timeout);
     whenSlow(response, this::suspect);
     var unused =
-        response.whenComplete((ignored, failure) -> ended(failure, System.nanoTime() - startNanos));
+        response.whenComplete(
+            (ignored, failure) -> onRequestCompleted(failure, System.nanoTime() - startNanos));
     return response;
   }
 
@@ -111,7 +117,7 @@ public final class Peer {
                 });
   }
 
-  private void ended(@Nullable Throwable failure, long nanos) {
+  private void onRequestCompleted(@Nullable Throwable failure, long nanos) {
     if (failure != null && isUnreachable(failure)) {
       listener.onRequest(source, "unreachable", nanos);
       suspect();
@@ -133,11 +139,11 @@ public final class Peer {
       var unused =
           channel
               .call(PeerMethod.PING, Empty.getDefaultInstance(), pingTimeout)
-              .whenComplete((ignored, failure) -> pinged(failure));
+              .whenComplete((ignored, failure) -> onPingCompleted(failure));
     }
   }
 
-  private void pinged(@Nullable Throwable failure) {
+  private void onPingCompleted(@Nullable Throwable failure) {
     if (failure == null) {
       suspect = false;
       if (failedPings.getAndSet(0) >= FAILURES_BEFORE_LOGGING) {
@@ -156,7 +162,7 @@ public final class Peer {
   }
 
   void close() {
-    failedPings.incrementAndGet(); // Keeps the failing calls from reconnecting for a ping.
+    failedPings.incrementAndGet(); // Stops the failing calls from triggering a new ping.
     channel.disconnect();
   }
 }

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A mutually authenticated channel to one member. A call fails with the handler's {@link
- * WhenceException}, or with {@link Peer#unreachable}. Thread-safe; no method blocks.
+ * A mutually authenticated channel to another Whence node. A call fails with the remote handler's
+ * {@link WhenceException}, or with {@link Peer#unreachable}. Thread-safe; no method blocks.
  */
 public interface PeerChannel {
   /** Creates channels, which connect on first use. */
@@ -20,7 +20,10 @@ public interface PeerChannel {
   <Q extends Message, R extends Message> CompletableFuture<R> call(
       PeerMethod<Q, R> method, Q request, Duration timeout);
 
-  /** Starts a server stream. The result completes when it ends; cancel the result to end it. */
+  /**
+   * Starts a server-streaming call. The returned future completes when the stream ends, and
+   * cancelling the future ends the stream.
+   */
   <Q extends Message, R extends Message> CompletableFuture<?> stream(
       PeerMethod<Q, R> method, Q request, Consumer<R> onMessage);
 

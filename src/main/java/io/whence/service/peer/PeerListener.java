@@ -4,15 +4,18 @@ package io.whence.service.peer;
 public interface PeerListener {
   PeerListener NOOP = new PeerListener() {};
 
-  /** {@code result} is {@code ok}, {@code rejected} or {@code unreachable}. */
+  /**
+   * Called when a peer request completes. {@code result} is {@code ok}, {@code rejected} or {@code
+   * unreachable}.
+   */
   default void onRequest(String source, String result, long nanos) {}
 
-  /** A slow request was repeated on other replicas. */
+  /** Called when a slow request is also sent to other replicas. */
   default void onHedge(String source) {}
 
-  /** Counts partitions that no peer could serve. */
+  /** Reports the number of partitions in a request that no peer could serve. */
   default void onUnserved(String source, int partitions) {}
 
-  /** Reports how many members currently fail their pings. */
+  /** Reports the number of nodes that are currently failing their pings. */
   default void onUnreachable(String source, int members) {}
 }

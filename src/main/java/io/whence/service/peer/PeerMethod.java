@@ -12,7 +12,10 @@ import io.whence.v1.peer.SearchResponse;
 
 /** A method of the internal peer service, with the default instances of its messages. */
 public record PeerMethod<Q extends Message, R extends Message>(String name, Q request, R response) {
-  /** The transport responds by itself, so that a busy node is not mistaken for a dead one. */
+  /**
+   * A liveness check. The transport layer responds directly, so that a busy node is not mistaken
+   * for a dead one.
+   */
   public static final PeerMethod<Empty, Empty> PING =
       new PeerMethod<>("PeerPing", Empty.getDefaultInstance(), Empty.getDefaultInstance());
 

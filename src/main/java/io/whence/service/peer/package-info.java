@@ -1,5 +1,5 @@
 /**
- * Sends requests to the other nodes of a cluster.
+ * Sends requests to the other nodes of a Whence cluster.
  *
  * <p>Entry point: {@link io.whence.service.peer.Peers}.
  */

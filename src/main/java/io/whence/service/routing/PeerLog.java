@@ -19,8 +19,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request's searches of a partition on another node. All results come from one snapshot (I4):
- * the first round may use any replica, and later rounds only the snapshot that it pinned. Thread
+ * The searches that one request makes in a partition hosted on another Whence node. A method whose
+ * result has not arrived yet throws {@link ResponsePending}, and the caller repeats it after the
+ * next round of peer requests.
+ *
+ * <p>All results come from one snapshot (invariant I4 in docs/ARCHITECTURE.md). The first round may
+ * use any replica, and later rounds use only the snapshot that the first round pinned. Thread
  * safety: one thread at a time.
  */
 final class PeerLog {
@@ -31,7 +35,7 @@ final class PeerLog {
   private final boolean keepPartial;
   private final Set<LogSearch> queued = new LinkedHashSet<>();
   private final Map<LogSearch, SearchResult> results = new HashMap<>();
-  private SearchProtocol.@Nullable Reply first;
+  private SearchProtocol.@Nullable Reply firstReply;
   private @Nullable WhenceException failure;
   private boolean pending;
   private boolean needsBrokers;
@@ -49,15 +53,18 @@ final class PeerLog {
     this.canUseBrokers = canUseBrokers;
   }
 
-  /** Returns the bounds and staleness, or suspends. */
+  /** Returns the bounds and staleness of the peer's snapshot, or throws {@link ResponsePending}. */
   PartitionResults snapshot() {
-    if (first == null) {
+    if (firstReply == null) {
       throw suspend();
     }
-    return first.results();
+    return firstReply.results();
   }
 
-  /** Returns a search's result, or queues it and suspends. */
+  /**
+   * Returns a search's result. If it has not arrived, queues the search and throws {@link
+   * ResponsePending}.
+   */
   SearchResult result(LogSearch search) {
     SearchResult result = results.get(search);
     if (result == null) {
@@ -71,7 +78,7 @@ final class PeerLog {
   }
 
   private RuntimeException suspend() {
-    if (failure == null && first != null && first.results().getPinId() == 0) {
+    if (failure == null && firstReply != null && firstReply.results().getPinId() == 0) {
       needsBrokers = true;
       failure = lostSnapshot();
     }
@@ -86,47 +93,51 @@ final class PeerLog {
     return pending;
   }
 
-  /** Returns whether the brokers must serve the partition; no result has been used. */
+  /**
+   * Returns whether no peer could serve the partition in the first round, so that the Kafka brokers
+   * must serve it.
+   */
   boolean isDeclined() {
-    return needsBrokers && first == null;
+    return needsBrokers && firstReply == null;
   }
 
-  /** Returns whether the snapshot failed after some of its results were used. */
+  /** Returns whether the peer's snapshot became unavailable after some of its results were used. */
   boolean isLost() {
-    return failure != null && first != null;
+    return failure != null && firstReply != null;
   }
 
-  /** Returns whether another attempt should skip the peers. */
+  /** Returns whether a retry should query the Kafka brokers instead of the peers. */
   boolean needsBrokers() {
     return needsBrokers;
   }
 
   SearchProtocol.Query query() {
     return new SearchProtocol.Query(
-        first == null ? replicas : List.of(first.member()),
+        firstReply == null ? replicas : List.of(firstReply.member()),
         topic,
         PartitionSearches.newBuilder()
             .setPartition(partition.partition())
-            .setPinId(first == null ? 0 : first.results().getPinId())
+            .setPinId(firstReply == null ? 0 : firstReply.results().getPinId())
             .addAllSearches(queued)
             .build());
   }
 
-  /** Ends a round. {@code reply} is null if no peer responded. */
+  /** Completes a round of searches. {@code reply} is null if no peer responded. */
   void complete(SearchProtocol.@Nullable Reply reply) {
     pending = false;
     boolean usable =
         reply != null && (keepPartial ? !reply.results().hasError() : reply.isComplete());
     if (canUseBrokers && !usable) {
-      // After losing a peer, another replica can serve the next attempt.
-      needsBrokers = first == null || reply != null;
+      // If the pinned peer stopped responding, the retry can use another replica instead of the
+      // brokers.
+      needsBrokers = firstReply == null || reply != null;
       failure = lostSnapshot();
     } else if (reply == null) {
       failure = PeerProtos.noReplica(partition);
     } else if (reply.results().hasError()) {
       failure = PeerProtos.failure(reply.results().getError());
     } else {
-      first = Objects.requireNonNullElse(first, reply);
+      firstReply = Objects.requireNonNullElse(firstReply, reply);
       Iterator<SearchResult> received = reply.results().getResultsList().iterator();
       queued.forEach(search -> results.put(search, received.next()));
     }

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Converts the values that all peer requests share. */
+/** Protobuf conversions shared by all peer requests. */
 public final class PeerProtos {
   private PeerProtos() {}
 
@@ -30,7 +30,10 @@ public final class PeerProtos {
         .build();
   }
 
-  /** Throws unless this node has the same topics. Call it before and after reading their logs. */
+  /**
+   * Throws unless this node has the same topics, with the same IDs. Call this before and after
+   * reading their logs.
+   */
   public static void requireSameTopics(LogSource source, List<TopicRef> topics) {
     for (TopicRef topic : topics) {
       SameTopic.require(source, topic.getName(), Optional.of(TopicId.parse(topic.getId())));
@@ -62,7 +65,7 @@ public final class PeerProtos {
     return proto.build();
   }
 
-  /** Returns the error of a {@code local_only} lookup that no peer responded to. */
+  /** Returns the error for a {@code local_only} lookup to which no peer responded. */
   public static WhenceException noReplica(TopicPartition partition) {
     return unavailable(partition, "has no reachable replica; check whence nodes");
   }
@@ -80,7 +83,7 @@ public final class PeerProtos {
   static WhenceException failure(PartitionError error) {
     ErrorReason reason =
         Stream.of(ErrorReason.values())
-            .filter(known -> CallErrors.proto(known) == error.getReason())
+            .filter(candidate -> CallErrors.proto(candidate) == error.getReason())
             .findFirst()
             .orElse(ErrorReason.INTERNAL);
     return WhenceException.withMetadata(reason, error.getMessage(), error.getMetadataMap());

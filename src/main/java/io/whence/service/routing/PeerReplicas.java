@@ -25,7 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Batches one request's searches of partitions on other nodes. Thread safety: one thread at a time.
+ * Batches the searches that one request makes in partitions hosted on other Whence nodes. Thread
+ * safety: one thread at a time.
  */
 public final class PeerReplicas implements PeerViews {
   private final Peers peers;
@@ -33,7 +34,7 @@ public final class PeerReplicas implements PeerViews {
 
   private final Map<PartitionReads, Map<TopicPartition, PeerLog>> logs = new LinkedHashMap<>();
 
-  private final Set<Key> declined = new HashSet<>();
+  private final Set<Key> brokerOnlyPartitions = new HashSet<>();
 
   private enum Mode {
     ONE_ROUND,
@@ -49,26 +50,32 @@ public final class PeerReplicas implements PeerViews {
   }
 
   /**
-   * Serves one {@link io.whence.lookup.PartitionLookups#run} with one search per lookup, and the
-   * bounds afterwards.
+   * Returns views for a single {@link io.whence.lookup.PartitionLookups#run}. Each lookup may make
+   * one search, and then read the log bounds.
    */
   public static PeerViews oneRound(Peers peers) {
     return new PeerReplicas(peers, Mode.ONE_ROUND);
   }
 
   /**
-   * Like {@link #oneRound}, but a search outside the peer's index fails alone with NOT_FOLLOWED.
+   * Like {@link #oneRound}, but a search outside the peer's index fails with NOT_FOLLOWED without
+   * affecting the partition's other searches.
    */
   public static PeerViews perSearch(Peers peers) {
     return new PeerReplicas(peers, Mode.PER_SEARCH);
   }
 
-  /** Serves searches that depend on each other. Check {@link #restartIfLost} at the end. */
+  /**
+   * Returns views for searches that depend on earlier results. The peer pins its snapshot between
+   * rounds. The caller must check {@link #restartIfLost} at the end.
+   */
   public static PeerViews pinned(Peers peers) {
     return new PeerReplicas(peers, Mode.PINNED);
   }
 
-  /** Only passes on index requests, for lookups that have already tried the peers. */
+  /**
+   * Returns views that only forward index requests, for lookups that have already tried the peers.
+   */
   public static PeerViews indexRequestsOnly(Peers peers) {
     return new PeerViews() {
       @Override
@@ -85,7 +92,8 @@ public final class PeerReplicas implements PeerViews {
   }
 
   /**
-   * Returns whether a partition has no replica besides this node's, whose own error then applies.
+   * Returns whether this node has the partition's only replica. In that case there is no peer to
+   * try, and the local error is reported.
    */
   public static boolean isOnlySelf(Cluster cluster, List<Member> replicas) {
     return replicas.size() == 1 && replicas.get(0).equals(cluster.self());
@@ -96,12 +104,12 @@ public final class PeerReplicas implements PeerViews {
       PartitionReads reads, TopicPartition partition, IsolationLevel isolation) {
     LogSource source = reads.source();
     Cluster cluster = peers.cluster(source).orElse(null);
-    if (cluster == null || declined.contains(new Key(source.name(), partition))) {
+    if (cluster == null || brokerOnlyPartitions.contains(new Key(source.name(), partition))) {
       return Optional.empty();
     }
-    Map<TopicPartition, PeerLog> ofSource =
+    Map<TopicPartition, PeerLog> sourceLogs =
         logs.computeIfAbsent(reads, key -> new LinkedHashMap<>());
-    PeerLog log = ofSource.get(partition);
+    PeerLog log = sourceLogs.get(partition);
     if (log == null) {
       TopicInfo topic = reads.info(partition.topic());
       List<Member> replicas =
@@ -110,7 +118,7 @@ public final class PeerReplicas implements PeerViews {
         return Optional.empty();
       }
       log = new PeerLog(topic, partition, replicas, reads.usesBrokers(), mode == Mode.PER_SEARCH);
-      ofSource.put(partition, log);
+      sourceLogs.put(partition, log);
     }
     return log.isDeclined()
         ? Optional.empty()
@@ -157,15 +165,17 @@ public final class PeerReplicas implements PeerViews {
 
   @Override
   public boolean restartIfLost() {
-    if (logs.values().stream().flatMap(each -> each.values().stream()).noneMatch(PeerLog::isLost)) {
+    if (logs.values().stream()
+        .flatMap(byPartition -> byPartition.values().stream())
+        .noneMatch(PeerLog::isLost)) {
       return false;
     }
     logs.forEach(
-        (reads, ofSource) ->
-            ofSource.forEach(
+        (reads, sourceLogs) ->
+            sourceLogs.forEach(
                 (partition, log) -> {
                   if (log.needsBrokers()) {
-                    declined.add(new Key(reads.source().name(), partition));
+                    brokerOnlyPartitions.add(new Key(reads.source().name(), partition));
                   }
                 }));
     logs.clear();

@@ -24,10 +24,11 @@ import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 
 /**
- * Expresses lookups as searches of a peer's snapshot. A search is queued before the bounds are
- * read, so that both arrive in one round.
+ * A {@link LogView} that runs its lookups as searches of another Whence node's snapshot. Each
+ * method queues its search before it reads the log bounds, so that both arrive in the same round of
+ * requests.
  *
- * @param requestIndex extends the topic's on-demand index back to a time
+ * @param requestIndex requests that the topic's on-demand index be extended back to a timestamp
  */
 record PeerView(PeerLog log, IsolationLevel isolation, LongConsumer requestIndex)
     implements LogView {

@@ -9,9 +9,15 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Keeps the snapshots that peers search in several rounds, for a limited time. Thread-safe. */
+/**
+ * Retains log snapshots for a limited time, so that a peer can search the same snapshot in several
+ * requests. Thread-safe.
+ */
 final class PinnedSnapshots {
-  /** Shorter than the delay before replaced segment files are deleted. */
+  /**
+   * The retention time. It must be shorter than the delay before replaced segment files are
+   * deleted.
+   */
   private static final int KEEP_SECONDS = 30;
 
   private static final int MAX_SNAPSHOTS = 200_000;
@@ -22,7 +28,10 @@ final class PinnedSnapshots {
 
   private record Key(String source, long id) {}
 
-  /** Returns the pin's ID, or 0 if nothing is kept. */
+  /**
+   * Retains the snapshots and returns an ID for them. Returns 0 if there are none, or if the
+   * capacity is exhausted.
+   */
   long pin(String source, Map<TopicPartition, LogSnapshot> snapshots) {
     if (snapshots.isEmpty() || !capacity.tryAcquire(snapshots.size())) {
       return 0;

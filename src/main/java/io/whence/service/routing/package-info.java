@@ -1,5 +1,5 @@
 /**
- * Runs the searches of a log view on the node that hosts the partition.
+ * Runs the searches of a log view on the Whence node that hosts the partition.
  *
  * <p>Entry point: {@link io.whence.service.routing.PeerReplicas}.
  */

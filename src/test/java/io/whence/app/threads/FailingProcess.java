@@ -5,7 +5,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** A process in which a task fails. It exits with 0 if it survives the failure. */
+/**
+ * A child process that runs a failing task. It exits with code 0 if the failure does not halt it.
+ */
 final class FailingProcess {
   private static final int LIMIT_SECONDS = 30;
 
@@ -13,17 +15,17 @@ final class FailingProcess {
 
   public static void main(String[] args) throws InterruptedException {
     CountDownLatch attempts = new CountDownLatch(2);
-    Queue<Thread> failed = new ConcurrentLinkedQueue<>();
+    Queue<Thread> failedThreads = new ConcurrentLinkedQueue<>();
     Runnable error =
         () -> {
-          failed.add(Thread.currentThread());
+          failedThreads.add(Thread.currentThread());
           attempts.countDown();
           throw new LinkageError("no such class");
         };
     Runnable exception =
         () -> {
           attempts.countDown();
-          throw new IllegalStateException("odd");
+          throw new IllegalStateException("simulated failure");
         };
     switch (args[0]) {
       case "thread" -> new NamedThreads("loop").newThread(error).start();
@@ -38,7 +40,7 @@ final class FailingProcess {
     }
     boolean survived = attempts.await(LIMIT_SECONDS, TimeUnit.SECONDS);
     // A thread reports its uncaught error as it dies, possibly after the next task has started.
-    for (Thread thread : failed) {
+    for (Thread thread : failedThreads) {
       thread.join(TimeUnit.SECONDS.toMillis(LIMIT_SECONDS));
     }
     Runtime.getRuntime().halt(survived ? 0 : 1);

@@ -26,7 +26,7 @@ class FairPoolTest {
 
   private final FairPool pool = new FairPool("whence-test", 1, CAPACITY);
   private final CountDownLatch gate = new CountDownLatch(1);
-  private final List<String> done = new CopyOnWriteArrayList<>();
+  private final List<String> completedTasks = new CopyOnWriteArrayList<>();
 
   @AfterEach
   void stop() throws InterruptedException {
@@ -35,8 +35,8 @@ class FairPoolTest {
   }
 
   @Test
-  void backlogOfOneOwner_delaysAnotherByOneTask() throws InterruptedException {
-    block();
+  void ownerWithBacklog_delaysOtherOwnersByOneTaskEach() throws InterruptedException {
+    blockPool();
     for (int i = 0; i < 5; i++) {
       submit("greedy", "g" + i);
     }
@@ -44,14 +44,14 @@ class FairPoolTest {
     submit("modest", "m1");
     submit("other", "o0");
 
-    release();
+    unblockAndDrainPool();
 
-    assertThat(done).containsExactly("g0", "m0", "o0", "g1", "m1", "g2", "g3", "g4");
+    assertThat(completedTasks).containsExactly("g0", "m0", "o0", "g1", "m1", "g2", "g3", "g4");
   }
 
   @Test
   void fullQueue_rejectsNewTasksAndRunsQueuedOnes() throws InterruptedException {
-    block();
+    blockPool();
     for (int i = 0; i < CAPACITY; i++) {
       submit("owner", String.valueOf(i));
     }
@@ -60,32 +60,32 @@ class FairPoolTest {
         .isInstanceOf(RejectedExecutionException.class);
     assertThat(pool.waiting()).isEqualTo(CAPACITY);
 
-    release();
-    assertThat(done).hasSize(CAPACITY).doesNotContain("late");
+    unblockAndDrainPool();
+    assertThat(completedTasks).hasSize(CAPACITY).doesNotContain("late");
   }
 
   @Test
-  void expectedWait_growsWithTheOwnersBacklog() throws InterruptedException {
+  void expectedWaitNanos_growsWithOwnersQueuedTasks() throws InterruptedException {
     assertThat(pool.expectedWaitNanos("a")).isZero();
     CountDownLatch slow = new CountDownLatch(1);
     pool.execute("a", () -> spin(TimeUnit.MILLISECONDS.toNanos(20)));
     pool.execute("a", slow::countDown);
     assertThat(slow.await(60, TimeUnit.SECONDS)).isTrue();
-    block();
+    blockPool();
     assertThat(pool.expectedWaitNanos("a")).isZero();
     for (int i = 0; i < 10; i++) {
       submit("a", "a" + i);
     }
 
-    long ofGreedy = pool.expectedWaitNanos("a");
-    long ofModest = pool.expectedWaitNanos("b");
+    long backloggedOwnerWait = pool.expectedWaitNanos("a");
+    long newOwnerWait = pool.expectedWaitNanos("b");
 
-    assertThat(ofModest).isPositive();
-    assertThat(ofGreedy).isEqualTo(10 * ofModest);
+    assertThat(newOwnerWait).isPositive();
+    assertThat(backloggedOwnerWait).isEqualTo(10 * newOwnerWait);
   }
 
   @Test
-  void tasksBlockedOnKafka_freeTheirSlots() throws InterruptedException {
+  void tasksBlockedOnKafka_releaseTheirSlotsToOtherTasks() throws InterruptedException {
     CountDownLatch waiting = new CountDownLatch(5);
     for (int i = 0; i < 5; i++) {
       pool.execute("greedy", () -> blockOnKafka(waiting));
@@ -101,20 +101,20 @@ class FairPoolTest {
     gate.countDown();
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
-        .untilAsserted(() -> assertThat(done).hasSize(5));
+        .untilAsserted(() -> assertThat(completedTasks).hasSize(5));
     Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> pool.busy() == 0);
     submit("other", "later");
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
-        .untilAsserted(() -> assertThat(done).hasSize(6));
+        .untilAsserted(() -> assertThat(completedTasks).hasSize(6));
   }
 
   @Test
   void brokerWaitsBeyondTheLimit_areRejectedWithoutLeakingSlots() throws InterruptedException {
-    FairPool large = new FairPool("whence-test", 2, CALLS);
+    FairPool largePool = new FairPool("whence-test", 2, CALLS);
     AtomicInteger rejected = new AtomicInteger();
     for (int i = 0; i < CALLS; i++) {
-      large.execute(
+      largePool.execute(
           "greedy",
           () -> {
             try {
@@ -127,48 +127,48 @@ class FairPoolTest {
     }
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
-        .until(() -> rejected.get() == CALLS - MAX_WAITS && large.busy() == 0);
-    assertThat(large.waiting()).isZero();
+        .until(() -> rejected.get() == CALLS - MAX_WAITS && largePool.busy() == 0);
+    assertThat(largePool.waiting()).isZero();
 
     CountDownLatch completed = new CountDownLatch(1);
-    large.execute("other", completed::countDown);
+    largePool.execute("other", completed::countDown);
     assertThat(completed.await(60, TimeUnit.SECONDS)).isTrue();
 
     gate.countDown();
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
-        .untilAsserted(() -> assertThat(done).hasSize(MAX_WAITS));
-    large.execute("greedy", () -> blockOnKafka(new CountDownLatch(1)));
-    large.stop(Duration.ofSeconds(10));
-    assertThat(done).hasSize(MAX_WAITS + 1);
-    assertThat(large.busy()).isZero();
+        .untilAsserted(() -> assertThat(completedTasks).hasSize(MAX_WAITS));
+    largePool.execute("greedy", () -> blockOnKafka(new CountDownLatch(1)));
+    largePool.stop(Duration.ofSeconds(10));
+    assertThat(completedTasks).hasSize(MAX_WAITS + 1);
+    assertThat(largePool.busy()).isZero();
   }
 
-  private void blockOnKafka(CountDownLatch began) {
+  private void blockOnKafka(CountDownLatch started) {
     try (KafkaWait outer = KafkaWait.begin();
         KafkaWait inner = KafkaWait.begin()) {
-      began.countDown();
+      started.countDown();
       assertThat(outer).isNotSameAs(inner);
       assertThat(gate.await(60, TimeUnit.SECONDS)).isTrue();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    done.add("waited");
+    completedTasks.add("waited");
   }
 
   @Test
-  void failingTask_doesNotAffectOthers() throws InterruptedException {
-    block();
+  void taskThrowsException_nextTaskStillRuns() throws InterruptedException {
+    blockPool();
     pool.execute(
         "a",
         () -> {
-          throw new IllegalStateException("a fault of a test");
+          throw new IllegalStateException("simulated failure");
         });
     submit("a", "next");
 
-    release();
+    unblockAndDrainPool();
 
-    assertThat(done).containsExactly("next");
+    assertThat(completedTasks).containsExactly("next");
     assertThat(pool.busy()).isZero();
   }
 
@@ -180,31 +180,32 @@ class FairPoolTest {
     assertThat(pool.waiting()).isZero();
   }
 
-  /** Each task starts a new thread, which can race with the stop. */
+  /** Each task starts a new thread, which can race with the pool's shutdown. */
   @Test
-  void concurrentStop_runsExactlyTheAcceptedTasks() throws Exception {
+  void stopDuringSubmissions_runsEveryAcceptedTask() throws Exception {
     for (int i = 0; i < 100; i++) {
-      FairPool stopped = new FairPool("whence-test", 100, 100);
-      AtomicInteger ran = new AtomicInteger();
-      CountDownLatch begun = new CountDownLatch(1);
+      FairPool stoppingPool = new FairPool("whence-test", 100, 100);
+      AtomicInteger runCount = new AtomicInteger();
+      CountDownLatch started = new CountDownLatch(1);
       CompletableFuture<Integer> accepted =
-          CompletableFuture.supplyAsync(() -> submitUntilRejected(stopped, ran, begun));
-      assertThat(begun.await(10, TimeUnit.SECONDS)).isTrue();
+          CompletableFuture.supplyAsync(() -> submitUntilRejected(stoppingPool, runCount, started));
+      assertThat(started.await(10, TimeUnit.SECONDS)).isTrue();
 
-      stopped.stop(Duration.ofSeconds(20));
+      stoppingPool.stop(Duration.ofSeconds(20));
 
-      assertThat(accepted.get(10, TimeUnit.SECONDS)).isEqualTo(ran.get());
-      assertThat(stopped.waiting()).isZero();
-      assertThat(stopped.busy()).isZero();
+      assertThat(accepted.get(10, TimeUnit.SECONDS)).isEqualTo(runCount.get());
+      assertThat(stoppingPool.waiting()).isZero();
+      assertThat(stoppingPool.busy()).isZero();
     }
   }
 
-  private static int submitUntilRejected(FairPool pool, AtomicInteger ran, CountDownLatch begun) {
+  private static int submitUntilRejected(
+      FairPool pool, AtomicInteger runCount, CountDownLatch started) {
     CountDownLatch rejected = new CountDownLatch(1);
     for (int accepted = 0; ; accepted++) {
       try {
-        pool.execute("owner", () -> run(rejected, ran));
-        begun.countDown();
+        pool.execute("owner", () -> run(rejected, runCount));
+        started.countDown();
       } catch (RejectedExecutionException e) {
         rejected.countDown();
         return accepted;
@@ -212,24 +213,24 @@ class FairPoolTest {
     }
   }
 
-  private static void run(CountDownLatch gate, AtomicInteger ran) {
+  private static void run(CountDownLatch gate, AtomicInteger runCount) {
     try {
       assertThat(gate.await(20, TimeUnit.SECONDS)).isTrue();
-      ran.incrementAndGet();
+      runCount.incrementAndGet();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void block() throws InterruptedException {
-    CountDownLatch begun = new CountDownLatch(1);
+  private void blockPool() throws InterruptedException {
+    CountDownLatch started = new CountDownLatch(1);
     pool.execute(
         "blocker",
         () -> {
-          begun.countDown();
+          started.countDown();
           awaitGate();
         });
-    assertThat(begun.await(60, TimeUnit.SECONDS)).isTrue();
+    assertThat(started.await(60, TimeUnit.SECONDS)).isTrue();
   }
 
   private void awaitGate() {
@@ -241,10 +242,10 @@ class FairPoolTest {
   }
 
   private void submit(String owner, String name) {
-    pool.execute(owner, () -> done.add(name));
+    pool.execute(owner, () -> completedTasks.add(name));
   }
 
-  private void release() {
+  private void unblockAndDrainPool() {
     gate.countDown();
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))

@@ -19,8 +19,8 @@ class FatalErrorsTest {
     "periodic-exception, 0, periodic task failed: thread=loop-1",
     "call, 0, call-1",
   })
-  void onlyAnErrorOnABackgroundThread_haltsTheProcess(String mode, int exitCode, String logged)
-      throws IOException, InterruptedException {
+  void uncaughtThrowable_haltsProcessOnlyForErrorOnBackgroundThread(
+      String mode, int exitCode, String expectedLogText) throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -36,7 +36,7 @@ class FatalErrorsTest {
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       assertThat(process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)).as(output).isTrue();
       assertThat(process.exitValue()).as(output).isEqualTo(exitCode);
-      assertThat(output).contains(logged);
+      assertThat(output).contains(expectedLogText);
     } finally {
       process.destroyForcibly();
     }

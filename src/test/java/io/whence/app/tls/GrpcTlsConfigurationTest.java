@@ -22,45 +22,46 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A reload applies valid TLS files and ignores invalid ones. */
+/** Tests that a reload applies valid TLS files and rejects invalid ones. */
 class GrpcTlsConfigurationTest {
-  private static Path made;
-  private static CertificateAuthority ours;
-  private static CertificateAuthority namesake;
-  private static Issued first;
-  private static Issued second;
-  private static Issued longer;
-  private static Issued later;
+  private static Path certificateDir;
+  private static CertificateAuthority authority;
+  private static CertificateAuthority sameNameAuthority;
+  private static Issued validFor10Days;
+  private static Issued validFor20Days;
+  private static Issued validFor1000Days;
+  private static Issued validIn5Days;
 
-  @TempDir private Path used;
+  @TempDir private Path serverDir;
   private final ManualClock clock = new ManualClock(System.currentTimeMillis());
   private final AtomicInteger failures = new AtomicInteger();
   private TlsFiles files;
 
   @BeforeAll
-  static void makeCertificates() throws IOException {
-    made = Directories.temporary("whence-reloads");
-    ours = CertificateAuthority.create(made, "ours");
-    namesake =
-        CertificateAuthority.create(Files.createDirectories(made.resolve("namesake")), "ours");
-    first = ours.issue("first", "-validity", "10");
-    second = ours.issue("second", "-validity", "20");
-    longer = ours.issue("longer", "-validity", "1000");
-    later = ours.issue("later", "-startdate", "+5d", "-validity", "40");
+  static void createCertificates() throws IOException {
+    certificateDir = Directories.temporary("whence-reloads");
+    authority = CertificateAuthority.create(certificateDir, "ours");
+    sameNameAuthority =
+        CertificateAuthority.create(
+            Files.createDirectories(certificateDir.resolve("namesake")), "ours");
+    validFor10Days = authority.issue("first", "-validity", "10");
+    validFor20Days = authority.issue("second", "-validity", "20");
+    validFor1000Days = authority.issue("longer", "-validity", "1000");
+    validIn5Days = authority.issue("later", "-startdate", "+5d", "-validity", "40");
   }
 
   @AfterAll
   static void deleteCertificates() {
-    Directories.delete(made);
+    Directories.delete(certificateDir);
   }
 
   @BeforeEach
-  void useFirst() throws IOException {
-    files = new TlsFiles(used.resolve("server.pem"), used.resolve("server.key"), null);
-    use(first);
+  void installInitialFiles() throws IOException {
+    files = new TlsFiles(serverDir.resolve("server.pem"), serverDir.resolve("server.key"), null);
+    installServerFiles(validFor10Days);
   }
 
-  private void use(Issued issued) throws IOException {
+  private void installServerFiles(Issued issued) throws IOException {
     Files.copy(issued.certificate(), files.certificate(), StandardCopyOption.REPLACE_EXISTING);
     Files.copy(issued.key(), files.key(), StandardCopyOption.REPLACE_EXISTING);
   }
@@ -69,16 +70,17 @@ class GrpcTlsConfigurationTest {
     return GrpcTlsConfiguration.open(files, clock, failures::incrementAndGet);
   }
 
-  private static Certificate served(GrpcTlsConfiguration configuration) throws KeyStoreException {
+  private static Certificate servedCertificate(GrpcTlsConfiguration configuration)
+      throws KeyStoreException {
     return configuration.getKeyStore().getCertificate("whence");
   }
 
   /** Installs a chain that passes validation but that a key store rejects. */
-  private void useIssuerTwice() throws IOException {
-    use(second);
+  private void installChainWithDuplicateIssuer() throws IOException {
+    installServerFiles(validFor20Days);
     Files.writeString(
         files.certificate(),
-        Files.readString(second.certificate()) + Files.readString(ours.file()));
+        Files.readString(validFor20Days.certificate()) + Files.readString(authority.file()));
   }
 
   @Test
@@ -90,27 +92,27 @@ class GrpcTlsConfigurationTest {
   @Test
   void changedFiles_areReloaded() throws Exception {
     GrpcTlsConfiguration configuration = open();
-    Certificate before = served(configuration);
-    use(second);
+    Certificate before = servedCertificate(configuration);
+    installServerFiles(validFor20Days);
 
     assertThat(configuration.reload()).isTrue();
-    assertThat(served(configuration)).isNotEqualTo(before);
+    assertThat(servedCertificate(configuration)).isNotEqualTo(before);
     assertThat(configuration.reload()).isFalse();
     assertThat(failures).hasValue(0);
   }
 
   @Test
-  void unusableChain_isRejectedAtEveryReload() throws Exception {
+  void chainWithDuplicateIssuer_failsEveryReloadAndKeepsOldCertificate() throws Exception {
     GrpcTlsConfiguration configuration = open();
-    Certificate before = served(configuration);
-    useIssuerTwice();
+    Certificate before = servedCertificate(configuration);
+    installChainWithDuplicateIssuer();
 
     assertThat(configuration.reload()).isFalse();
     assertThat(configuration.reload()).isFalse();
     assertThat(failures).hasValue(2);
-    assertThat(served(configuration)).isEqualTo(before);
+    assertThat(servedCertificate(configuration)).isEqualTo(before);
 
-    use(second);
+    installServerFiles(validFor20Days);
     assertThat(configuration.reload()).isTrue();
     assertThat(failures).hasValue(2);
   }
@@ -120,11 +122,11 @@ class GrpcTlsConfigurationTest {
     GrpcTlsConfiguration configuration = open();
     SslContext context = configuration.context();
     Object sessions = context.sessionContext();
-    useIssuerTwice();
+    installChainWithDuplicateIssuer();
     assertThat(configuration.reload()).isFalse();
     assertThat(context.sessionContext()).isSameAs(sessions);
 
-    use(second);
+    installServerFiles(validFor20Days);
     assertThat(configuration.reload()).isTrue();
     assertThat(configuration.context()).isSameAs(context);
     assertThat(context.sessionContext()).isNotSameAs(sessions);
@@ -132,7 +134,8 @@ class GrpcTlsConfigurationTest {
 
   @Test
   void issuerWithTheSameNameButAnotherKey_isRejected() throws Exception {
-    Files.writeString(files.certificate(), first.own() + Files.readString(namesake.file()));
+    Files.writeString(
+        files.certificate(), validFor10Days.own() + Files.readString(sameNameAuthority.file()));
 
     assertThatThrownBy(this::open)
         .isInstanceOf(TlsFault.class)
@@ -140,39 +143,39 @@ class GrpcTlsConfigurationTest {
   }
 
   @Test
-  void validity_isTheEarliestExpiry_andFollowsReloads() throws Exception {
+  void validity_decreasesOverTimeAndUpdatesOnReload() throws Exception {
     GrpcTlsConfiguration configuration = open();
-    Duration atFirst = configuration.validity();
-    assertThat(atFirst).isBetween(Duration.ofDays(9), Duration.ofDays(10));
+    Duration initialValidity = configuration.validity();
+    assertThat(initialValidity).isBetween(Duration.ofDays(9), Duration.ofDays(10));
     clock.advance(Duration.ofDays(11).toMillis());
-    assertThat(configuration.validity()).isEqualTo(atFirst.minusDays(11)).isNegative();
+    assertThat(configuration.validity()).isEqualTo(initialValidity.minusDays(11)).isNegative();
 
-    use(second);
+    installServerFiles(validFor20Days);
     assertThat(configuration.reload()).isTrue();
     assertThat(configuration.validity()).isBetween(Duration.ofDays(8), Duration.ofDays(9));
   }
 
   @Test
-  void validity_countsTheIssuerToo() throws Exception {
+  void issuerExpiresBeforeServerCertificate_validityUsesIssuerExpiry() throws Exception {
     // keytool gives a CA 90 days, and lets it sign certificates that outlive it.
-    use(longer);
+    installServerFiles(validFor1000Days);
     assertThat(open().validity()).isBetween(Duration.ofDays(88), Duration.ofDays(91));
   }
 
   /** Uses these certificates as client CAs. Only their validity periods matter here. */
   private void useClientCas(Issued... issuers) throws IOException {
-    Path ca = used.resolve("ca.pem");
-    StringBuilder all = new StringBuilder();
+    Path ca = serverDir.resolve("ca.pem");
+    StringBuilder pem = new StringBuilder();
     for (Issued issuer : issuers) {
-      all.append(issuer.own());
+      pem.append(issuer.own());
     }
-    Files.writeString(ca, all);
+    Files.writeString(ca, pem);
     files = new TlsFiles(files.certificate(), files.key(), ca);
   }
 
   @Test
-  void expiryOfUnchangedFiles_isNotAFailedReload() throws Exception {
-    useClientCas(first);
+  void unchangedCertificatesExpire_noReloadFailureIsReported() throws Exception {
+    useClientCas(validFor10Days);
     GrpcTlsConfiguration configuration = open();
     clock.advance(Duration.ofDays(11).toMillis());
 
@@ -180,36 +183,36 @@ class GrpcTlsConfigurationTest {
     assertThat(failures).as("the files are unchanged").hasValue(0);
     assertThat(configuration.clientCaValidity().orElseThrow()).isNegative();
 
-    Files.writeString(files.certificate(), Files.readString(first.certificate()) + "\n");
+    Files.writeString(files.certificate(), Files.readString(validFor10Days.certificate()) + "\n");
     assertThat(configuration.reload()).isFalse();
     assertThat(failures).as("the changed files are also expired").hasValue(1);
   }
 
   @Test
-  void clientCaValidity_isTheLatestExpiry_andFollowsReloads() throws Exception {
+  void clientCaValidity_usesLatestCaExpiryAndUpdatesOnReload() throws Exception {
     assertThat(open().clientCaValidity()).isEmpty();
-    useClientCas(first);
+    useClientCas(validFor10Days);
     GrpcTlsConfiguration configuration = open();
     assertThat(configuration.clientCaValidity().orElseThrow())
         .isBetween(Duration.ofDays(9), Duration.ofDays(10));
 
-    useClientCas(first, second);
+    useClientCas(validFor10Days, validFor20Days);
     assertThat(configuration.reload()).isTrue();
     assertThat(configuration.clientCaValidity().orElseThrow())
         .isBetween(Duration.ofDays(19), Duration.ofDays(20));
   }
 
   @Test
-  void expiredOrFutureClientCa_isRejected() throws Exception {
-    use(longer);
-    useClientCas(later);
+  void expiredOrNotYetValidClientCa_isRejected() throws Exception {
+    installServerFiles(validFor1000Days);
+    useClientCas(validIn5Days);
     assertThatThrownBy(this::open)
         .isInstanceOf(TlsFault.class)
         .hasMessageContainingAll("client-ca", "none of its certificates is valid before 20");
 
-    useClientCas(later, first);
+    useClientCas(validIn5Days, validFor10Days);
     GrpcTlsConfiguration configuration = open();
-    useClientCas(later);
+    useClientCas(validIn5Days);
     assertThat(configuration.reload()).isFalse();
     assertThat(failures).hasValue(1);
 

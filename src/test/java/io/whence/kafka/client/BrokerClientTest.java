@@ -23,7 +23,7 @@ class BrokerClientTest {
   private final ClientFactory clients = cluster.clients();
   private final Connector connector = clients.connector("test", TIMEOUT);
 
-  /** Its builder allows the library's newest version, including an unstable one. */
+  /** Returns a request builder that allows the library's newest version, even an unstable one. */
   private static AbstractRequest.Builder<?> request() {
     return new AbstractRequest.Builder<>(ApiKeys.INIT_PRODUCER_ID, true) {
       @Override
@@ -35,7 +35,10 @@ class BrokerClientTest {
     };
   }
 
-  /** Sends a request to the broker that the metadata names, and waits for its outcome. */
+  /**
+   * Waits until broker 1 is in the metadata and connected, sends it a request and returns the
+   * response.
+   */
   private ClientResponse call(BrokerClient client) {
     long endMs = cluster.nowMs() + 60_000;
     while (client.metadata().fetch().nodeById(1) == null || !client.ready(broker.node())) {
@@ -58,23 +61,24 @@ class BrokerClientTest {
   }
 
   @Test
-  void brokerWithANewerVersion_getsTheCappedOne() {
+  void brokerSupportsNewerApiVersion_requestUsesCappedVersion() {
     assertThat(request().latestAllowedVersion()).isGreaterThan((short) 5);
 
     assertThat(callOnNewClient().requestHeader().apiVersion()).isEqualTo((short) 5);
   }
 
   @Test
-  void requestWithoutACap_isRejected() {
+  void apiWithoutVersionCap_throwsErrorNamingTheApi() {
     assertThatThrownBy(() -> ProtocolVersions.newest(ApiKeys.DELETE_TOPICS))
         .hasMessageContaining("DELETE_TOPICS");
   }
 
   @Test
-  void clientId_isTheOperatorsFollowedByTheRole() {
+  void clientId_isConfiguredPrefixPlusRole() {
     assertThat(callOnNewClient().requestHeader().clientId()).isEqualTo("whence-test");
-    Connector named = cluster.clients(Map.of("client.id", "audit")).connector("lookups", TIMEOUT);
-    assertThat(named.config().getString("client.id")).isEqualTo("audit-lookups");
+    Connector withClientId =
+        cluster.clients(Map.of("client.id", "audit")).connector("lookups", TIMEOUT);
+    assertThat(withClientId.config().getString("client.id")).isEqualTo("audit-lookups");
   }
 
   @Test
@@ -104,17 +108,18 @@ class BrokerClientTest {
   }
 
   @Test
-  void knownBrokersThatAreGone_fallBackToTheBootstrapAddress() {
-    ScriptedCluster two = new ScriptedCluster(2);
-    ClientFactory factory = two.clients();
-    factory.rememberBrokers(List.of(two.broker(2).node()));
-    two.broker(2).stop();
+  void knownBrokersUnreachable_clientUsesBootstrapAddress() {
+    ScriptedCluster twoBrokerCluster = new ScriptedCluster(2);
+    ClientFactory factory = twoBrokerCluster.clients();
+    factory.rememberBrokers(List.of(twoBrokerCluster.broker(2).node()));
+    twoBrokerCluster.broker(2).stop();
 
     try (BrokerClient client = factory.connector("test", TIMEOUT).open()) {
       for (int i = 0; i < 100; i++) {
         client.poll(100);
       }
-      assertThat(client.metadata().fetch().nodeById(1)).isEqualTo(two.broker(1).node());
+      assertThat(client.metadata().fetch().nodeById(1))
+          .isEqualTo(twoBrokerCluster.broker(1).node());
     }
   }
 

@@ -45,12 +45,12 @@ class LeaderMetadataTest {
     MetadataResponseBrokerCollection brokers = new MetadataResponseBrokerCollection();
     brokers.add(new MetadataResponseBroker().setNodeId(1).setHost("one").setPort(9001));
     brokers.add(new MetadataResponseBroker().setNodeId(2).setHost("two").setPort(9002));
-    MetadataResponseTopicCollection all = new MetadataResponseTopicCollection();
+    MetadataResponseTopicCollection topicCollection = new MetadataResponseTopicCollection();
     for (MetadataResponseTopic topic : topics) {
-      all.add(topic);
+      topicCollection.add(topic);
     }
     MetadataResponseData data =
-        new MetadataResponseData().setClusterId("c").setBrokers(brokers).setTopics(all);
+        new MetadataResponseData().setClusterId("c").setBrokers(brokers).setTopics(topicCollection);
     short version = ApiKeys.METADATA.latestVersion();
     metadata.track(List.of("t"));
     metadata.updateWithCurrentRequestVersion(new MetadataResponse(data, version), false, 1);
@@ -74,7 +74,7 @@ class LeaderMetadataTest {
   }
 
   @Test
-  void topicMissingFromTheResponse_isUnknown() {
+  void topicAbsentFromMetadataResponse_locateReturnsUnknown() {
     assertThat(metadata.locate(T0, ID)).isInstanceOf(Unknown.class);
 
     update();
@@ -83,7 +83,7 @@ class LeaderMetadataTest {
   }
 
   @Test
-  void leader_isFound() {
+  void partitionWithLeader_locateReturnsBrokerAndEpoch() {
     update(topic(Errors.NONE, ID, 2, 7));
 
     assertThat(metadata.locate(T0, ID))
@@ -96,7 +96,7 @@ class LeaderMetadataTest {
   }
 
   @Test
-  void leaderless_otherIdAndUnknownPartition_areFaults() {
+  void missingLeaderOrWrongTopicIdOrUnknownPartition_locateReturnsMatchingReason() {
     update(topic(Errors.NONE, ID, -1, 7));
 
     assertThat(fault(T0, ID).reason()).isEqualTo(ErrorReason.LEADER_UNAVAILABLE);
@@ -111,7 +111,7 @@ class LeaderMetadataTest {
     "TOPIC_AUTHORIZATION_FAILED,NOT_AUTHORIZED",
     "LEADER_NOT_AVAILABLE,LEADER_UNAVAILABLE"
   })
-  void topicError_isAFault(Errors error, ErrorReason reason) {
+  void topicErrorCode_locateReturnsMappedReason(Errors error, ErrorReason reason) {
     update(topic(error, Uuid.ZERO_UUID, -1, -1));
 
     assertThat(fault(T0, ID).reason()).isEqualTo(reason);

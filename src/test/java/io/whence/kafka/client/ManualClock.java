@@ -18,8 +18,8 @@ import org.apache.kafka.common.utils.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Time that passes only when every I/O thread is waiting for it, so a test's outcome does not
- * depend on scheduling. Its monitor guards the whole scripted cluster.
+ * A simulated clock that advances only when every I/O thread is blocked on it, so a test's outcome
+ * does not depend on thread scheduling. Its monitor guards the whole {@link ScriptedCluster}.
  */
 final class ManualClock implements Time {
   private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(60);
@@ -57,7 +57,10 @@ final class ManualClock implements Time {
     }
   }
 
-  /** Blocks an I/O thread. Any other thread moves the clock to the deadline instead. */
+  /**
+   * Blocks an I/O thread until the condition holds or the deadline passes. On any other thread,
+   * advances the clock to the deadline instead of blocking.
+   */
   synchronized void await(BooleanSupplier condition, LongSupplier deadlineMs) {
     Thread current = Thread.currentThread();
     Sleeper sleeper = new Sleeper(condition, deadlineMs);
@@ -80,7 +83,10 @@ final class ManualClock implements Time {
         && nowMs < sleeper.deadlineMs().getAsLong();
   }
 
-  /** The timeout only lets a thread notice a condition that changed without a notification. */
+  /**
+   * Waits on the monitor. The timeout lets a thread detect a condition that changed without a
+   * notification.
+   */
   private void pause() {
     try {
       wait(20);
@@ -89,7 +95,10 @@ final class ManualClock implements Time {
     }
   }
 
-  /** Creates an I/O thread, which the clock waits for. It must be started. */
+  /**
+   * Creates an I/O thread. The caller must start it, because the clock does not advance until the
+   * thread blocks.
+   */
   synchronized Thread newThread(Runnable task) {
     Thread thread =
         new Thread(
@@ -118,14 +127,18 @@ final class ManualClock implements Time {
   }
 
   /**
-   * Returns whether brokers may act. They do not while the test changes them, so several changes
-   * take effect together. A blocking client is the test itself.
+   * Returns whether the brokers may process requests. They are paused while a test reconfigures
+   * them, so that several changes take effect together. They always process the requests of a
+   * blocking client, which runs on the test thread.
    */
   synchronized boolean isRunning() {
     return running || !threads.contains(Thread.currentThread());
   }
 
-  /** Runs until the condition holds or the time has passed, and returns the condition. */
+  /**
+   * Advances the clock until the condition holds or the limit is reached, and returns whether the
+   * condition holds.
+   */
   boolean run(Duration limit, BooleanSupplier condition) {
     running = true;
     try {
@@ -144,14 +157,14 @@ final class ManualClock implements Time {
       synchronized (this) {
         nowMs =
             sleepers.values().stream()
-                .mapToLong(each -> each.deadlineMs().getAsLong())
+                .mapToLong(sleeper -> sleeper.deadlineMs().getAsLong())
                 .reduce(endMs, Math::min);
       }
     }
     return true;
   }
 
-  /** Waits until nothing more can happen at the current time. */
+  /** Waits until all threads have finished the work that is due at the current simulated time. */
   private void settle() {
     long before;
     do {

@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/** A broker of a {@link ScriptedCluster}, and the faults that a test can give it. */
+/** A simulated broker in a {@link ScriptedCluster}, with methods to inject faults. */
 public final class ScriptedBroker {
   private final Node node;
   private final Map<ApiKeys, Function<ScriptedRequest, @Nullable ApiMessage>> handlers =
@@ -39,17 +39,20 @@ public final class ScriptedBroker {
     return node;
   }
 
-  /** Sets the handler of an API. It returns the response's data, or null to hold the request. */
+  /**
+   * Sets the handler of an API. The handler returns the response data, or null to leave the request
+   * pending.
+   */
   public void on(ApiKeys api, Function<ScriptedRequest, @Nullable ApiMessage> handler) {
     handlers.put(api, handler);
   }
 
-  /** Closes its connections and refuses new ones. */
+  /** Closes the broker's connections and rejects new ones. */
   public void stop() {
     stopped = true;
   }
 
-  /** Accepts connections but handles no request, like a paused process. */
+  /** Makes the broker accept connections but never respond, like a paused process. */
   public void silence() {
     silent = true;
   }
@@ -63,22 +66,22 @@ public final class ScriptedBroker {
     latencyMs = latency.toMillis();
   }
 
-  /** Returns empty Fetch responses with a throttle time, as Kafka does over a quota. */
+  /** Returns empty Fetch responses with a throttle time, as Kafka does when a quota is exceeded. */
   public void throttleFetches(Duration time) {
     throttleMs = Math.toIntExact(time.toMillis());
   }
 
-  /** Closes the connection that carries a larger request. */
+  /** Makes the broker close any connection that sends a request larger than {@code bytes}. */
   public void limitRequests(int bytes) {
     maxRequestBytes = bytes;
   }
 
-  /** Lowers the version that new connections are offered. */
+  /** Lowers the maximum API version that the broker advertises to new connections. */
   public void limitVersion(ApiKeys api, int newest) {
     newestVersions.put(api, (short) newest);
   }
 
-  /** Ends a stop, silence, login rejection, delay or throttling. */
+  /** Clears an injected stop, unresponsiveness, login rejection, delay or throttling. */
   public void recover() {
     stopped = false;
     silent = false;

@@ -47,12 +47,14 @@ import org.apache.kafka.common.utils.internals.LogContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In-memory Kafka brokers and a manual clock, under Kafka's real {@code NetworkClient}. It opens no
- * socket, so it serves the raw clients but not the admin client or consumers. Brokers are numbered
- * from 1 and handle Metadata, Fetch, ListOffsets, InitProducerId and Produce.
+ * In-memory Kafka brokers and a simulated clock, for use with Kafka's real {@code NetworkClient}.
+ * No sockets are opened, so it works with {@link BrokerClient} but not with the admin client or
+ * consumers. Brokers are numbered from 1 and handle Metadata, Fetch, ListOffsets, InitProducerId
+ * and Produce.
  *
- * <p>Give a client {@link #clients} and {@link #threads}, then let time pass with {@link #advance}
- * or {@link #runUntil}. A blocking client needs neither: its own polls move the clock.
+ * <p>Create the client under test with {@link #clients} and {@link #threads}, then advance the
+ * clock with {@link #advance} or {@link #runUntil}. A blocking client advances the clock itself
+ * when it polls.
  */
 public final class ScriptedCluster {
   private static final String HOST = "127.0.0.1";
@@ -88,12 +90,12 @@ public final class ScriptedCluster {
     return clients(Map.of());
   }
 
-  /** Returns a factory whose bootstrap address balances over the running brokers. */
+  /** Returns a client factory whose bootstrap address connects to the first running broker. */
   public ClientFactory clients(Map<String, ?> settings) {
-    Map<String, Object> all = new HashMap<>(settings);
-    all.put("bootstrap.servers", HOST + ":" + BOOTSTRAP_PORT);
+    Map<String, Object> merged = new HashMap<>(settings);
+    merged.put("bootstrap.servers", HOST + ":" + BOOTSTRAP_PORT);
     return new ClientFactory(
-        all,
+        merged,
         new Network() {
           @Override
           public Time time() {
@@ -124,7 +126,10 @@ public final class ScriptedCluster {
     return clock.runningThreads();
   }
 
-  /** Adds a wait for another thread's pending work, which then finishes before time passes. */
+  /**
+   * Registers a callback that waits for another thread's pending work. The clock does not advance
+   * until the callback returns.
+   */
   public void addBarrier(Runnable barrier) {
     clock.addBarrier(barrier);
   }
@@ -141,14 +146,14 @@ public final class ScriptedCluster {
     clock.run(time, () -> false);
   }
 
-  /** Lets time pass until the condition holds, and returns how long that took. */
+  /** Advances the clock until the condition holds, and returns the elapsed simulated time. */
   public Duration runUntil(BooleanSupplier condition) {
     long startMs = nowMs();
     assertThat(clock.run(RUN_LIMIT, condition)).as("condition within %s", RUN_LIMIT).isTrue();
     return Duration.ofMillis(nowMs() - startMs);
   }
 
-  /** Lets time pass until the future completes, and returns it. */
+  /** Advances the clock until the future completes, and returns the future. */
   public <T> CompletableFuture<T> finish(CompletableFuture<T> future) {
     runUntil(future::isDone);
     return future;
@@ -158,12 +163,15 @@ public final class ScriptedCluster {
     return brokers.get(id - 1);
   }
 
-  /** Makes the bootstrap address refuse new connections. */
+  /** Makes connections to the bootstrap address fail from now on. */
   public void retireBootstrapAddress() {
     bootstrapRetired = true;
   }
 
-  /** Makes the open connections swallow everything, like a load balancer that forgot them. */
+  /**
+   * Makes the open connections discard all requests, as when a load balancer drops a connection
+   * without closing it.
+   */
   public void dropConnectionsSilently() {
     synchronized (clock) {
       sockets.forEach(ScriptedSockets::dropSilently);
@@ -202,10 +210,10 @@ public final class ScriptedCluster {
           .add(
               new MetadataResponseBroker().setNodeId(node.id()).setHost(HOST).setPort(node.port()));
     }
-    for (var wanted : request.topics()) {
-      MetadataResponseTopic result = new MetadataResponseTopic().setName(wanted.name());
+    for (var requested : request.topics()) {
+      MetadataResponseTopic result = new MetadataResponseTopic().setName(requested.name());
       response.topics().add(result);
-      Topic topic = topics.get(wanted.name());
+      Topic topic = topics.get(requested.name());
       if (topic == null) {
         result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
         continue;
@@ -231,15 +239,15 @@ public final class ScriptedCluster {
     for (var topic : request.topics()) {
       ListOffsetsTopicResponse results = new ListOffsetsTopicResponse().setName(topic.name());
       response.topics().add(results);
-      for (var wanted : topic.partitions()) {
-        ScriptedPartition log = find(topic.name(), Uuid.ZERO_UUID, wanted.partitionIndex());
-        Errors error = check(log, broker, wanted.currentLeaderEpoch());
+      for (var requested : topic.partitions()) {
+        ScriptedPartition log = find(topic.name(), Uuid.ZERO_UUID, requested.partitionIndex());
+        Errors error = check(log, broker, requested.currentLeaderEpoch());
         var result =
             new ListOffsetsPartitionResponse()
-                .setPartitionIndex(wanted.partitionIndex())
+                .setPartitionIndex(requested.partitionIndex())
                 .setErrorCode(error.code());
         if (error == Errors.NONE) {
-          result.setOffset(log.offsetFor(wanted.timestamp())).setLeaderEpoch(log.epoch());
+          result.setOffset(log.offsetFor(requested.timestamp())).setLeaderEpoch(log.epoch());
         }
         results.partitions().add(result);
       }

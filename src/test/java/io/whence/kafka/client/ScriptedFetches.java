@@ -49,14 +49,15 @@ final class ScriptedFetches {
     }
     Map<Key, PartitionData> results = new LinkedHashMap<>();
     session.positions().forEach((key, position) -> results.put(key, read(key, position)));
-    boolean waits = fetch.minBytes() > 0 && cluster.nowMs() < request.maxWaitEndMs();
-    if (waits && results.values().stream().noneMatch(ScriptedFetches::isUrgent)) {
+    boolean longPollActive = fetch.minBytes() > 0 && cluster.nowMs() < request.maxWaitEndMs();
+    if (longPollActive
+        && results.values().stream().noneMatch(ScriptedFetches::requiresImmediateResponse)) {
       return null;
     }
     results.forEach(
         (key, data) -> {
           Long reported = session.reportedEnds().put(key, data.highWatermark());
-          if (isUrgent(data) || !Objects.equals(reported, data.highWatermark())) {
+          if (requiresImmediateResponse(data) || !Objects.equals(reported, data.highWatermark())) {
             response
                 .responses()
                 .add(
@@ -90,7 +91,7 @@ final class ScriptedFetches {
     }
   }
 
-  private static boolean isUrgent(PartitionData data) {
+  private static boolean requiresImmediateResponse(PartitionData data) {
     return data.errorCode() != 0
         || FetchResponse.isDivergingEpoch(data)
         || FetchResponse.recordsSize(data) > 0;

@@ -30,7 +30,10 @@ public final class ScriptedPartition {
     }
   }
 
-  /** Returns the batch's offset. A retry by an idempotent producer is not appended again. */
+  /**
+   * Appends a batch and returns its base offset. A retry by an idempotent producer is not appended
+   * again.
+   */
   long append(MemoryRecords records) {
     MutableRecordBatch batch = records.batches().iterator().next();
     for (MutableRecordBatch earlier : batches) {
@@ -52,7 +55,9 @@ public final class ScriptedPartition {
     epoch++;
   }
 
-  /** Elects a replica that has only the records below {@code endOffset}. */
+  /**
+   * Simulates an unclean leader election, which loses the records at and after {@code endOffset}.
+   */
   public void electUnclean(int broker, long endOffset) {
     batches.removeIf(batch -> batch.baseOffset() >= endOffset);
     elect(broker);
@@ -62,13 +67,13 @@ public final class ScriptedPartition {
     return batches.isEmpty() ? 0 : batches.get(batches.size() - 1).nextOffset();
   }
 
-  /** Returns the batches from the one that holds {@code offset}. */
+  /** Returns all batches, starting with the batch that contains {@code offset}. */
   public ByteBuffer read(long offset) {
-    List<MutableRecordBatch> wanted =
+    List<MutableRecordBatch> selected =
         batches.stream().filter(batch -> batch.lastOffset() >= offset).toList();
     ByteBuffer bytes =
-        ByteBuffer.allocate(wanted.stream().mapToInt(MutableRecordBatch::sizeInBytes).sum());
-    wanted.forEach(batch -> batch.writeTo(bytes));
+        ByteBuffer.allocate(selected.stream().mapToInt(MutableRecordBatch::sizeInBytes).sum());
+    selected.forEach(batch -> batch.writeTo(bytes));
     return bytes.flip();
   }
 
@@ -98,15 +103,20 @@ public final class ScriptedPartition {
             .orElse(-1);
   }
 
-  /** Returns where the logs part, if a fetcher at this position has records that this log lacks. */
+  /**
+   * Returns the diverging epoch and its end offset if a fetcher at this position has records that
+   * are not in this log.
+   */
   Optional<EpochEndOffset> divergence(long fetchOffset, int lastFetchedEpoch) {
-    EpochEndOffset shared = new EpochEndOffset().setEpoch(lastFetchedEpoch).setEndOffset(0);
+    EpochEndOffset lastCommonEpoch =
+        new EpochEndOffset().setEpoch(lastFetchedEpoch).setEndOffset(0);
     for (MutableRecordBatch batch : batches) {
       if (batch.partitionLeaderEpoch() <= lastFetchedEpoch) {
-        shared.setEpoch(batch.partitionLeaderEpoch()).setEndOffset(batch.nextOffset());
+        lastCommonEpoch.setEpoch(batch.partitionLeaderEpoch()).setEndOffset(batch.nextOffset());
       }
     }
-    boolean diverges = shared.epoch() < lastFetchedEpoch || shared.endOffset() < fetchOffset;
-    return lastFetchedEpoch >= 0 && diverges ? Optional.of(shared) : Optional.empty();
+    boolean diverges =
+        lastCommonEpoch.epoch() < lastFetchedEpoch || lastCommonEpoch.endOffset() < fetchOffset;
+    return lastFetchedEpoch >= 0 && diverges ? Optional.of(lastCommonEpoch) : Optional.empty();
   }
 }

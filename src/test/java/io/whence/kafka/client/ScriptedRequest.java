@@ -10,7 +10,7 @@ public record ScriptedRequest(RequestHeader header, ApiMessage body, int bytes, 
     return header.apiVersion();
   }
 
-  /** Returns when a long poll must end, or 0 for other requests. */
+  /** Returns the time at which a Fetch's maximum wait expires, or 0 for other requests. */
   long maxWaitEndMs() {
     return body instanceof FetchRequestData fetch ? receivedMs + fetch.maxWaitMs() : 0;
   }

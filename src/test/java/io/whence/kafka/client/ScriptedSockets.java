@@ -31,7 +31,10 @@ import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
-/** One client's connections to scripted brokers. Requests and responses are really serialized. */
+/**
+ * One client's simulated connections to scripted brokers. Requests and responses are serialized in
+ * Kafka's wire format.
+ */
 final class ScriptedSockets implements Selectable {
   private final ManualClock clock;
   private final Function<InetSocketAddress, Optional<ScriptedBroker>> brokers;
@@ -39,8 +42,8 @@ final class ScriptedSockets implements Selectable {
   private final List<String> connected = new ArrayList<>();
   private final Map<String, ChannelState> disconnected = new HashMap<>();
   private final List<NetworkReceive> received = new ArrayList<>();
-  private boolean woken;
-  private boolean spun;
+  private boolean wakeupRequested;
+  private boolean lastPollWasEmpty;
 
   private static final class Connection {
     private final @Nullable ScriptedBroker broker;
@@ -68,7 +71,10 @@ final class ScriptedSockets implements Selectable {
     }
   }
 
-  /** Makes the open connections swallow everything, like a load balancer that forgot them. */
+  /**
+   * Makes the open connections discard all requests, as when a load balancer drops a connection
+   * without closing it.
+   */
   void dropSilently() {
     connections.values().forEach(connection -> connection.dropped = true);
   }
@@ -95,7 +101,7 @@ final class ScriptedSockets implements Selectable {
     InvocationHandler sink =
         (proxy, method, arguments) -> {
           if (!method.getName().equals("write")) {
-            return false; // hasPendingWrites
+            return false; // The only other method called is hasPendingWrites.
           }
           int before = bytes.position();
           Stream.of((ByteBuffer[]) arguments[0]).forEach(bytes::put);
@@ -117,11 +123,12 @@ final class ScriptedSockets implements Selectable {
       connected.clear();
       disconnected.clear();
       received.clear();
-      // A client that keeps polling without a timeout is waiting for the next millisecond.
-      long deadlineMs = clock.milliseconds() + Math.max(timeoutMs, spun ? 1 : 0);
+      // After an empty poll with no timeout, wait 1 ms so that a busy-polling client lets the clock
+      // advance.
+      long deadlineMs = clock.milliseconds() + Math.max(timeoutMs, lastPollWasEmpty ? 1 : 0);
       clock.await(this::exchange, () -> Math.min(deadlineMs, nextEventMs()));
-      spun = timeoutMs == 0 && !exchange();
-      woken = false;
+      lastPollWasEmpty = timeoutMs == 0 && !exchange();
+      wakeupRequested = false;
     }
   }
 
@@ -138,7 +145,7 @@ final class ScriptedSockets implements Selectable {
     return nextMs;
   }
 
-  /** Lets the brokers act, and returns whether the client has something to handle. */
+  /** Lets the brokers process requests, and returns whether the client has an event to handle. */
   private boolean exchange() {
     if (hasEvents() || !clock.isRunning()) {
       return hasEvents();
@@ -165,7 +172,10 @@ final class ScriptedSockets implements Selectable {
   }
 
   private boolean hasEvents() {
-    return woken || !connected.isEmpty() || !disconnected.isEmpty() || !received.isEmpty();
+    return wakeupRequested
+        || !connected.isEmpty()
+        || !disconnected.isEmpty()
+        || !received.isEmpty();
   }
 
   private void respond(String id, Connection connection, ScriptedBroker broker) {
@@ -193,7 +203,7 @@ final class ScriptedSockets implements Selectable {
   @Override
   public void wakeup() {
     synchronized (clock) {
-      woken = true;
+      wakeupRequested = true;
       clock.notifyAll();
     }
   }
@@ -221,7 +231,7 @@ final class ScriptedSockets implements Selectable {
 
   @Override
   public List<NetworkSend> completedSends() {
-    return List.of(); // Matters only for requests without a response.
+    return List.of(); // NetworkClient needs these only for requests without a response.
   }
 
   @Override

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class BackfillLogTest {
-  private static final long SEAM = 203;
+  private static final long REPLICA_START = 203;
   private static final long END = 208;
   private static final FollowedEnds ENDS = new FollowedEnds(0, END, END);
   private static final List<Long> COMMITTED =
@@ -28,8 +28,11 @@ class BackfillLogTest {
 
   @TempDir private Path directory;
 
-  /** A committed and an aborted transaction span the seam, which splits a batch. */
-  private static byte[][] leader(int epoch) {
+  /**
+   * Returns the leader's batches. The replica starts in the middle of one batch, and a committed
+   * and an aborted transaction span its start offset.
+   */
+  private static byte[][] leaderBatches(int epoch) {
     List<byte[]> batches = new ArrayList<>();
     for (int offset = 0; offset < 200; offset += 4) {
       batches.add(BatchBuilder.batch(offset).leaderEpoch(epoch).records(1, 4, 2, offset).build());
@@ -58,23 +61,23 @@ class BackfillLogTest {
     return Follower.open(directory.resolve(name), 0, "segment.bytes", 1024);
   }
 
-  private Follower partial() throws IOException {
+  private Follower partialReplica() throws IOException {
     Follower replica = open("replica");
-    replica.log().restartAt(SEAM);
-    replica.log().append(Follower.joined(leader(1)), ENDS);
+    replica.log().restartAt(REPLICA_START);
+    replica.log().append(Follower.joined(leaderBatches(1)), ENDS);
     return replica;
   }
 
   private static BackfillLog stage(Follower replica, byte[]... batches) throws IOException {
-    BackfillLog older = BackfillLog.open(replica.log(), 0, SEAM);
-    older.append(Follower.joined(batches), ENDS);
-    return older;
+    BackfillLog backfill = BackfillLog.open(replica.log(), 0, REPLICA_START);
+    backfill.append(Follower.joined(batches), ENDS);
+    return backfill;
   }
 
   @Test
-  void transactionsAcrossTheSeam_resolvedAlsoAfterReopening() throws IOException {
-    try (Follower replica = partial()) {
-      assertThat(replica.log().prepend(stage(replica, leader(1)))).isTrue();
+  void transactionsSpanningReplicaStart_areResolvedAfterPrependAndReopen() throws IOException {
+    try (Follower replica = partialReplica()) {
+      assertThat(replica.log().prepend(stage(replica, leaderBatches(1)))).isTrue();
       assertThat(replica.offsets(IsolationLevel.READ_COMMITTED)).isEqualTo(COMMITTED);
       assertThat(replica.reopen().offsets(IsolationLevel.READ_COMMITTED)).isEqualTo(COMMITTED);
       assertThat(replica.offsets(IsolationLevel.READ_UNCOMMITTED)).hasSize(206);
@@ -83,22 +86,23 @@ class BackfillLogTest {
   }
 
   @Test
-  void compactedGapAtTheSeam_isNotMistakenForALostSegment() throws IOException {
-    try (Follower replica = partial()) {
-      assertThat(replica.log().prepend(stage(replica, leader(1)[0], leader(1)[52]))).isTrue();
+  void compactedGapAtReplicaStart_isNotMistakenForLostSegment() throws IOException {
+    try (Follower replica = partialReplica()) {
+      assertThat(replica.log().prepend(stage(replica, leaderBatches(1)[0], leaderBatches(1)[52])))
+          .isTrue();
       assertThat(replica.reopen().offsets(IsolationLevel.READ_COMMITTED))
           .containsExactly(0L, 1L, 2L, 3L, 205L);
     }
   }
 
   @Test
-  void crashAfterAnyMovedFile_keepsTheReplicaAndCompletesLater() throws IOException {
-    try (Follower replica = partial()) {
-      stage(replica, leader(1)).close();
+  void crashWhileMovingFiles_replicaIsIntactAndBackfillCanComplete() throws IOException {
+    try (Follower replica = partialReplica()) {
+      stage(replica, leaderBatches(1)).close();
     }
-    Path home = directory.resolve("replica");
+    Path replicaDir = directory.resolve("replica");
     List<Path> files;
-    try (Stream<Path> staged = Files.list(home.resolve("backfill/replica"))) {
+    try (Stream<Path> staged = Files.list(replicaDir.resolve("backfill/replica"))) {
       files =
           staged
               .filter(file -> file.getFileName().toString().startsWith("0"))
@@ -108,41 +112,43 @@ class BackfillLogTest {
     assertThat(files).hasSizeGreaterThan(10);
     for (Path file : files) {
       String name = file.getFileName().toString();
-      Files.move(file, home.resolve(name));
-      Directories.copy(home, Files.createDirectory(directory.resolve(name)).resolve("replica"));
+      Files.move(file, replicaDir.resolve(name));
+      Directories.copy(
+          replicaDir, Files.createDirectory(directory.resolve(name)).resolve("replica"));
       try (Follower recovered = open(name + "/replica")) {
         recovered.log().confirm(ENDS);
-        assertThat(recovered.log().firstOffset()).isEqualTo(SEAM);
+        assertThat(recovered.log().firstOffset()).isEqualTo(REPLICA_START);
         assertThat(recovered.position()).isEqualTo(END);
-        assertThat(recovered.log().prepend(stage(recovered, leader(1)))).isTrue();
+        assertThat(recovered.log().prepend(stage(recovered, leaderBatches(1)))).isTrue();
         assertThat(recovered.reopen().offsets(IsolationLevel.READ_COMMITTED)).isEqualTo(COMMITTED);
       }
     }
   }
 
   @Test
-  void interrupted_resumesAtItsPosition() throws IOException {
-    try (Follower replica = partial()) {
-      assertThat(replica.log().prepend(stage(replica, Arrays.copyOf(leader(1), 30)))).isFalse();
+  void interruptedBackfill_resumesAtItsFetchPosition() throws IOException {
+    try (Follower replica = partialReplica()) {
+      assertThat(replica.log().prepend(stage(replica, Arrays.copyOf(leaderBatches(1), 30))))
+          .isFalse();
       assertThat(BackfillLog.open(replica.reopen().log(), 0, 10).position())
           .isEqualTo(new FollowPosition(120, 1));
     }
   }
 
   @Test
-  void newerEpochThanTheReplica_rejected() throws IOException {
-    try (Follower replica = partial()) {
-      assertThat(replica.log().prepend(stage(replica, leader(2)))).isFalse();
-      assertThat(replica.reopen().log().firstOffset()).isEqualTo(SEAM);
+  void backfillWithNewerEpochThanReplica_prependIsRejected() throws IOException {
+    try (Follower replica = partialReplica()) {
+      assertThat(replica.log().prepend(stage(replica, leaderBatches(2)))).isFalse();
+      assertThat(replica.reopen().log().firstOffset()).isEqualTo(REPLICA_START);
     }
   }
 
   @Test
   void recordsDeletedDuringTheBackfill_stayDeleted() throws IOException {
-    try (Follower replica = partial()) {
-      BackfillLog older = stage(replica, leader(1));
+    try (Follower replica = partialReplica()) {
+      BackfillLog backfill = stage(replica, leaderBatches(1));
       replica.log().confirm(new FollowedEnds(199, END, END));
-      assertThat(replica.log().prepend(older)).isTrue();
+      assertThat(replica.log().prepend(backfill)).isTrue();
       assertThat(replica.offsets(IsolationLevel.READ_COMMITTED)).containsExactly(199L, 200L, 205L);
       assertThat(replica.reopen().offsets(IsolationLevel.READ_COMMITTED))
           .containsExactly(199L, 200L, 205L);
@@ -150,15 +156,15 @@ class BackfillLogTest {
   }
 
   @Test
-  void expiredSegments_becomeAHeadThatCanBeBackfilled() throws IOException {
-    try (Follower replica = open("replica").append(leader(1))) {
+  void expiredSegments_canBeRestoredByBackfill() throws IOException {
+    try (Follower replica = open("replica").append(leaderBatches(1))) {
       replica.log().expireBefore(150);
       long first = replica.log().firstOffset();
       assertThat(first).isBetween(100L, 152L);
       assertThat(replica.log().snapshot().head())
           .isEqualTo(new UnfollowedHead("prod", 0, first, first - 3));
       assertThat(replica.deletions).isNotEmpty();
-      assertThat(replica.log().prepend(stage(replica, leader(1)))).isTrue();
+      assertThat(replica.log().prepend(stage(replica, leaderBatches(1)))).isTrue();
       for (LogEnvironment.Deletion deletion : replica.deletions) {
         deletion.run();
       }
@@ -167,19 +173,20 @@ class BackfillLogTest {
   }
 
   @Test
-  void chunksWithinBatchesAndCompactedGaps_addUpToTheLog() throws IOException {
-    byte[][] all = leader(1);
-    try (Follower replica = partial()) {
-      for (long first = SEAM; first > 0; ) {
+  void backfillInSmallChunks_restoresAllRecordsAcrossBatchesAndGaps() throws IOException {
+    byte[][] batches = leaderBatches(1);
+    try (Follower replica = partialReplica()) {
+      for (long first = REPLICA_START; first > 0; ) {
         long size = first > 195 ? 1 : 64;
         BackfillLog chunk = BackfillLog.open(replica.log(), 0, size);
-        chunk.append(Follower.joined(all[0], all[50], all[51]), ENDS);
+        chunk.append(Follower.joined(batches[0], batches[50], batches[51]), ENDS);
         assertThat(replica.log().prepend(chunk)).isTrue();
         BackfillLog.delete(replica.log());
         first = Math.max(0, first - size);
         assertThat(replica.log().firstOffset()).isEqualTo(first);
       }
-      assertThat(replica.log().directory().resolve("%020d.committed".formatted(SEAM))).exists();
+      assertThat(replica.log().directory().resolve("%020d.committed".formatted(REPLICA_START)))
+          .exists();
       assertThat(replica.offsets(IsolationLevel.READ_COMMITTED))
           .containsExactly(0L, 1L, 2L, 3L, 200L, 205L)
           .isEqualTo(replica.reopen().offsets(IsolationLevel.READ_COMMITTED));

@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Reads a text checkpoint. The first byte selects the format. */
+/**
+ * A fuzz target for the text checkpoint parsers. The first byte of the input selects the file
+ * format.
+ */
 public record CheckpointFuzzTarget(Path scratch) implements FuzzTarget {
   @Override
   public List<byte[]> seeds() throws IOException {

@@ -2,10 +2,10 @@ package io.whence.log.follower;
 
 import static io.whence.log.follower.FollowedCompactionTest.appendRandom;
 import static io.whence.log.follower.FollowedCompactionTest.batch;
+import static io.whence.log.follower.FollowedCompactionTest.compact;
 import static io.whence.log.follower.FollowedCompactionTest.contents;
 import static io.whence.log.follower.FollowedCompactionTest.filtered;
-import static io.whence.log.follower.FollowedCompactionTest.has;
-import static io.whence.log.follower.FollowedCompactionTest.keep;
+import static io.whence.log.follower.FollowedCompactionTest.hasFileWithSuffix;
 import static io.whence.log.follower.FollowedCompactionTest.names;
 import static io.whence.model.IsolationLevel.READ_UNCOMMITTED;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,36 +22,36 @@ import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A replica is truncated, restarted or trimmed during a compaction pass. */
+/** Tests truncating, restarting and trimming a replica during a compaction pass. */
 class FollowedCompactionRacesTest {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
-  private static final LongPredicate THIRDS = offset -> offset % 3 == 0;
+  private static final LongPredicate EVERY_THIRD_OFFSET = offset -> offset % 3 == 0;
 
-  @TempDir private Path given;
+  @TempDir private Path tempDir;
 
   private Path path() {
-    return given.resolve("log");
+    return tempDir.resolve("log");
   }
 
   @Test
-  void concurrentTruncationOrRestart_cancelsThePass() throws IOException {
+  void truncationOrRestartDuringCompaction_cancelsCompaction() throws IOException {
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 1024)) {
       appendRandom(follower, 80, new Random(SEED));
       Map<IsolationLevel, List<Long>> before = contents(follower);
       long end = follower.position();
 
-      // The first queried record is in a segment that has not been replaced yet.
-      assertThat(keep(follower, offset -> cut(follower, end - 1))).isEmpty();
+      // Truncate when the first record is checked, before any segment has been replaced.
+      assertThat(compact(follower, offset -> truncate(follower, end - 1))).isEmpty();
       assertThat(follower.offsets(READ_UNCOMMITTED))
           .isEqualTo(
               filtered(before.get(READ_UNCOMMITTED), offset -> offset < follower.position()));
       follower.append(batch(follower.position(), 1));
-      assertThat(keep(follower, offset -> cut(follower, 0))).isEmpty();
+      assertThat(compact(follower, offset -> truncate(follower, 0))).isEmpty();
       assertThat(follower.append(batch(0, 1, 2)).offsets(READ_UNCOMMITTED)).containsExactly(0L, 1L);
     }
   }
 
-  private static boolean cut(Follower follower, long offset) {
+  private static boolean truncate(Follower follower, long offset) {
     try {
       follower.log().truncateTo(offset);
       return false;
@@ -61,15 +61,16 @@ class FollowedCompactionRacesTest {
   }
 
   @Test
-  void logStartRaisedDuringThePass_remainingSegmentsAreCompacted() throws IOException {
+  void logStartAdvancedDuringCompaction_remainingSegmentsAreCompacted() throws IOException {
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 1024)) {
       for (long offset = 0; offset < 400; offset += 4) {
         follower.append(batch(offset, 1, 2, 3, 4));
       }
 
-      assertThat(keep(follower, offset -> raise(follower, 202) && offset % 2 == 0)).isPresent();
+      assertThat(compact(follower, offset -> raiseLogStart(follower, 202) && offset % 2 == 0))
+          .isPresent();
 
-      keep(follower, offset -> offset % 2 == 0);
+      compact(follower, offset -> offset % 2 == 0);
       for (int round = 0; round < 2; round++) {
         assertThat(follower.offsets(READ_UNCOMMITTED)).hasSize(99).startsWith(202L, 204L);
         follower.reopen();
@@ -78,14 +79,16 @@ class FollowedCompactionRacesTest {
   }
 
   @Test
-  void segmentsDeletedDuringThePass_restIsCompactedInTheSamePass() throws IOException {
+  void segmentsDeletedDuringScan_remainingSegmentsAreCompactedInSamePass() throws IOException {
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 1024)) {
       for (long offset = 0; offset < 400; offset += 4) {
         follower.append(batch(offset, 1, 2, 3, 4));
       }
       LongPredicate even = offset -> offset % 2 == 0;
 
-      assertThat(keep(follower, offset -> raiseAndDelete(follower, 202) && even.test(offset)))
+      assertThat(
+              compact(
+                  follower, offset -> raiseLogStartAndDelete(follower, 202) && even.test(offset)))
           .isPresent();
 
       assertThat(follower.offsets(READ_UNCOMMITTED)).hasSize(99).startsWith(202L, 204L);
@@ -94,7 +97,7 @@ class FollowedCompactionRacesTest {
   }
 
   @Test
-  void segmentsDeletedDuringTheRewrite_restIsCompactedInTheSamePass() throws IOException {
+  void segmentsDeletedDuringRewrite_remainingSegmentsAreCompactedInSamePass() throws IOException {
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 1024)) {
       for (long offset = 0; offset < 400; offset += 4) {
         follower.append(batch(offset, 1, 2, 3, 4));
@@ -102,13 +105,13 @@ class FollowedCompactionRacesTest {
       AtomicBoolean raised = new AtomicBoolean();
       follower.disk.beforeForce =
           () -> {
-            // The first group's replacement is written, but not yet swapped in.
-            if (has(path(), "cleaned") && !raised.getAndSet(true)) {
-              raiseAndDelete(follower, 202);
+            // At this point, the first compacted segment is written but not yet swapped in.
+            if (hasFileWithSuffix(path(), "cleaned") && !raised.getAndSet(true)) {
+              raiseLogStartAndDelete(follower, 202);
             }
           };
 
-      assertThat(keep(follower, offset -> offset % 2 == 0)).isPresent();
+      assertThat(compact(follower, offset -> offset % 2 == 0)).isPresent();
 
       assertThat(raised).isTrue();
       assertThat(follower.offsets(READ_UNCOMMITTED)).hasSize(99).startsWith(202L, 204L);
@@ -116,13 +119,16 @@ class FollowedCompactionRacesTest {
     }
   }
 
-  /** Raises the log start; files that are no longer part of the log are deleted at once. */
-  private static boolean raiseAndDelete(Follower follower, long offset) {
-    raise(follower, offset);
-    List<LogEnvironment.Deletion> due = List.copyOf(follower.deletions);
+  /**
+   * Advances the log start offset, and immediately deletes the files that are no longer part of the
+   * log.
+   */
+  private static boolean raiseLogStartAndDelete(Follower follower, long offset) {
+    raiseLogStart(follower, offset);
+    List<LogEnvironment.Deletion> pendingDeletions = List.copyOf(follower.deletions);
     follower.deletions.clear();
     try {
-      for (LogEnvironment.Deletion deletion : due) {
+      for (LogEnvironment.Deletion deletion : pendingDeletions) {
         deletion.run();
       }
     } catch (IOException e) {
@@ -131,7 +137,7 @@ class FollowedCompactionRacesTest {
     return true;
   }
 
-  private static boolean raise(Follower follower, long offset) {
+  private static boolean raiseLogStart(Follower follower, long offset) {
     try {
       follower.log().raiseStart(offset);
       return true;

@@ -26,17 +26,17 @@ import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A replica removes exactly the records that its leader has compacted. */
+/** Tests that a replica removes exactly the records that its leader has compacted. */
 class FollowedCompactionTest {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
-  private static final LongPredicate THIRDS = offset -> offset % 3 == 0;
+  private static final LongPredicate EVERY_THIRD_OFFSET = offset -> offset % 3 == 0;
 
-  @TempDir private Path given;
+  @TempDir private Path tempDir;
 
   private final List<Path> copies = new ArrayList<>();
 
   private Path path() {
-    return given.resolve("log");
+    return tempDir.resolve("log");
   }
 
   static byte[] batch(long baseOffset, long... timestampsMs) {
@@ -68,15 +68,15 @@ class FollowedCompactionTest {
     }
   }
 
-  static OptionalLong keep(Follower follower, LongPredicate has) throws IOException {
-    return follower.log().keepOnly(leader(has, true));
+  static OptionalLong compact(Follower follower, LongPredicate leaderHas) throws IOException {
+    return follower.log().keepOnly(leader(leaderHas, true));
   }
 
-  static LeaderRecords leader(LongPredicate has, boolean isOfSameLog) {
+  static LeaderRecords leader(LongPredicate leaderHas, boolean isOfSameLog) {
     return new LeaderRecords() {
       @Override
       public boolean has(long offset, long timestampMs) {
-        return has.test(offset);
+        return leaderHas.test(offset);
       }
 
       @Override
@@ -92,8 +92,8 @@ class FollowedCompactionTest {
         READ_COMMITTED, follower.offsets(READ_COMMITTED));
   }
 
-  static List<Long> filtered(List<Long> offsets, LongPredicate has) {
-    return offsets.stream().filter(has::test).toList();
+  static List<Long> filtered(List<Long> offsets, LongPredicate leaderHas) {
+    return offsets.stream().filter(leaderHas::test).toList();
   }
 
   @Test
@@ -101,25 +101,29 @@ class FollowedCompactionTest {
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 1024)) {
       appendRandom(follower, 100, new Random(SEED));
       Map<IsolationLevel, List<Long>> before = contents(follower);
-      LogSnapshot old = follower.log().snapshot();
+      LogSnapshot oldSnapshot = follower.log().snapshot();
       long position = follower.position();
 
-      assertThat(keep(follower, THIRDS))
-          .hasValue(before.get(READ_UNCOMMITTED).stream().filter(o -> !THIRDS.test(o)).count());
+      assertThat(compact(follower, EVERY_THIRD_OFFSET))
+          .hasValue(
+              before.get(READ_UNCOMMITTED).stream()
+                  .filter(o -> !EVERY_THIRD_OFFSET.test(o))
+                  .count());
 
       for (int round = 0; round < 2; round++) {
         for (IsolationLevel isolation : IsolationLevel.values()) {
           assertThat(follower.offsets(isolation))
               .as("seed %d", SEED)
-              .isEqualTo(filtered(before.get(isolation), THIRDS));
+              .isEqualTo(filtered(before.get(isolation), EVERY_THIRD_OFFSET));
           assertThat(follower.log().snapshot().timelines(isolation)).isNotNull();
         }
         assertThat(follower.position()).isEqualTo(position);
         assertThat(follower.append(batch(position, 1)).position()).isEqualTo(position + 1);
         follower.log().truncateTo(position);
-        assertThat(Follower.offsets(old, READ_UNCOMMITTED)).isEqualTo(before.get(READ_UNCOMMITTED));
+        assertThat(Follower.offsets(oldSnapshot, READ_UNCOMMITTED))
+            .isEqualTo(before.get(READ_UNCOMMITTED));
         follower.reopen();
-        old = follower.log().snapshot();
+        oldSnapshot = follower.log().snapshot();
         before = contents(follower);
       }
       assertThat(follower.warnings).isEmpty();
@@ -127,14 +131,14 @@ class FollowedCompactionTest {
   }
 
   @Test
-  void nothingCompacted_filesAreUnchanged() throws IOException {
+  void leaderCompactedNothing_segmentsAreUnchanged() throws IOException {
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 1024)) {
       appendRandom(follower, 60, new Random(SEED));
-      keep(follower, offset -> true);
+      compact(follower, offset -> true);
       List<SegmentInfo> segments = follower.log().snapshot().segments();
       int deletions = follower.deletions.size();
 
-      assertThat(keep(follower, offset -> true)).hasValue(0);
+      assertThat(compact(follower, offset -> true)).hasValue(0);
 
       assertThat(follower.log().snapshot().segments()).isEqualTo(segments);
       assertThat(follower.deletions).hasSize(deletions);
@@ -142,7 +146,7 @@ class FollowedCompactionTest {
   }
 
   @Test
-  void leaderLogReplaced_removesNothing() throws IOException {
+  void leaderLogReplaced_compactionRemovesNothing() throws IOException {
     try (Follower follower = Follower.open(path(), 0)) {
       follower.append(batch(0, 1, 2, 3));
 
@@ -153,10 +157,10 @@ class FollowedCompactionTest {
   }
 
   @Test
-  void unconfirmedLogIdentity_failsAndRemovesNothing() throws IOException {
+  void leaderLogIdentityCheckFails_compactionThrowsAndRemovesNothing() throws IOException {
     try (Follower follower = Follower.open(path(), 0)) {
       follower.append(batch(0, 1, 2, 3));
-      LeaderRecords silent =
+      LeaderRecords unresponsiveLeader =
           new LeaderRecords() {
             @Override
             public boolean has(long offset, long timestampMs) {
@@ -169,7 +173,7 @@ class FollowedCompactionTest {
             }
           };
 
-      assertThatThrownBy(() -> follower.log().keepOnly(silent))
+      assertThatThrownBy(() -> follower.log().keepOnly(unresponsiveLeader))
           .isInstanceOf(IOException.class)
           .hasMessage("timed out");
 
@@ -179,42 +183,44 @@ class FollowedCompactionTest {
   }
 
   @Test
-  void fullDisk_leavesTheLogUnchanged() throws IOException {
+  void fullDiskDuringCompaction_leavesLogUnchanged() throws IOException {
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 1024)) {
       appendRandom(follower, 80, new Random(SEED));
-      keep(follower, offset -> true);
+      compact(follower, offset -> true);
       Map<IsolationLevel, List<Long>> before = contents(follower);
       follower.disk.failWrite(FaultyDisk.FULL);
 
-      assertThatThrownBy(() -> keep(follower, THIRDS)).isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> compact(follower, EVERY_THIRD_OFFSET))
+          .isInstanceOf(IOException.class);
 
       assertThat(contents(follower)).isEqualTo(before);
       follower.disk.heal();
-      keep(follower, THIRDS);
+      compact(follower, EVERY_THIRD_OFFSET);
       assertThat(follower.reopen().offsets(READ_UNCOMMITTED))
-          .isEqualTo(filtered(before.get(READ_UNCOMMITTED), THIRDS));
+          .isEqualTo(filtered(before.get(READ_UNCOMMITTED), EVERY_THIRD_OFFSET));
     }
   }
 
   @Test
-  void unfinishedSwap_blocksCompactionUntilTheLogRestarts() throws IOException {
+  void failedSegmentSwap_blocksCompactionUntilLogRestarts() throws IOException {
     try (Follower follower = Follower.open(path(), 0)) {
       follower.append(batch(0, 1, 2, 3, 4));
-      Path inTheWay = SegmentNames.path(path(), 0, SegmentNames.LOG).resolve("x");
-      follower.onDeletion = () -> assertThat(inTheWay.toFile().mkdirs()).isTrue();
+      Path blockingDirectory = SegmentNames.path(path(), 0, SegmentNames.LOG).resolve("x");
+      follower.onDeletion = () -> assertThat(blockingDirectory.toFile().mkdirs()).isTrue();
 
-      assertThat(keep(follower, offset -> offset != 1)).hasValue(1);
+      assertThat(compact(follower, offset -> offset != 1)).hasValue(1);
       follower.onDeletion = () -> {};
-      Files.delete(inTheWay);
-      Files.delete(inTheWay.getParent());
+      Files.delete(blockingDirectory);
+      Files.delete(blockingDirectory.getParent());
 
-      assertThat(follower.warnings).anyMatch(each -> each.contains("could not finish compaction"));
-      assertThatThrownBy(() -> keep(follower, offset -> offset != 2))
+      assertThat(follower.warnings)
+          .anyMatch(warning -> warning.contains("could not finish compaction"));
+      assertThatThrownBy(() -> compact(follower, offset -> offset != 2))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("an earlier compaction");
       follower.log().restartAt(0);
       follower.append(batch(0, 1, 2, 3, 4));
-      assertThat(keep(follower, offset -> offset != 2)).hasValue(1);
+      assertThat(compact(follower, offset -> offset != 2)).hasValue(1);
       assertThat(follower.reopen().offsets(READ_UNCOMMITTED)).containsExactly(0L, 1L, 3L);
     }
   }
@@ -224,20 +230,20 @@ class FollowedCompactionTest {
     Follower follower = Follower.open(path(), 0);
     follower.close();
 
-    assertThatThrownBy(() -> keep(follower, THIRDS))
+    assertThatThrownBy(() -> compact(follower, EVERY_THIRD_OFFSET))
         .isInstanceOfSatisfying(
             WhenceException.class, e -> assertThat(e.reason()).isEqualTo(ErrorReason.DRAINING));
   }
 
   @Test
-  void committedTimelines_areNotRebuiltAtTheNextStartup() throws IOException {
+  void reopenAfterCompaction_doesNotRebuildReadCommittedTimelines() throws IOException {
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 20_000)) {
       for (long offset = 0; offset < 22_000; offset += 11) {
         follower.append(
             transactional(offset, 7, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10),
             BatchBuilder.abort(offset + 10, 7, 0, 9));
       }
-      keep(follower, offset -> offset % 11 < 5);
+      compact(follower, offset -> offset % 11 < 5);
       long sizeBytes = follower.log().snapshot().sizeBytes();
       follower.log().close();
       follower.disk.resetReadBytes();
@@ -253,7 +259,7 @@ class FollowedCompactionTest {
   }
 
   @Test
-  void crashAtEveryStep_leavesOldOrNewContents() throws IOException {
+  void crashAtAnyCompactionStep_losesNoRetainedRecord() throws IOException {
     System.out.println("FollowedCompactionTest seed " + SEED);
     Map<IsolationLevel, List<Long>> before;
     long position;
@@ -262,28 +268,28 @@ class FollowedCompactionTest {
       follower.reopen(); // Persists the transaction state.
       before = contents(follower);
       position = follower.position();
-      follower.disk.beforeForce = this::copy;
-      follower.onDeletion = this::copy;
+      follower.disk.beforeForce = this::copyLogDirectory;
+      follower.onDeletion = this::copyLogDirectory;
 
-      keep(follower, THIRDS);
-      copy();
+      compact(follower, EVERY_THIRD_OFFSET);
+      copyLogDirectory();
       follower.disk.beforeForce = () -> {};
       follower.onDeletion = () -> {};
       assertThat(copies).hasSizeGreaterThan(follower.deletions.size());
     }
     for (Path copy : List.copyOf(copies)) {
-      assertBetween(copy, before, position);
+      assertRecoversOldOrCompactedRecords(copy, before, position);
     }
   }
 
-  private void copy() {
+  private void copyLogDirectory() {
     // Index files are keyed by the directory name, so the copy keeps it.
-    Path copy = given.resolve("copy-" + copies.size()).resolve(path().getFileName());
+    Path copy = tempDir.resolve("copy-" + copies.size()).resolve(path().getFileName());
     Directories.copy(path(), copy);
     copies.add(copy);
   }
 
-  private static void assertBetween(
+  private static void assertRecoversOldOrCompactedRecords(
       Path copy, Map<IsolationLevel, List<Long>> before, long position) throws IOException {
     try (Follower follower = Follower.open(copy, 0, "segment.bytes", 1024)) {
       for (int round = 0; round < 2; round++) {
@@ -292,21 +298,21 @@ class FollowedCompactionTest {
         for (IsolationLevel isolation : IsolationLevel.values()) {
           assertThat(follower.offsets(isolation))
               .as("%s %s seed %d", copy, isolation, SEED)
-              .containsAll(filtered(before.get(isolation), THIRDS))
+              .containsAll(filtered(before.get(isolation), EVERY_THIRD_OFFSET))
               .isSubsetOf(before.get(isolation));
         }
         assertThat(names(copy)).noneMatch(name -> name.matches(".*(cleaned|swap|deleted)"));
         follower.reopen();
       }
-      keep(follower, THIRDS);
+      compact(follower, EVERY_THIRD_OFFSET);
       for (IsolationLevel isolation : IsolationLevel.values()) {
         assertThat(follower.reopen().offsets(isolation))
-            .isEqualTo(filtered(before.get(isolation), THIRDS));
+            .isEqualTo(filtered(before.get(isolation), EVERY_THIRD_OFFSET));
       }
     }
   }
 
-  static boolean has(Path directory, String suffix) {
+  static boolean hasFileWithSuffix(Path directory, String suffix) {
     try {
       return names(directory).stream().anyMatch(name -> name.endsWith(suffix));
     } catch (IOException e) {

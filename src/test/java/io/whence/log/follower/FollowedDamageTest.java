@@ -20,7 +20,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Unreadable batches from the leader, and transactions with an unknown outcome. */
+/**
+ * Tests how a replica handles unreadable batches from the leader, and transactions with an unknown
+ * outcome.
+ */
 class FollowedDamageTest {
   @TempDir private Path directory;
 
@@ -36,7 +39,7 @@ class FollowedDamageTest {
         .build();
   }
 
-  private static byte[] flipped(byte[] batch, int position) {
+  private static byte[] withFlippedBit(byte[] batch, int position) {
     byte[] bytes = batch.clone();
     bytes[position] ^= 4;
     return bytes;
@@ -63,7 +66,7 @@ class FollowedDamageTest {
 
   @Test
   void unreadableBatch_isMarkedCorruptAndFetchingContinues() throws IOException {
-    byte[] corruptBatch = flipped(batch(2, 3, 4), BatchFormat.RECORDS + 3);
+    byte[] corruptBatch = withFlippedBit(batch(2, 3, 4), BatchFormat.RECORDS + 3);
     try (Follower follower = Follower.open(directory, 0)) {
       follower.append(batch(0, 1, 2), corruptBatch, batch(4, 5));
 
@@ -86,7 +89,7 @@ class FollowedDamageTest {
   void unreadableLastBatch_advancesPositionAndEpochDurably() throws IOException {
     byte[] corruptBatch = BatchBuilder.batch(2).leaderEpoch(3).records(3, 4).build();
     try (Follower follower = Follower.open(directory, 0, "segment.bytes", 1024)) {
-      follower.append(batch(0, 1, 2), flipped(corruptBatch, BatchFormat.RECORDS + 2));
+      follower.append(batch(0, 1, 2), withFlippedBit(corruptBatch, BatchFormat.RECORDS + 2));
 
       for (int round = 0; round < 2; round++) {
         assertThat(follower.log().position()).isEqualTo(new FollowPosition(4, 3));
@@ -104,12 +107,12 @@ class FollowedDamageTest {
 
   @Test
   void invalidRecordsWithValidChecksum_areMarkedCorrupt() throws IOException {
-    byte[] wrong = batch(1, 2, 3);
-    wrong[BatchFormat.RECORDS] = 127;
-    ByteBuffer bytes = ByteBuffer.wrap(wrong);
+    byte[] malformedBatch = batch(1, 2, 3);
+    malformedBatch[BatchFormat.RECORDS] = 127;
+    ByteBuffer bytes = ByteBuffer.wrap(malformedBatch);
     bytes.putInt(BatchFormat.CRC, new RecordBatch().wrap(bytes, 0).computeCrc());
     try (Follower follower = Follower.open(directory, 0)) {
-      follower.append(batch(0, 1), wrong, batch(3, 4));
+      follower.append(batch(0, 1), malformedBatch, batch(3, 4));
 
       assertThat(damage(follower)).containsExactly(new OffsetRange(1, 3));
       assertThat(follower.position()).isEqualTo(4);
@@ -118,11 +121,12 @@ class FollowedDamageTest {
 
   @Test
   void invalidHeaderOffsets_areMarkedCorruptUpToTheNextBatch() throws IOException {
-    byte[] far = flipped(batch(1, 2, 3), 1);
-    byte[] backwards = batch(4, 5, 6);
-    ByteBuffer.wrap(backwards).putInt(BatchFormat.LAST_OFFSET_DELTA, -9);
+    byte[] corruptBaseOffset = withFlippedBit(batch(1, 2, 3), 1);
+    byte[] negativeOffsetDelta = batch(4, 5, 6);
+    ByteBuffer.wrap(negativeOffsetDelta).putInt(BatchFormat.LAST_OFFSET_DELTA, -9);
     try (Follower follower = Follower.open(directory, 0)) {
-      follower.append(batch(0, 1), far, batch(3, 4), backwards, batch(6, 7));
+      follower.append(
+          batch(0, 1), corruptBaseOffset, batch(3, 4), negativeOffsetDelta, batch(6, 7));
 
       assertThat(damage(follower)).containsExactly(new OffsetRange(1, 2), new OffsetRange(4, 5));
       assertThat(follower.position()).isEqualTo(7);
@@ -131,7 +135,8 @@ class FollowedDamageTest {
   }
 
   @Test
-  void partialReplica_hasNoStableOffsetsUntilTheLeaderConfirms() throws IOException {
+  void partialReplica_hidesReadCommittedRecordsUntilLeaderStableOffsetPassesStart()
+      throws IOException {
     try (Follower follower = Follower.open(directory, 10)) {
       follower.appendWith(4, batch(10, 1, 2));
 
@@ -162,7 +167,7 @@ class FollowedDamageTest {
   }
 
   @Test
-  void compactedMarker_makesOnlyItsOutcomeUnknown() throws IOException {
+  void transactionMarkerCompactedAway_onlyThatTransactionsOutcomeIsUnknown() throws IOException {
     try (Follower follower = Follower.open(directory, 0)) {
       follower.appendWith(0, transactional(0, 7, 1, 2));
       follower.appendWith(0, batch(2, 3));
@@ -203,7 +208,7 @@ class FollowedDamageTest {
   }
 
   @Test
-  void replicaStartsInsideADeletedOpenTransaction_hidesRecordsUntilItEnds() throws IOException {
+  void replicaStartsInsideOpenTransaction_hidesRecordsUntilCommit() throws IOException {
     try (Follower follower = Follower.open(directory, 2)) {
       follower.log().append(Follower.joined(batch(2, 3, 4)), new FollowedEnds(2, 4, 2));
       assertThat(follower.offsets(READ_COMMITTED)).isEmpty();
@@ -216,8 +221,8 @@ class FollowedDamageTest {
   }
 
   @Test
-  void corruptMarker_makesTheOutcomeUnknownAtTheProducersNextMarker() throws IOException {
-    byte[] marker = flipped(BatchBuilder.commit(2, 7, 0, 3), BatchFormat.RECORDS + 2);
+  void corruptTransactionMarker_readCommittedFailsForThatTransaction() throws IOException {
+    byte[] marker = withFlippedBit(BatchBuilder.commit(2, 7, 0, 3), BatchFormat.RECORDS + 2);
     try (Follower follower = Follower.open(directory, 0)) {
       follower.appendWith(0, transactional(0, 7, 1, 2), marker);
       follower.appendWith(3, transactional(3, 7, 4));

@@ -82,7 +82,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void sealedSegments_haveKafkasLayoutAndOpenAsAnArchive() throws IOException {
+  void sealedSegments_useKafkaFileLayoutAndOpenAsArchive() throws IOException {
     try (Follower follower = Follower.open(directory, 0, "segment.bytes", 1024)) {
       List<Long> expected = new ArrayList<>();
       for (long offset = 0; offset < 300; offset += 3) {
@@ -142,9 +142,9 @@ class FollowedLogTest {
 
       follower.reopen();
 
-      long lastBytes = 20_000;
-      assertThat(sizeBytes).isGreaterThan(10 * lastBytes);
-      assertThat(follower.disk.readBytes()).isLessThan(3 * lastBytes);
+      long segmentBytes = 20_000;
+      assertThat(sizeBytes).isGreaterThan(10 * segmentBytes);
+      assertThat(follower.disk.readBytes()).isLessThan(3 * segmentBytes);
       assertThat(follower.log().snapshot().timelines(READ_COMMITTED)).isNotNull();
       assertThat(follower.offsets(READ_COMMITTED)).isEqualTo(committed).hasSize(10_000);
       follower.log().raiseStart(20_000);
@@ -157,12 +157,15 @@ class FollowedLogTest {
 
   @Test
   void gapThatOverflowsRelativeOffsets_rollsTheSegment() throws IOException {
-    long far = 1L << 40;
+    long distantOffset = 1L << 40;
     try (Follower follower = Follower.open(directory, 0)) {
-      follower.append(batch(far, 1)).append(batch(far + 1, 2)).append(batch(3 * far, 3));
+      follower
+          .append(batch(distantOffset, 1))
+          .append(batch(distantOffset + 1, 2))
+          .append(batch(3 * distantOffset, 3));
 
       assertThat(follower.reopen().offsets(READ_UNCOMMITTED))
-          .containsExactly(far, far + 1, 3 * far);
+          .containsExactly(distantOffset, distantOffset + 1, 3 * distantOffset);
       assertThat(follower.log().firstOffset()).isZero();
     }
   }
@@ -170,10 +173,10 @@ class FollowedLogTest {
   @Test
   void truncation_leavesOlderSnapshotsUnchanged() throws IOException {
     try (Follower follower = Follower.open(directory, 0, "segment.bytes", 1024)) {
-      List<Long> all = new ArrayList<>();
+      List<Long> allOffsets = new ArrayList<>();
       for (long offset = 0; offset < 200; offset += 2) {
         follower.append(batch(offset, 1, 2));
-        all.addAll(List.of(offset, offset + 1));
+        allOffsets.addAll(List.of(offset, offset + 1));
       }
       LogSnapshot before = follower.log().snapshot();
 
@@ -184,7 +187,7 @@ class FollowedLogTest {
           .hasSize(31)
           .endsWith(28L, 29L, 40L)
           .doesNotContain(30L);
-      assertThat(Follower.offsets(before, READ_UNCOMMITTED)).isEqualTo(all);
+      assertThat(Follower.offsets(before, READ_UNCOMMITTED)).isEqualTo(allOffsets);
       for (LogEnvironment.Deletion deletion : follower.deletions) {
         deletion.run();
       }
@@ -228,10 +231,10 @@ class FollowedLogTest {
 
   @Test
   void olderMessageFormat_isRejectedAndEarlierBatchesRemain() throws IOException {
-    byte[] older = batch(1, 2);
-    older[16] = 1;
+    byte[] magicV1Batch = batch(1, 2);
+    magicV1Batch[16] = 1;
     try (Follower follower = Follower.open(directory, 0)) {
-      assertThatThrownBy(() -> follower.append(batch(0, 1), older))
+      assertThatThrownBy(() -> follower.append(batch(0, 1), magicV1Batch))
           .isInstanceOfSatisfying(
               WhenceException.class,
               e -> assertThat(e.reason()).isEqualTo(ErrorReason.UNSUPPORTED_FORMAT));
@@ -264,10 +267,10 @@ class FollowedLogTest {
   }
 
   @Test
-  void watch_isNotifiedAtItsTimestampAndAgainAfterTruncation() throws IOException {
+  void watch_isNotifiedOnMatchingAppendAndAgainAfterTruncation() throws IOException {
     List<String> notifications = new ArrayList<>();
     try (Follower follower = Follower.open(directory, 0)) {
-      follower.log().watch(100, () -> notifications.add("told"));
+      follower.log().watch(100, () -> notifications.add("notified"));
       follower.append(batch(0, 50));
       assertThat(notifications).isEmpty();
       follower.append(batch(1, 100), batch(2, 60));
@@ -312,7 +315,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void logStartRaisedAboveTheEnd_restartsEmptyThere() throws IOException {
+  void logStartRaisedAboveLogEnd_logRestartsEmptyAtNewStart() throws IOException {
     try (Follower follower = Follower.open(directory, 0)) {
       follower.append(batch(0, 1, 2));
 
@@ -335,12 +338,12 @@ class FollowedLogTest {
       }
       follower.log().snapshot().segment(0).slot().drop();
       follower.log().raiseStart(5);
-      SegmentView head = follower.log().snapshot().segment(0);
+      SegmentView firstSegment = follower.log().snapshot().segment(0);
       TimelineHit hit = new TimelineHit();
       assertThat(follower.log().snapshot().timelines(READ_COMMITTED).firstAtOrAfter(900, hit))
           .isEqualTo(TimelineSearch.Result.NOT_LOADED);
-      StoredBlocks stored = (StoredBlocks) head.index().blocks();
-      head.slot().set(Optional.of(stored.files().readTimeline()));
+      StoredBlocks stored = (StoredBlocks) firstSegment.index().blocks();
+      firstSegment.slot().set(Optional.of(stored.files().readTimeline()));
 
       follower.log().trimLoadedTimeline();
 
@@ -351,26 +354,26 @@ class FollowedLogTest {
   }
 
   @Test
-  void missingMiddleSegment_truncatesTheLogThere() throws IOException {
+  void missingMiddleSegment_recoveryTruncatesAtGap() throws IOException {
     try (Follower follower = Follower.open(directory, 0, "segment.bytes", 1024)) {
       for (long offset = 0; offset < 100; offset++) {
         follower.append(batch(offset, offset));
       }
-      long second = follower.log().snapshot().segments().get(1).baseOffset();
+      long secondBaseOffset = follower.log().snapshot().segments().get(1).baseOffset();
       follower.log().close();
-      Files.delete(SegmentNames.path(directory, second, SegmentNames.LOG));
+      Files.delete(SegmentNames.path(directory, secondBaseOffset, SegmentNames.LOG));
 
       follower.reopen();
 
-      assertThat(follower.position()).isEqualTo(second);
+      assertThat(follower.position()).isEqualTo(secondBaseOffset);
       assertThat(follower.warnings).isNotEmpty();
-      follower.append(batch(second, 1));
-      assertThat(follower.offsets(READ_UNCOMMITTED)).hasSize((int) second + 1);
+      follower.append(batch(secondBaseOffset, 1));
+      assertThat(follower.offsets(READ_UNCOMMITTED)).hasSize((int) secondBaseOffset + 1);
     }
   }
 
   @Test
-  void lostCheckpoint_refetchesFromTheStart() throws IOException {
+  void corruptStateFile_resetsFetchPositionToStart() throws IOException {
     try (Follower follower = Follower.open(directory, 0)) {
       follower.append(batch(0, 1, 2)).log().close();
       Files.write(directory.resolve(FollowedState.FILE_NAME), ByteBuffer.allocate(9).array());

@@ -18,7 +18,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A replica on a fault-injecting disk. Thread safety: single-writer. */
+/**
+ * A test wrapper for a {@link FollowedLog} on a fault-injecting disk. Thread safety: single-writer.
+ */
 public final class Follower implements AutoCloseable {
   static final TopicPartition PARTITION = new TopicPartition("t", 0);
 
@@ -26,7 +28,7 @@ public final class Follower implements AutoCloseable {
   final List<String> warnings = new ArrayList<>();
   final List<LogEnvironment.Deletion> deletions = new ArrayList<>();
 
-  /** Runs when something is about to be deleted. */
+  /** Runs whenever the log schedules a file deletion. */
   Runnable onDeletion = () -> {};
 
   private final Path directory;
@@ -77,12 +79,15 @@ public final class Follower implements AutoCloseable {
     return log;
   }
 
-  /** Appends batches that reach the leader's high watermark and last stable offset. */
+  /** Appends batches as if they end at the leader's high watermark and no transaction is open. */
   public Follower append(byte[]... batches) throws IOException {
     return appendWith(Long.MAX_VALUE, batches);
   }
 
-  /** Appends batches that reach the leader's high watermark. */
+  /**
+   * Appends batches as if they end at the leader's high watermark, with the given last stable
+   * offset.
+   */
   Follower appendWith(long lastStableOffset, byte[]... batches) throws IOException {
     log.append(
         joined(batches), new FollowedEnds(log.firstOffset(), endOf(batches), lastStableOffset));

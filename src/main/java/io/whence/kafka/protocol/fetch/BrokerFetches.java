@@ -2,7 +2,7 @@ package io.whence.kafka.protocol.fetch;
 
 import io.whence.kafka.KafkaFault;
 import io.whence.kafka.client.BrokerClient;
-import io.whence.kafka.protocol.fetch.PartitionFetchState.Ticket;
+import io.whence.kafka.protocol.fetch.PartitionFetchState.RequestedPartition;
 import io.whence.model.ErrorReason;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,16 +25,17 @@ import org.apache.kafka.common.utils.internals.LogContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One broker's Fetch session, for the partitions that it leads or serves as a {@link ReadReplica}.
- * At most one request is in flight, and none is sent while two responses await delivery. Confined
- * to the I/O thread.
+ * The Fetch session with one broker, for the partitions that the broker leads or serves as a {@link
+ * ReadReplica}. At most one request is in flight, and no request is sent while two responses are
+ * awaiting delivery. Confined to the I/O thread.
  *
- * <p>The session pauses between small responses. Partitions that a request waits for are fetched
- * during that pause by an <i>expedited</i> request, which has no session and lists only them.
+ * <p>The session pauses after a small response. If a lookup is waiting for a partition's records
+ * during that pause, an <i>expedited</i> Fetch is sent. It has no session and lists only the
+ * awaited partitions.
  */
 final class BrokerFetches {
-  private static final long FOREVER = Long.MAX_VALUE;
-  private static final long CONNECTING_MS = 20;
+  private static final long NO_TIMEOUT_MS = Long.MAX_VALUE;
+  private static final long CONNECT_POLL_MS = 20;
   private static final long RACK_SUSPENSION_MS = 30_000;
 
   private final FetcherContext context;
@@ -45,10 +46,10 @@ final class BrokerFetches {
   private final FetchPacer pacer = new FetchPacer();
   private final List<PartitionFetchState> partitions = new ArrayList<>();
   private final Map<TopicPartition, FetchedBounds> sessionBounds = new HashMap<>();
-  private final Function<Node, BrokerFetches> brokers;
+  private final Function<Node, BrokerFetches> sessionForBroker;
   private Node node;
   private long rackSuspendedUntilMs;
-  private @Nullable Sent inFlight;
+  private @Nullable InFlightFetch inFlight;
   private int pendingDeliveries;
   private int rotation;
   private long notBeforeMs;
@@ -59,16 +60,21 @@ final class BrokerFetches {
   private boolean connectionFailureHandled;
   private boolean sessionClosed;
 
-  /** {@code handler} is the session's, except for an expedited request. */
-  private record Sent(
-      FetchSessionHandler handler, Map<TopicPartition, Ticket> tickets, long nanos) {}
+  /**
+   * A Fetch request in flight. An expedited request has its own {@code handler}; other requests
+   * share the handler of the session.
+   */
+  private record InFlightFetch(
+      FetchSessionHandler handler,
+      Map<TopicPartition, RequestedPartition> requestedPartitions,
+      long nanos) {}
 
   BrokerFetches(
       FetcherContext context,
       BrokerClient client,
       Node node,
-      Function<Node, BrokerFetches> brokers) {
-    this.brokers = brokers;
+      Function<Node, BrokerFetches> sessionForBroker) {
+    this.sessionForBroker = sessionForBroker;
     this.context = context;
     this.client = client;
     this.node = node;
@@ -93,7 +99,7 @@ final class BrokerFetches {
   /** Sends a Fetch if one is due, and returns the milliseconds until the next check. */
   long fetch(long nowMs) {
     if (inFlight != null || pendingDeliveries > 1) {
-      return FOREVER;
+      return NO_TIMEOUT_MS;
     }
     if (nowMs < notBeforeMs) {
       return notBeforeMs - nowMs;
@@ -104,30 +110,30 @@ final class BrokerFetches {
       }
       return pausedUntilMs - nowMs;
     }
-    long wait = nextDueMs(nowMs);
-    if (wait > 0) {
-      return wait;
+    long waitMs = nextDueMs(nowMs);
+    if (waitMs > 0) {
+      return waitMs;
     }
     if (connect(nowMs)) {
       send(nowMs);
-      return FOREVER;
+      return NO_TIMEOUT_MS;
     }
-    // The client may also be waiting for metadata, which can take long.
-    long delay = Math.min(CONNECTING_MS, client.delayMs(node));
+    // Check again soon, because the connection attempt may be held up by a slow metadata update.
+    long delay = Math.min(CONNECT_POLL_MS, client.delayMs(node));
     return Math.max(delay, notBeforeMs - nowMs);
   }
 
   private long nextDueMs(long nowMs) {
-    long wait = FOREVER;
+    long waitMs = NO_TIMEOUT_MS;
     for (PartitionFetchState state : partitions) {
-      wait = Math.min(wait, dueInMs(state, nowMs));
+      waitMs = Math.min(waitMs, dueInMs(state, nowMs));
     }
-    return wait;
+    return waitMs;
   }
 
   private long dueInMs(PartitionFetchState state, long nowMs) {
     long pauseMs = Math.max(pacer.pauseMs(state, nowMs), state.pollInMs(this, nowMs));
-    return Math.max(state.fetchableIn(nowMs), pauseMs);
+    return Math.max(state.nextFetchInMs(nowMs), pauseMs);
   }
 
   boolean isPaused(PartitionFetchState state, long nowMs) {
@@ -135,8 +141,8 @@ final class BrokerFetches {
   }
 
   /**
-   * Omits the rack from requests for a while, so that this broker serves the partitions that it
-   * leads.
+   * Omits {@code client.rack} from requests for a while, so that this broker serves the partitions
+   * that it leads instead of redirecting to a follower.
    */
   void suspendRack(long nowMs) {
     rackSuspendedUntilMs = nowMs + RACK_SUSPENSION_MS;
@@ -147,7 +153,7 @@ final class BrokerFetches {
     if (follower == null || follower.id() == node.id()) {
       suspendRack(nowMs);
     } else if (redirect.partition().isLedBy(this)) {
-      redirect.partition().redirect(brokers.apply(follower), redirect.bounds(), nowMs);
+      redirect.partition().redirect(sessionForBroker.apply(follower), redirect.bounds(), nowMs);
     }
   }
 
@@ -196,38 +202,41 @@ final class BrokerFetches {
   }
 
   private void send(long nowMs) {
-    Map<TopicPartition, Ticket> tickets = new LinkedHashMap<>();
-    // Without a session, the first partition could otherwise fill every response.
+    Map<TopicPartition, RequestedPartition> requestedPartitions = new LinkedHashMap<>();
+    // Rotate the order. Without a session, the first partition could otherwise fill every response.
     rotation = (rotation + 1) % partitions.size();
     for (int i = 0; i < partitions.size(); i++) {
       PartitionFetchState state = partitions.get((rotation + i) % partitions.size());
       if (dueInMs(state, nowMs) == 0) {
-        tickets.put(state.partition(), state.ticket(this));
+        requestedPartitions.put(state.partition(), state.toRequestedPartition(this));
       }
     }
-    // Partitions that are not requested leave the session.
-    sessionBounds.keySet().retainAll(tickets.keySet());
-    send(session, tickets, waitMs(tickets), nowMs);
+    // Partitions that are not in this request are removed from the session.
+    sessionBounds.keySet().retainAll(requestedPartitions.keySet());
+    send(session, requestedPartitions, waitMs(requestedPartitions), nowMs);
   }
 
   private void send(
-      FetchSessionHandler handler, Map<TopicPartition, Ticket> tickets, int waitMs, long nowMs) {
-    var builder = handler.newBuilder(tickets.size(), false);
+      FetchSessionHandler handler,
+      Map<TopicPartition, RequestedPartition> requestedPartitions,
+      int waitMs,
+      long nowMs) {
+    var builder = handler.newBuilder(requestedPartitions.size(), false);
     int partitionBytes = context.limits().partitionMaxBytes();
-    tickets.forEach(
-        (partition, ticket) ->
-            builder.add(partition, ticket.state().request(ticket, partitionBytes)));
-    int maxBytes = FetchPacer.maxBytes(tickets.values(), budget.maxBytes());
+    requestedPartitions.forEach(
+        (partition, requested) ->
+            builder.add(partition, requested.state().request(requested, partitionBytes)));
+    int maxBytes = FetchPacer.maxBytes(requestedPartitions.values(), budget.maxBytes());
     FetchRequest.Builder request =
         FetchRequests.of(builder.build(), maxBytes, waitMs)
             .rackId(nowMs < rackSuspendedUntilMs ? "" : context.rack());
     if (handler != session) {
       request.metadata(FetchMetadata.LEGACY); // The broker must not create a second session.
     }
-    Sent sent = new Sent(handler, tickets, context.nanos());
-    inFlight = sent;
+    InFlightFetch fetch = new InFlightFetch(handler, requestedPartitions, context.nanos());
+    inFlight = fetch;
     context.events().fetchSent(context.name(), node.id());
-    client.send(node, request, budget.timeoutMs(), response -> onResponse(response, sent));
+    client.send(node, request, budget.timeoutMs(), response -> onResponse(response, fetch));
   }
 
   void requestExpedite() {
@@ -236,52 +245,54 @@ final class BrokerFetches {
 
   private void expedite(long nowMs) {
     expediteRequested = false;
-    Map<TopicPartition, Ticket> tickets = new LinkedHashMap<>();
+    Map<TopicPartition, RequestedPartition> requestedPartitions = new LinkedHashMap<>();
     for (PartitionFetchState state : partitions) {
       if (state.takeExpedite() && dueInMs(state, nowMs) == 0) {
-        tickets.put(state.partition(), state.ticket(this));
+        requestedPartitions.put(state.partition(), state.toRequestedPartition(this));
       }
     }
-    if (!tickets.isEmpty() && connect(nowMs)) {
-      send(new FetchSessionHandler(logContext, node.id()), tickets, 0, nowMs);
+    if (!requestedPartitions.isEmpty() && connect(nowMs)) {
+      send(new FetchSessionHandler(logContext, node.id()), requestedPartitions, 0, nowMs);
     }
   }
 
-  private int waitMs(Map<TopicPartition, Ticket> tickets) {
-    if (tickets.values().stream().anyMatch(ticket -> ticket.state().isStalled())) {
+  private int waitMs(Map<TopicPartition, RequestedPartition> requestedPartitions) {
+    if (requestedPartitions.values().stream()
+        .anyMatch(requested -> requested.state().isStalled())) {
       return context.limits().stalledWaitMillis();
     }
-    // The bounds of a new partition are needed immediately, even without records.
-    return sessionBounds.keySet().containsAll(tickets.keySet())
+    // Do not long-poll if a partition is new to the session: its log bounds are needed immediately.
+    return sessionBounds.keySet().containsAll(requestedPartitions.keySet())
         ? context.limits().maxWaitMillis()
         : 0;
   }
 
-  private void onResponse(ClientResponse response, Sent sent) {
+  private void onResponse(ClientResponse response, InFlightFetch fetch) {
     inFlight = null;
     long nowMs = context.nowMs();
     // Do not count this disconnect again as a failed connection.
     connectionFailureHandled = response.wasDisconnected();
     if (response.authenticationException() != null) {
-      sent.handler().handleError(response.authenticationException());
+      fetch.handler().handleError(response.authenticationException());
       loginRejected(response.authenticationException(), nowMs);
     } else if (response.versionMismatch() != null) {
-      sent.handler().handleError(response.versionMismatch());
+      fetch.handler().handleError(response.versionMismatch());
       notBeforeMs = nowMs + context.limits().backoff().access().toMillis();
       fail(
           ErrorReason.UNSUPPORTED,
           name() + " is too old: Whence requires Fetch v12; upgrade to Kafka 2.8 or later");
     } else if (response.wasDisconnected()) {
-      sent.handler().handleError(new DisconnectException());
+      fetch.handler().handleError(new DisconnectException());
       disconnected(response, nowMs);
     } else {
-      read((FetchResponse) response.responseBody(), response, sent, nowMs);
+      read((FetchResponse) response.responseBody(), response, fetch, nowMs);
     }
   }
 
   private void disconnected(ClientResponse response, long nowMs) {
     retryLater(nowMs);
-    // A single disconnect is normal for a restart, after which the partitions have new leaders.
+    // A single disconnect is not reported to the partitions. It is normal during a broker restart,
+    // which moves them to new leaders.
     if (response.wasTimedOut()) {
       fail(
           ErrorReason.LEADER_UNAVAILABLE,
@@ -302,47 +313,51 @@ final class BrokerFetches {
     notBeforeMs = nowMs + context.limits().backoff().millis(failures - 1);
   }
 
-  private void read(FetchResponse body, ClientResponse response, Sent sent, long nowMs) {
+  private void read(FetchResponse body, ClientResponse response, InFlightFetch fetch, long nowMs) {
     long receivedNanos = context.nanos();
     short version = response.requestHeader().apiVersion();
     if (body.throttleTimeMs() > 0) {
       context.events().throttled(context.name(), node.id(), body.throttleTimeMs());
-      FetchPacer.throttled(sent.tickets().values());
+      FetchPacer.throttled(fetch.requestedPartitions().values());
     }
-    // Over a byte or request quota, the broker omits all partitions, changed or not. It keeps the
-    // session and its cached bounds, so the next unthrottled response reports the changes.
-    boolean withheld = body.throttleTimeMs() > 0 && body.data().responses().isEmpty();
-    if (!sent.handler().handleResponse(body, version)
-        && !(withheld && body.error() == Errors.NONE)) {
+    // When a byte or request quota is exceeded, the broker omits all partitions, even those that
+    // changed. It keeps the session and its cached bounds, so the next unthrottled response reports
+    // the changes.
+    boolean emptyDueToQuota = body.throttleTimeMs() > 0 && body.data().responses().isEmpty();
+    if (!fetch.handler().handleResponse(body, version)
+        && !(emptyDueToQuota && body.error() == Errors.NONE)) {
       // The session expired or is invalid. The next request starts a new one.
       retryLater(nowMs);
       return;
     }
     failures = 0;
     loginFailures = 0;
-    boolean expedited = sent.handler() != session;
+    boolean expedited = fetch.handler() != session;
     FetchResponseReader reader =
         new FetchResponseReader(
-            name(), expedited ? new HashMap<>() : sessionBounds, sent.nanos(), nowMs);
-    body.responseData(sent.handler().sessionTopicNames(), version)
+            name(), expedited ? new HashMap<>() : sessionBounds, fetch.nanos(), nowMs);
+    body.responseData(fetch.handler().sessionTopicNames(), version)
         .forEach(
             (partition, data) -> {
-              Ticket ticket = sent.tickets().remove(partition);
-              if (ticket != null) {
-                pacer.received(ticket.state(), FetchResponse.recordsSize(data), nowMs);
-                reader.read(ticket, data);
+              RequestedPartition requested = fetch.requestedPartitions().remove(partition);
+              if (requested != null) {
+                pacer.received(requested.state(), FetchResponse.recordsSize(data), nowMs);
+                reader.read(requested, data);
               }
             });
-    sent.tickets().values().forEach(withheld ? reader::throttled : reader::unchanged);
+    fetch
+        .requestedPartitions()
+        .values()
+        .forEach(emptyDueToQuota ? reader::throttled : reader::unchanged);
     budget.received(reader.bytes(), response.requestLatencyMs());
     long resumeMs = nowMs + context.limits().pauseMillis(reader.bytes(), partitions.size());
     pausedUntilMs = expedited ? Math.min(pausedUntilMs, resumeMs) : resumeMs;
-    publish(reader, body, receivedNanos - sent.nanos(), nowMs);
+    publish(reader, body, receivedNanos - fetch.nanos(), nowMs);
   }
 
   private void publish(
       FetchResponseReader reader, FetchResponse body, long latencyNanos, long nowMs) {
-    deliver(reader.deliveries()); // First, because the positions have already advanced.
+    deliver(reader.deliveries()); // Deliver first: the fetch positions have already advanced.
     context
         .events()
         .fetchCompleted(context.name(), node.id(), reader.records(), reader.bytes(), latencyNanos);
@@ -364,7 +379,10 @@ final class BrokerFetches {
             });
   }
 
-  /** Frees the broker's session slot. Call it until it returns true. */
+  /**
+   * Closes the Fetch session, to free its slot in the broker's session cache. Call this repeatedly
+   * until it returns true.
+   */
   boolean closeSession() {
     if (inFlight != null) {
       return false;
@@ -374,7 +392,7 @@ final class BrokerFetches {
     }
     sessionClosed = true;
     session.notifyClose();
-    inFlight = new Sent(session, Map.of(), context.nanos());
+    inFlight = new InFlightFetch(session, Map.of(), context.nanos());
     client.send(
         node,
         FetchRequests.of(session.newBuilder().build(), budget.maxBytes(), 0),

@@ -12,14 +12,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the I/O thread's calls to a feed through the worker. Only the I/O thread uses it, except
- * for {@link #remove}.
+ * The I/O thread's proxy for a {@link PartitionFeed}. It runs each call on the {@link FeedWorker}.
+ * Only the I/O thread uses it, except for {@link #remove}.
  *
  * <p>Invariants: the feed is not called after its removal. After a call throws, the remaining calls
- * of that position generation are skipped. At most one fault is queued between two other calls.
+ * of the same position generation (see {@link PartitionFetchState}) are skipped. At most one fault
+ * report is queued between two other calls.
  */
 final class FeedHandle {
-  /** Matches no generation, so a failure to report a fault skips no delivery. */
+  /** Matches no generation, so an exception while reporting a fault does not skip any delivery. */
   private static final int NO_GENERATION = -1;
 
   private final PartitionFeed feed;
@@ -27,20 +28,22 @@ final class FeedHandle {
   private final Listener listener;
   private volatile boolean removed;
 
-  /** The newest generation that is skipped. Confined to the worker, like the next field. */
+  /**
+   * Calls up to this generation are skipped. This field and the next are confined to the worker.
+   */
   private int skippedGeneration = -1;
 
-  private int failuresInRow;
+  private int consecutiveFailures;
 
-  /** The queued fault, if nothing was queued after it. Confined to the I/O thread. */
+  /** The fault report at the end of the queue, or null. Confined to the I/O thread. */
   private @Nullable QueuedFault lastFault;
 
-  /** Receives the outcomes of calls, on the worker. */
+  /** Receives the outcomes of feed calls, on the worker thread. */
   interface Listener {
-    void positioned(FeedHandle feed, int generation, FetchPosition position);
+    void onPosition(FeedHandle feed, int generation, FetchPosition position);
 
-    /** {@code inRow} counts the consecutive calls that threw. */
-    void failed(FeedHandle feed, int generation, int inRow, RuntimeException failure);
+    /** Reports that a feed call threw. {@code consecutiveFailures} includes this call. */
+    void failed(FeedHandle feed, int generation, int consecutiveFailures, RuntimeException failure);
   }
 
   FeedHandle(PartitionFeed feed, FeedWorker worker, Listener listener) {
@@ -69,15 +72,17 @@ final class FeedHandle {
     return feed.isFinished();
   }
 
-  boolean isFor(PartitionFeed other) {
-    return feed == other;
+  boolean isFor(PartitionFeed candidate) {
+    return feed == candidate;
   }
 
   boolean isRemoved() {
     return removed;
   }
 
-  /** Prevents further calls. Completes when none is running. */
+  /**
+   * Prevents further calls to the feed. The result completes when any running call has returned.
+   */
   CompletionStage<Void> remove() {
     removed = true;
     return worker.barrier();
@@ -90,7 +95,7 @@ final class FeedHandle {
   /** Returns a task that reads the feed's position. The caller must submit it immediately. */
   Runnable position(int generation) {
     lastFault = null;
-    return () -> call(generation, f -> listener.positioned(this, generation, f.position()));
+    return () -> call(generation, f -> listener.onPosition(this, generation, f.position()));
   }
 
   /** Returns a task that delivers a fetch result. The caller must submit it immediately. */
@@ -98,12 +103,15 @@ final class FeedHandle {
     lastFault = null;
     return () -> {
       if (call(generation, call)) {
-        failuresInRow = 0;
+        consecutiveFailures = 0;
       }
     };
   }
 
-  /** Reports a fault in order with the deliveries, because a later delivery clears it. */
+  /**
+   * Queues a fault report. It is ordered with the deliveries, because a later delivery clears the
+   * fault.
+   */
   void failed(KafkaFault fault) {
     if (lastFault == null || !lastFault.replace(fault)) {
       lastFault = new QueuedFault(fault);
@@ -120,7 +128,7 @@ final class FeedHandle {
       call.accept(feed);
       return true;
     } catch (WhenceException e) {
-      skip(generation, e); // The feed has recorded this fault itself.
+      skip(generation, e); // The feed has already recorded this fault.
     } catch (RuntimeException e) {
       skip(generation, e);
       report(fault(e));
@@ -133,8 +141,8 @@ final class FeedHandle {
 
   private void skip(int generation, RuntimeException failure) {
     skippedGeneration = generation;
-    failuresInRow++;
-    listener.failed(this, generation, failuresInRow, failure);
+    consecutiveFailures++;
+    listener.failed(this, generation, consecutiveFailures, failure);
   }
 
   private static KafkaFault fault(Throwable failure) {
@@ -149,7 +157,7 @@ final class FeedHandle {
     try {
       feed.failed(fault);
     } catch (RuntimeException e) {
-      listener.failed(this, NO_GENERATION, failuresInRow, e);
+      listener.failed(this, NO_GENERATION, consecutiveFailures, e);
     }
   }
 
@@ -157,7 +165,7 @@ final class FeedHandle {
     return removed || worker.isStopped();
   }
 
-  /** A queued fault, which a newer one can replace. */
+  /** A queued fault report. A newer fault can replace it until it runs. */
   private final class QueuedFault implements FeedWorker.Task {
     private final AtomicReference<@Nullable KafkaFault> fault;
 
@@ -167,14 +175,14 @@ final class FeedHandle {
 
     /** Returns false if the fault was already reported. */
     boolean replace(KafkaFault next) {
-      return fault.getAndUpdate(now -> now == null ? null : next) != null;
+      return fault.getAndUpdate(queued -> queued == null ? null : next) != null;
     }
 
     @Override
     public void run() {
-      KafkaFault taken = fault.getAndSet(null);
-      if (taken != null) {
-        report(taken);
+      KafkaFault pending = fault.getAndSet(null);
+      if (pending != null) {
+        report(pending);
       }
     }
   }

@@ -6,14 +6,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * Calls the feeds on its own thread, so that fetching continues meanwhile. Tasks run in order, and
- * none starts after {@link #stop}. The submitters bound the queue: two responses per broker, one
- * position request per partition, and one fault per partition between those. Thread-safe.
+ * Calls the {@link PartitionFeed}s on a separate thread, so that the I/O thread can continue
+ * fetching. Tasks run in order, and no task starts after {@link #stop}. The callers bound the
+ * queue: they submit at most two responses per broker, one position request per partition, and one
+ * fault per partition between those tasks. Thread-safe.
  */
 final class FeedWorker implements Runnable {
   private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
   private volatile boolean stopped;
-  private volatile boolean ended;
+  private volatile boolean terminated;
 
   interface Task {
     void run();
@@ -24,8 +25,8 @@ final class FeedWorker implements Runnable {
 
   void submit(Task task) {
     tasks.add(task);
-    if (ended) {
-      drop();
+    if (terminated) {
+      dropQueuedTasks();
     }
   }
 
@@ -73,12 +74,12 @@ final class FeedWorker implements Runnable {
       Thread.currentThread().interrupt();
     } finally {
       stopped = true;
-      ended = true;
-      drop();
+      terminated = true;
+      dropQueuedTasks();
     }
   }
 
-  private void drop() {
+  private void dropQueuedTasks() {
     Task task = tasks.poll();
     while (task != null) {
       task.dropped();

@@ -19,8 +19,9 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Assigns a fetcher's partitions to brokers. Each is fetched only from its leader in the latest
- * metadata, and from its {@link ReadReplica}. Confined to the I/O thread.
+ * Assigns a fetcher's partitions to brokers. A partition is fetched only from its leader according
+ * to the latest metadata, and from its {@link ReadReplica} if it has one. Confined to the I/O
+ * thread.
  */
 final class FetchAssignment {
   private static final long SESSION_CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(800);
@@ -32,14 +33,14 @@ final class FetchAssignment {
   private final FetcherContext context;
   private final Map<TopicPartition, PartitionFetchState> partitions = new LinkedHashMap<>();
   private final Map<Integer, BrokerFetches> brokers = new HashMap<>();
-  private final List<PartitionFetchState> unknown = new ArrayList<>();
+  private final List<PartitionFetchState> awaitingMetadata = new ArrayList<>();
 
-  /** New partitions, whose topic or number may be newer than the cached metadata. */
-  private final Set<PartitionFetchState> recent = new HashSet<>();
+  /** Newly added partitions, which may have been created after the cached metadata was fetched. */
+  private final Set<PartitionFetchState> newPartitions = new HashSet<>();
 
-  private boolean changed;
+  private boolean partitionsChanged;
   private long assignedVersion = -1;
-  private long unknownSinceMs;
+  private long awaitingMetadataSinceMs;
 
   FetchAssignment(FetcherContext context) {
     this.context = context;
@@ -48,18 +49,18 @@ final class FetchAssignment {
   void follow(FeedHandle feed) {
     PartitionFetchState added = new PartitionFetchState(feed, context);
     partitions.put(added.partition(), added);
-    recent.add(added);
+    newPartitions.add(added);
     added.requestPosition();
-    changed = true;
+    partitionsChanged = true;
   }
 
   void unfollow(FeedHandle feed) {
     find(feed)
         .ifPresent(
             state -> {
-              state.leave();
+              state.unassign();
               partitions.remove(state.partition());
-              changed = true;
+              partitionsChanged = true;
             });
   }
 
@@ -73,40 +74,42 @@ final class FetchAssignment {
             });
   }
 
-  void positioned(FeedHandle feed, int generation, FetchPosition position) {
-    find(feed).ifPresent(state -> state.positioned(generation, position));
+  void onPosition(FeedHandle feed, int generation, FetchPosition position) {
+    find(feed).ifPresent(state -> state.onPosition(generation, position));
   }
 
-  void failed(FeedHandle feed, int generation, int inRow, RuntimeException failure) {
+  void failed(FeedHandle feed, int generation, int consecutiveFailures, RuntimeException failure) {
     long nowMs = context.nowMs();
-    find(feed).ifPresent(state -> state.feedFailed(generation, inRow, failure, nowMs));
+    find(feed)
+        .ifPresent(state -> state.feedFailed(generation, consecutiveFailures, failure, nowMs));
   }
 
   /** Reassigns the partitions if they or the metadata have changed. */
   void assign(BrokerClient client, long nowMs) {
     LeaderMetadata metadata = client.metadata();
-    if (changed) {
+    if (partitionsChanged) {
       metadata.track(partitions.keySet().stream().map(TopicPartition::topic).distinct().toList());
-      if (recent.stream()
+      if (newPartitions.stream()
           .anyMatch(
               state -> metadata.locate(state.partition(), state.topicId()) instanceof Missing)) {
         metadata.refreshNow();
       }
     }
     if (!metadata.isOutdated()) {
-      recent.clear();
+      newPartitions.clear();
     }
     long version = metadata.version();
-    if (changed || version != assignedVersion) {
-      unknown.clear();
-      unknownSinceMs = nowMs;
+    if (partitionsChanged || version != assignedVersion) {
+      awaitingMetadata.clear();
+      awaitingMetadataSinceMs = nowMs;
       partitions.values().forEach(state -> assign(state, client, nowMs));
-      changed = false;
+      partitionsChanged = false;
       assignedVersion = version;
     }
-    if (!unknown.isEmpty() && nowMs - unknownSinceMs > context.limits().requestTimeoutMillis()) {
-      unknown.forEach(state -> state.reportUnlessFailing(NO_RESPONSE));
-      unknown.clear();
+    if (!awaitingMetadata.isEmpty()
+        && nowMs - awaitingMetadataSinceMs > context.limits().requestTimeoutMillis()) {
+      awaitingMetadata.forEach(state -> state.reportUnlessFailing(NO_RESPONSE));
+      awaitingMetadata.clear();
     }
   }
 
@@ -115,13 +118,13 @@ final class FetchAssignment {
     if (location instanceof Leader leader) {
       state.moveTo(broker(client, leader.node()), leader.epoch(), nowMs);
     } else {
-      state.leave();
-      if (location instanceof Missing missing && !recent.contains(state)) {
+      state.unassign();
+      if (location instanceof Missing missing && !newPartitions.contains(state)) {
         state.report(missing.fault());
       } else if (location instanceof LeaderMetadata.Disconnected) {
         state.reportUnlessFailing(NO_RESPONSE);
       } else {
-        unknown.add(state);
+        awaitingMetadata.add(state);
       }
     }
   }
@@ -130,7 +133,7 @@ final class FetchAssignment {
     BrokerFetches broker =
         brokers.computeIfAbsent(
             node.id(),
-            id -> new BrokerFetches(context, client, node, other -> broker(client, other)));
+            id -> new BrokerFetches(context, client, node, follower -> broker(client, follower)));
     broker.moveTo(node);
     return broker;
   }
@@ -141,15 +144,15 @@ final class FetchAssignment {
 
   /** Sends the fetches that are due, and returns the milliseconds until the next check. */
   long fetch(long nowMs) {
-    long wait = Long.MAX_VALUE;
+    long waitMs = Long.MAX_VALUE;
     for (BrokerFetches broker : brokers.values()) {
-      wait = Math.min(wait, broker.fetch(nowMs));
+      waitMs = Math.min(waitMs, broker.fetch(nowMs));
     }
-    return Math.max(0, wait);
+    return Math.max(0, waitMs);
   }
 
   /** Returns whether any request is in flight. */
-  boolean isWorking() {
+  boolean hasRequestsInFlight() {
     return brokers.values().stream().anyMatch(BrokerFetches::hasRequestInFlight);
   }
 
@@ -158,26 +161,26 @@ final class FetchAssignment {
   }
 
   /**
-   * Unassigns everything when the client is replaced. Only the feeds know which responses they
-   * received, so their positions are read again.
+   * Unassigns all partitions when the client is replaced. Their positions are read from the feeds
+   * again, because some fetched responses may not have been delivered.
    */
-  void leaveAll() {
+  void unassignAll() {
     for (PartitionFetchState state : partitions.values()) {
-      state.leave();
+      state.unassign();
       state.forgetPosition();
     }
     brokers.clear();
-    changed = true;
+    partitionsChanged = true;
   }
 
   /** Closes the Fetch sessions, but waits only briefly. */
   void closeSessions(BrokerClient client) {
     long deadline = context.nanos() + SESSION_CLOSE_NANOS;
-    List<BrokerFetches> open = new ArrayList<>(brokers.values());
-    open.removeIf(broker -> broker.closeSession());
-    while (!open.isEmpty() && context.nanos() < deadline) {
+    List<BrokerFetches> openSessions = new ArrayList<>(brokers.values());
+    openSessions.removeIf(broker -> broker.closeSession());
+    while (!openSessions.isEmpty() && context.nanos() < deadline) {
       client.poll(SESSION_CLOSE_POLL_MS);
-      open.removeIf(broker -> broker.closeSession());
+      openSessions.removeIf(broker -> broker.closeSession());
     }
   }
 

@@ -5,10 +5,13 @@ import java.time.Duration;
 import org.apache.kafka.common.utils.internals.ExponentialBackoff;
 
 /**
- * The pauses between a fetcher's retries. They double, with jitter so that partitions that failed
- * together do not retry together.
+ * The delays between a fetcher's retries. The delay doubles with each retry, and has jitter so that
+ * partitions that failed together do not retry together.
  *
- * @param access the pause after an authorization failure, and the longest after a rejected login
+ * @param first the delay before the first retry
+ * @param longest the maximum delay
+ * @param access the delay after an authorization failure, and the maximum delay after a rejected
+ *     login
  */
 public record FetchBackoff(Duration first, Duration longest, Duration access) {
   public static final FetchBackoff DEFAULT =
@@ -23,7 +26,7 @@ public record FetchBackoff(Duration first, Duration longest, Duration access) {
     }
   }
 
-  /** Returns the pause before a retry, counted from 1. Lower numbers do not pause. */
+  /** Returns the delay before the given retry, counted from 1. Returns 0 for lower numbers. */
   long millis(int retry) {
     return retry <= 0
         ? 0
@@ -31,7 +34,7 @@ public record FetchBackoff(Duration first, Duration longest, Duration access) {
             .backoff(retry - 1L);
   }
 
-  /** Returns the pause after consecutive rejected logins. */
+  /** Returns the delay after the given number of consecutive rejected logins. */
   long loginMillis(int rejections) {
     return Math.min(Connector.LOGIN_BACKOFF.backoff(rejections - 1L), access.toMillis());
   }

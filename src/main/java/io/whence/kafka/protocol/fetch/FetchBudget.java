@@ -1,6 +1,9 @@
 package io.whence.kafka.protocol.fetch;
 
-/** Adapts the size and timeout of one broker's fetches to the link. Used by the I/O thread only. */
+/**
+ * Adapts the size and timeout of one broker's Fetch requests to the speed of the network. Used by
+ * the I/O thread only.
+ */
 final class FetchBudget {
   private static final int MIN_BYTES = 64 << 10;
   private static final int MAX_TIMEOUT_FACTOR = 4;
@@ -22,13 +25,19 @@ final class FetchBudget {
     return (int) Math.min(Integer.MAX_VALUE, (long) timeoutFactor * limits.requestTimeoutMillis());
   }
 
-  /** Shrinks fetches, and extends the timeout because a broker always sends one whole batch. */
+  /**
+   * Reduces the fetch size after a timeout. The timeout is also extended, because a broker always
+   * returns at least one whole batch.
+   */
   void timedOut() {
     maxBytes = Math.max(maxBytes / 4, Math.min(MIN_BYTES, limits.maxBytes()));
     timeoutFactor = Math.min(2 * timeoutFactor, MAX_TIMEOUT_FACTOR);
   }
 
-  /** Recovers after a fast response. Only a large one shows that the link can carry more. */
+  /**
+   * Restores the timeout after a fast response. The fetch size grows only if the response was also
+   * large, because a small response does not measure the available bandwidth.
+   */
   void received(long bytes, long latencyMs) {
     if (latencyMs > limits.maxWaitMillis() + limits.timeout().toMillis() / 4) {
       return;

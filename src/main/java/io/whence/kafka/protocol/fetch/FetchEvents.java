@@ -4,8 +4,8 @@ import io.whence.kafka.KafkaFault;
 import io.whence.model.TopicPartition;
 
 /**
- * Receives the events of fetchers on their threads, and must not block. The fetcher's name is the
- * {@code fetcher} label of the metrics.
+ * A listener for fetcher events. It is called on the fetcher's threads and must not block. The
+ * {@code fetcher} parameter is the fetcher's name, which is also a metric label.
  */
 public interface FetchEvents {
   FetchEvents NOOP = new FetchEvents() {};
@@ -15,30 +15,33 @@ public interface FetchEvents {
   default void metadataRequested(String fetcher) {}
 
   /**
-   * Reports a Fetch response.
+   * Called for each Fetch response.
    *
-   * @param records the records in it, including any that precede the fetch offset in the first
+   * @param records the number of records, including any that precede the fetch offset in the first
    *     batch
-   * @param bytes the size of its batches
-   * @param nanos its latency
+   * @param bytes the total size of the record batches
+   * @param nanos the request latency
    */
   default void fetchCompleted(String fetcher, int broker, long records, long bytes, long nanos) {}
 
-  /** A broker imposed a throttle time because of a quota. */
+  /** Called when a broker throttles the fetcher because of a quota. */
   default void throttled(String fetcher, int broker, long millis) {}
 
-  /** A broker is unreachable, timed out or rejected a whole request. */
+  /** Called when a broker is unreachable, times out or rejects a whole request. */
   default void brokerFailed(String fetcher, int broker, String failure) {}
 
   default void partitionFailed(String fetcher, TopicPartition partition, KafkaFault fault) {}
 
   /**
-   * A feed threw, for the {@code inRow}th consecutive time. Fetching resumes from its position
-   * after a backoff.
+   * Called when a {@link PartitionFeed} throws. Fetching resumes from the feed's position after a
+   * backoff.
    */
   default void feedFailed(
-      String fetcher, TopicPartition partition, int inRow, RuntimeException failure) {}
+      String fetcher,
+      TopicPartition partition,
+      int consecutiveFailures,
+      RuntimeException failure) {}
 
-  /** A fetcher's client failed, and is replaced after a backoff. */
+  /** Called when a fetcher's network client fails. The client is replaced after a backoff. */
   default void fetcherFailed(String fetcher, RuntimeException failure) {}
 }

@@ -25,7 +25,7 @@ public record FetchLimits(
     Duration timeout,
     FetchBackoff backoff) {
 
-  /** Suits a fetcher with up to a thousand partitions. */
+  /** The default limits, suitable for a fetcher with up to a thousand partitions. */
   public static final FetchLimits DEFAULT =
       new FetchLimits(
           8 << 20,
@@ -53,8 +53,9 @@ public record FetchLimits(
   }
 
   /**
-   * Returns the pause before the next fetch. It grows with the session, because the broker reads
-   * every partition of a session for each Fetch request, even if only one has changed.
+   * Returns the pause before the next fetch. The pause grows with the number of partitions, because
+   * the broker reads every partition in a session for each Fetch request, even if only one has
+   * changed.
    */
   long pauseMillis(long responseBytes, int partitions) {
     long factor = Math.max(1, Math.min(partitions / PARTITIONS_PER_PAUSE, MAX_PAUSE_FACTOR));
@@ -66,8 +67,9 @@ public record FetchLimits(
   }
 
   /**
-   * Returns the wait for records that exist but did not arrive. Kafka 3.7 cancels a read from
-   * tiered storage when the fetch's wait ends, so a short wait would never make progress.
+   * Returns the maximum wait for a Fetch of records that exist but were missing from the previous
+   * response. Kafka 3.7 cancels a read from tiered storage when the Fetch's wait expires, so a
+   * short wait would never make progress.
    */
   int stalledWaitMillis() {
     return (int)
@@ -79,19 +81,19 @@ public record FetchLimits(
   }
 
   /**
-   * Applies a source's settings to the defaults. They can lower the sizes, which bound memory, and
-   * raise the timeout.
+   * Applies a source's client settings to the defaults. The settings can only lower the size
+   * limits, which bound memory use, and only raise the timeout.
    *
    * @throws IllegalArgumentException if a client setting is invalid
    */
-  public static FetchLimits configured(Map<String, ?> client, Duration requestTimeout) {
-    AbstractConfig config = ClientFactory.parse(client);
+  public static FetchLimits configured(Map<String, ?> clientSettings, Duration requestTimeout) {
+    AbstractConfig config = ClientFactory.parse(clientSettings);
     int maxBytes = size(config, ConsumerConfig.FETCH_MAX_BYTES_CONFIG, DEFAULT.maxBytes);
     int partitionBytes =
         size(config, ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, DEFAULT.partitionMaxBytes);
     String timeoutKey = ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG;
     Duration clientTimeout =
-        client.containsKey(timeoutKey)
+        clientSettings.containsKey(timeoutKey)
             ? Duration.ofMillis(config.getInt(timeoutKey)).minus(DEFAULT.maxWait)
             : Duration.ZERO;
     return new FetchLimits(
@@ -103,11 +105,13 @@ public record FetchLimits(
         DEFAULT.backoff);
   }
 
-  /** Returns the client settings that these limits imply, unless the operator sets them. */
+  /**
+   * Returns the client settings derived from these limits. The operator's settings override them.
+   */
   Map<String, Object> clientDefaults() {
     return Map.of(
         ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, requestTimeoutMillis(),
-        // Access that was granted later shows only in new metadata.
+        // A newly granted ACL is detected only when the metadata is refreshed.
         ConsumerConfig.METADATA_MAX_AGE_CONFIG,
             Math.min(MAX_METADATA_AGE_MS, backoff.access().toMillis()));
   }

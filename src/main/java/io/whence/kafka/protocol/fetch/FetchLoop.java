@@ -56,7 +56,7 @@ final class FetchLoop implements Runnable {
     wakeup();
   }
 
-  /** Makes the I/O thread look for partitions that a request waits for. */
+  /** Wakes the I/O thread to check for partitions whose records a lookup is waiting for. */
   void expedite() {
     expediteRequested.set(true);
     wakeup();
@@ -103,7 +103,7 @@ final class FetchLoop implements Runnable {
     }
   }
 
-  /** Waits without polling the client, which would try to log in again. */
+  /** Waits without polling the client, because polling would retry the login. */
   private void sleep(long millis) {
     try {
       context
@@ -125,11 +125,11 @@ final class FetchLoop implements Runnable {
     }
     current.poll(assignment.fetch(nowMs));
     Optional<AuthenticationException> rejection = current.takeLoginFailure();
-    if (assignment.isWorking()) {
+    if (assignment.hasRequestsInFlight()) {
       failures = 0;
       loginFailures = 0;
     } else if (rejection.isPresent()) {
-      // Repeated attempts can lock an account.
+      // Back off, because repeated login attempts can lock an account.
       pause(context.limits().backoff().loginMillis(++loginFailures));
       String message = "authentication with the cluster failed: " + rejection.get().getMessage();
       assignment.report(new KafkaFault(ErrorReason.NOT_AUTHORIZED, message));
@@ -144,7 +144,7 @@ final class FetchLoop implements Runnable {
     context.events().fetcherFailed(context.name(), failure);
     pause(context.limits().backoff().millis(++failures));
     assignment.report(KafkaFault.unavailable("cannot connect: " + failure.getMessage()));
-    assignment.leaveAll();
+    assignment.unassignAll();
     closeClient();
   }
 

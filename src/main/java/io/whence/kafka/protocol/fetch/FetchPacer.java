@@ -4,8 +4,8 @@ import io.whence.kafka.Bandwidth;
 import java.util.Collection;
 
 /**
- * Applies the bandwidth limit to one broker's fetches. Limited partitions are left out during a
- * pause, while the others continue. Used by the I/O thread only.
+ * Applies the bandwidth limit to one broker's fetches. During a pause, rate-limited partitions are
+ * omitted from requests, while the other partitions are still fetched. Used by the I/O thread only.
  */
 final class FetchPacer {
   private long resumeMs;
@@ -15,11 +15,12 @@ final class FetchPacer {
     return partition.feed().bandwidth() == Bandwidth.UNLIMITED ? 0 : Math.max(0, resumeMs - nowMs);
   }
 
-  /** Caps a response at one second of the limit. */
-  static int maxBytes(Collection<PartitionFetchState.Ticket> requested, int maxBytes) {
+  /** Limits the response size to the bytes that the bandwidth limit allows in one second. */
+  static int maxBytes(
+      Collection<PartitionFetchState.RequestedPartition> requestedPartitions, int maxBytes) {
     long bytes = maxBytes;
-    for (PartitionFetchState.Ticket ticket : requested) {
-      bytes = Math.min(bytes, ticket.state().feed().bandwidth().bytesPerSecond());
+    for (PartitionFetchState.RequestedPartition requested : requestedPartitions) {
+      bytes = Math.min(bytes, requested.state().feed().bandwidth().bytesPerSecond());
     }
     return (int) bytes;
   }
@@ -28,7 +29,7 @@ final class FetchPacer {
     resumeMs = Math.max(resumeMs, nowMs + partition.feed().bandwidth().charge(bytes));
   }
 
-  static void throttled(Collection<PartitionFetchState.Ticket> requested) {
-    requested.forEach(ticket -> ticket.state().feed().bandwidth().throttled());
+  static void throttled(Collection<PartitionFetchState.RequestedPartition> requestedPartitions) {
+    requestedPartitions.forEach(requested -> requested.state().feed().bandwidth().throttled());
   }
 }

@@ -14,7 +14,9 @@ final class FetchRequests {
 
   private FetchRequests() {}
 
-  /** Builds a read uncommitted request, which the broker may hold for {@code waitMs}. */
+  /**
+   * Builds a READ_UNCOMMITTED request. The broker may wait up to {@code waitMs} for new records.
+   */
   static FetchRequest.Builder of(FetchRequestData data, int maxBytes, int waitMs) {
     boolean byName = !data.canUseTopicIds();
     return new FetchRequest.Builder(

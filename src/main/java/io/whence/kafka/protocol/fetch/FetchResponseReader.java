@@ -2,10 +2,10 @@ package io.whence.kafka.protocol.fetch;
 
 import io.whence.kafka.KafkaFault;
 import io.whence.kafka.client.LeaderMetadata;
-import io.whence.kafka.protocol.fetch.PartitionErrors.Pace;
-import io.whence.kafka.protocol.fetch.PartitionErrors.Reaction;
-import io.whence.kafka.protocol.fetch.PartitionErrors.Step;
-import io.whence.kafka.protocol.fetch.PartitionFetchState.Ticket;
+import io.whence.kafka.protocol.fetch.PartitionErrors.Action;
+import io.whence.kafka.protocol.fetch.PartitionErrors.Recovery;
+import io.whence.kafka.protocol.fetch.PartitionErrors.RetryDelay;
+import io.whence.kafka.protocol.fetch.PartitionFetchState.RequestedPartition;
 import io.whence.model.ErrorReason;
 import io.whence.record.BatchFault;
 import java.nio.ByteBuffer;
@@ -31,7 +31,7 @@ final class FetchResponseReader {
   private final Map<TopicPartition, FetchedBounds> sessionBounds;
   private final long sentNanos;
   private final long nowMs;
-  private final BatchWalk walk = new BatchWalk();
+  private final BatchHeaderScanner scanner = new BatchHeaderScanner();
   private final List<Runnable> deliveries = new ArrayList<>();
   private final Map<TopicPartition, LeaderIdAndEpoch> movedLeaders = new HashMap<>();
   private final List<Redirect> redirects = new ArrayList<>();
@@ -39,7 +39,9 @@ final class FetchResponseReader {
   private long bytes;
   private long records;
 
-  /** A leader's choice of a follower to fetch from, with its own bounds. */
+  /**
+   * A leader's response that names a preferred read replica, together with the leader's log bounds.
+   */
   record Redirect(PartitionFetchState partition, int brokerId, FetchedBounds bounds) {}
 
   /**
@@ -58,18 +60,20 @@ final class FetchResponseReader {
     this.nowMs = nowMs;
   }
 
-  void read(Ticket ticket, PartitionData data) {
+  void read(RequestedPartition requested, PartitionData data) {
     Errors error = Errors.forCode(data.errorCode());
-    if (ticket.replica() != null
+    if (requested.replica() != null
         && (error != Errors.NONE || FetchResponse.isDivergingEpoch(data))) {
-      if (ticket.isCurrent()) {
-        ticket.state().rejectReplica(nowMs); // Only the leader may truncate or move a replica.
+      if (requested.isCurrent()) {
+        requested
+            .state()
+            .rejectReplica(nowMs); // Only the leader may truncate or reset the local log.
       }
       return;
     }
     if (error != Errors.NONE) {
-      if (ticket.isCurrent()) {
-        failed(ticket.state(), error, data);
+      if (requested.isCurrent()) {
+        handleError(requested.state(), error, data);
       }
       return;
     }
@@ -79,33 +83,34 @@ final class FetchResponseReader {
             data.logStartOffset(),
             data.highWatermark(),
             data.lastStableOffset(),
-            ticket.leaderEpoch(),
+            requested.leaderEpoch(),
             sentNanos);
-    // The broker caches these even with a divergence, and does not repeat them after the
-    // truncation.
-    sessionBounds.put(ticket.state().partition(), bounds);
+    // The broker's session caches these bounds even if it reports divergence, and does not send
+    // them again after the local log is truncated.
+    sessionBounds.put(requested.state().partition(), bounds);
     if (FetchResponse.isDivergingEpoch(data)) {
-      if (ticket.isCurrent()) {
-        diverged(ticket.state(), data);
+      if (requested.isCurrent()) {
+        diverged(requested.state(), data);
       }
     } else if (FetchResponse.isPreferredReplica(data)) {
-      redirects.add(new Redirect(ticket.state(), data.preferredReadReplica(), bounds));
-    } else if (ticket.isCurrent()) {
-      fetched(ticket, buffer(data), leaderBounds(ticket, bounds));
-    } else if (ticket.replica() == null) {
-      ticket.state().useLeader();
+      redirects.add(new Redirect(requested.state(), data.preferredReadReplica(), bounds));
+    } else if (requested.isCurrent()) {
+      fetched(requested, buffer(data), leaderBounds(requested, bounds));
+    } else if (requested.replica() == null) {
+      requested.state().useLeader();
     }
   }
 
   /**
-   * Replaces a follower's bounds with the leader's. A leader that serves a fetch ends its redirect.
+   * Returns the leader's bounds for a response, substituting them if the response came from a
+   * follower. A response in which the leader itself serves the records ends the redirect.
    */
-  private FetchedBounds leaderBounds(Ticket ticket, FetchedBounds reported) {
-    ReadReplica replica = ticket.replica();
+  private FetchedBounds leaderBounds(RequestedPartition requested, FetchedBounds reported) {
+    ReadReplica replica = requested.replica();
     if (replica != null) {
       return replica.responded(reported.highWatermark(), nowMs);
     }
-    ticket.state().useLeader();
+    requested.state().useLeader();
     return reported;
   }
 
@@ -113,23 +118,28 @@ final class FetchResponseReader {
     return redirects;
   }
 
-  /** Confirms a partition that an incremental response omitted because it has not changed. */
-  void unchanged(Ticket ticket) {
-    FetchedBounds known = sessionBounds.get(ticket.state().partition());
-    if (known == null || !ticket.isCurrent()) {
+  /**
+   * Confirms the bounds of a partition that an incremental response omitted because it has not
+   * changed.
+   */
+  void unchanged(RequestedPartition requested) {
+    FetchedBounds cachedBounds = sessionBounds.get(requested.state().partition());
+    if (cachedBounds == null || !requested.isCurrent()) {
       return;
     }
     FetchedBounds confirmed =
         leaderBounds(
-            ticket, known.asOf(Math.max(known.leaderEpoch(), ticket.leaderEpoch()), sentNanos));
-    ticket.state().advance(ticket.position(), confirmed.highWatermark());
-    deliver(ticket.state(), feed -> feed.unchanged(confirmed));
+            requested,
+            cachedBounds.asOf(
+                Math.max(cachedBounds.leaderEpoch(), requested.leaderEpoch()), sentNanos));
+    requested.state().advance(requested.position(), confirmed.highWatermark());
+    deliver(requested.state(), feed -> feed.unchanged(confirmed));
   }
 
   /** Handles a partition that the broker omitted because of a quota. */
-  void throttled(Ticket ticket) {
-    if (ticket.isCurrent()) {
-      deliver(ticket.state(), PartitionFeed::throttled);
+  void throttled(RequestedPartition requested) {
+    if (requested.isCurrent()) {
+      deliver(requested.state(), PartitionFeed::throttled);
     }
   }
 
@@ -138,30 +148,31 @@ final class FetchResponseReader {
     return ((MemoryRecords) FetchResponse.recordsOrFail(data)).buffer().slice();
   }
 
-  private void fetched(Ticket ticket, ByteBuffer buffer, FetchedBounds bounds) {
+  private void fetched(RequestedPartition requested, ByteBuffer buffer, FetchedBounds bounds) {
     bytes += buffer.remaining();
-    walk.walk(buffer, ticket.position());
-    records += walk.records();
-    if (walk.end() == 0 && buffer.hasRemaining()) {
-      if (ticket.replica() != null && walk.fault().isPresent()) {
-        ticket.state().rejectReplica(nowMs);
+    scanner.scan(buffer, requested.position());
+    records += scanner.records();
+    if (scanner.end() == 0 && buffer.hasRemaining()) {
+      if (requested.replica() != null && scanner.fault().isPresent()) {
+        requested.state().rejectReplica(nowMs);
       } else {
-        unreadable(ticket.state());
+        handleUnreadableBatch(requested.state());
       }
       return;
     }
-    ByteBuffer batches = buffer.slice(0, walk.end());
-    ticket.state().advance(walk.next(), bounds.highWatermark());
-    deliver(ticket.state(), feed -> feed.fetched(batches, bounds));
+    ByteBuffer batches = buffer.slice(0, scanner.end());
+    requested.state().advance(scanner.next(), bounds.highWatermark());
+    deliver(requested.state(), feed -> feed.fetched(batches, bounds));
   }
 
-  private void unreadable(PartitionFetchState state) {
+  private void handleUnreadableBatch(PartitionFetchState state) {
     ErrorReason reason =
-        walk.isOldFormat() ? ErrorReason.UNSUPPORTED_FORMAT : ErrorReason.DAMAGED_LOG;
-    String what = walk.fault().map(BatchFault::toString).orElse("incomplete batch");
-    KafkaFault fault = new KafkaFault(reason, "fetched from " + broker + ": " + what);
-    // An incomplete batch ended a full response, and will start the next one.
-    state.fail(fault, walk.fault().isPresent() ? Pace.SLOWEST : Pace.QUICK, nowMs);
+        scanner.isOldFormat() ? ErrorReason.UNSUPPORTED_FORMAT : ErrorReason.DAMAGED_LOG;
+    String problem = scanner.fault().map(BatchFault::toString).orElse("incomplete batch");
+    KafkaFault fault = new KafkaFault(reason, "fetched from " + broker + ": " + problem);
+    // An incomplete batch was cut off by the response size limit. It comes first in the next
+    // response, so retry quickly.
+    state.fail(fault, scanner.fault().isPresent() ? RetryDelay.SLOWEST : RetryDelay.QUICK, nowMs);
   }
 
   private void diverged(PartitionFetchState state, PartitionData data) {
@@ -169,19 +180,19 @@ final class FetchResponseReader {
     long end = data.divergingEpoch().endOffset();
     state.forgetPosition();
     // Backs off in case the feed does not truncate and diverges again.
-    state.delay(Pace.QUICK, nowMs);
+    state.delay(RetryDelay.QUICK, nowMs);
     deliver(state, feed -> feed.diverged(epoch, end));
     requestPosition(state);
   }
 
-  private void failed(PartitionFetchState state, Errors error, PartitionData data) {
-    Reaction reaction = PartitionErrors.reactionTo(error);
-    state.fail(LeaderMetadata.fault(broker, error), reaction.pace(), nowMs);
-    if (reaction.step() == Step.RESET_OFFSET) {
+  private void handleError(PartitionFetchState state, Errors error, PartitionData data) {
+    Recovery recovery = PartitionErrors.recoveryFor(error);
+    state.fail(LeaderMetadata.fault(broker, error), recovery.retryDelay(), nowMs);
+    if (recovery.action() == Action.RESET_OFFSET) {
       state.forgetPosition();
       deliver(state, PartitionFeed::outOfRange);
       requestPosition(state);
-    } else if (reaction.step() == Step.FIND_LEADER) {
+    } else if (recovery.action() == Action.FIND_LEADER) {
       findLeader(state, data);
     }
   }
@@ -206,7 +217,9 @@ final class FetchResponseReader {
     deliveries.add(state.feed().delivery(state.generation(), call));
   }
 
-  /** Returns the worker's tasks, in order. */
+  /**
+   * Returns the tasks that deliver this response to the feeds. The worker must run them in order.
+   */
   List<Runnable> deliveries() {
     return deliveries;
   }

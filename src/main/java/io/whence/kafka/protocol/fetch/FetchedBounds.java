@@ -1,15 +1,15 @@
 package io.whence.kafka.protocol.fetch;
 
 /**
- * A leader's bounds for its log. The broker reads them before the records in the same response, so
- * those records can extend beyond the high watermark.
+ * The log offsets that a leader reported in a Fetch response. The broker reads them before it reads
+ * the records, so the records in the same response can extend beyond the high watermark.
  *
  * @param highWatermark can decrease when the leader changes
  * @param lastStableOffset can be outdated on an idle partition, because an incremental response
- *     omits a partition if only this changed
- * @param leaderEpoch the epoch in the request, or -1 if the cluster has none
+ *     omits a partition if only its last stable offset changed
+ * @param leaderEpoch the epoch in the request, or -1 if the Kafka cluster reports no epochs
  * @param asOfNanos the {@link System#nanoTime} at which the request was sent; the bounds cover all
- *     records committed before it
+ *     records committed before that time
  */
 public record FetchedBounds(
     long logStartOffset,
@@ -23,7 +23,7 @@ public record FetchedBounds(
     return new FetchedBounds(logStartOffset, highWatermark, lastStableOffset, epoch, nanos);
   }
 
-  /** Compares everything but the time. */
+  /** Returns whether all components except {@code asOfNanos} are equal. */
   public boolean isSameAs(FetchedBounds other) {
     return logStartOffset == other.logStartOffset
         && highWatermark == other.highWatermark

@@ -19,12 +19,12 @@ final class FetcherInbox {
   @GuardedBy("lock")
   private boolean closed;
 
-  /** Sets the action that ends the current or next wait of the I/O thread. */
+  /** Sets the action that wakes the I/O thread when a task is posted. */
   void onTask(Runnable action) {
     wakeup = action;
   }
 
-  /** Returns false if the inbox is closed. */
+  /** Queues a task. Returns false if the inbox is closed. */
   boolean post(Runnable task) {
     synchronized (lock) {
       if (closed) {

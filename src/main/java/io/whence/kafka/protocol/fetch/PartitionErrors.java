@@ -2,48 +2,52 @@ package io.whence.kafka.protocol.fetch;
 
 import org.apache.kafka.common.protocol.Errors;
 
-/** How the fetcher recovers from each error code of a partition. */
+/** Maps each partition error code in a Fetch response to a recovery action and a retry delay. */
 final class PartitionErrors {
   private PartitionErrors() {}
 
   /** The recovery action to take in addition to backing off. */
-  enum Step {
+  enum Action {
     RETRY,
     FIND_LEADER,
     RESET_OFFSET
   }
 
   /** How soon to retry. */
-  enum Pace {
-    /** Immediately at first, and without reporting a fault: normal during a leader change. */
+  enum RetryDelay {
+    /**
+     * Retry immediately at first, without reporting a fault. For errors that are normal during a
+     * leader change.
+     */
     QUICK,
-    /** With exponential backoff. */
+    /** Retry with exponential backoff. */
     SLOW,
-    /** After the maximum backoff. */
+    /** Retry after the maximum backoff. */
     SLOWEST,
-    /** After the backoff for missing permissions. */
+    /** Retry after the backoff for authorization failures. */
     ACCESS
   }
 
-  record Reaction(Step step, Pace pace) {}
+  record Recovery(Action action, RetryDelay retryDelay) {}
 
-  static Reaction reactionTo(Errors error) {
+  static Recovery recoveryFor(Errors error) {
     return switch (error) {
-      // A broker with stale metadata also reports an unknown topic, so that proves no deletion.
+      // An unknown topic may not have been deleted: a broker with stale metadata returns the same
+      // error.
       case NOT_LEADER_OR_FOLLOWER,
           FENCED_LEADER_EPOCH,
           UNKNOWN_TOPIC_OR_PARTITION,
           UNKNOWN_TOPIC_ID,
           INCONSISTENT_TOPIC_ID ->
-          new Reaction(Step.FIND_LEADER, Pace.QUICK);
-      case UNKNOWN_LEADER_EPOCH -> new Reaction(Step.RETRY, Pace.QUICK);
+          new Recovery(Action.FIND_LEADER, RetryDelay.QUICK);
+      case UNKNOWN_LEADER_EPOCH -> new Recovery(Action.RETRY, RetryDelay.QUICK);
       case OFFSET_NOT_AVAILABLE, LEADER_NOT_AVAILABLE, REPLICA_NOT_AVAILABLE, KAFKA_STORAGE_ERROR ->
-          new Reaction(Step.FIND_LEADER, Pace.SLOW);
-      case TOPIC_AUTHORIZATION_FAILED -> new Reaction(Step.RETRY, Pace.ACCESS);
-      case OFFSET_OUT_OF_RANGE -> new Reaction(Step.RESET_OFFSET, Pace.QUICK);
+          new Recovery(Action.FIND_LEADER, RetryDelay.SLOW);
+      case TOPIC_AUTHORIZATION_FAILED -> new Recovery(Action.RETRY, RetryDelay.ACCESS);
+      case OFFSET_OUT_OF_RANGE -> new Recovery(Action.RESET_OFFSET, RetryDelay.QUICK);
       case CORRUPT_MESSAGE, UNSUPPORTED_COMPRESSION_TYPE, UNSUPPORTED_FOR_MESSAGE_FORMAT ->
-          new Reaction(Step.RETRY, Pace.SLOWEST);
-      default -> new Reaction(Step.FIND_LEADER, Pace.SLOWEST);
+          new Recovery(Action.RETRY, RetryDelay.SLOWEST);
+      default -> new Recovery(Action.FIND_LEADER, RetryDelay.SLOWEST);
     };
   }
 }

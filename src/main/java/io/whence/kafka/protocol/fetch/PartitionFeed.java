@@ -7,26 +7,27 @@ import io.whence.model.TopicPartition;
 import java.nio.ByteBuffer;
 
 /**
- * Receives one partition's records from a {@link ReplicaFetcher}. Unless noted, the fetcher's
- * worker thread makes the calls, one at a time. A slow call delays the whole fetcher but loses
- * nothing.
+ * Receives one partition's records from a {@link ReplicaFetcher}. Unless noted, the methods are
+ * called one at a time on the fetcher's worker thread. A slow call delays the whole fetcher, but no
+ * records are lost.
  *
- * <p>An exception goes to {@link FetchEvents#feedFailed}, and also to {@link #failed} unless it is
- * a {@link io.whence.model.WhenceException}. After a backoff, fetching resumes from {@link
- * #position}.
+ * <p>If a method throws, the exception is reported to {@link FetchEvents#feedFailed}, and also to
+ * {@link #failed} unless it is a {@link io.whence.model.WhenceException}. After a backoff, fetching
+ * resumes from {@link #position}.
  */
 public interface PartitionFeed {
-  /** Constant, and called from any thread. */
+  /** Returns the partition to fetch. The value must not change. May be called from any thread. */
   TopicPartition partition();
 
   /**
-   * Constant, and called from any thread. A topic with the same name and another ID is never read.
+   * Returns the topic's ID. The fetcher never reads a topic with the same name and a different ID.
+   * The value must not change. May be called from any thread.
    */
   TopicId topicId();
 
   /**
-   * Returns where to fetch from. The fetcher calls it at first and after a divergence, reset or
-   * exception; otherwise it tracks the position itself.
+   * Returns the position to fetch from. The fetcher calls this before the first fetch and after a
+   * divergence, reset or exception. Otherwise it tracks the position itself.
    */
   FetchPosition position();
 
@@ -43,18 +44,18 @@ public interface PartitionFeed {
   void unchanged(FetchedBounds bounds);
 
   /**
-   * Reports that the leader's log has diverged. Truncate to the lower of {@code endOffset} and the
-   * local end of {@code leaderEpoch}. The fetcher then reads the position again, and may report
-   * another divergence.
+   * Reports that the local log has diverged from the leader's. The feed must truncate to the lower
+   * of {@code endOffset} and the local end of {@code leaderEpoch}. The fetcher then reads the
+   * position again, and may report another divergence.
    *
-   * @param leaderEpoch the leader's largest epoch that is not above the last fetched one
+   * @param leaderEpoch the leader's largest epoch that is not above the last fetched epoch
    * @param endOffset the exclusive end of that epoch in the leader's log
    */
   void diverged(int leaderEpoch, long endOffset);
 
   /**
-   * Reports that the position is outside the leader's log. The feed must choose a new one, and call
-   * {@link ReplicaFetcher#reposition} if it does so after returning.
+   * Reports that the position is outside the leader's log. The feed must choose a new position. If
+   * it does so after this method returns, it must call {@link ReplicaFetcher#reposition}.
    */
   void outOfRange();
 
@@ -63,29 +64,38 @@ public interface PartitionFeed {
    */
   void failed(KafkaFault fault);
 
-  /** Called when a quota made the broker withhold a response. The log may have changed. */
+  /**
+   * Called when the broker returned an empty response because of a quota. The log may have changed.
+   */
   default void throttled() {}
 
-  /** Returns the limit on this partition's next fetch. Called by the I/O thread; must not block. */
+  /**
+   * Returns the bandwidth limit for this partition's next fetch. Called by the I/O thread; must not
+   * block.
+   */
   default Bandwidth bandwidth() {
     return Bandwidth.UNLIMITED;
   }
 
   /**
-   * Returns the end offset that a request most recently waited for, or -1. If it is beyond the
-   * fetch position, the fetcher skips its pause for this partition. Called like {@link #bandwidth}.
+   * Returns the end offset that a lookup most recently waited for, or -1. If that offset is beyond
+   * the fetch position, the fetcher fetches this partition without its usual pause. Called by the
+   * I/O thread; must not block.
    */
   default long awaitedOffset() {
     return -1;
   }
 
   /**
-   * Passes the action that makes the fetcher check {@link #awaitedOffset} again. Called before the
-   * first fetch, from any thread.
+   * Provides a callback that makes the fetcher check {@link #awaitedOffset} again. Called before
+   * the first fetch, from any thread.
    */
   default void setFetcherWakeup(Runnable wakeup) {}
 
-  /** Returns whether the feed will never need another fetch. Called like {@link #bandwidth}. */
+  /**
+   * Returns whether the feed will never need another fetch. Called by the I/O thread; must not
+   * block.
+   */
   default boolean isFinished() {
     return false;
   }

@@ -2,7 +2,7 @@ package io.whence.kafka.protocol.fetch;
 
 import io.whence.kafka.KafkaFault;
 import io.whence.kafka.TopicIds;
-import io.whence.kafka.protocol.fetch.PartitionErrors.Pace;
+import io.whence.kafka.protocol.fetch.PartitionErrors.RetryDelay;
 import io.whence.model.WhenceException;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A fetcher's state for one partition. Confined to the I/O thread.
  *
- * <p>Invariant: a response is used only if it is for the current position. Any change of position
- * other than by a response starts a new generation, after which nothing from an older one reaches
- * the feed.
+ * <p>Invariant: a response is used only if it was requested for the current position. Whenever the
+ * position is reset, the <i>generation</i> number is incremented, and responses from earlier
+ * generations are no longer delivered to the feed.
  */
 final class PartitionFetchState {
-  /** The consecutive transient errors that are tolerated before a fault is reported. */
-  private static final int QUIET_FAILURES = 3;
+  /** The number of consecutive transient errors that are tolerated before a fault is reported. */
+  private static final int MAX_UNREPORTED_FAILURES = 3;
 
   private final FeedHandle feed;
   private final TopicPartition partition;
@@ -39,8 +39,11 @@ final class PartitionFetchState {
   private boolean stalled;
   private long expeditedOffset = -1;
 
-  /** This partition's part of a Fetch request; {@code replica} is null if it went to the leader. */
-  record Ticket(
+  /**
+   * One partition in a Fetch request, with its state when the request was sent. {@code replica} is
+   * null if the request was sent to the leader.
+   */
+  record RequestedPartition(
       PartitionFetchState state,
       int generation,
       FetchPosition position,
@@ -83,11 +86,11 @@ final class PartitionFetchState {
     if (leader.equals(broker) && epoch.equals(leaderEpoch)) {
       return;
     }
-    leave();
+    unassign();
     leader.add(this);
     broker = leader;
     epoch = leaderEpoch;
-    // The former leader's errors do not apply to this one.
+    // Cancel any backoff caused by the previous leader's errors.
     notBeforeMs = Math.min(notBeforeMs, nowMs);
   }
 
@@ -95,7 +98,7 @@ final class PartitionFetchState {
     return candidate == broker;
   }
 
-  /** Follows the leader's redirect, unless the follower has stopped keeping up. */
+  /** Fetches from the follower that the leader named, unless that follower lags too far behind. */
   void redirect(BrokerFetches follower, FetchedBounds leader, long nowMs) {
     if (leader.leaderEpoch() != epoch.orElse(-1)) {
       return;
@@ -120,7 +123,10 @@ final class PartitionFetchState {
     }
   }
 
-  /** Returns to the leader after a follower's failure, and keeps it from redirecting again. */
+  /**
+   * Switches back to the leader after a follower fails, and suspends the leader's redirects for a
+   * while.
+   */
   void rejectReplica(long nowMs) {
     useLeader();
     if (broker != null) {
@@ -129,21 +135,22 @@ final class PartitionFetchState {
   }
 
   /**
-   * Returns the milliseconds until a leader that only supplies bounds should be polled; otherwise
-   * 0.
+   * Returns the milliseconds until {@code target} should be polled for its log bounds, if it is the
+   * leader and a follower serves the records. Otherwise returns 0.
    */
   long pollInMs(BrokerFetches target, long nowMs) {
     return replica != null && isLedBy(target) ? replica.leaderPollInMs(nowMs) : 0;
   }
 
   /**
-   * Returns whether a fetch below the high watermark was empty, and the partition is still behind.
+   * Returns whether a fetch below the high watermark returned no records, and the partition has not
+   * caught up since.
    */
   boolean isStalled() {
     return stalled;
   }
 
-  void leave() {
+  void unassign() {
     useLeader();
     if (broker != null) {
       broker.remove(this);
@@ -161,7 +168,7 @@ final class PartitionFetchState {
     return generation;
   }
 
-  void positioned(int requestedGeneration, FetchPosition reported) {
+  void onPosition(int requestedGeneration, FetchPosition reported) {
     if (requestedGeneration == generation) {
       positionRequested = false;
       position = reported;
@@ -176,34 +183,38 @@ final class PartitionFetchState {
   }
 
   /** Backs off after the feed threw. Non-retriable errors use the maximum backoff. */
-  void feedFailed(int failed, int inRow, RuntimeException failure, long nowMs) {
-    if (failed == generation) {
+  void feedFailed(
+      int failedGeneration, int consecutiveFailures, RuntimeException failure, long nowMs) {
+    if (failedGeneration == generation) {
       forgetPosition();
-      boolean permanent = failure instanceof WhenceException known && !known.reason().isRetriable();
+      boolean permanent =
+          failure instanceof WhenceException whenceException
+              && !whenceException.reason().isRetriable();
       FetchBackoff backoff = context.limits().backoff();
-      long millis = permanent ? backoff.longest().toMillis() : backoff.millis(inRow);
+      long millis = permanent ? backoff.longest().toMillis() : backoff.millis(consecutiveFailures);
       notBeforeMs = nowMs + millis;
     }
   }
 
   /** Returns the milliseconds until the next fetch, and requests the position if that is due. */
-  long fetchableIn(long nowMs) {
+  long nextFetchInMs(long nowMs) {
     if (feed.isFinished()) {
       return Long.MAX_VALUE;
     }
-    long wait = Math.max(0, notBeforeMs - nowMs);
+    long waitMs = Math.max(0, notBeforeMs - nowMs);
     if (position != null) {
-      return wait;
+      return waitMs;
     }
-    if (wait == 0 && !positionRequested) {
+    if (waitMs == 0 && !positionRequested) {
       requestPosition();
     }
-    return positionRequested ? Long.MAX_VALUE : wait;
+    return positionRequested ? Long.MAX_VALUE : waitMs;
   }
 
   /**
-   * Returns whether a request waits for records that the leader should serve now. It is true only
-   * once for each awaited offset, so a leader that returns nothing is not polled in a loop.
+   * Returns whether to expedite a fetch from the leader, because a lookup is waiting for records
+   * beyond the position. Returns true only once per awaited offset, so that a leader that returns
+   * no records is not polled in a loop.
    */
   boolean takeExpedite() {
     long awaited = feed.awaitedOffset();
@@ -214,28 +225,28 @@ final class PartitionFetchState {
     return replica == null && position != null && position.nextOffset() < awaited;
   }
 
-  /** Returns the ticket for a request to the leader. */
-  Ticket ticket() {
-    return ticket(broker);
+  /** Returns this partition's entry for a Fetch request to the leader. */
+  RequestedPartition toRequestedPartition() {
+    return toRequestedPartition(broker);
   }
 
-  Ticket ticket(@Nullable BrokerFetches target) {
+  RequestedPartition toRequestedPartition(@Nullable BrokerFetches target) {
     if (position == null) {
       throw new IllegalStateException(partition + " has no position");
     }
-    return new Ticket(
+    return new RequestedPartition(
         this, generation, position, epoch.orElse(-1), target == broker ? null : replica);
   }
 
-  PartitionData request(Ticket ticket, int maxBytes) {
-    int last = ticket.position().lastEpoch();
+  PartitionData request(RequestedPartition requested, int maxBytes) {
+    int lastEpoch = requested.position().lastEpoch();
     return new PartitionData(
         topicId,
-        ticket.position().nextOffset(),
+        requested.position().nextOffset(),
         FetchRequest.INVALID_LOG_START_OFFSET,
         maxBytes,
         epoch,
-        last < 0 ? Optional.empty() : Optional.of(last));
+        lastEpoch < 0 ? Optional.empty() : Optional.of(lastEpoch));
   }
 
   /** Records a successful fetch and clears any fault. */
@@ -247,22 +258,22 @@ final class PartitionFetchState {
     fault = null;
   }
 
-  /** Backs off and reports the fault, except for the first few transient ones. */
-  void fail(KafkaFault failure, Pace pace, long nowMs) {
-    delay(pace, nowMs);
-    if (pace != Pace.QUICK || failures > QUIET_FAILURES) {
+  /** Backs off and reports the fault. The first few transient faults are not reported. */
+  void fail(KafkaFault failure, RetryDelay retryDelay, long nowMs) {
+    delay(retryDelay, nowMs);
+    if (retryDelay != RetryDelay.QUICK || failures > MAX_UNREPORTED_FAILURES) {
       report(failure);
     }
   }
 
   /** Delays the next fetch or position request. */
-  void delay(Pace pace, long nowMs) {
+  void delay(RetryDelay retryDelay, long nowMs) {
     useLeader();
     failures++;
 
     FetchBackoff backoff = context.limits().backoff();
     long millis =
-        switch (pace) {
+        switch (retryDelay) {
           case QUICK -> backoff.millis(failures - 1);
           case SLOW -> backoff.millis(failures);
           case SLOWEST -> backoff.longest().toMillis();
@@ -271,7 +282,7 @@ final class PartitionFetchState {
     notBeforeMs = nowMs + millis;
   }
 
-  /** Reports a fault to the feed, unless it is the current one. */
+  /** Reports a fault to the feed, unless it repeats the current fault. */
   void report(KafkaFault failure) {
     if (!failure.equals(fault)) {
       fault = failure;

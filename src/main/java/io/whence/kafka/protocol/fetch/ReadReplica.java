@@ -1,32 +1,33 @@
 package io.whence.kafka.protocol.fetch;
 
 /**
- * The follower that a leader chose for {@code client.rack}. Records come from the follower, but
- * bounds and freshness come only from the leader, which repeats its redirect at every poll.
+ * The preferred read replica that a leader chose for {@code client.rack} (KIP-392). Records are
+ * fetched from this follower. Log bounds and freshness come only from the leader, which is polled
+ * regularly and repeats its redirect in each response.
  *
- * <p>A redirect does not check the fetch position for divergence, so its bounds are passed on only
- * with a successful response from the follower. Used by the I/O thread only.
+ * <p>The leader does not check for divergence when it redirects, so its bounds are delivered only
+ * together with a successful response from the follower. Used by the I/O thread only.
  */
 final class ReadReplica {
   private static final long LEADER_POLL_MS = 500;
 
   private final BrokerFetches follower;
-  private FetchedBounds latest;
+  private FetchedBounds latestLeaderBounds;
 
   /**
-   * Leader bounds that stay fixed until the follower reaches them, so that a busy log is confirmed
-   * too.
+   * Leader bounds that stay fixed until the follower reaches them. On a busy partition, the
+   * follower might never reach the latest bounds.
    */
-  private FetchedBounds awaited;
+  private FetchedBounds targetBounds;
 
-  private long awaitedSinceMs;
+  private long targetSetMs;
   private long nextPollMs;
 
-  ReadReplica(BrokerFetches follower, FetchedBounds leader, long nowMs) {
+  ReadReplica(BrokerFetches follower, FetchedBounds leaderBounds, long nowMs) {
     this.follower = follower;
-    this.latest = leader;
-    this.awaited = leader;
-    this.awaitedSinceMs = nowMs;
+    this.latestLeaderBounds = leaderBounds;
+    this.targetBounds = leaderBounds;
+    this.targetSetMs = nowMs;
   }
 
   BrokerFetches follower() {
@@ -34,12 +35,12 @@ final class ReadReplica {
   }
 
   /** Records a redirect. Time spent {@code paused} by the bandwidth limit does not count as lag. */
-  void redirected(FetchedBounds leader, boolean paused, long nowMs) {
-    latest = leader;
-    // Aligned, so that all partitions of a leader share one request.
+  void redirected(FetchedBounds leaderBounds, boolean paused, long nowMs) {
+    latestLeaderBounds = leaderBounds;
+    // Align the polls to the interval, so that all partitions of a leader share one request.
     nextPollMs = (nowMs / LEADER_POLL_MS + 1) * LEADER_POLL_MS;
     if (paused) {
-      awaitedSinceMs = nowMs;
+      targetSetMs = nowMs;
     }
   }
 
@@ -47,17 +48,18 @@ final class ReadReplica {
     return Math.max(0, nextPollMs - nowMs);
   }
 
-  /** Returns how long the follower has been silent or behind the leader. */
+  /** Returns how long the follower has been unresponsive or lagging behind the leader. */
   long lagMs(long nowMs) {
-    return nowMs - awaitedSinceMs;
+    return nowMs - targetSetMs;
   }
 
   /** Records a follower's response, and returns the leader's bounds to deliver with it. */
   FetchedBounds responded(long highWatermark, long nowMs) {
-    FetchedBounds bounds = highWatermark >= latest.highWatermark() ? latest : awaited;
-    if (highWatermark >= awaited.highWatermark()) {
-      awaited = latest;
-      awaitedSinceMs = nowMs;
+    FetchedBounds bounds =
+        highWatermark >= latestLeaderBounds.highWatermark() ? latestLeaderBounds : targetBounds;
+    if (highWatermark >= targetBounds.highWatermark()) {
+      targetBounds = latestLeaderBounds;
+      targetSetMs = nowMs;
     }
     return bounds;
   }

@@ -14,12 +14,12 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Replicates some partitions of one cluster over its own connections. An I/O thread sends Fetch
- * requests, and a worker thread delivers the responses to each {@link PartitionFeed}. It handles
- * leader changes and reconnects itself, and reports only faults that persist.
+ * Replicates a set of partitions from one Kafka cluster over dedicated connections. An I/O thread
+ * sends Fetch requests, and a worker thread delivers the responses to each {@link PartitionFeed}.
+ * The fetcher handles leader changes and reconnects, and reports only persistent faults.
  *
- * <p>Invariant: each delivery continues where the previous one ended, or at the position that the
- * feed reported, and never comes from a recreated topic. Thread-safe.
+ * <p>Invariant: each delivery continues where the previous delivery ended, or at the position that
+ * the feed reported. Records of a recreated topic are never delivered. Thread-safe.
  */
 public final class ReplicaFetcher implements AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(1_900);
@@ -28,21 +28,21 @@ public final class ReplicaFetcher implements AutoCloseable {
   private final AtomicBoolean closed = new AtomicBoolean();
   private final FetcherContext context;
   private final FetchLoop loop;
-  private final BackgroundTask io;
+  private final BackgroundTask ioThread;
   private final BackgroundTask worker;
   private volatile Deadline closeDeadline = Deadline.in(Duration.ZERO);
 
   private ReplicaFetcher(FetcherContext context, ThreadFactory threads) {
     this.context = context;
     loop = new FetchLoop(context);
-    io = new BackgroundTask(threads, loop::run);
+    ioThread = new BackgroundTask(threads, loop::run);
     worker = new BackgroundTask(threads, context.worker()::run);
   }
 
   /**
-   * Starts a fetcher without partitions. It does not wait for the cluster.
+   * Starts a fetcher with no partitions, without waiting for a broker connection.
    *
-   * @param name identifies it in events and ends its client ID
+   * @param name the fetcher's name in events, and the suffix of its client ID
    * @throws IllegalArgumentException if a client setting is invalid
    */
   public static ReplicaFetcher start(
@@ -55,7 +55,7 @@ public final class ReplicaFetcher implements AutoCloseable {
     var context =
         new FetcherContext(name, connector, limits, events, new FeedWorker(), new FetcherInbox());
     ReplicaFetcher fetcher = new ReplicaFetcher(context, threads);
-    fetcher.io.start();
+    fetcher.ioThread.start();
     fetcher.worker.start();
     return fetcher;
   }
@@ -77,7 +77,10 @@ public final class ReplicaFetcher implements AutoCloseable {
     context.inbox().post(() -> loop.assignment().follow(handle));
   }
 
-  /** Stops fetching a partition, if it was fetched. Completes after the last call to the feed. */
+  /**
+   * Stops fetching a partition, if it is being fetched. The result completes after the last call to
+   * the feed.
+   */
   public CompletionStage<Void> unfollow(PartitionFeed feed) {
     FeedHandle handle = feeds.get(feed.partition());
     if (handle == null || !handle.isFor(feed) || !feeds.remove(feed.partition(), handle)) {
@@ -118,27 +121,31 @@ public final class ReplicaFetcher implements AutoCloseable {
   }
 
   /**
-   * Waits up to two seconds from {@link #stop}. A feed call that is still running then finishes in
-   * the background, and no other starts.
+   * Stops the fetcher and waits for its threads, until at most two seconds after {@link #stop}. A
+   * feed call that is still running at that time finishes in the background, and no new call
+   * starts.
    */
   @Override
   public void close() {
     stop();
     worker.awaitStop(closeDeadline);
-    io.awaitStop(closeDeadline);
+    ioThread.awaitStop(closeDeadline);
   }
 
   /** Passes the outcomes of feed calls back to the I/O thread. */
   private final class FeedOutcomes implements FeedHandle.Listener {
     @Override
-    public void positioned(FeedHandle feed, int generation, FetchPosition position) {
-      context.inbox().post(() -> loop.assignment().positioned(feed, generation, position));
+    public void onPosition(FeedHandle feed, int generation, FetchPosition position) {
+      context.inbox().post(() -> loop.assignment().onPosition(feed, generation, position));
     }
 
     @Override
-    public void failed(FeedHandle feed, int generation, int inRow, RuntimeException failure) {
-      context.events().feedFailed(context.name(), feed.partition(), inRow, failure);
-      context.inbox().post(() -> loop.assignment().failed(feed, generation, inRow, failure));
+    public void failed(
+        FeedHandle feed, int generation, int consecutiveFailures, RuntimeException failure) {
+      context.events().feedFailed(context.name(), feed.partition(), consecutiveFailures, failure);
+      context
+          .inbox()
+          .post(() -> loop.assignment().failed(feed, generation, consecutiveFailures, failure));
     }
   }
 }

@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call's requests for the high watermarks of some partitions of a topic. Entries are addressed
- * by index, and each is completed once. Thread safety: thread-safe once submitted.
+ * The high watermark requests of one RPC for several partitions of a topic. Each partition is an
+ * entry, identified by its index, and is completed once. Thread safety: thread-safe once submitted.
  */
 public final class LogEndBatch {
   private final String topic;
@@ -31,7 +31,10 @@ public final class LogEndBatch {
   private int size;
 
   /**
-   * {@code fallback} takes over the entries that {@link LogEndClient} declines. It must not block.
+   * Creates an empty batch.
+   *
+   * @param fallback queries the entries that {@link LogEndClient} declines by other means, such as
+   *     the admin client; it must not block
    */
   public LogEndBatch(
       String topic, TopicId topicId, int capacity, BiConsumer<LogEndBatch, int[]> fallback) {
@@ -45,8 +48,8 @@ public final class LogEndBatch {
   }
 
   /**
-   * Adds an entry and returns its index. {@code knownEpoch} keeps the request away from the leaders
-   * of earlier epochs.
+   * Adds an entry and returns its index. The request is not sent to a leader whose epoch is older
+   * than {@code knownEpoch}.
    */
   public int add(int partition, int knownEpoch) {
     partitions[size] = partition;
@@ -74,12 +77,12 @@ public final class LogEndBatch {
     return knownEpochs[entry];
   }
 
-  /** Completes when every entry has. The batch must not be empty. */
+  /** Returns a future that completes when all entries are complete. The batch must not be empty. */
   public CompletableFuture<Void> done() {
     return done;
   }
 
-  /** Passes all entries to the fallback. */
+  /** Passes all entries to the fallback that was given to the constructor. */
   public void decline() {
     decline(IntStream.range(0, size).toArray());
   }

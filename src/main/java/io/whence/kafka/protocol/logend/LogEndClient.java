@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * Lists log ends without the admin client's per-call overhead, on connections that no fetch can
- * block. It serves only known leaders that respond promptly and without an error. It declines
- * everything else, so retries and error reporting stay with each batch's fallback. Thread-safe.
+ * Lists log end offsets without the admin client's per-call overhead, on connections that are not
+ * shared with Fetch requests. It handles only partitions whose leader is known and responds
+ * promptly without an error. All other partitions are <i>declined</i>: they are passed to the
+ * fallback of their {@link LogEndBatch}, which retries and reports errors. Thread-safe.
  */
 public final class LogEndClient implements AutoCloseable {
   private final NetworkLoop<List<LogEndBatch>> loop;
@@ -24,12 +25,16 @@ public final class LogEndClient implements AutoCloseable {
             (batches, cause) -> batches.forEach(LogEndBatch::decline));
   }
 
-  /** Completes or declines every entry of a call's batches. Does not block. */
+  /**
+   * Submits the batches of one RPC without blocking. Every entry is eventually completed or
+   * declined.
+   */
   public void submit(List<LogEndBatch> batches) {
     if (loop.isOpen()) {
       loop.submit(batches);
     } else {
-      // Creating the client can take long, so start it only for later calls.
+      // Creating the network client can be slow. Decline these batches, and start the client for
+      // later calls.
       batches.forEach(LogEndBatch::decline);
       loop.submit(List.of());
     }

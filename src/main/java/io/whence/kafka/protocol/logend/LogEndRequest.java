@@ -18,21 +18,22 @@ import org.jspecify.annotations.Nullable;
  * safety: confined to the I/O thread.
  */
 final class LogEndRequest {
-  /** Makes every leader epoch positive, including -1 for none. */
+  /** Added to leader epochs so that they are all positive, including the -1 of an unknown epoch. */
   private static final int EPOCH_BIAS = 2;
 
   private final Map<String, Topic> topics = new HashMap<>();
-  private @Nullable Share current;
+  private @Nullable PendingEntries current;
 
   /**
-   * {@code epochs} holds each listed partition's leader epoch plus {@value #EPOCH_BIAS}, and 0 for
-   * the others. Kafka rejects a partition that is listed twice.
+   * The requested partitions of one topic. {@code epochs} is indexed by partition, and holds the
+   * leader epoch plus {@value #EPOCH_BIAS}, or 0 if the partition is not requested. This removes
+   * duplicate partitions, which Kafka would reject.
    */
   private static final class Topic {
-    private final List<Share> shares = new ArrayList<>(1);
+    private final List<PendingEntries> pendingByBatch = new ArrayList<>(1);
     private int[] epochs = new int[0];
 
-    void list(int partition, int leaderEpoch) {
+    void addPartition(int partition, int leaderEpoch) {
       if (partition >= epochs.length) {
         epochs = Arrays.copyOf(epochs, Integer.highestOneBit(partition | 0xf) << 1);
       }
@@ -58,14 +59,14 @@ final class LogEndRequest {
     }
   }
 
-  /** The entries of one batch that wait for this request. */
-  private static final class Share {
+  /** The entries of one {@link LogEndBatch} that are waiting for this request. */
+  private static final class PendingEntries {
     private final Topic topic;
     private final LogEndBatch batch;
     private int[] entries = new int[16];
     private int count;
 
-    Share(Topic topic, LogEndBatch batch) {
+    PendingEntries(Topic topic, LogEndBatch batch) {
       this.topic = topic;
       this.batch = batch;
     }
@@ -79,9 +80,9 @@ final class LogEndRequest {
 
     /** Completes and removes the entries that have a result. */
     void complete(@Nullable ListOffsetsPartitionResponse[] byPartition) {
-      int waiting = count;
+      int pendingCount = count;
       count = 0;
-      for (int i = 0; i < waiting; i++) {
+      for (int i = 0; i < pendingCount; i++) {
         ListOffsetsPartitionResponse result = byPartition[batch.partition(entries[i])];
         if (result != null && result.errorCode() == 0 && result.offset() >= 0) {
           batch.store(entries[i], result.offset(), result.leaderEpoch());
@@ -89,19 +90,20 @@ final class LogEndRequest {
           entries[count++] = entries[i];
         }
       }
-      batch.countCompleted(waiting - count);
+      batch.countCompleted(pendingCount - count);
     }
   }
 
   void add(LogEndBatch batch, int entry, int leaderEpoch) {
-    Share share = current;
-    if (share == null || share.batch != batch) {
-      share = new Share(topics.computeIfAbsent(batch.topic(), name -> new Topic()), batch);
-      share.topic.shares.add(share);
-      current = share;
+    PendingEntries pending = current;
+    if (pending == null || pending.batch != batch) {
+      pending =
+          new PendingEntries(topics.computeIfAbsent(batch.topic(), name -> new Topic()), batch);
+      pending.topic.pendingByBatch.add(pending);
+      current = pending;
     }
-    share.add(entry);
-    share.topic.list(batch.partition(entry), leaderEpoch);
+    pending.add(entry);
+    pending.topic.addPartition(batch.partition(entry), leaderEpoch);
   }
 
   ListOffsetsRequest.Builder build(int timeoutMs) {
@@ -123,24 +125,24 @@ final class LogEndRequest {
             byPartition[partition.partitionIndex()] = partition;
           }
         }
-        topic.shares.forEach(share -> share.complete(byPartition));
+        topic.pendingByBatch.forEach(pending -> pending.complete(byPartition));
       }
     }
   }
 
   /** Declines the entries that are not complete, and returns whether there were any. */
   boolean declineRest() {
-    boolean any = false;
+    boolean anyDeclined = false;
     for (Topic topic : topics.values()) {
-      for (Share share : topic.shares) {
-        if (share.count > 0) {
-          any = true;
-          share.batch.decline(Arrays.copyOf(share.entries, share.count));
+      for (PendingEntries pending : topic.pendingByBatch) {
+        if (pending.count > 0) {
+          anyDeclined = true;
+          pending.batch.decline(Arrays.copyOf(pending.entries, pending.count));
         }
       }
     }
     topics.clear();
     current = null;
-    return any;
+    return anyDeclined;
   }
 }

@@ -18,20 +18,25 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes log end requests to leaders, with one request in flight per broker. An entry never joins a
- * request that was already sent, because that response could predate the call. Thread safety:
- * confined to the I/O thread.
+ * Routes log end requests to leaders, with one request in flight per broker. An entry is never
+ * added to a request that was already sent, because the broker may have read the offset before the
+ * RPC started. Thread safety: confined to the I/O thread.
  */
 final class LogEndSession implements NetworkLoop.Session<List<LogEndBatch>> {
-  /** A broker that takes longer may have lost its leadership, so its entries are declined. */
-  private static final long SLOW_MS = 250;
+  /**
+   * A broker that takes longer than this to respond may have lost its leadership, so its entries
+   * are declined.
+   */
+  private static final long SLOW_RESPONSE_MS = 250;
 
   private final LeaderRouter router;
   private final Map<String, Topic> topics = new HashMap<>();
   private final Map<Node, Broker> brokers = new HashMap<>();
   private int metadataVersion;
 
-  /** The leaders of a topic's partitions, in arrays so that routing allocates nothing for each. */
+  /**
+   * The leaders of a topic's partitions. Arrays avoid an allocation per partition during routing.
+   */
   private static final class Topic {
     private @Nullable TopicId id;
     private @Nullable Broker[] leaders = new Broker[0];
@@ -98,7 +103,7 @@ final class LogEndSession implements NetworkLoop.Session<List<LogEndBatch>> {
   @Override
   public long send(long nowMs) {
     brokers.values().forEach(broker -> broker.send(nowMs));
-    return SLOW_MS / 2;
+    return SLOW_RESPONSE_MS / 2;
   }
 
   @Override
@@ -127,7 +132,7 @@ final class LogEndSession implements NetworkLoop.Session<List<LogEndBatch>> {
     void send(long nowMs) {
       LogEndRequest request = next;
       if (inFlight != null) {
-        if (nowMs - sentMs > SLOW_MS) {
+        if (nowMs - sentMs > SLOW_RESPONSE_MS) {
           declineAll();
         }
       } else if (request != null) {

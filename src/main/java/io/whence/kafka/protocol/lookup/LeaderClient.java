@@ -14,8 +14,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.LongConsumer;
 
 /**
- * Reads from partition leaders on behalf of requests. It has its own connections, because a
- * fetcher's are blocked by long polls. Thread-safe.
+ * Sends ListOffsets and Fetch requests to partition leaders for lookups. It has its own
+ * connections, because long polls block the connections of a replica fetcher. Thread-safe.
  */
 public final class LeaderClient implements Brokers, AutoCloseable {
   private static final int MAX_BYTES_IN_FLIGHT = 64 << 20;
@@ -26,7 +26,12 @@ public final class LeaderClient implements Brokers, AutoCloseable {
   @GuardedBy("this")
   private List<PartitionRequest> unflushed = new ArrayList<>();
 
-  /** {@code role} ends the client ID, and {@code onBytes} receives each response's record bytes. */
+  /**
+   * Creates a client.
+   *
+   * @param role the suffix of the client ID
+   * @param onBytes receives the number of record bytes in each response
+   */
   public LeaderClient(
       String role,
       ClientFactory clients,

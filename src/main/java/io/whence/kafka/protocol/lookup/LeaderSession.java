@@ -13,14 +13,14 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.Node;
 
-/** Combines the waiting partition requests of each leader. Confined to the I/O thread. */
+/** Combines pending partition requests into one request per leader. Confined to the I/O thread. */
 final class LeaderSession implements NetworkLoop.Session<List<PartitionRequest>> {
   private static final long BUSY_POLL_MS = 20;
 
   private final LeaderRouter router;
   private final LongConsumer onBytes;
   private final Set<LeaderRequest> inFlight = new HashSet<>();
-  private final Set<PartitionRequest> waiting = new LinkedHashSet<>();
+  private final Set<PartitionRequest> pending = new LinkedHashSet<>();
 
   LeaderSession(LeaderRouter router, LongConsumer onBytes) {
     this.router = router;
@@ -29,23 +29,25 @@ final class LeaderSession implements NetworkLoop.Session<List<PartitionRequest>>
 
   @Override
   public void add(List<PartitionRequest> requests) {
-    waiting.addAll(requests);
+    pending.addAll(requests);
   }
 
   @Override
   public long send(long nowMs) {
-    Map<Node, LeaderRequest> next = new HashMap<>();
-    waiting.removeIf(
-        request -> request.expire(nowMs) || (request.isDue(nowMs) && route(request, next)));
-    inFlight.addAll(next.values());
-    next.forEach(this::sendTo);
-    return waiting.isEmpty() ? Long.MAX_VALUE : BUSY_POLL_MS;
+    Map<Node, LeaderRequest> requestsByLeader = new HashMap<>();
+    pending.removeIf(
+        request ->
+            request.expire(nowMs) || (request.isDue(nowMs) && route(request, requestsByLeader)));
+    inFlight.addAll(requestsByLeader.values());
+    requestsByLeader.forEach(this::sendTo);
+    return pending.isEmpty() ? Long.MAX_VALUE : BUSY_POLL_MS;
   }
 
-  private boolean route(PartitionRequest request, Map<Node, LeaderRequest> next) {
+  private boolean route(PartitionRequest request, Map<Node, LeaderRequest> requestsByLeader) {
     Optional<Node> leader = router.route(request);
     return leader.isPresent()
-        && next.computeIfAbsent(leader.get(), node -> new LeaderRequest(router, node, request))
+        && requestsByLeader
+            .computeIfAbsent(leader.get(), node -> new LeaderRequest(router, node, request))
             .add(request);
   }
 
@@ -56,13 +58,13 @@ final class LeaderSession implements NetworkLoop.Session<List<PartitionRequest>>
         response -> {
           onBytes.accept(request.complete(response));
           inFlight.remove(request);
-          waiting.addAll(request.requests()); // The next send drops those that completed.
+          pending.addAll(request.requests()); // The next send() removes completed requests.
         });
   }
 
   @Override
   public void failAll(KafkaFault cause) {
-    inFlight.forEach(request -> waiting.addAll(request.requests()));
-    waiting.forEach(request -> request.fail(cause));
+    inFlight.forEach(request -> pending.addAll(request.requests()));
+    pending.forEach(request -> request.fail(cause));
   }
 }

@@ -16,7 +16,10 @@ import org.apache.kafka.common.Uuid;
  * the I/O thread once queued.
  */
 final class PartitionRequest implements LeaderRouter.Routable {
-  /** Long enough for a leader change, but does not hold up a request for an offline partition. */
+  /**
+   * The retry period. It covers a leader change, but lets a request for an offline partition fail
+   * well before its deadline.
+   */
   private static final long RETRY_FOR_MS = 2_000;
 
   private static final long BACKOFF_MS = 50;
@@ -30,10 +33,11 @@ final class PartitionRequest implements LeaderRouter.Routable {
   private final long deadlineMs;
   private long retryUntilMs = Long.MAX_VALUE;
   private long notBeforeMs;
-  private KafkaFault problem = KafkaFault.unavailable("no broker responded in time");
+  private KafkaFault lastFault = KafkaFault.unavailable("no broker responded in time");
 
   /**
-   * Newer special timestamps are sent separately, because each raises the minimum request version.
+   * The kind of request. Newer special timestamps, such as MAX_TIMESTAMP, are sent in separate
+   * requests, because each raises the minimum ListOffsets version.
    */
   enum Api {
     LIST_OFFSETS,
@@ -84,11 +88,11 @@ final class PartitionRequest implements LeaderRouter.Routable {
     return fetched;
   }
 
-  /** Fails the request if its deadline has passed, and returns whether it has ended. */
+  /** Fails the request if its deadline has passed, and returns whether the request is complete. */
   boolean expire(long nowMs) {
     boolean done = listed.isDone() || fetched.isDone();
     if (!done && nowMs >= deadlineMs) {
-      fail(problem);
+      fail(lastFault);
       return true;
     }
     return done;
@@ -100,12 +104,12 @@ final class PartitionRequest implements LeaderRouter.Routable {
 
   /** Sets the error to report if the deadline passes. */
   void delayedBy(KafkaFault cause) {
-    problem = cause;
+    lastFault = cause;
   }
 
   @Override
   public void retry(KafkaFault cause, long nowMs) {
-    problem = cause;
+    lastFault = cause;
     notBeforeMs = nowMs + BACKOFF_MS;
     retryUntilMs = Math.min(retryUntilMs, nowMs + RETRY_FOR_MS);
     if (nowMs >= retryUntilMs) {

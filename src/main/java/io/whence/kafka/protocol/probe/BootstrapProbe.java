@@ -30,21 +30,25 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 
 /**
- * Opens one connection to a bootstrap address and reports how far it gets. Kafka's clients report a
- * wrong security protocol and an unreachable advertised listener alike as a timeout. Used once, by
- * one thread.
+ * Opens one connection to a bootstrap address and reports the step at which it fails. This is
+ * needed because Kafka's clients report both a wrong security protocol and an unreachable
+ * advertised listener as a timeout. Each instance is used once, by one thread.
  */
 public final class BootstrapProbe {
   private static final String ID = "0";
 
-  /** Also rejects a TLS alert, whose first bytes read as a response size of 336 MiB. */
+  /**
+   * This limit also rejects a TLS alert, whose first bytes would be read as a response size of 336
+   * MiB.
+   */
   private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
   /**
-   * The outcome of a probe. Both parts are empty if the address did not respond in time.
+   * The outcome of a probe. Both components are empty if the address did not respond in time.
    *
    * @param brokers the advertised listeners, if the address returned metadata
-   * @param problem what the address did instead, as the predicate of a sentence, and the remedy
+   * @param problem the failure and its remedy, worded to follow the address, such as "did not
+   *     accept the connection"
    */
   public record Result(List<Broker> brokers, Optional<String> problem) {}
 
@@ -62,7 +66,7 @@ public final class BootstrapProbe {
     deadlineNanos = System.nanoTime() + timeout.toNanos();
   }
 
-  /** Blocks for at most the timeout, plus the time of a SASL login. */
+  /** Probes an address. Blocks for at most the timeout, plus the duration of a SASL login. */
   public static Result run(Map<String, Object> settings, String host, int port, Duration timeout) {
     LogContext log = new LogContext();
     try (Metrics metrics = new Metrics();
@@ -150,7 +154,8 @@ public final class BootstrapProbe {
     }
     boolean tls = protocol.endsWith("SSL");
     boolean sasl = protocol.startsWith("SASL_");
-    // A SASL listener responds to ApiVersions, and then closes at anything but a SASL handshake.
+    // A SASL listener responds to ApiVersions, then closes the connection if the next request is
+    // not a SASL handshake.
     if (responses > 0 && !sasl) {
       return problem(
           "requires a SASL login; set security.protocol=%s, sasl.mechanism and sasl.jaas.config"

@@ -17,7 +17,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Each test starts at the beginning of a pause of a Fetch session with 500 partitions. */
+/**
+ * Tests expedited fetches, which skip the pause between Fetch requests for a partition that a
+ * lookup is waiting for. Each test starts at the beginning of a pause, in a session with 500
+ * partitions.
+ */
 class ExpeditedFetchTest {
   private static final int PARTITIONS = 500;
   private static final Duration PAUSE =
@@ -91,7 +95,7 @@ class ExpeditedFetchTest {
   }
 
   @Test
-  void recordsThatNoRequestAwaits_areFetchedAfterThePause() {
+  void noLookupWaiting_newRecordsAreFetchedAfterPause() {
     log.append(2);
 
     assertThat(cluster.runUntil(() -> feed.nextOffset() == 3)).isGreaterThanOrEqualTo(PAUSE);
@@ -99,7 +103,7 @@ class ExpeditedFetchTest {
   }
 
   @Test
-  void awaitedPartition_isFetchedAloneDuringThePause() {
+  void lookupWaitsForPartition_onlyThatPartitionIsFetchedDuringPause() {
     log.append(2);
     cluster.partition("t", 1).append(1);
     feed.await(3);
@@ -127,7 +131,7 @@ class ExpeditedFetchTest {
   }
 
   @Test
-  void awaitedOffsetThatTheLeaderLacks_isExpeditedOnlyOnce() {
+  void awaitedOffsetBeyondLogEnd_triggersOnlyOneExpeditedFetch() {
     feed.await(100);
 
     cluster.advance(Duration.ofSeconds(3));

@@ -22,20 +22,22 @@ class FeedHandleTest {
 
   private final FeedWorker worker = new FeedWorker();
   private final Thread thread = new Thread(worker, "worker");
-  private final List<String> heard = Collections.synchronizedList(new ArrayList<>());
+  private final List<String> listenerEvents = Collections.synchronizedList(new ArrayList<>());
   private final RecordingFeed feed =
       new RecordingFeed("t", 0, new TopicId(new UUID(0, 1)), new FetchPosition(5, 0));
-  private final FeedHandle handle = new FeedHandle(feed, worker, new Heard());
+  private final FeedHandle handle = new FeedHandle(feed, worker, new RecordingListener());
 
-  private final class Heard implements FeedHandle.Listener {
+  private final class RecordingListener implements FeedHandle.Listener {
     @Override
-    public void positioned(FeedHandle one, int generation, FetchPosition position) {
-      heard.add(generation + " at " + position.nextOffset());
+    public void onPosition(FeedHandle source, int generation, FetchPosition position) {
+      listenerEvents.add(generation + " at " + position.nextOffset());
     }
 
     @Override
-    public void failed(FeedHandle one, int generation, int inRow, RuntimeException failure) {
-      heard.add(generation + " failed " + inRow + " " + failure.getMessage());
+    public void failed(
+        FeedHandle source, int generation, int consecutiveFailures, RuntimeException failure) {
+      listenerEvents.add(
+          generation + " failed " + consecutiveFailures + " " + failure.getMessage());
     }
   }
 
@@ -68,27 +70,27 @@ class FeedHandleTest {
   }
 
   @Test
-  void throwingCall_skipsOnlyItsGeneration() throws Exception {
-    List<String> ran = Collections.synchronizedList(new ArrayList<>());
+  void feedThrows_remainingCallsOfSameGenerationAreSkipped() throws Exception {
+    List<String> executedCalls = Collections.synchronizedList(new ArrayList<>());
 
     deliver(3, throwing());
-    deliver(3, () -> ran.add("3"));
+    deliver(3, () -> executedCalls.add("3"));
     handle.requestPosition(3);
     handle.requestPosition(4);
     deliver(4, throwing());
     handle.requestPosition(5);
-    deliver(5, () -> ran.add("5"));
+    deliver(5, () -> executedCalls.add("5"));
     deliver(5, throwing());
     runAll();
 
-    assertThat(ran).containsExactly("5");
-    assertThat(heard)
+    assertThat(executedCalls).containsExactly("5");
+    assertThat(listenerEvents)
         .containsExactly(
             "3 failed 1 full", "4 at 5", "4 failed 2 full", "5 at 5", "5 failed 1 full");
   }
 
   @Test
-  void faults_areOrderedWithTheDeliveriesThatClearThem() throws Exception {
+  void faultQueuedAfterDelivery_leavesFeedFailing() throws Exception {
     KafkaFault first = new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "first");
     KafkaFault last = new KafkaFault(ErrorReason.NOT_AUTHORIZED, "last");
 
@@ -102,13 +104,13 @@ class FeedHandleTest {
   }
 
   @Test
-  void queuedFaults_replaceEachOtherUnlessADeliveryIsBetween() throws Exception {
+  void consecutiveQueuedFaults_onlyLatestIsReported() throws Exception {
     for (int i = 0; i < 10_000; i++) {
       handle.failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "before " + i));
     }
     worker.submit(handle.delivery(0, f -> f.unchanged(BOUNDS))::run);
     for (int i = 0; i < 10_000; i++) {
-      handle.failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "behind " + i));
+      handle.failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "after " + i));
     }
     handle.requestPosition(0);
     handle.failed(new KafkaFault(ErrorReason.NOT_AUTHORIZED, "last"));
@@ -118,12 +120,12 @@ class FeedHandleTest {
 
     assertThat(feed.faults())
         .extracting(KafkaFault::message)
-        .containsExactly("before 9999", "behind 9999", "last", "afterwards");
-    assertThat(heard).containsExactly("0 at 5");
+        .containsExactly("before 9999", "after 9999", "last", "afterwards");
+    assertThat(listenerEvents).containsExactly("0 at 5");
   }
 
   @Test
-  void feedException_becomesItsFaultAndTheWorkerContinues() throws Exception {
+  void feedThrowsUnexpectedException_reportsInternalFaultAndWorkerContinues() throws Exception {
     deliver(
         1,
         () -> {
@@ -133,7 +135,7 @@ class FeedHandleTest {
     deliver(
         3,
         () -> {
-          throw WhenceException.of(ErrorReason.STORAGE_FULL, "the feed knows this one");
+          throw WhenceException.of(ErrorReason.STORAGE_FULL, "already recorded by the feed");
         });
     handle.requestPosition(4);
     runAll();
@@ -142,11 +144,11 @@ class FeedHandleTest {
         .extracting(KafkaFault::reason)
         .containsExactly(ErrorReason.INTERNAL, ErrorReason.INTERNAL);
     assertThat(feed.faults().get(0).message()).contains("no codec");
-    assertThat(heard).hasSize(4).last().isEqualTo("4 at 5");
+    assertThat(listenerEvents).hasSize(4).last().isEqualTo("4 at 5");
   }
 
   @Test
-  void removal_skipsQueuedCallsAndCompletesInOrder() throws Exception {
+  void removedFeed_receivesNoFurtherCalls() throws Exception {
     deliver(0, () -> feed.fetched(ByteBuffer.allocate(0), BOUNDS));
     runAll();
     int calls = feed.callCount();
@@ -158,15 +160,15 @@ class FeedHandleTest {
 
     assertThat(handle.isRemoved()).isTrue();
     assertThat(feed.callCount()).isBetween(calls, calls + 2);
-    int after = feed.callCount();
+    int callsAfterRemoval = feed.callCount();
     deliver(1, () -> feed.fetched(ByteBuffer.allocate(0), BOUNDS));
     handle.requestPosition(1);
     runAll();
-    assertThat(feed.callCount()).isEqualTo(after);
+    assertThat(feed.callCount()).isEqualTo(callsAfterRemoval);
   }
 
   @Test
-  void removal_afterTheWorkerHasEnded_completes() throws Exception {
+  void removeAfterWorkerTerminated_completesImmediately() throws Exception {
     runAll();
     worker.stop();
     thread.join();
@@ -178,28 +180,28 @@ class FeedHandleTest {
   }
 
   @Test
-  void stop_dropsQueuedCalls() throws Exception {
-    List<String> ran = Collections.synchronizedList(new ArrayList<>());
+  void workerStopped_finishesRunningCallAndDropsQueuedCalls() throws Exception {
+    List<String> executedCalls = Collections.synchronizedList(new ArrayList<>());
     CompletableFuture<Void> started = new CompletableFuture<>();
-    CompletableFuture<Void> go = new CompletableFuture<>();
+    CompletableFuture<Void> release = new CompletableFuture<>();
     deliver(
         0,
         () -> {
           started.complete(null);
-          go.join();
-          ran.add("first");
+          release.join();
+          executedCalls.add("first");
         });
-    deliver(0, () -> ran.add("second"));
+    deliver(0, () -> executedCalls.add("second"));
     thread.start();
     started.get(30, SECONDS);
     CompletionStage<Void> removed = handle.remove();
 
     worker.stop();
     assertThat(removed).isNotCompleted();
-    go.complete(null);
+    release.complete(null);
     thread.join();
 
-    assertThat(ran).containsExactly("first");
+    assertThat(executedCalls).containsExactly("first");
     assertThat(removed).isCompleted();
   }
 }

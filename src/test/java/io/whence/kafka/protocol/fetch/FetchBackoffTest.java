@@ -21,33 +21,33 @@ class FetchBackoffTest {
     "31,9000,10000",
     "2147483647,9000,10000"
   })
-  void pause_doublesUpToTheMaximum(int retry, long least, long most) {
+  void retryDelay_doublesUpToMaximum(int retry, long minMs, long maxMs) {
     for (int sample = 0; sample < 5; sample++) {
-      assertThat(FetchBackoff.DEFAULT.millis(retry)).isBetween(least, most);
+      assertThat(FetchBackoff.DEFAULT.millis(retry)).isBetween(minMs, maxMs);
     }
   }
 
   @Test
-  void pauses_haveJitter() {
-    long different =
+  void repeatedRetryDelays_varyBecauseOfJitter() {
+    long distinctDelays =
         IntStream.range(0, 100).mapToLong(i -> FetchBackoff.DEFAULT.millis(7)).distinct().count();
 
-    assertThat(different).isGreaterThan(50);
+    assertThat(distinctDelays).isGreaterThan(50);
   }
 
   @ParameterizedTest
   @CsvSource({"1,1000", "2,2000", "6,32000", "7,60000", "100,60000"})
-  void rejectedLogins_pauseUpToAMinute(int rejections, long millis) {
+  void rejectedLogins_delayDoublesUpToOneMinute(int rejections, long millis) {
     assertThat(FetchBackoff.DEFAULT.loginMillis(rejections)).isEqualTo(millis);
   }
 
   @Test
   void invalidDurations_areRejected() {
-    Duration second = Duration.ofSeconds(1);
+    Duration oneSecond = Duration.ofSeconds(1);
 
-    assertThatThrownBy(() -> new FetchBackoff(second, Duration.ofMillis(999), second))
+    assertThatThrownBy(() -> new FetchBackoff(oneSecond, Duration.ofMillis(999), oneSecond))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> new FetchBackoff(Duration.ZERO, second, second))
+    assertThatThrownBy(() -> new FetchBackoff(Duration.ZERO, oneSecond, oneSecond))
         .isInstanceOf(IllegalArgumentException.class);
   }
 }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class FetchBudgetTest {
   @Test
-  void timeouts_shrinkFetches_andOnlyFastLargeResponsesRestoreThem() {
+  void fetchSizeReducedByTimeouts_growsOnlyAfterFastLargeResponses() {
     FetchBudget budget = new FetchBudget(FetchLimits.DEFAULT);
     for (int i = 0; i < 10; i++) {
       budget.timedOut();
@@ -27,7 +27,7 @@ class FetchBudgetTest {
   }
 
   @Test
-  void settings_lowerSizesAndRaiseTheTimeout() {
+  void clientSettings_canOnlyLowerFetchSizesAndRaiseTimeout() {
     assertThat(limits("fetch.max.bytes", "99000000", 1)).isEqualTo(FetchLimits.DEFAULT);
     assertThat(limits("fetch.max.bytes", "1000", 5).maxBytes()).isEqualTo(1000);
     assertThat(limits("max.partition.fetch.bytes", "500", 5).partitionMaxBytes()).isEqualTo(500);

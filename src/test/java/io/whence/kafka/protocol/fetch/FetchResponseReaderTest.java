@@ -3,7 +3,7 @@ package io.whence.kafka.protocol.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.kafka.client.ScriptedCluster;
-import io.whence.kafka.protocol.fetch.PartitionFetchState.Ticket;
+import io.whence.kafka.protocol.fetch.PartitionFetchState.RequestedPartition;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
@@ -48,22 +48,23 @@ class FetchResponseReaderTest {
       new FetchResponseReader("broker 1", sessionBounds, 77, NOW_MS);
   private PartitionFetchState state;
 
-  /** Applies outcomes directly, in place of the fetcher's inbox. */
-  private final class AtOnce implements FeedHandle.Listener {
+  /** Applies feed outcomes immediately, instead of posting them to the fetcher's inbox. */
+  private final class ImmediateListener implements FeedHandle.Listener {
     @Override
-    public void positioned(FeedHandle one, int generation, FetchPosition position) {
-      state.positioned(generation, position);
+    public void onPosition(FeedHandle source, int generation, FetchPosition position) {
+      state.onPosition(generation, position);
     }
 
     @Override
-    public void failed(FeedHandle one, int generation, int inRow, RuntimeException failure) {
-      state.feedFailed(generation, inRow, failure, NOW_MS);
+    public void failed(
+        FeedHandle source, int generation, int consecutiveFailures, RuntimeException failure) {
+      state.feedFailed(generation, consecutiveFailures, failure, NOW_MS);
     }
   }
 
   @BeforeEach
   void follow() {
-    state = new PartitionFetchState(new FeedHandle(feed, worker, new AtOnce()), context);
+    state = new PartitionFetchState(new FeedHandle(feed, worker, new ImmediateListener()), context);
     state.feed().position(state.expectPosition()).run();
   }
 
@@ -107,44 +108,46 @@ class FetchResponseReaderTest {
   }
 
   @Test
-  void records_advanceThePositionAndCarryTheBounds() {
-    reader.read(state.ticket(), data(Errors.NONE).setRecords(records(4)));
+  void responseWithRecords_advancesPositionAndDeliversLogBounds() {
+    reader.read(state.toRequestedPartition(), data(Errors.NONE).setRecords(records(4)));
     deliver();
 
-    assertThat(state.ticket().position()).isEqualTo(new FetchPosition(4, 3));
+    assertThat(state.toRequestedPartition().position()).isEqualTo(new FetchPosition(4, 3));
     assertThat(feed.nextOffset()).isEqualTo(4);
     assertThat(feed.bounds()).isEqualTo(new FetchedBounds(1, 10, 9, -1, 77));
     assertThat(reader.bytes()).isEqualTo(feed.bytes().length);
   }
 
-  private long waitAfter(RuntimeException failure) {
+  private long backoffAfter(RuntimeException failure) {
     state.feed().position(state.expectPosition()).run();
     feed.onRecords(
         any -> {
           throw failure;
         });
-    reader.read(state.ticket(), data(Errors.NONE).setRecords(records(4)));
+    reader.read(state.toRequestedPartition(), data(Errors.NONE).setRecords(records(4)));
     deliver();
     reader.deliveries().clear();
-    return state.fetchableIn(NOW_MS);
+    return state.nextFetchInMs(NOW_MS);
   }
 
   @Test
-  void throwingFeed_backsOffLongestIfNotRetriable() {
-    assertThat(waitAfter(new IllegalStateException("a test"))).isBetween(90L, 110L);
-    assertThat(waitAfter(WhenceException.of(ErrorReason.OVERLOADED, "a test")))
+  void feedThrowsNonRetriableError_usesMaximumBackoff() {
+    assertThat(backoffAfter(new IllegalStateException("simulated failure"))).isBetween(90L, 110L);
+    assertThat(backoffAfter(WhenceException.of(ErrorReason.OVERLOADED, "simulated failure")))
         .isBetween(180L, 220L);
-    assertThat(waitAfter(WhenceException.of(ErrorReason.UNSUPPORTED, "a test"))).isEqualTo(10_000);
-    assertThat(waitAfter(WhenceException.of(ErrorReason.OVERLOADED, "a test"))).isLessThan(1_000);
+    assertThat(backoffAfter(WhenceException.of(ErrorReason.UNSUPPORTED, "simulated failure")))
+        .isEqualTo(10_000);
+    assertThat(backoffAfter(WhenceException.of(ErrorReason.OVERLOADED, "simulated failure")))
+        .isLessThan(1_000);
   }
 
   @Test
-  void absentPartition_isConfirmed_butNotBeforeItsBoundsAreKnown() {
-    reader.unchanged(state.ticket());
+  void partitionOmittedFromResponse_isConfirmedOnlyIfSessionHasItsBounds() {
+    reader.unchanged(state.toRequestedPartition());
     assertThat(reader.deliveries()).isEmpty();
     sessionBounds.put(state.partition(), new FetchedBounds(1, 2, 2, 0, 5));
 
-    reader.unchanged(state.ticket());
+    reader.unchanged(state.toRequestedPartition());
     deliver();
 
     assertThat(feed.bounds()).isEqualTo(new FetchedBounds(1, 2, 2, 0, 77));
@@ -152,12 +155,12 @@ class FetchResponseReaderTest {
 
   @Test
   void responseForAnOldPosition_updatesOnlyTheSessionBounds() {
-    Ticket old = state.ticket();
+    RequestedPartition outdatedRequest = state.toRequestedPartition();
     state.forgetPosition();
     state.feed().position(state.expectPosition()).run();
 
-    reader.read(old, data(Errors.NONE).setRecords(records(4)));
-    reader.read(old, data(Errors.TOPIC_AUTHORIZATION_FAILED));
+    reader.read(outdatedRequest, data(Errors.NONE).setRecords(records(4)));
+    reader.read(outdatedRequest, data(Errors.TOPIC_AUTHORIZATION_FAILED));
 
     assertThat(reader.deliveries()).isEmpty();
     assertThat(sessionBounds).containsKey(state.partition());
@@ -165,29 +168,29 @@ class FetchResponseReaderTest {
   }
 
   @Test
-  void divergingEpoch_rereadsThePosition() {
+  void divergingEpoch_notifiesFeedAndRereadsFetchPosition() {
     feed.moveTo(new FetchPosition(8, 2));
     follow();
 
     reader.read(
-        state.ticket(),
+        state.toRequestedPartition(),
         data(Errors.NONE).setDivergingEpoch(new EpochEndOffset().setEpoch(1).setEndOffset(6)));
-    assertThat(state.fetchableIn(NOW_MS)).isEqualTo(Long.MAX_VALUE);
+    assertThat(state.nextFetchInMs(NOW_MS)).isEqualTo(Long.MAX_VALUE);
     deliver();
 
     assertThat(feed.events()).endsWith("diverged 1 6", "position");
-    assertThat(state.ticket().position()).isEqualTo(new FetchPosition(6, 1));
-    assertThat(state.fetchableIn(NOW_MS)).isZero();
+    assertThat(state.toRequestedPartition().position()).isEqualTo(new FetchPosition(6, 1));
+    assertThat(state.nextFetchInMs(NOW_MS)).isZero();
   }
 
   @Test
-  void repeatedOutOfRange_backsOff() {
+  void repeatedOffsetOutOfRange_backsOffExponentially() {
     long[] waits = new long[4];
     for (int i = 0; i < waits.length; i++) {
-      reader.read(state.ticket(), data(Errors.OFFSET_OUT_OF_RANGE));
+      reader.read(state.toRequestedPartition(), data(Errors.OFFSET_OUT_OF_RANGE));
       deliver();
       reader.deliveries().clear();
-      waits[i] = state.fetchableIn(NOW_MS);
+      waits[i] = state.nextFetchInMs(NOW_MS);
     }
 
     assertThat(waits[0]).isZero();
@@ -201,33 +204,36 @@ class FetchResponseReaderTest {
     PartitionData moved =
         data(Errors.NOT_LEADER_OR_FOLLOWER)
             .setCurrentLeader(new LeaderIdAndEpoch().setLeaderId(2).setLeaderEpoch(9));
-    reader.read(state.ticket(), moved);
+    reader.read(state.toRequestedPartition(), moved);
     assertThat(reader.movedLeaders()).containsOnlyKeys(state.partition());
     assertThat(reader.needsMetadata()).isFalse();
-    assertThat(state.fetchableIn(NOW_MS)).isZero();
+    assertThat(state.nextFetchInMs(NOW_MS)).isZero();
 
-    reader.read(state.ticket(), data(Errors.FENCED_LEADER_EPOCH));
+    reader.read(state.toRequestedPartition(), data(Errors.FENCED_LEADER_EPOCH));
     assertThat(reader.needsMetadata()).isTrue();
     assertThat(isFailing()).isFalse();
   }
 
   @Test
   void corruptHeader_deliversEarlierBatchesThenFailsWithBackoff() {
-    byte[] good = bytes(records(2));
-    ByteBuffer both = ByteBuffer.allocate(2 * good.length).put(good).put(good).flip();
-    // The second begins at offset 0 again.
-    reader.read(state.ticket(), data(Errors.NONE).setRecords(MemoryRecords.readableRecords(both)));
+    byte[] validBatch = bytes(records(2));
+    ByteBuffer twoBatches =
+        ByteBuffer.allocate(2 * validBatch.length).put(validBatch).put(validBatch).flip();
+    // The second batch is invalid, because it starts at offset 0 again.
+    reader.read(
+        state.toRequestedPartition(),
+        data(Errors.NONE).setRecords(MemoryRecords.readableRecords(twoBatches)));
     deliver();
-    assertThat(feed.bytes()).isEqualTo(good);
-    good[BatchFormat.MAGIC] = 1;
+    assertThat(feed.bytes()).isEqualTo(validBatch);
+    validBatch[BatchFormat.MAGIC] = 1;
 
     reader.read(
-        state.ticket(),
-        data(Errors.NONE).setRecords(MemoryRecords.readableRecords(ByteBuffer.wrap(good))));
+        state.toRequestedPartition(),
+        data(Errors.NONE).setRecords(MemoryRecords.readableRecords(ByteBuffer.wrap(validBatch))));
 
     assertThat(isFailing()).isTrue();
-    assertThat(state.fetchableIn(NOW_MS)).isEqualTo(10_000);
-    assertThat(state.ticket().position()).isEqualTo(new FetchPosition(2, 3));
+    assertThat(state.nextFetchInMs(NOW_MS)).isEqualTo(10_000);
+    assertThat(state.toRequestedPartition().position()).isEqualTo(new FetchPosition(2, 3));
   }
 
   private static byte[] bytes(MemoryRecords records) {
@@ -237,58 +243,60 @@ class FetchResponseReaderTest {
   }
 
   @Test
-  void missingPermission_isReportedImmediately() {
-    reader.read(state.ticket(), data(Errors.TOPIC_AUTHORIZATION_FAILED));
+  void topicAuthorizationFailed_isReportedImmediately() {
+    reader.read(state.toRequestedPartition(), data(Errors.TOPIC_AUTHORIZATION_FAILED));
 
     assertThat(isFailing()).isTrue();
-    assertThat(state.fetchableIn(NOW_MS)).isEqualTo(60_000);
+    assertThat(state.nextFetchInMs(NOW_MS)).isEqualTo(60_000);
   }
 
   @Test
   void emptyFetchBelowTheHighWatermark_stalledUntilCaughtUp() {
-    reader.read(state.ticket(), data(Errors.NONE).setRecords(records(2)));
+    reader.read(state.toRequestedPartition(), data(Errors.NONE).setRecords(records(2)));
     assertThat(state.isStalled()).isFalse();
-    reader.unchanged(state.ticket());
-    reader.read(state.ticket(), data(Errors.NONE).setRecords(records(4)));
+    reader.unchanged(state.toRequestedPartition());
+    reader.read(state.toRequestedPartition(), data(Errors.NONE).setRecords(records(4)));
     assertThat(state.isStalled()).isTrue();
-    reader.read(state.ticket(), data(Errors.NONE).setRecords(records(10)));
+    reader.read(state.toRequestedPartition(), data(Errors.NONE).setRecords(records(10)));
     assertThat(state.isStalled()).isFalse();
   }
 
   private BrokerFetches redirectToFollower() {
     BrokerFetches follower = new BrokerFetches(context, null, new Node(2, "127.0.0.1", 1), null);
-    reader.read(state.ticket(), data(Errors.NONE).setPreferredReadReplica(2));
-    assertThat(reader.deliveries()).as("a redirect confirms nothing").isEmpty();
+    reader.read(state.toRequestedPartition(), data(Errors.NONE).setPreferredReadReplica(2));
+    assertThat(reader.deliveries()).as("deliveries after a redirect").isEmpty();
     state.redirect(follower, reader.redirects().get(0).bounds(), NOW_MS);
     return follower;
   }
 
   @Test
-  void followerRecords_comeWithTheLeadersBoundsAndTime() {
+  void recordsFromFollower_areDeliveredWithLeaderBounds() {
     BrokerFetches follower = redirectToFollower();
-    FetchResponseReader later = new FetchResponseReader("broker 2", new HashMap<>(), 99, NOW_MS);
-    later.read(
-        state.ticket(follower), data(Errors.NONE).setHighWatermark(4).setRecords(records(4)));
-    later.deliveries().forEach(Runnable::run);
+    FetchResponseReader followerReader =
+        new FetchResponseReader("broker 2", new HashMap<>(), 99, NOW_MS);
+    followerReader.read(
+        state.toRequestedPartition(follower),
+        data(Errors.NONE).setHighWatermark(4).setRecords(records(4)));
+    followerReader.deliveries().forEach(Runnable::run);
     assertThat(feed.nextOffset()).isEqualTo(4);
     assertThat(feed.bounds()).isEqualTo(new FetchedBounds(1, 10, 9, -1, 77));
   }
 
   @Test
-  void followerError_returnsToTheLeaderWithoutMovingTheReplica() {
-    Ticket ticket = state.ticket(redirectToFollower());
-    reader.read(ticket, data(Errors.OFFSET_OUT_OF_RANGE));
+  void followerReturnsError_switchesToLeaderWithoutResettingPosition() {
+    RequestedPartition requested = state.toRequestedPartition(redirectToFollower());
+    reader.read(requested, data(Errors.OFFSET_OUT_OF_RANGE));
     assertThat(reader.deliveries()).isEmpty();
-    assertThat(ticket.isCurrent()).isFalse();
+    assertThat(requested.isCurrent()).isFalse();
   }
 
   @Test
-  void silentFollower_abandonedAfterTheFetchTimeout() {
+  void unresponsiveFollower_isAbandonedAfterFetchTimeout() {
     BrokerFetches follower = redirectToFollower();
-    Ticket ticket = state.ticket(follower);
+    RequestedPartition requested = state.toRequestedPartition(follower);
     state.redirect(follower, reader.redirects().get(0).bounds(), NOW_MS + 5_000);
-    assertThat(ticket.isCurrent()).isTrue();
+    assertThat(requested.isCurrent()).isTrue();
     state.redirect(follower, reader.redirects().get(0).bounds(), NOW_MS + 6_000);
-    assertThat(ticket.isCurrent()).isFalse();
+    assertThat(requested.isCurrent()).isFalse();
   }
 }

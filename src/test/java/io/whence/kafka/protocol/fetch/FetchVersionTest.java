@@ -29,7 +29,7 @@ class FetchVersionTest {
   }
 
   @Test
-  void topicWithId_negotiatesDownToVersion12() {
+  void topicWithId_allowsFetchVersions12To18() {
     FetchRequest.Builder request = request(id("orders", Uuid.randomUuid()));
 
     assertThat(request.oldestAllowedVersion()).isEqualTo((short) 12);
@@ -37,7 +37,7 @@ class FetchVersionTest {
   }
 
   @Test
-  void topicWithoutId_hasItsOwnPlaceholderAndIsFetchedByName() {
+  void topicWithoutId_getsDistinctPlaceholderIdAndUsesFetchVersion12() {
     TopicId id = id("orders", Uuid.ZERO_UUID);
 
     assertThat(id)

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Fetching from a real broker that delivers less than the fetcher requests. */
+/** Tests fetching from a real broker under client quotas and over a slow network link. */
 @Tag(Tags.ENDURANCE)
 class LimitedBandwidthIT {
   private static final Duration LIMIT = Duration.ofSeconds(90);
@@ -50,7 +50,8 @@ class LimitedBandwidthIT {
 
   @ParameterizedTest
   @CsvSource({"consumer_byte_rate, 10000", "request_percentage, 0.00001"})
-  void throttledResponses_doNotConfirmTheOldEnd(String quota, double value) throws Exception {
+  void throttledResponses_doNotConfirmStaleHighWatermark(String quota, double value)
+      throws Exception {
     TopicId id = topics.create(quota, 2, Map.of());
     topics.produce(quota, 0, 10);
     Map<String, Object> client =
@@ -95,7 +96,7 @@ class LimitedBandwidthIT {
 
   @ParameterizedTest
   @CsvSource({"backlog, 12, 30, 10000, 1000000", "large-batch, 1, 1, 900000, 300000"})
-  void slowLink_catchesUpAndNamesTheTimeout(
+  void slowLink_reportsFetchTimeoutAndStillCatchesUp(
       String topic, int partitions, int records, int recordBytes, int bytesPerSecond) {
     TopicId id = topics.create(topic, partitions, Map.of());
     for (int partition = 0; partition < partitions; partition++) {

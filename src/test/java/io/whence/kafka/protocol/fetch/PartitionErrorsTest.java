@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.kafka.KafkaFault;
 import io.whence.kafka.client.LeaderMetadata;
-import io.whence.kafka.protocol.fetch.PartitionErrors.Pace;
-import io.whence.kafka.protocol.fetch.PartitionErrors.Reaction;
-import io.whence.kafka.protocol.fetch.PartitionErrors.Step;
+import io.whence.kafka.protocol.fetch.PartitionErrors.Action;
+import io.whence.kafka.protocol.fetch.PartitionErrors.Recovery;
+import io.whence.kafka.protocol.fetch.PartitionErrors.RetryDelay;
 import io.whence.model.ErrorReason;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,14 +32,15 @@ class PartitionErrorsTest {
     "UNSUPPORTED_COMPRESSION_TYPE,UNSUPPORTED_FORMAT,RETRY,SLOWEST",
     "UNKNOWN_SERVER_ERROR,LEADER_UNAVAILABLE,FIND_LEADER,SLOWEST"
   })
-  void error_hasItsReaction(Errors error, ErrorReason reason, Step step, Pace pace) {
-    assertThat(PartitionErrors.reactionTo(error)).isEqualTo(new Reaction(step, pace));
+  void fetchErrorCode_mapsToReasonRecoveryActionAndRetryDelay(
+      Errors error, ErrorReason reason, Action action, RetryDelay retryDelay) {
+    assertThat(PartitionErrors.recoveryFor(error)).isEqualTo(new Recovery(action, retryDelay));
     assertThat(LeaderMetadata.fault("broker 1", error).reason()).isEqualTo(reason);
   }
 
   @ParameterizedTest
   @EnumSource(value = Errors.class, mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-  void everyError_isNamedInItsFault(Errors error) {
+  void anyErrorCode_faultMessageNamesBrokerAndCode(Errors error) {
     KafkaFault fault = LeaderMetadata.fault("broker 1", error);
 
     assertThat(fault.message()).isEqualTo("broker 1 returned " + error.name());

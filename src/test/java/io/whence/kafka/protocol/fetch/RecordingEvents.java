@@ -19,12 +19,12 @@ final class RecordingEvents implements FetchEvents {
     fetches.incrementAndGet();
   }
 
-  /** How many more responses with records make this listener throw. */
+  /** The number of upcoming responses with records for which this listener throws an exception. */
   final AtomicInteger failing = new AtomicInteger();
 
   @Override
   public void fetchCompleted(String fetcher, int broker, long records, long bytes, long nanos) {
-    if (records > 0 && failing.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+    if (records > 0 && failing.getAndUpdate(remaining -> Math.max(0, remaining - 1)) > 0) {
       throw new IllegalStateException("injected failure");
     }
   }
@@ -46,7 +46,7 @@ final class RecordingEvents implements FetchEvents {
 
   @Override
   public void feedFailed(
-      String fetcher, TopicPartition partition, int inRow, RuntimeException failure) {
+      String fetcher, TopicPartition partition, int consecutiveFailures, RuntimeException failure) {
     feedFailures.add(failure);
   }
 

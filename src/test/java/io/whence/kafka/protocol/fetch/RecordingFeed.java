@@ -13,7 +13,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Records its deliveries, and checks that they are sequential and in offset order. Thread-safe. */
+/**
+ * A {@link PartitionFeed} that records its deliveries, and checks that they are not concurrent and
+ * are in offset order. Thread-safe.
+ */
 class RecordingFeed implements PartitionFeed {
   private volatile Bandwidth bandwidth = Bandwidth.UNLIMITED;
   private final TopicPartition partition;
@@ -23,10 +26,10 @@ class RecordingFeed implements PartitionFeed {
   private final List<KafkaFault> faults = new ArrayList<>();
   private final List<String> events = new ArrayList<>();
   private final AtomicInteger calls = new AtomicInteger();
-  private final AtomicInteger running = new AtomicInteger();
+  private final AtomicInteger activeCalls = new AtomicInteger();
   private volatile FetchPosition position;
   private volatile @Nullable FetchedBounds bounds;
-  private volatile int unchanged;
+  private volatile int unchangedCalls;
   private volatile int fetches;
   private volatile boolean failing;
   private volatile Consumer<RecordingFeed> hook = feed -> {};
@@ -58,14 +61,14 @@ class RecordingFeed implements PartitionFeed {
 
   @Override
   public FetchPosition position() {
-    note("position");
+    recordEvent("position");
     return position;
   }
 
   @Override
-  public void fetched(ByteBuffer batches, FetchedBounds known) {
-    if (running.incrementAndGet() != 1) {
-      throw new IllegalStateException("two calls at once");
+  public void fetched(ByteBuffer batches, FetchedBounds leaderBounds) {
+    if (activeCalls.incrementAndGet() != 1) {
+      throw new IllegalStateException("concurrent calls to fetched()");
     }
     try {
       calls.incrementAndGet();
@@ -75,19 +78,22 @@ class RecordingFeed implements PartitionFeed {
         append(batches);
       }
       failing = false;
-      bounds = known;
+      bounds = leaderBounds;
     } finally {
-      running.decrementAndGet();
+      activeCalls.decrementAndGet();
     }
   }
 
   private synchronized void append(ByteBuffer batches) {
     RecordBatch batch = new RecordBatch();
     FetchPosition next = position;
-    for (int at = 0; at < batches.limit(); at += (int) batch.sizeInBytes()) {
-      batch.wrap(batches, at);
+    for (int batchStart = 0;
+        batchStart < batches.limit();
+        batchStart += (int) batch.sizeInBytes()) {
+      batch.wrap(batches, batchStart);
       if (!batch.isCrcValid() || batch.nextOffset() <= next.nextOffset()) {
-        throw new IllegalStateException("at " + next + " came a batch to " + batch.nextOffset());
+        throw new IllegalStateException(
+            "corrupt or out-of-order batch ending at " + batch.nextOffset() + ", position " + next);
       }
       next = new FetchPosition(batch.nextOffset(), batch.partitionLeaderEpoch());
     }
@@ -99,22 +105,22 @@ class RecordingFeed implements PartitionFeed {
   }
 
   @Override
-  public void unchanged(FetchedBounds known) {
+  public void unchanged(FetchedBounds leaderBounds) {
     calls.incrementAndGet();
-    unchanged++;
+    unchangedCalls++;
     failing = false;
-    bounds = known;
+    bounds = leaderBounds;
   }
 
   @Override
   public void diverged(int leaderEpoch, long endOffset) {
-    note("diverged " + leaderEpoch + " " + endOffset);
+    recordEvent("diverged " + leaderEpoch + " " + endOffset);
     position = new FetchPosition(Math.min(position.nextOffset(), endOffset), leaderEpoch);
   }
 
   @Override
   public void outOfRange() {
-    note("outOfRange");
+    recordEvent("outOfRange");
   }
 
   @Override
@@ -126,14 +132,14 @@ class RecordingFeed implements PartitionFeed {
     failing = true;
   }
 
-  private synchronized void note(String event) {
+  private synchronized void recordEvent(String event) {
     calls.incrementAndGet();
     events.add(event);
   }
 
   /** Changes the position without notifying the fetcher. */
-  void moveTo(FetchPosition moved) {
-    position = moved;
+  void moveTo(FetchPosition newPosition) {
+    position = newPosition;
   }
 
   long nextOffset() {
@@ -150,7 +156,7 @@ class RecordingFeed implements PartitionFeed {
   }
 
   int unchangedCount() {
-    return unchanged;
+    return unchangedCalls;
   }
 
   int fetchCount() {

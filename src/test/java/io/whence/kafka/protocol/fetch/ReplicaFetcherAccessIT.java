@@ -52,9 +52,9 @@ class ReplicaFetcherAccessIT {
 
   @Test
   void missingAcl_isRetriedWhileOtherTopicsContinue() throws Exception {
-    TopicId open = topics.create("open", 1, Map.of());
-    TopicId closed = topics.create("closed", 1, Map.of());
-    TopicId hidden = topics.create("hidden", 1, Map.of());
+    TopicId readableId = topics.create("open", 1, Map.of());
+    TopicId describeOnlyId = topics.create("closed", 1, Map.of());
+    TopicId noAclId = topics.create("hidden", 1, Map.of());
     allow("open", AclOperation.READ);
     allow("closed", AclOperation.DESCRIBE);
     topics.produce("open", 0, 10);
@@ -62,19 +62,21 @@ class ReplicaFetcherAccessIT {
     topics.produce("hidden", 0, 10);
     try (TestFetcher fetcher =
         TestFetcher.start(security.clientSettings(broker, "reader"), TestFetcher.QUICK)) {
-      RecordingFeed reads = fetcher.follow("open", 0, open);
-      RecordingFeed describes = fetcher.follow("closed", 0, closed);
-      RecordingFeed nothing = fetcher.follow("hidden", 0, hidden);
+      RecordingFeed readableFeed = fetcher.follow("open", 0, readableId);
+      RecordingFeed describeOnlyFeed = fetcher.follow("closed", 0, describeOnlyId);
+      RecordingFeed noAclFeed = fetcher.follow("hidden", 0, noAclId);
 
-      await().atMost(LIMIT).until(() -> reads.nextOffset() == 10);
-      await().atMost(LIMIT).until(() -> reasons(describes).contains(ErrorReason.NOT_AUTHORIZED));
-      await().atMost(LIMIT).until(() -> reasons(nothing).contains(ErrorReason.NOT_AUTHORIZED));
+      await().atMost(LIMIT).until(() -> readableFeed.nextOffset() == 10);
+      await()
+          .atMost(LIMIT)
+          .until(() -> reasons(describeOnlyFeed).contains(ErrorReason.NOT_AUTHORIZED));
+      await().atMost(LIMIT).until(() -> reasons(noAclFeed).contains(ErrorReason.NOT_AUTHORIZED));
       allow("closed", AclOperation.READ);
       allow("hidden", AclOperation.READ);
-      await().atMost(LIMIT).until(() -> describes.nextOffset() == 10);
-      await().atMost(LIMIT).until(() -> nothing.nextOffset() == 10);
-      assertThat(reads.faults()).isEmpty();
-      assertThat(describes.faults()).hasSize(1);
+      await().atMost(LIMIT).until(() -> describeOnlyFeed.nextOffset() == 10);
+      await().atMost(LIMIT).until(() -> noAclFeed.nextOffset() == 10);
+      assertThat(readableFeed.faults()).isEmpty();
+      assertThat(describeOnlyFeed.faults()).hasSize(1);
     }
   }
 
@@ -89,17 +91,17 @@ class ReplicaFetcherAccessIT {
   @Test
   void wrongPassword_isReportedAndRetriedWithBackoff() {
     TopicId id = topics.create("secret", 1, Map.of());
-    FetchLimits quick = TestFetcher.QUICK;
-    FetchLimits patient =
+    FetchLimits baseLimits = TestFetcher.QUICK;
+    FetchLimits defaultBackoffLimits =
         new FetchLimits(
-            quick.maxBytes(),
-            quick.partitionMaxBytes(),
-            quick.maxWait(),
-            quick.pause(),
-            quick.timeout(),
+            baseLimits.maxBytes(),
+            baseLimits.partitionMaxBytes(),
+            baseLimits.maxWait(),
+            baseLimits.pause(),
+            baseLimits.timeout(),
             FetchBackoff.DEFAULT);
     try (TestFetcher fetcher =
-        TestFetcher.start(security.clientSettings(broker, "stranger"), patient)) {
+        TestFetcher.start(security.clientSettings(broker, "stranger"), defaultBackoffLimits)) {
       RecordingFeed feed = fetcher.follow("secret", 0, id);
 
       await().atMost(LIMIT).until(() -> reasons(feed).contains(ErrorReason.NOT_AUTHORIZED));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Fetching from a real broker. These tests gate upgrades of kafka-clients. */
+/** Tests fetching from a real broker. These tests must pass before kafka-clients is upgraded. */
 class ReplicaFetcherIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
@@ -42,7 +42,7 @@ class ReplicaFetcherIT {
   }
 
   @Test
-  void allCodecsAndSeveralSegments_matchTheBrokersBytes() {
+  void allCodecsAcrossSegments_fetchedBytesMatchBrokerLog() {
     TopicId id = topics.create("codecs", 5, Map.of("segment.bytes", "1048576"));
     for (int i = 0; i < CODECS.size(); i++) {
       topics.produce("codecs", i, 20_000, 100, Map.of("compression.type", CODECS.get(i)));
@@ -65,7 +65,7 @@ class ReplicaFetcherIT {
   }
 
   @Test
-  void transactions_deliverMarkersAndHoldTheStableOffsetWhileOpen() {
+  void transactionalTopic_deliversMarkersAndOpenTransactionHoldsLastStableOffset() {
     TopicId id = topics.create("tx", 1, Map.of());
     try (var producer = topics.producer(Map.of("transactional.id", "fetcher-it"));
         TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers())) {
@@ -83,7 +83,7 @@ class ReplicaFetcherIT {
       producer.flush();
 
       await().atMost(LIMIT).until(() -> feed.nextOffset() == 5);
-      assertThat(controls(feed.bytes())).containsExactly(false, true, false, true, false);
+      assertThat(controlBatchFlags(feed.bytes())).containsExactly(false, true, false, true, false);
       await().atMost(LIMIT).until(() -> feed.bounds().highWatermark() == 5);
       assertThat(feed.bounds().lastStableOffset()).isLessThan(5);
       producer.commitTransaction();
@@ -92,18 +92,18 @@ class ReplicaFetcherIT {
     }
   }
 
-  private static List<Boolean> controls(byte[] bytes) {
-    List<Boolean> controls = new ArrayList<>();
+  private static List<Boolean> controlBatchFlags(byte[] bytes) {
+    List<Boolean> controlBatchFlags = new ArrayList<>();
     RecordBatch batch = new RecordBatch();
     ByteBuffer buffer = ByteBuffer.wrap(bytes);
-    for (int at = 0; at < bytes.length; at += (int) batch.sizeInBytes()) {
-      controls.add(batch.wrap(buffer, at).isControl());
+    for (int batchStart = 0; batchStart < bytes.length; batchStart += (int) batch.sizeInBytes()) {
+      controlBatchFlags.add(batch.wrap(buffer, batchStart).isControl());
     }
-    return controls;
+    return controlBatchFlags;
   }
 
   @Test
-  void idlePartition_isConfirmedRepeatedly() {
+  void idlePartition_boundsAreConfirmedByEachFetch() {
     TopicId id = topics.create("idle", 2, Map.of());
     topics.produce("idle", 0, 10);
     try (TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers())) {
@@ -118,20 +118,20 @@ class ReplicaFetcherIT {
   }
 
   @Test
-  void newRecords_endTheLongPoll() {
-    TopicId id = topics.create("news", 1, Map.of());
-    topics.produce("news", 0, 10);
+  void newRecordDuringLongPoll_isDeliveredBeforeMaxWait() {
+    TopicId id = topics.create("long-poll", 1, Map.of());
+    topics.produce("long-poll", 0, 10);
     Duration longPoll = Duration.ofSeconds(5);
     try (TestFetcher fetcher =
             TestFetcher.start(
                 broker.bootstrapServers(), TestFetcher.limits(longPoll, Duration.ofSeconds(10)));
         var producer = topics.producer(Map.of())) {
-      RecordingFeed feed = fetcher.follow("news", 0, id);
+      RecordingFeed feed = fetcher.follow("long-poll", 0, id);
       await().atMost(LIMIT).until(() -> feed.nextOffset() == 10);
 
       long[] delays = new long[11];
       for (int i = 0; i < delays.length; i++) {
-        producer.send(record("news", 0, i, 10));
+        producer.send(record("long-poll", 0, i, 10));
         producer.flush();
         long acknowledged = System.nanoTime();
         long next = 11 + i;
@@ -156,25 +156,25 @@ class ReplicaFetcherIT {
       topics.deleteRecords("trim", 4);
       await().atMost(LIMIT).until(() -> feed.bounds().logStartOffset() == 4);
 
-      RecordingFeed late = new RecordingFeed("trim", 0, id);
+      RecordingFeed replacementFeed = new RecordingFeed("trim", 0, id);
       fetcher.replicas.unfollow(feed).toCompletableFuture().join();
       int calls = feed.callCount();
-      fetcher.replicas.follow(late);
-      await().atMost(LIMIT).until(() -> late.events().contains("outOfRange"));
+      fetcher.replicas.follow(replacementFeed);
+      await().atMost(LIMIT).until(() -> replacementFeed.events().contains("outOfRange"));
       int fetches = fetcher.events.fetches.get();
       await()
           .atMost(LIMIT)
-          .until(() -> late.events().stream().filter("outOfRange"::equals).count() > 3);
+          .until(() -> replacementFeed.events().stream().filter("outOfRange"::equals).count() > 3);
       assertThat(fetcher.events.fetches.get() - fetches).isLessThan(10);
-      late.moveTo(new FetchPosition(4, -1));
-      fetcher.replicas.reposition(late);
-      await().atMost(LIMIT).until(() -> late.nextOffset() == 10);
+      replacementFeed.moveTo(new FetchPosition(4, -1));
+      fetcher.replicas.reposition(replacementFeed);
+      await().atMost(LIMIT).until(() -> replacementFeed.nextOffset() == 10);
       assertThat(feed.callCount()).isEqualTo(calls);
     }
   }
 
   @Test
-  void positionBeyondTheEnd_isOutOfRange() {
+  void fetchOffsetBeyondLogEnd_reportsOutOfRange() {
     TopicId id = topics.create("beyond", 1, Map.of());
     topics.produce("beyond", 0, 3);
     try (TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers())) {
@@ -187,20 +187,20 @@ class ReplicaFetcherIT {
 
   @Test
   void recreatedTopic_isNeverReadAndRetriesBackOff() {
-    TopicId id = topics.create("anew", 1, Map.of());
-    topics.produce("anew", 0, 5);
+    TopicId id = topics.create("recreated", 1, Map.of());
+    topics.produce("recreated", 0, 5);
     try (TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers())) {
-      RecordingFeed feed = fetcher.follow("anew", 0, id);
-      RecordingFeed other = fetcher.follow("other", 0, topics.create("other", 1, Map.of()));
+      RecordingFeed feed = fetcher.follow("recreated", 0, id);
+      RecordingFeed otherFeed = fetcher.follow("other", 0, topics.create("other", 1, Map.of()));
       await().atMost(LIMIT).until(() -> feed.nextOffset() == 5);
-      topics.delete("anew");
+      topics.delete("recreated");
       await().atMost(LIMIT).until(() -> reasons(feed).contains(ErrorReason.LEADER_UNAVAILABLE));
-      TopicId second = topics.create("anew", 1, Map.of());
-      topics.produce("anew", 0, 20);
+      TopicId recreatedId = topics.create("recreated", 1, Map.of());
+      topics.produce("recreated", 0, 20);
       await().atMost(LIMIT).until(() -> reasons(feed).contains(ErrorReason.STALE_TOPIC));
 
       topics.produce("other", 0, 7);
-      await().atMost(LIMIT).until(() -> other.nextOffset() == 7);
+      await().atMost(LIMIT).until(() -> otherFeed.nextOffset() == 7);
       int before = fetcher.events.requests();
       long start = System.nanoTime();
       await().during(Duration.ofSeconds(2)).atMost(LIMIT).until(() -> feed.nextOffset() == 5);
@@ -210,8 +210,8 @@ class ReplicaFetcherIT {
       assertThat((long) requests).isLessThan(10 + 4 * seconds);
 
       fetcher.replicas.unfollow(feed).toCompletableFuture().join();
-      RecordingFeed fresh = fetcher.follow("anew", 0, second);
-      await().atMost(LIMIT).until(() -> fresh.nextOffset() == 20);
+      RecordingFeed recreatedFeed = fetcher.follow("recreated", 0, recreatedId);
+      await().atMost(LIMIT).until(() -> recreatedFeed.nextOffset() == 20);
     }
   }
 
@@ -220,36 +220,36 @@ class ReplicaFetcherIT {
   }
 
   @Test
-  void slowFeed_pausesFetchingAndMissesNothing() throws InterruptedException {
+  void blockedFeed_pausesFetchingWithoutLosingRecords() throws InterruptedException {
     TopicId id = topics.create("slow", 1, Map.of());
     topics.produce("slow", 0, 30_000, 100, Map.of());
     FetchLimits small = limits(256 << 10, 64 << 10);
-    CountDownLatch go = new CountDownLatch(1);
+    CountDownLatch release = new CountDownLatch(1);
     try (TestFetcher fetcher =
         TestFetcher.start(Map.of("bootstrap.servers", broker.bootstrapServers()), small)) {
       RecordingFeed feed = new RecordingFeed("slow", 0, id);
-      feed.onRecords(f -> awaitUninterrupted(go));
+      feed.onRecords(f -> awaitUninterrupted(release));
       fetcher.replicas.follow(feed);
       await().atMost(LIMIT).until(() -> feed.fetchCount() == 1);
       await()
           .during(Duration.ofSeconds(1))
           .atMost(LIMIT)
           .until(() -> fetcher.events.fetches.get() <= 2);
-      go.countDown();
+      release.countDown();
       await().atMost(LIMIT).until(() -> feed.nextOffset() == 30_000);
       assertThat(feed.bytes()).isEqualTo(TestTopics.bytes(broker.logDir(), "slow", 0));
     }
   }
 
   private static FetchLimits limits(int maxBytes, int partitionMaxBytes) {
-    FetchLimits quick = TestFetcher.QUICK;
+    FetchLimits baseLimits = TestFetcher.QUICK;
     return new FetchLimits(
         maxBytes,
         partitionMaxBytes,
-        quick.maxWait(),
-        quick.pause(),
-        quick.timeout(),
-        quick.backoff());
+        baseLimits.maxWait(),
+        baseLimits.pause(),
+        baseLimits.timeout(),
+        baseLimits.backoff());
   }
 
   private static void awaitUninterrupted(CountDownLatch latch) {
@@ -261,7 +261,7 @@ class ReplicaFetcherIT {
   }
 
   @Test
-  void throwingFeed_getsTheRecordsAgainWhileOthersContinue() {
+  void feedThrows_recordsAreRedeliveredAndOtherPartitionsContinue() {
     TopicId id = topics.create("throwing", 2, Map.of());
     topics.produce("throwing", 0, 100);
     topics.produce("throwing", 1, 100);
@@ -274,9 +274,9 @@ class ReplicaFetcherIT {
             }
           });
       fetcher.replicas.follow(feed);
-      RecordingFeed other = fetcher.follow("throwing", 1, id);
+      RecordingFeed otherFeed = fetcher.follow("throwing", 1, id);
 
-      await().atMost(LIMIT).until(() -> feed.nextOffset() == 100 && other.nextOffset() == 100);
+      await().atMost(LIMIT).until(() -> feed.nextOffset() == 100 && otherFeed.nextOffset() == 100);
       assertThat(feed.bytes()).isEqualTo(TestTopics.bytes(broker.logDir(), "throwing", 0));
       assertThat(fetcher.events.feedFailures).hasSize(3);
     }
@@ -303,7 +303,7 @@ class ReplicaFetcherIT {
   }
 
   @Test
-  void unknownPartition_isAFault() {
+  void nonexistentPartition_reportsUnknownPartition() {
     TopicId id = topics.create("two", 2, Map.of());
     try (TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers())) {
       RecordingFeed feed = fetcher.follow("two", 2, id);
@@ -312,7 +312,7 @@ class ReplicaFetcherIT {
   }
 
   @Test
-  void clientRestartDuringAResponse_leavesNoGap() {
+  void clientRestartWhileHandlingResponse_losesNoRecords() {
     TopicId id = topics.create("broken", 1, Map.of());
     topics.produce("broken", 0, 10);
     try (TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers())) {
@@ -331,7 +331,7 @@ class ReplicaFetcherIT {
   }
 
   @Test
-  void closeDuringAFetch_endsTheThreadsPromptly() {
+  void closeDuringFetch_terminatesThreadsPromptly() {
     TopicId id = topics.create("close", 1, Map.of());
     TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers());
     RecordingFeed feed = fetcher.follow("close", 0, id);

@@ -63,41 +63,44 @@ class ReplicaFetcherOutageIT {
     try (KafkaCluster cluster = KafkaCluster.start(Map.of());
         TestTopics topics = TestTopics.of(cluster.bootstrapServers());
         TestFetcher fetcher =
-            TestFetcher.start(cluster.bootstrapServers(), TestFetcher.IMPATIENT)) {
+            TestFetcher.start(cluster.bootstrapServers(), TestFetcher.SHORT_TIMEOUT)) {
       TopicId id = topics.create(new NewTopic("alone", Map.of(0, List.of(2), 1, List.of(3))));
-      TopicId both = topics.create(new NewTopic("both", Map.of(0, List.of(2, 3))));
-      RecordingFeed onTwo = fetcher.follow("alone", 0, id);
-      RecordingFeed onThree = fetcher.follow("alone", 1, id);
-      RecordingFeed onBoth = fetcher.follow("both", 0, both);
+      TopicId replicatedId = topics.create(new NewTopic("both", Map.of(0, List.of(2, 3))));
+      RecordingFeed feedOnBroker2 = fetcher.follow("alone", 0, id);
+      RecordingFeed feedOnBroker3 = fetcher.follow("alone", 1, id);
+      RecordingFeed replicatedFeed = fetcher.follow("both", 0, replicatedId);
       topics.produce("alone", 0, 10);
       topics.produce("alone", 1, 10);
       topics.produce("both", 0, 10);
-      List<RecordingFeed> feeds = List.of(onTwo, onThree, onBoth);
+      List<RecordingFeed> feeds = List.of(feedOnBroker2, feedOnBroker3, replicatedFeed);
       await().atMost(LIMIT).until(() -> feeds.stream().allMatch(feed -> feed.nextOffset() == 10));
 
       cluster.broker(2).pause();
       topics.produce("alone", 1, 10);
-      await().atMost(LIMIT).until(() -> onThree.nextOffset() == 20);
-      await().atMost(LIMIT).until(() -> messages(onTwo).contains("timed out"));
+      await().atMost(LIMIT).until(() -> feedOnBroker3.nextOffset() == 20);
+      await().atMost(LIMIT).until(() -> messages(feedOnBroker2).contains("timed out"));
       // The controller fences the paused broker and elects the other replica.
       topics.produce("both", 0, 10);
-      await().atMost(LIMIT).until(() -> onBoth.nextOffset() == 20);
-      await().atMost(LIMIT).until(() -> messages(onTwo).contains("has no leader"));
-      assertThat(reasons(onTwo)).containsOnly(ErrorReason.LEADER_UNAVAILABLE);
+      await().atMost(LIMIT).until(() -> replicatedFeed.nextOffset() == 20);
+      await().atMost(LIMIT).until(() -> messages(feedOnBroker2).contains("has no leader"));
+      assertThat(reasons(feedOnBroker2)).containsOnly(ErrorReason.LEADER_UNAVAILABLE);
       assertBrokersAreNotFlooded(fetcher);
       await()
           .atMost(LIMIT)
           .untilAsserted(
-              () -> assertThat(feeds).filteredOn(RecordingFeed::isFailing).containsExactly(onTwo));
+              () ->
+                  assertThat(feeds)
+                      .filteredOn(RecordingFeed::isFailing)
+                      .containsExactly(feedOnBroker2));
 
       cluster.broker(2).resume();
       topics.produce("alone", 0, 10);
-      await().atMost(LIMIT).until(() -> onTwo.nextOffset() == 20);
+      await().atMost(LIMIT).until(() -> feedOnBroker2.nextOffset() == 20);
       cluster.broker(3).kill();
       cluster.broker(3).restart();
       topics.produce("alone", 1, 10);
-      await().atMost(LIMIT).until(() -> onThree.nextOffset() == 30);
-      assertThat(onThree.bytes())
+      await().atMost(LIMIT).until(() -> feedOnBroker3.nextOffset() == 30);
+      assertThat(feedOnBroker3.bytes())
           .isEqualTo(TestTopics.bytes(cluster.broker(3).logDir(), "alone", 1));
       assertThat(fetcher.events.fetcherFailures).isEmpty();
     }
@@ -116,7 +119,7 @@ class ReplicaFetcherOutageIT {
   }
 
   @Test
-  void uncleanElection_truncatesBeforeReadingTheNewHistory() {
+  void uncleanElection_reportsDivergenceThenFetchesNewLeadersRecords() {
     Map<String, String> settings = Map.of("unclean.leader.election.enable", "true");
     try (KafkaCluster cluster = KafkaCluster.start(settings);
         TestTopics topics = TestTopics.of(cluster.bootstrapServers());
@@ -136,13 +139,14 @@ class ReplicaFetcherOutageIT {
 
       await().atMost(LIMIT).until(() -> feed.nextOffset() == 30);
       assertThat(feed.events()).contains("diverged 0 10");
-      byte[] theirs = TestTopics.bytes(cluster.broker(3).logDir(), "t", 0);
-      byte[] ours = feed.bytes();
-      int behind = ours.length - theirs.length;
-      // The feed keeps 15 old records, followed by the new leader's from offset 10.
-      assertThat(behind).isPositive();
-      assertThat(tail(ours, theirs.length * 20 / 30))
-          .isEqualTo(tail(theirs, theirs.length * 20 / 30));
+      byte[] brokerBytes = TestTopics.bytes(cluster.broker(3).logDir(), "t", 0);
+      byte[] fetchedBytes = feed.bytes();
+      int extraBytes = fetchedBytes.length - brokerBytes.length;
+      // RecordingFeed does not discard bytes on truncation. It holds the 15 old records, followed
+      // by the new leader's records from offset 10.
+      assertThat(extraBytes).isPositive();
+      assertThat(tail(fetchedBytes, brokerBytes.length * 20 / 30))
+          .isEqualTo(tail(brokerBytes, brokerBytes.length * 20 / 30));
     }
   }
 
@@ -159,8 +163,8 @@ class ReplicaFetcherOutageIT {
       for (int move = 0; move < 6; move++) {
         int leader = KafkaCluster.BROKERS.get((move + 1) % 2);
         topics.moveLeader("t", leader, KafkaCluster.BROKERS.get(move % 2));
-        long seen = feed.nextOffset();
-        await().atMost(LIMIT).until(() -> load.isDone() || feed.nextOffset() > seen);
+        long offsetBefore = feed.nextOffset();
+        await().atMost(LIMIT).until(() -> load.isDone() || feed.nextOffset() > offsetBefore);
       }
       load.get(60, TimeUnit.SECONDS);
       await().atMost(LIMIT).until(() -> feed.nextOffset() == topics.end("t", 0));
@@ -178,10 +182,10 @@ class ReplicaFetcherOutageIT {
   }
 
   @Test
-  void silentServer_timesOut_andCloseIsQuick() throws IOException {
+  void unresponsiveServer_reportsLeaderUnavailableAndClosesPromptly() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       TestFetcher fetcher =
-          TestFetcher.start("127.0.0.1:" + silent.getLocalPort(), TestFetcher.IMPATIENT);
+          TestFetcher.start("127.0.0.1:" + silent.getLocalPort(), TestFetcher.SHORT_TIMEOUT);
       RecordingFeed feed = fetcher.follow("t", 0, TopicId.parse("AAAAAAAAAAAAAAAAAAAAAQ"));
       await().atMost(LIMIT).until(() -> feed.events().contains("position"));
       await().atMost(LIMIT).until(() -> reasons(feed).contains(ErrorReason.LEADER_UNAVAILABLE));
@@ -190,14 +194,14 @@ class ReplicaFetcherOutageIT {
   }
 
   @Test
-  void serverOfAnotherProtocol_isNotReadIntoMemory() throws Exception {
+  void httpServerAsBootstrap_fetcherThreadsSurvive() throws Exception {
     try (ServerSocket web = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       Thread server = new Thread(() -> respondWithHttp(web), "web");
       server.setDaemon(true);
       server.start();
       TestFetcher fetcher = TestFetcher.start("127.0.0.1:" + web.getLocalPort());
       fetcher.follow("t", 0, TopicId.parse("AAAAAAAAAAAAAAAAAAAAAQ"));
-      // "HTTP" is a size of 1.2 GB to a Kafka client.
+      // A Kafka client reads the bytes "HTTP" as a response size of 1.2 GB.
       await()
           .during(Duration.ofSeconds(2))
           .atMost(LIMIT)
@@ -214,7 +218,7 @@ class ReplicaFetcherOutageIT {
         out.write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         out.flush();
       } catch (IOException e) {
-        // The client has gone, or the test is over.
+        // The client disconnected, or the test has ended.
         continue;
       }
     }

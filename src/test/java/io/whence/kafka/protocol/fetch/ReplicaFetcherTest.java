@@ -24,10 +24,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The fetcher against scripted brokers. The outage and bandwidth ITs repeat these on real ones. */
+/**
+ * Tests the fetcher against scripted brokers. {@link ReplicaFetcherOutageIT} and {@link
+ * LimitedBandwidthIT} repeat these scenarios with real brokers.
+ */
 class ReplicaFetcherTest {
   private final ScriptedCluster cluster = new ScriptedCluster(2);
-  private final ScriptedBroker first = cluster.broker(1);
+  private final ScriptedBroker broker1 = cluster.broker(1);
   private final TopicId id = cluster.createTopic("t", 2);
   private final ScriptedPartition log = cluster.partition("t", 0);
   private final RecordingEvents events = new RecordingEvents();
@@ -36,7 +39,8 @@ class ReplicaFetcherTest {
   private ReplicaFetcher fetcher;
 
   private void start(PartitionFeed... feeds) {
-    // The first thread polls the network. The second is the worker, which the barrier waits for.
+    // The first thread is the I/O thread. The second is the feed worker, which the clock waits for
+    // through the barrier below.
     Iterator<ThreadFactory> threads =
         List.<ThreadFactory>of(cluster.threads(), Thread::new).iterator();
     fetcher =
@@ -62,7 +66,7 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void idlePartition_isConfirmedAsOfTheRequestNotTheResponse() {
+  void idlePartition_boundsAreTimestampedWithRequestSendTime() {
     replicate(3);
     int confirmations = feed.unchangedCount();
 
@@ -78,7 +82,7 @@ class ReplicaFetcherTest {
     feed.limit(new Bandwidth(64 << 20, cluster::nanos));
     replicate(10);
     FetchedBounds confirmed = feed.bounds();
-    first.throttleFetches(Duration.ofSeconds(2));
+    broker1.throttleFetches(Duration.ofSeconds(2));
     log.append(1);
 
     Duration throttled = cluster.runUntil(() -> events.throttled.get() == 4);
@@ -89,7 +93,7 @@ class ReplicaFetcherTest {
         .isGreaterThanOrEqualTo(Duration.ofSeconds(6));
     assertThat(feed.bandwidth().bytesPerSecond()).isLessThan(64 << 20);
 
-    first.recover();
+    broker1.recover();
     cluster.runUntil(() -> feed.nextOffset() == 11);
     assertThat(feed.bounds().highWatermark()).isEqualTo(11);
     assertThat(feed.faults()).isEmpty();
@@ -112,14 +116,14 @@ class ReplicaFetcherTest {
     assertThat(feed.events()).containsOnly("position");
   }
 
-  /** The new leader's log may be shorter than the replica, equally long, or longer. */
+  /** The new leader's log may be shorter than, as long as, or longer than the local replica. */
   @ParameterizedTest
   @ValueSource(ints = {0, 2, 5, 20})
-  void uncleanElection_truncatesBeforeReadingTheNewHistory(int newRecords) {
+  void uncleanElection_reportsDivergenceThenFetchesNewLeadersRecords(int newRecords) {
     replicate(15);
     int oldBytes = feed.bytes().length;
 
-    first.stop();
+    broker1.stop();
     log.electUnclean(2, 10);
     log.append(newRecords);
     cluster.runUntil(
@@ -132,33 +136,34 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void silentBroker_failsOnlyItsPartitions_andRecovers() {
-    RecordingFeed other = new RecordingFeed("t", 1, id);
+  void unresponsiveBroker_failsOnlyItsPartitionsUntilItRecovers() {
+    RecordingFeed otherFeed = new RecordingFeed("t", 1, id);
     cluster.partition("t", 1).elect(2);
     replicate(1);
-    fetcher.follow(other);
-    cluster.runUntil(() -> other.unchangedCount() > 0);
+    fetcher.follow(otherFeed);
+    cluster.runUntil(() -> otherFeed.unchangedCount() > 0);
     FetchedBounds confirmed = feed.bounds();
 
-    first.silence();
+    broker1.silence();
     cluster.partition("t", 1).append(4);
 
-    assertThat(cluster.runUntil(() -> other.nextOffset() == 4)).isLessThan(Duration.ofSeconds(1));
+    assertThat(cluster.runUntil(() -> otherFeed.nextOffset() == 4))
+        .isLessThan(Duration.ofSeconds(1));
     assertThat(cluster.runUntil(feed::isFailing)).isLessThan(Duration.ofSeconds(7));
     assertThat(feed.faults().get(0).message()).contains("timed out");
     assertThat(feed.bounds()).isEqualTo(confirmed);
-    assertThat(other.faults()).isEmpty();
+    assertThat(otherFeed.faults()).isEmpty();
 
-    first.recover();
+    broker1.recover();
     log.append(1);
     cluster.runUntil(() -> feed.nextOffset() == 2 && !feed.isFailing());
   }
 
   @Test
-  void silentLeaderThatIsReplaced_isLeftForTheNewOne() {
+  void unresponsiveLeaderReplaced_fetchesFromNewLeader() {
     replicate(1);
 
-    first.silence();
+    broker1.silence();
     log.elect(2);
     log.append(1);
 
@@ -166,8 +171,8 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void clusterThatNeverResponds_isReported() {
-    first.silence();
+  void unresponsiveKafkaCluster_reportsLeaderUnavailable() {
+    broker1.silence();
     start(feed);
 
     assertThat(cluster.runUntil(feed::isFailing)).isLessThan(Duration.ofSeconds(7));
@@ -176,15 +181,15 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void fullOutage_isSurvivedWithoutTheBootstrapAddress() {
+  void allBrokersDownAndBootstrapRetired_resumesFromKnownBrokers() {
     replicate(1);
     cluster.retireBootstrapAddress();
-    first.stop();
+    broker1.stop();
     cluster.broker(2).stop();
     cluster.advance(Duration.ofSeconds(20));
     assertThat(feed.isFailing()).isTrue();
 
-    first.recover();
+    broker1.recover();
     log.append(1);
 
     cluster.runUntil(() -> feed.nextOffset() == 2 && !feed.isFailing());
@@ -192,20 +197,20 @@ class ReplicaFetcherTest {
 
   @Test
   void rejectedLogin_isReportedOnceAndRetriedWithBackoff() {
-    first.rejectLogins();
+    broker1.rejectLogins();
     log.append(1);
     start(feed);
 
     cluster.advance(Duration.ofMinutes(5));
 
     assertThat(feed.faults()).map(KafkaFault::reason).containsExactly(ErrorReason.NOT_AUTHORIZED);
-    assertThat(first.logins()).isBetween(5, 12);
-    first.recover();
+    assertThat(broker1.logins()).isBetween(5, 12);
+    broker1.recover();
     assertThat(cluster.runUntil(() -> feed.nextOffset() == 1)).isLessThan(Duration.ofSeconds(65));
   }
 
   @Test
-  void recreatedTopic_isNeverDelivered() {
+  void recreatedTopic_reportsStaleTopicAndDeliversNoNewRecords() {
     replicate(2);
 
     cluster.createTopic("t", 2);
@@ -217,7 +222,7 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void topicNewerThanTheCachedMetadata_isFetchedPromptlyAndObserved() {
+  void topicCreatedAfterLastMetadataRefresh_isFetchedPromptlyAndReportedToObserver() {
     replicate(2);
     cluster.advance(Duration.ofSeconds(2));
     TopicId recreated = cluster.createTopic("t", 3);
@@ -225,19 +230,19 @@ class ReplicaFetcherTest {
     Set<String> observed = ConcurrentHashMap.newKeySet();
     clients.observeTopics(
         (topic, topicId, count) -> observed.add(topic + " " + topicId + " " + count));
-    RecordingFeed successor = new RecordingFeed("t", 2, recreated);
+    RecordingFeed recreatedFeed = new RecordingFeed("t", 2, recreated);
 
-    fetcher.follow(successor);
+    fetcher.follow(recreatedFeed);
 
-    assertThat(cluster.runUntil(() -> successor.nextOffset() == 9))
+    assertThat(cluster.runUntil(() -> recreatedFeed.nextOffset() == 9))
         .isLessThan(Duration.ofSeconds(2));
-    assertThat(successor.faults()).isEmpty();
+    assertThat(recreatedFeed.faults()).isEmpty();
     assertThat(observed).containsExactly("t " + recreated + " 3");
   }
 
   @Test
   void brokerWithoutFetchVersion12_isReportedAsUnsupported() {
-    first.limitVersion(ApiKeys.FETCH, 11);
+    broker1.limitVersion(ApiKeys.FETCH, 11);
     start(feed);
 
     cluster.runUntil(feed::isFailing);

@@ -9,13 +9,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.stream.IntStream;
 
-/** A fetcher with its recorded events and threads. */
+/** A {@link ReplicaFetcher} for tests, with access to its recorded events and its threads. */
 final class TestFetcher implements AutoCloseable {
-  /** Short backoffs, and a timeout that a busy machine does not reach. */
+  /** Limits with short backoffs, and a timeout that is long enough for a heavily loaded machine. */
   static final FetchLimits QUICK = limits(Duration.ofMillis(500), Duration.ofSeconds(10));
 
-  /** A short timeout, for brokers that never respond. */
-  static final FetchLimits IMPATIENT = limits(Duration.ofMillis(500), Duration.ofSeconds(1));
+  /** Limits with a short timeout, for tests with unresponsive brokers. */
+  static final FetchLimits SHORT_TIMEOUT = limits(Duration.ofMillis(500), Duration.ofSeconds(1));
 
   final RecordingEvents events = new RecordingEvents();
   final List<Thread> threads = new CopyOnWriteArrayList<>();

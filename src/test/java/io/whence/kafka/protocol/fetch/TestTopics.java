@@ -54,7 +54,7 @@ final class TestTopics implements AutoCloseable {
     return admin;
   }
 
-  /** Creates a topic of one replica and returns its id. */
+  /** Creates a topic with replication factor 1 and returns its ID. */
   TopicId create(String name, int partitions, Map<String, String> config) {
     return create(new NewTopic(name, partitions, (short) 1).configs(config));
   }
@@ -71,9 +71,9 @@ final class TestTopics implements AutoCloseable {
     get(admin.deleteTopics(List.of(name)).all());
   }
 
-  void deleteRecords(String topic, long before) {
+  void deleteRecords(String topic, long beforeOffset) {
     TopicPartition partition = new TopicPartition(topic, 0);
-    get(admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(before))).all());
+    get(admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(beforeOffset))).all());
   }
 
   /** Moves the leadership of partition 0 to another replica. */
@@ -89,22 +89,22 @@ final class TestTopics implements AutoCloseable {
     return get(admin.listOffsets(Map.of(name, OffsetSpec.latest())).partitionResult(name)).offset();
   }
 
-  KafkaProducer<byte[], byte[]> producer(Map<String, Object> more) {
-    Map<String, Object> all = new HashMap<>(settings);
-    all.putAll(more);
-    return KafkaProducers.create(all, new ByteArraySerializer(), new ByteArraySerializer());
+  KafkaProducer<byte[], byte[]> producer(Map<String, Object> overrides) {
+    Map<String, Object> merged = new HashMap<>(settings);
+    merged.putAll(overrides);
+    return KafkaProducers.create(merged, new ByteArraySerializer(), new ByteArraySerializer());
   }
 
   /** Produces records and waits for their acknowledgement. */
-  void produce(String topic, int partition, int records, int size, Map<String, Object> more) {
-    List<Future<?>> sent = new ArrayList<>();
-    try (var producer = producer(more)) {
+  void produce(String topic, int partition, int records, int size, Map<String, Object> overrides) {
+    List<Future<?>> sends = new ArrayList<>();
+    try (var producer = producer(overrides)) {
       for (int i = 0; i < records; i++) {
-        sent.add(producer.send(record(topic, partition, i, size)));
+        sends.add(producer.send(record(topic, partition, i, size)));
       }
       producer.flush();
-      for (Future<?> one : sent) {
-        one.get(LIMIT_SECONDS, SECONDS); // An earlier send can fail even if the last succeeds.
+      for (Future<?> future : sends) {
+        future.get(LIMIT_SECONDS, SECONDS); // An earlier send can fail even if the last succeeds.
       }
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
       throw new IllegalStateException(e);
@@ -112,7 +112,8 @@ final class TestTopics implements AutoCloseable {
   }
 
   void produce(String topic, int partition, int records) {
-    // A new producer may contact a paused broker more than once; at 30 s each it would time out.
+    // A new producer may contact a paused broker more than once. With the default request timeout
+    // of 30 s, the send would time out.
     produce(topic, partition, records, 100, Map.of("request.timeout.ms", 5_000));
   }
 
@@ -121,7 +122,7 @@ final class TestTopics implements AutoCloseable {
     return new ProducerRecord<>(topic, partition, 1_700_000_000_000L + number, null, value);
   }
 
-  /** Returns the bytes of a partition's segments in the directory of its broker. */
+  /** Returns the concatenated segment files of a partition in a broker's log directory. */
   static byte[] bytes(Path logDir, String topic, int partition) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (var files = Files.list(logDir.resolve(topic + "-" + partition))) {

@@ -35,7 +35,7 @@ class LogEndClientIT {
   private TopicId id;
 
   @Test
-  void listsCurrentEnds_andDeclinesWhatItCannotServe() throws Exception {
+  void realBroker_returnsCurrentLogEndsAndDeclinesStaleOrUnreachablePartitions() throws Exception {
     try (KafkaBroker broker = KafkaBroker.start(Map.of());
         Admin admin = broker.admin()) {
       KafkaTopics.create(admin, "ends", 2);
@@ -45,34 +45,39 @@ class LogEndClientIT {
           var producer =
               KafkaProducers.create(settings, new StringSerializer(), new StringSerializer())) {
         client = opened;
-        await().atMost(LIMIT).until(() -> list(id, 0, 1, 1, 2).equals(List.of(0L, 0L, DECLINED)));
-        assertThat(list(id, 1, 0)).as("a newer leader is known").containsExactly(DECLINED);
-        assertThat(list(new TopicId(new UUID(1, 2)), 0, 0)).containsExactly(DECLINED);
-        seesEveryAcknowledgedRecord(producer);
+        await()
+            .atMost(LIMIT)
+            .until(() -> listEnds(id, 0, 1, 1, 2).equals(List.of(0L, 0L, DECLINED)));
+        assertThat(listEnds(id, 1, 0)).as("a newer leader is known").containsExactly(DECLINED);
+        assertThat(listEnds(new TopicId(new UUID(1, 2)), 0, 0)).containsExactly(DECLINED);
+        assertEndsIncludeAcknowledgedRecords(producer);
         // Each entry gets the end of its own partition, in any order.
         await()
             .atMost(LIMIT)
             .until(
                 () ->
-                    List.of(list(id, 0, 0), list(id, 0, 1), list(id, 0, 1, 0))
+                    List.of(listEnds(id, 0, 0), listEnds(id, 0, 1), listEnds(id, 0, 1, 0))
                         .equals(List.of(List.of(200L), List.of(0L), List.of(0L, 200L))));
         broker.pause();
-        assertThat(list(id, 0, 0)).containsExactly(DECLINED);
+        assertThat(listEnds(id, 0, 0)).containsExactly(DECLINED);
         broker.resume();
-        await().atMost(LIMIT).until(() -> list(id, 0, 1).equals(List.of(0L)));
+        await().atMost(LIMIT).until(() -> listEnds(id, 0, 1).equals(List.of(0L)));
       }
-      assertThat(list(id, 0, 0)).as("closed").containsExactly(DECLINED);
+      assertThat(listEnds(id, 0, 0)).as("closed").containsExactly(DECLINED);
     }
   }
 
-  /** Concurrent callers keep a request in flight, which a later call must not join. */
-  private void seesEveryAcknowledgedRecord(KafkaProducer<String, String> producer)
+  /**
+   * Checks that a log end includes every record acknowledged before the call. Concurrent callers
+   * keep a request in flight, and a later call must not reuse its response.
+   */
+  private void assertEndsIncludeAcknowledgedRecords(KafkaProducer<String, String> producer)
       throws Exception {
     AtomicInteger served = new AtomicInteger();
-    Callable<Boolean> round =
+    Callable<Boolean> produceAndCheck =
         () -> {
           long offset = producer.send(new ProducerRecord<>("ends", 0, null, "x")).get().offset();
-          long end = list(id, 0, 0).get(0);
+          long end = listEnds(id, 0, 0).get(0);
           if (end != DECLINED) {
             served.incrementAndGet();
           }
@@ -80,8 +85,8 @@ class LogEndClientIT {
         };
     ExecutorService threads = Executors.newFixedThreadPool(4);
     try {
-      for (var current : threads.invokeAll(Collections.nCopies(200, round))) {
-        assertThat(current.get()).isTrue();
+      for (var result : threads.invokeAll(Collections.nCopies(200, produceAndCheck))) {
+        assertThat(result.get()).isTrue();
       }
     } finally {
       threads.shutdownNow();
@@ -89,7 +94,7 @@ class LogEndClientIT {
     assertThat(served).hasPositiveValue();
   }
 
-  private List<Long> list(TopicId topicId, int knownEpoch, int... partitions) throws Exception {
+  private List<Long> listEnds(TopicId topicId, int knownEpoch, int... partitions) throws Exception {
     LogEndBatch batch =
         new LogEndBatch(
             "ends",

@@ -18,7 +18,7 @@ class LogEndClientTest {
   private static final long DECLINED = -1;
 
   private final ScriptedCluster cluster = new ScriptedCluster(2);
-  private final ScriptedBroker first = cluster.broker(1);
+  private final ScriptedBroker broker1 = cluster.broker(1);
   private final TopicId id = cluster.createTopic("t", 2);
   private final LogEndClient client =
       new LogEndClient(cluster.clients(), Duration.ofSeconds(5), cluster.threads());
@@ -55,7 +55,7 @@ class LogEndClientTest {
         .toList();
   }
 
-  /** Calls are declined until the client has the metadata and the connections. */
+  /** Repeats the call until the client has metadata and connections, then checks the log ends. */
   private void awaitEnds(long firstEnd, long secondEnd) {
     for (int call = 0; call < 3; call++) {
       ends(submit(0, 1));
@@ -65,24 +65,24 @@ class LogEndClientTest {
   }
 
   @Test
-  void callsDuringARequest_shareTheNextOneAndSeeNewerRecords() {
-    first.delayResponses(Duration.ofMillis(100));
-    int before = first.requests(ApiKeys.LIST_OFFSETS).size();
-    LogEndBatch early = submit(0);
+  void callsWhileRequestInFlight_shareNextRequestAndSeeNewRecords() {
+    broker1.delayResponses(Duration.ofMillis(100));
+    int before = broker1.requests(ApiKeys.LIST_OFFSETS).size();
+    LogEndBatch firstBatch = submit(0);
     cluster.advance(Duration.ofMillis(10));
     cluster.partition("t", 0).append(1);
-    LogEndBatch late = submit(0);
-    LogEndBatch later = submit(0, 0);
+    LogEndBatch secondBatch = submit(0);
+    LogEndBatch thirdBatch = submit(0, 0);
 
-    assertThat(ends(early)).containsExactly(0L);
-    assertThat(ends(late)).containsExactly(1L);
-    assertThat(ends(later)).containsExactly(1L, 1L);
-    assertThat(first.requests(ApiKeys.LIST_OFFSETS)).hasSize(before + 2);
+    assertThat(ends(firstBatch)).containsExactly(0L);
+    assertThat(ends(secondBatch)).containsExactly(1L);
+    assertThat(ends(thirdBatch)).containsExactly(1L, 1L);
+    assertThat(broker1.requests(ApiKeys.LIST_OFFSETS)).hasSize(before + 2);
   }
 
   @Test
-  void silentLeader_isDeclinedLongBeforeTheTimeout() {
-    first.silence();
+  void unresponsiveLeader_partitionIsDeclinedBeforeRequestTimeout() {
+    broker1.silence();
     LogEndBatch batch = submit(0, 1);
 
     assertThat(cluster.runUntil(batch.done()::isDone)).isLessThan(Duration.ofMillis(400));
@@ -90,7 +90,7 @@ class LogEndClientTest {
   }
 
   @Test
-  void formerLeader_isDeclinedUntilTheNewOneIsKnown() {
+  void leaderChange_partitionIsDeclinedUntilMetadataRefresh() {
     cluster.partition("t", 0).elect(2);
     cluster.partition("t", 0).append(7);
 
@@ -99,17 +99,17 @@ class LogEndClientTest {
   }
 
   @Test
-  void rejectedLogin_declinesCallsWithoutFurtherAttempts() {
-    first.stop();
+  void rejectedLogin_declinesCallsWithoutRetryingLogin() {
+    broker1.stop();
     cluster.advance(Duration.ofSeconds(1));
-    first.recover();
-    first.rejectLogins();
-    int logins = first.logins();
+    broker1.recover();
+    broker1.rejectLogins();
+    int logins = broker1.logins();
 
     for (int call = 0; call < 40; call++) {
       assertThat(ends(submit(0))).containsExactly(DECLINED);
       cluster.advance(Duration.ofMillis(100));
     }
-    assertThat(first.logins()).isEqualTo(logins + 1);
+    assertThat(broker1.logins()).isEqualTo(logins + 1);
   }
 }

@@ -22,7 +22,7 @@ class LeaderClientTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final ScriptedCluster cluster = new ScriptedCluster(2);
-  private final ScriptedBroker first = cluster.broker(1);
+  private final ScriptedBroker broker1 = cluster.broker(1);
   private TopicId id = cluster.createTopic("t", 3);
   private final LeaderClient client =
       new LeaderClient(
@@ -68,7 +68,7 @@ class LeaderClientTest {
     client.flush();
 
     assertThat(ends).map(end -> cluster.finish(end).join()).containsExactly(3L, 0L, 5L);
-    assertThat(first.requests(ApiKeys.LIST_OFFSETS)).hasSize(1);
+    assertThat(broker1.requests(ApiKeys.LIST_OFFSETS)).hasSize(1);
     assertThat(cluster.broker(2).requests(ApiKeys.LIST_OFFSETS)).hasSize(1);
   }
 
@@ -92,33 +92,33 @@ class LeaderClientTest {
   }
 
   @Test
-  void silentBroker_failsOnlyItsOwnPartitions() {
+  void unresponsiveBroker_failsOnlyItsOwnPartitions() {
     cluster.partition("t", 1).elect(2);
     end(0).join();
     end(1).join();
-    first.silence();
-    CompletableFuture<Long> stuck = queueEnd(0);
+    broker1.silence();
+    CompletableFuture<Long> pendingEnd = queueEnd(0);
 
     assertThat(end(1)).isCompletedWithValue(0L);
-    assertThat(stuck).isNotDone();
-    assertThat(cluster.runUntil(stuck::isDone)).isBetween(TIMEOUT, TIMEOUT.plusSeconds(1));
-    assertFails(stuck, ErrorReason.LEADER_UNAVAILABLE, "broker 1 at 127.0.0.1:9001 timed out");
+    assertThat(pendingEnd).isNotDone();
+    assertThat(cluster.runUntil(pendingEnd::isDone)).isBetween(TIMEOUT, TIMEOUT.plusSeconds(1));
+    assertFails(pendingEnd, ErrorReason.LEADER_UNAVAILABLE, "broker 1 at 127.0.0.1:9001 timed out");
   }
 
   @Test
-  void throttledFetch_waitsAndNamesTheQuotaAtTheDeadline() {
+  void fetchThrottledUntilDeadline_errorMentionsQuota() {
     cluster.partition("t", 0).append(2);
-    first.throttleFetches(Duration.ofSeconds(2));
+    broker1.throttleFetches(Duration.ofSeconds(2));
     var fetched = client.fetch(target(0), 0, 1 << 10, TIMEOUT);
     client.flush();
 
     assertFails(
         cluster.finish(fetched), ErrorReason.LEADER_UNAVAILABLE, "raise this client's quota");
-    assertThat(first.requests(ApiKeys.FETCH)).hasSize(3);
+    assertThat(broker1.requests(ApiKeys.FETCH)).hasSize(3);
   }
 
   @Test
-  void recreatedTopic_isNotRead() {
+  void recreatedTopic_failsWithStaleTopic() {
     cluster.createTopic("t", 3);
 
     assertFails(end(0), ErrorReason.STALE_TOPIC, "was recreated");
@@ -134,21 +134,21 @@ class LeaderClientTest {
   }
 
   @Test
-  void rejectedLogin_failsRequestsWithoutFurtherAttempts() {
-    first.rejectLogins();
+  void rejectedLogin_failsRequestsAndRetriesLoginWithBackoff() {
+    broker1.rejectLogins();
     for (int second = 0; second < 120; second++) {
       assertFails(end(0), ErrorReason.NOT_AUTHORIZED, "invalid credentials");
       cluster.advance(Duration.ofSeconds(1));
     }
-    assertThat(first.logins()).isBetween(2, 7);
+    assertThat(broker1.logins()).isBetween(2, 7);
 
-    first.recover();
+    broker1.recover();
     cluster.advance(Duration.ofMinutes(1));
     assertThat(end(0)).isCompletedWithValue(0L);
   }
 
   @Test
-  void idleClient_endsItsThreadAndRestartsFromKnownBrokers() {
+  void idleClient_stopsItsThreadAndReconnectsToKnownBrokers() {
     end(0).join();
     cluster.advance(Duration.ofMinutes(5));
     assertThat(cluster.runningThreads()).isZero();
@@ -160,7 +160,7 @@ class LeaderClientTest {
   @Test
   void close_failsPendingAndLaterRequests() {
     end(0).join();
-    first.silence();
+    broker1.silence();
     CompletableFuture<Long> pending = queueEnd(0);
     client.flush();
     cluster.advance(Duration.ofSeconds(1));

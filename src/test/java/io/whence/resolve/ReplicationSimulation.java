@@ -28,20 +28,21 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Replicates a generated log in portions, with truncations, log start changes, jumps and restarts
- * in between, and checks all results after each step. An instance serves one log.
+ * Replicates a generated log in random steps, interleaved with truncations, compactions, log start
+ * changes, position resets and restarts. It checks all query results after each step. Each instance
+ * serves one log.
  */
-final class FollowedTraffic {
+final class ReplicationSimulation {
   private static final TopicPartition PARTITION = new TopicPartition("t", 0);
   private static final int[] INTERVALS = {0, 60, 300, 4096};
 
   private final Random random;
   private final Path root;
 
-  /** The leader's current and future batches. */
+  /** The leader's current batches, and the batches that have not been produced yet. */
   private final List<byte[]> history = new ArrayList<>();
 
-  private final List<byte[]> future = new ArrayList<>();
+  private final List<byte[]> unproduced = new ArrayList<>();
   private final LogConfig config;
   private final LogEnvironment environment;
   private Path directory;
@@ -53,22 +54,24 @@ final class FollowedTraffic {
 
   private long followedFrom;
   private long endOffset;
-  private boolean decided;
-  private long questions;
+  private boolean earlierTransactionsComplete;
+  private long queryCount;
   private String step = "opened";
 
   private final LeaderCleaner cleaner;
 
   /** Queries against an older snapshot of the same files. */
-  private Optional<RandomQueries> older = Optional.empty();
+  private Optional<RandomQueries> olderQueries = Optional.empty();
 
   private final List<String> steps = new ArrayList<>();
 
-  FollowedTraffic(RandomLog made, Path root, long seed) {
+  ReplicationSimulation(RandomLog generatedLog, Path root, long seed) {
     this.random = new Random(seed ^ 0x5DEECE66DL);
     this.root = root;
     this.cleaner = new LeaderCleaner(random);
-    made.segments().forEach(s -> s.batches().forEach(batch -> future.add(batch.bytes())));
+    generatedLog
+        .segments()
+        .forEach(s -> s.batches().forEach(batch -> unproduced.add(batch.bytes())));
     this.config =
         LogConfig.of(
             Map.of(
@@ -84,7 +87,7 @@ final class FollowedTraffic {
             LogEvents.NOOP);
     this.directory = root.resolve("0");
     this.startOffset =
-        future.isEmpty() ? 7 : Math.max(0, LeaderHistory.baseOffset(future.get(0)) - 1);
+        unproduced.isEmpty() ? 7 : Math.max(0, LeaderHistory.baseOffset(unproduced.get(0)) - 1);
     this.followedFrom = startOffset;
     this.endOffset = startOffset;
     this.log = open();
@@ -102,12 +105,12 @@ final class FollowedTraffic {
   long run() {
     try {
       compare();
-      while (!future.isEmpty() || endOffset < leaderEnd()) {
-        doSomething();
+      while (!unproduced.isEmpty() || endOffset < leaderEnd()) {
+        runRandomStep();
         compare();
       }
       log.abandon();
-      return questions;
+      return queryCount;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (AssertionError | RuntimeException e) {
@@ -122,7 +125,7 @@ final class FollowedTraffic {
     }
   }
 
-  private void doSomething() throws IOException {
+  private void runRandomStep() throws IOException {
     switch (random.nextInt(18)) {
       case 0 -> truncate();
       case 1 -> raiseStart();
@@ -131,7 +134,7 @@ final class FollowedTraffic {
       case 5, 6 -> clean();
       case 4 -> {
         if (random.nextInt(3) == 0) {
-          jump();
+          restartAtRandomOffset();
         }
       }
       default -> {
@@ -143,14 +146,14 @@ final class FollowedTraffic {
 
   private void clean() throws IOException {
     long before = log.snapshot().sizeBytes();
-    step = "clean " + cleaner.clean(known(), log);
+    step = "clean " + cleaner.clean(replicatedHistory(), log);
     assertThat(log.snapshot().sizeBytes()).isLessThanOrEqualTo(before);
   }
 
   private void produce() {
-    int count = Math.min(future.size(), 1 + random.nextInt(random.nextBoolean() ? 3 : 20));
+    int count = Math.min(unproduced.size(), 1 + random.nextInt(random.nextBoolean() ? 3 : 20));
     for (int i = 0; i < count; i++) {
-      history.add(future.remove(0));
+      history.add(unproduced.remove(0));
     }
   }
 
@@ -159,22 +162,23 @@ final class FollowedTraffic {
   }
 
   private void follow() throws IOException {
-    List<byte[]> portion = new ArrayList<>();
+    List<byte[]> fetchedBatches = new ArrayList<>();
     int count = 1 + random.nextInt(10);
     long nextOffset = log.position().nextOffset();
     for (byte[] batch : history) {
       // Some batches arrive twice, as after a retried fetch.
       long last = LeaderHistory.lastOffset(batch);
-      boolean again = last < nextOffset && last > nextOffset - 4 && random.nextInt(5) == 0;
-      if (portion.size() < count && (again || last >= nextOffset)) {
-        portion.add(batch);
+      boolean isDuplicate = last < nextOffset && last > nextOffset - 4 && random.nextInt(5) == 0;
+      if (fetchedBatches.size() < count && (isDuplicate || last >= nextOffset)) {
+        fetchedBatches.add(batch);
       }
     }
-    Optional<byte[]> next = future.isEmpty() ? Optional.empty() : Optional.of(future.get(0));
-    ByteBuffer bytes = FetchedBytes.joined(portion, next, random);
-    step = "follow " + portion.size() + " batches from " + nextOffset;
+    Optional<byte[]> next =
+        unproduced.isEmpty() ? Optional.empty() : Optional.of(unproduced.get(0));
+    ByteBuffer bytes = FetchedBytes.joined(fetchedBatches, next, random);
+    step = "follow " + fetchedBatches.size() + " batches from " + nextOffset;
     log.append(bytes, ends(random.nextInt(3) == 0));
-    for (byte[] batch : portion) {
+    for (byte[] batch : fetchedBatches) {
       endOffset = Math.max(endOffset, LeaderHistory.lastOffset(batch) + 1);
     }
   }
@@ -182,11 +186,14 @@ final class FollowedTraffic {
   private FollowedEnds ends(boolean isStale) {
     LeaderHistory leader = LeaderHistory.of(history);
     long stable = Math.max(0, Math.min(leader.firstOpenOffset(), leader.endOffset()));
-    long told = isStale ? Math.max(0, stable - random.nextInt(20)) : stable;
-    // Kafka reports its log start while a transaction whose beginning was deleted is open.
-    decided |= told >= followedFrom && (startOffset == 0 || told > startOffset);
-    step += " told " + told;
-    return new FollowedEnds(startOffset, leader.endOffset(), told);
+    long reportedStableOffset = isStale ? Math.max(0, stable - random.nextInt(20)) : stable;
+    // Kafka reports the log start as the last stable offset while a transaction whose first records
+    // were deleted is open.
+    earlierTransactionsComplete |=
+        reportedStableOffset >= followedFrom
+            && (startOffset == 0 || reportedStableOffset > startOffset);
+    step += " reported last stable offset " + reportedStableOffset;
+    return new FollowedEnds(startOffset, leader.endOffset(), reportedStableOffset);
   }
 
   private void confirm() {
@@ -196,37 +203,38 @@ final class FollowedTraffic {
 
   private void truncate() throws IOException {
     long lowest = Math.max(0, startOffset - 2);
-    // A leader never loses compacted offsets, so truncating below them means a different log.
-    boolean isAnother = cleaner.endOffset() > 0 && random.nextInt(4) == 0;
+    // A leader never loses offsets that it has compacted. A truncation below them therefore
+    // simulates a replaced log.
+    boolean isReplacedLog = cleaner.endOffset() > 0 && random.nextInt(4) == 0;
     long offset =
-        isAnother
+        isReplacedLog
             ? between(lowest, startOffset)
             : between(Math.max(lowest, cleaner.endOffset()), endOffset + 1);
     step = "truncate to " + offset;
-    List<byte[]> gone = new ArrayList<>();
+    List<byte[]> truncatedBatches = new ArrayList<>();
     while (!history.isEmpty()
         && LeaderHistory.lastOffset(history.get(history.size() - 1)) >= offset) {
-      gone.add(history.remove(history.size() - 1));
+      truncatedBatches.add(history.remove(history.size() - 1));
     }
-    Collections.reverse(gone);
-    gone.removeIf(batch -> random.nextInt(4) == 0);
-    future.addAll(0, gone);
+    Collections.reverse(truncatedBatches);
+    truncatedBatches.removeIf(batch -> random.nextInt(4) == 0);
+    unproduced.addAll(0, truncatedBatches);
     log.truncateTo(offset);
     if (offset <= startOffset) {
-      begin(offset);
+      expectEmptyLogAt(offset);
     } else if (offset < endOffset) {
-      decided = false;
+      earlierTransactionsComplete = false;
       endOffset = Math.max(startOffset, Math.min(offset, leaderEnd()));
       followedFrom = Math.max(followedFrom, log.snapshot().segments().get(0).baseOffset());
     }
   }
 
-  private void begin(long offset) {
-    cleaner.beginAnew();
+  private void expectEmptyLogAt(long offset) {
+    cleaner.reset();
     startOffset = offset;
     followedFrom = offset;
     endOffset = offset;
-    decided = false;
+    earlierTransactionsComplete = false;
   }
 
   private void raiseStart() throws IOException {
@@ -234,24 +242,24 @@ final class FollowedTraffic {
     step = "raise start to " + offset;
     log.raiseStart(offset);
     if (offset > endOffset) {
-      begin(offset);
+      expectEmptyLogAt(offset);
     } else {
       startOffset = Math.max(startOffset, offset);
     }
   }
 
-  private void jump() throws IOException {
+  private void restartAtRandomOffset() throws IOException {
     long offset = between(startOffset, leaderEnd() + 1);
     step = "restart at " + offset;
     log.restartAt(offset);
-    begin(offset);
+    expectEmptyLogAt(offset);
     log.confirm(ends(false));
   }
 
-  private void restart(boolean isOrderly) throws IOException {
-    step = isOrderly ? "closed and opened" : "killed and opened";
-    older = Optional.empty();
-    if (isOrderly) {
+  private void restart(boolean isCleanShutdown) throws IOException {
+    step = isCleanShutdown ? "closed and opened" : "killed and opened";
+    olderQueries = Optional.empty();
+    if (isCleanShutdown) {
       log.close();
       log = open();
     } else {
@@ -267,35 +275,39 @@ final class FollowedTraffic {
     FollowPosition position = log.position();
     long before = endOffset;
     assertThat(position.nextOffset()).isLessThanOrEqualTo(endOffset);
-    if (isOrderly) {
+    if (isCleanShutdown) {
       assertThat(position.nextOffset()).isEqualTo(endOffset);
     }
     if (position.nextOffset() < startOffset || log.firstOffset() > startOffset) {
-      begin(position.nextOffset());
+      expectEmptyLogAt(position.nextOffset());
     }
     endOffset = position.nextOffset();
-    if (endOffset == startOffset && !isOrderly) {
+    if (endOffset == startOffset && !isCleanShutdown) {
       // The log may be empty, or hold only records below its start.
       log.restartAt(startOffset);
-      begin(startOffset);
+      expectEmptyLogAt(startOffset);
     }
     log.confirm(ends(false));
     long firstBase = log.snapshot().segments().get(0).baseOffset();
     if (position.nextOffset() < before) {
       followedFrom = Math.max(followedFrom, firstBase);
-      decided = false;
+      earlierTransactionsComplete = false;
     } else {
-      forgetOpenBelow(firstBase);
+      expectUnresolvedTransactionsBelow(firstBase);
     }
     log.confirm(ends(false));
   }
 
-  /** If a transaction began before the first segment, only the leader can report its end. */
-  private void forgetOpenBelow(long firstBase) {
+  /**
+   * Expects no stable offsets if an open transaction began before the first segment, because only
+   * the leader can report that it has ended.
+   */
+  private void expectUnresolvedTransactionsBelow(long firstBase) {
     // An empty history reports offset 0, although it has no open transaction.
-    if (endOffset > followedFrom && known().firstOpenOffset() < Math.min(firstBase, endOffset)) {
+    if (endOffset > followedFrom
+        && replicatedHistory().firstOpenOffset() < Math.min(firstBase, endOffset)) {
       followedFrom = Math.max(followedFrom, firstBase);
-      decided = false;
+      earlierTransactionsComplete = false;
     }
   }
 
@@ -304,10 +316,10 @@ final class FollowedTraffic {
   }
 
   /**
-   * Returns the replicated history. Transactions that began earlier complete when the leader
-   * reports so.
+   * Returns the part of the leader's history that has been replicated. Transactions that began
+   * before it complete only when the leader reports them as stable.
    */
-  private LeaderHistory known() {
+  private LeaderHistory replicatedHistory() {
     return LeaderHistory.of(
         history.stream()
             .filter(batch -> LeaderHistory.lastOffset(batch) < endOffset)
@@ -318,47 +330,47 @@ final class FollowedTraffic {
   private void compare() {
     steps.add(step + " [" + startOffset + ", " + endOffset + ") from " + followedFrom);
     cleaner.fetchedAgain(endOffset);
-    LeaderHistory known = known();
-    long firstOpen = Math.min(known.firstOpenOffset(), endOffset);
-    long stable = decided ? Math.max(startOffset, firstOpen) : startOffset;
+    LeaderHistory replicatedHistory = replicatedHistory();
+    long firstOpen = Math.min(replicatedHistory.firstOpenOffset(), endOffset);
+    long stable = earlierTransactionsComplete ? Math.max(startOffset, firstOpen) : startOffset;
     LogSnapshot snapshot = log.snapshot();
     assertThat(log.position().nextOffset()).as("position").isEqualTo(endOffset);
     assertThat(snapshot.logStartOffset()).as("log start").isEqualTo(startOffset);
     assertThat(snapshot.highWatermark()).as("high watermark").isEqualTo(endOffset);
     assertThat(snapshot.lastStableOffset()).as("last stable offset").isEqualTo(stable);
     if (endOffset > Math.max(startOffset, followedFrom)) {
-      assertThat(log.position().lastEpoch()).as("epoch").isEqualTo(known.lastEpoch());
+      assertThat(log.position().lastEpoch()).as("epoch").isEqualTo(replicatedHistory.lastEpoch());
     }
     for (IsolationLevel isolation : IsolationLevel.values()) {
       assertThat(snapshot.timelines(isolation)).as("%s in memory", isolation).isNotNull();
     }
-    List<OracleRecord> seen =
-        known.records().stream()
+    List<OracleRecord> expectedRecords =
+        replicatedHistory.records().stream()
             .filter(record -> record.offset() >= followedFrom)
             .filter(record -> !cleaner.hasRemoved(record.offset()))
             .toList();
-    RandomLog asked =
+    RandomLog expectedLog =
         new RandomLog(
             List.of(new RandomLog.Segment(startOffset)),
-            seen,
+            expectedRecords,
             startOffset,
             endOffset,
             endOffset,
             firstOpen,
             4096);
-    BruteForce oracle = new BruteForce(seen, startOffset, endOffset, stable);
-    RandomQueries current = new RandomQueries(snapshot, oracle, asked, random.nextLong());
-    questions += current.askAll();
+    BruteForce oracle = new BruteForce(expectedRecords, startOffset, endOffset, stable);
+    RandomQueries current = new RandomQueries(snapshot, oracle, expectedLog, random.nextLong());
+    queryCount += current.checkAll();
     compareOlder(current);
   }
 
-  /** The results of an older snapshot must not change with the log. */
+  /** Checks that later changes to the log do not affect the results of an older snapshot. */
   private void compareOlder(RandomQueries current) {
-    if (older.isEmpty() || random.nextInt(4) == 0) {
-      older = Optional.of(current);
+    if (olderQueries.isEmpty() || random.nextInt(4) == 0) {
+      olderQueries = Optional.of(current);
     } else if (random.nextInt(3) == 0) {
-      step = "asked an older snapshot";
-      questions += older.get().askAll();
+      step = "query an older snapshot";
+      queryCount += olderQueries.get().checkAll();
     }
   }
 }

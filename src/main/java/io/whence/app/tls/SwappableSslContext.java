@@ -12,14 +12,14 @@ import javax.net.ssl.SSLSessionContext;
  * a handshake never mixes an old certificate with a new key, and a client cannot resume a session
  * that a removed CA authenticated. Thread safety: thread-safe.
  */
-final class SwappedSslContext extends SslContext {
+final class SwappableSslContext extends SslContext {
   private volatile SslContext current;
 
-  SwappedSslContext(SslContext first) {
-    this.current = first;
+  SwappableSslContext(SslContext initial) {
+    this.current = initial;
   }
 
-  /** Applies to new connections only. */
+  /** Replaces the context. Existing connections are not affected. */
   void swap(SslContext next) {
     current = next;
   }

@@ -32,12 +32,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Regression tests for lookup problems that users of other projects have reported. */
-class ReportCasesTest extends WrittenLogFixture {
+class ReportedLookupProblemsTest extends WrittenLogFixture {
   private static final long DAY_MS = 86_400_000;
 
   @ParameterizedTest
   @CsvSource({"102, 2, 102", "104, 4, 104", "105, 5, 200", "201, 6, 201"})
-  void atOrAfter_insideBatches_isTheRecordNotItsBatch(long target, long offset, long timestampMs) {
+  void atOrAfterTargetInsideBatch_returnsMatchingRecordNotBatchStart(
+      long target, long offset, long timestampMs) {
     LogSnapshot log = load(log("0:100 1:101 2:102 3:103 4:104 | 5:200 6:201"));
 
     assertFound(resolve(log, new AtOrAfter(target)), offset, timestampMs);
@@ -45,14 +46,14 @@ class ReportCasesTest extends WrittenLogFixture {
 
   @ParameterizedTest
   @EnumSource(CompressionCodec.class)
-  void atOrAfter_anyCodec_isTheSame(CompressionCodec codec) {
+  void atOrAfterWithAnyCodec_returnsSameRecord(CompressionCodec codec) {
     LogSnapshot log = load(empty().codec(codec).write("0:100 1:200 2:300"));
 
     assertFound(resolve(log, new AtOrAfter(150)), 1, 200);
   }
 
   @Test
-  void disorderedLog_twoPositions_giveDifferentOffsets() {
+  void outOfOrderLog_atOrAfterAndAllAfterReturnDifferentOffsets() {
     LogSnapshot log = load(log("0:500 1:100 2:600"));
 
     assertFound(resolve(log, new AtOrAfter(300)), 0, 500);
@@ -61,37 +62,39 @@ class ReportCasesTest extends WrittenLogFixture {
 
   @ParameterizedTest
   @CsvSource({"2, 0, 2", "3, 1, 4", "5, 2, 6", "7, 3, 8"})
-  void atOrAfter_betweenRecords_isTheLaterOne(long target, long offset, long timestampMs) {
+  void atOrAfterTargetBetweenRecords_returnsLaterRecord(
+      long target, long offset, long timestampMs) {
     LogSnapshot log = load(log("0:2 1:4 2:6 3:8"));
 
     assertFound(resolve(log, new AtOrAfter(target)), offset, timestampMs);
-    assertNothing(resolve(log, new AtOrAfter(9)), Outcome.AFTER_END, 4);
+    assertNoMatch(resolve(log, new AtOrAfter(9)), Outcome.AFTER_END, 4);
   }
 
   @Test
-  void atOrAfter_laterThanAllRecords_isAfterEndWithTheEndOffset() {
-    assertNothing(resolve(load(log("0:10")), new AtOrAfter(11)), Outcome.AFTER_END, 1);
+  void atOrAfterTargetAfterAllRecords_returnsAfterEndWithEndOffset() {
+    assertNoMatch(resolve(load(log("0:10")), new AtOrAfter(11)), Outcome.AFTER_END, 1);
 
-    LogSnapshot ten = load(log("0:0 1:1 2:2 3:3 4:4 5:5 6:6 7:7 8:8 9:9"));
-    assertNothing(resolve(ten, new AtOrAfter(10)), Outcome.AFTER_END, 10);
+    LogSnapshot tenRecords = load(log("0:0 1:1 2:2 3:3 4:4 5:5 6:6 7:7 8:8 9:9"));
+    assertNoMatch(resolve(tenRecords, new AtOrAfter(10)), Outcome.AFTER_END, 10);
   }
 
   @Test
-  void atOrAfter_openTransaction_isHiddenUnderReadCommitted() {
-    byte[] undecided = BatchBuilder.batch(2).producer(7, 0).transactional().record(30).build();
+  void atOrAfterWithReadCommitted_ignoresOpenTransaction() {
+    byte[] openTransaction =
+        BatchBuilder.batch(2).producer(7, 0).transactional().record(30).build();
     LogSnapshot log =
-        load(empty().segment(0, BatchBuilder.batch(0).records(10, 20).build(), undecided));
+        load(empty().segment(0, BatchBuilder.batch(0).records(10, 20).build(), openTransaction));
 
-    assertNothing(resolve(log, new AtOrAfter(25), READ_COMMITTED), Outcome.AFTER_END, 2);
+    assertNoMatch(resolve(log, new AtOrAfter(25), READ_COMMITTED), Outcome.AFTER_END, 2);
     assertFound(resolve(log, new AtOrAfter(25), READ_UNCOMMITTED), 2, 30);
   }
 
   @Test
-  void emptyPartition_everyPosition_returnsNoSubstituteOffset() {
+  void emptyPartition_timestampLookupsReturnEmptyInsteadOfAnOffset() {
     LogSnapshot log = load(log("0:1 1:2 2:3 3:4 4:5 5:6 6:7").startingAt(7));
 
-    assertNothing(resolve(log, new MaxTimestamp()), Outcome.EMPTY, 7);
-    assertNothing(resolve(log, new AtOrAfter(5)), Outcome.EMPTY, 7);
+    assertNoMatch(resolve(log, new MaxTimestamp()), Outcome.EMPTY, 7);
+    assertNoMatch(resolve(log, new AtOrAfter(5)), Outcome.EMPTY, 7);
     assertThat(resolve(log, new Latest()).offset()).isEqualTo(7);
     assertThat(resolve(log, new Earliest()).offset()).isEqualTo(7);
     assertThat(resolve(log, new Latest()).record()).isNull();
@@ -99,44 +102,44 @@ class ReportCasesTest extends WrittenLogFixture {
 
   @ParameterizedTest
   @EnumSource(CompressionCodec.class)
-  void atOrAfter_logStartInsideABatch_setsStartCut(CompressionCodec codec) {
+  void atOrAfterMatchDeletedWithinBatch_returnsLogStartAndSetsStartCut(CompressionCodec codec) {
     WrittenLog written = empty().codec(codec).startingAt(5);
     LogSnapshot log =
         load(written.write("0:100 1:101 2:102 3:103 4:104 5:105 6:106 7:107 8:108 9:109"));
 
-    Resolution answer = resolve(log, new AtOrAfter(102));
+    Resolution result = resolve(log, new AtOrAfter(102));
 
-    assertFound(answer, 5, 105);
-    assertThat(answer.startCut()).isTrue();
+    assertFound(result, 5, 105);
+    assertThat(result.startCut()).isTrue();
   }
 
   @Test
-  void atOrAfter_betweenTwoSegments_isTheLaterSegmentsFirstRecord() {
+  void atOrAfterTargetBetweenSegments_returnsFirstRecordOfLaterSegment() {
     assertFound(resolve(load(log("0:0 1:10 || 2:40 3:50")), new AtOrAfter(25)), 2, 40);
   }
 
   @Test
-  void atOrAfter_emptyLastSegment_doesNotEndTheSearch() {
+  void atOrAfterWithEmptyLastSegment_stillSearchesEarlierSegments() {
     LogSnapshot log = load(log("0:10 1:20 ||"));
 
     assertFound(resolve(log, new AtOrAfter(15)), 1, 20);
     assertFound(resolve(log, new AtOrAfter(5)), 0, 10);
-    assertNothing(resolve(log, new AtOrAfter(21)), Outcome.AFTER_END, 2);
+    assertNoMatch(resolve(log, new AtOrAfter(21)), Outcome.AFTER_END, 2);
   }
 
   @Test
-  void window_endingAfterEverything_endsAtTheEnd() {
+  void windowEndingAfterAllRecords_rangeEndsAtLogEnd() {
     LogSnapshot log = load(log("0:0 1:1 2:2 3:3 4:4 5:5 6:6 7:7 8:8 9:9"));
 
-    WindowResolution answer = resolve(log, new TimeWindow(5, 1009));
+    WindowResolution result = resolve(log, new TimeWindow(5, 1009));
 
-    assertThat(answer.range()).isEqualTo(new OffsetRange(5, 10));
-    assertThat(answer.recordCount()).isEqualTo(5);
-    assertThat(answer.outsideCount()).isZero();
+    assertThat(result.range()).isEqualTo(new OffsetRange(5, 10));
+    assertThat(result.recordCount()).isEqualTo(5);
+    assertThat(result.outsideCount()).isZero();
   }
 
   @Test
-  void atOrAfter_equalTimestamps_isTheFirstRecordAtAnyLogSize() {
+  void atOrAfterWithEqualTimestamps_returnsFirstRecordForAnyLogSize() {
     for (int size = 1; size <= 64; size++) {
       long[] times = new long[size];
       Arrays.fill(times, 700);
@@ -147,7 +150,7 @@ class ReportCasesTest extends WrittenLogFixture {
   }
 
   @Test
-  void timeBetweenRecords_atOrAfterAndAtOrBefore_differ() {
+  void targetBetweenRecords_atOrAfterAndAtOrBeforeReturnAdjacentRecords() {
     LogSnapshot log = load(log("0:10 1:20"));
 
     assertFound(resolve(log, new AtOrAfter(15)), 1, 20);
@@ -155,7 +158,7 @@ class ReportCasesTest extends WrittenLogFixture {
   }
 
   @Test
-  void atOrAfter_offsetsAndTimesMonthsApart_isTheLowestOffset() {
+  void atOrAfterWithTimestampsMonthsOutOfOrder_returnsLowestMatchingOffset() {
     long june = ms("2026-06-29T00:00:00Z");
     long march = ms("2026-03-23T00:00:00Z");
     long april = ms("2026-04-01T00:00:00Z");
@@ -167,7 +170,7 @@ class ReportCasesTest extends WrittenLogFixture {
   }
 
   @Test
-  void compactedLogStart_timeLookup_findsTheFirstRemainingRecord() {
+  void firstRecordsCompactedAway_lookupReturnsFirstRemainingRecord() {
     LogSnapshot log = load(empty().segment(0, BatchBuilder.batch(7).records(50, 60).build()));
 
     assertFound(resolve(log, new AtOrAfter(0)), 7, 50);
@@ -180,24 +183,24 @@ class ReportCasesTest extends WrittenLogFixture {
   void compactedOffset_resolvesToTheNextRecordAndItsTimestamp() {
     LogSnapshot log = load(log("0:1 1:2 2:3 3:4 4:5 | 7:50"));
 
-    OffsetResolution answer = resolve(log, 5, READ_UNCOMMITTED);
+    OffsetResolution result = resolve(log, 5, READ_UNCOMMITTED);
 
-    assertThat(answer.outcome()).isEqualTo(Outcome.FOUND);
-    assertThat(answer.exact()).isFalse();
-    assertThat(Objects.requireNonNull(answer.record()).offset()).isEqualTo(7);
-    assertThat(Objects.requireNonNull(answer.record()).timestampMs()).isEqualTo(50);
+    assertThat(result.outcome()).isEqualTo(Outcome.FOUND);
+    assertThat(result.exact()).isFalse();
+    assertThat(Objects.requireNonNull(result.record()).offset()).isEqualTo(7);
+    assertThat(Objects.requireNonNull(result.record()).timestampMs()).isEqualTo(50);
   }
 
   @Test
-  void atOrAfter_nowInAnIdlePartition_isNotAnError() {
+  void atOrAfterCurrentTimeInIdlePartition_returnsAfterEnd() {
     long now = ms("2026-08-01T00:00:00Z");
     LogSnapshot log = load(log("0:" + (now - 2 * DAY_MS)));
 
-    assertNothing(resolve(log, new AtOrAfter(now)), Outcome.AFTER_END, 1);
+    assertNoMatch(resolve(log, new AtOrAfter(now)), Outcome.AFTER_END, 1);
   }
 
   @Test
-  void onePartition_severalLookups_haveIndependentResults() {
+  void severalLookupsInOnePartition_returnIndependentResults() {
     LogSnapshot log = load(log("0:10 1:20 2:30"));
 
     List<Long> offsets =
@@ -209,23 +212,23 @@ class ReportCasesTest extends WrittenLogFixture {
   }
 
   @Test
-  void noMatch_threeCauses_haveDistinctOutcomes() throws IOException {
-    assertNothing(resolve(load(log("0:10")), new AtOrAfter(11)), Outcome.AFTER_END, 1);
-    assertNothing(resolve(load(log("0:-1")), new AtOrAfter(11)), Outcome.NO_TIMESTAMP, 1);
+  void noMatch_distinguishesAfterEndNoTimestampAndEmpty() throws IOException {
+    assertNoMatch(resolve(load(log("0:10")), new AtOrAfter(11)), Outcome.AFTER_END, 1);
+    assertNoMatch(resolve(load(log("0:-1")), new AtOrAfter(11)), Outcome.NO_TIMESTAMP, 1);
     deleteFiles();
-    assertNothing(resolve(load(log("")), new AtOrAfter(11)), Outcome.EMPTY, 0);
+    assertNoMatch(resolve(load(log("")), new AtOrAfter(11)), Outcome.EMPTY, 0);
   }
 
   @Test
   void emptyPartition_stillReportsItsBounds() {
-    Resolution answer = resolve(load(log("0:1 1:2 2:3 3:4").startingAt(4)), new AtOrAfter(2));
+    Resolution result = resolve(load(log("0:1 1:2 2:3 3:4").startingAt(4)), new AtOrAfter(2));
 
-    assertThat(answer.outcome()).isEqualTo(Outcome.EMPTY);
-    assertThat(answer.bounds()).isEqualTo(new LogBounds(4, 4));
+    assertThat(result.outcome()).isEqualTo(Outcome.EMPTY);
+    assertThat(result.bounds()).isEqualTo(new LogBounds(4, 4));
   }
 
   @Test
-  void leaderEpoch_afterLaterEpochs_isTheRecordsOwn() {
+  void logWithSeveralLeaderEpochs_resultHasEpochOfMatchedRecord() {
     WrittenLog written =
         empty()
             .segment(
@@ -234,20 +237,20 @@ class ReportCasesTest extends WrittenLogFixture {
                 BatchBuilder.batch(5).leaderEpoch(2).record(60).build(),
                 BatchBuilder.batch(6).leaderEpoch(7).record(70).build());
 
-    Resolution answer = resolve(load(written), new AtOrAfter(60));
+    Resolution result = resolve(load(written), new AtOrAfter(60));
 
-    assertFound(answer, 5, 60);
-    assertThat(Objects.requireNonNull(answer.record()).leaderEpoch()).hasValue(2);
+    assertFound(result, 5, 60);
+    assertThat(Objects.requireNonNull(result.record()).leaderEpoch()).hasValue(2);
   }
 
   @Test
-  void window_disorderedLog_countsTheRecordsOutsideIt() {
-    WindowResolution answer =
+  void windowInOutOfOrderLog_countsRecordsOutsideWindow() {
+    WindowResolution result =
         resolve(load(log("0:5 1:10 | 2:99 3:11 | 4:30")), new TimeWindow(10, 12));
 
-    assertThat(answer.range()).isEqualTo(new OffsetRange(1, 4));
-    assertThat(answer.recordCount()).isEqualTo(3);
-    assertThat(answer.outsideCount()).isEqualTo(1);
+    assertThat(result.range()).isEqualTo(new OffsetRange(1, 4));
+    assertThat(result.recordCount()).isEqualTo(3);
+    assertThat(result.outsideCount()).isEqualTo(1);
   }
 
   private static long ms(String instant) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class SavedPropertiesTest {
+class ClientPropertiesFileTest {
   @TempDir private Path directory;
 
   @ParameterizedTest
@@ -25,17 +25,21 @@ class SavedPropertiesTest {
     "UTF-16BE,true",
     "ISO-8859-1,false"
   })
-  void anyEncoding_givesTheSameSettings(String charset, boolean marked) throws IOException {
-    String mark = marked ? "\uFEFF" : "";
+  void propertiesFileInAnySupportedEncoding_yieldsSameSettings(
+      String charset, boolean withByteOrderMark) throws IOException {
+    String byteOrderMark = withByteOrderMark ? "\uFEFF" : "";
     assertThat(
             read(
-                mark + "security.protocol=SSL\r\n# für Produktion\r\n" + mark + "client.id=Jörg",
+                byteOrderMark
+                    + "security.protocol=SSL\r\n# für Produktion\r\n"
+                    + byteOrderMark
+                    + "client.id=Jörg",
                 charset))
         .isEqualTo(Map.of("security.protocol", "SSL", "client.id", "Jörg"));
   }
 
   @Test
-  void unreadableFile_namesTheCause() {
+  void malformedOrOversizedFile_errorNamesFileAndCause() {
     assertThatThrownBy(() -> read("a=C:\\users", "UTF-8"))
         .hasMessageContainingAll("client.properties", "backslash");
     assertThatThrownBy(() -> read("#".repeat(2 << 20), "UTF-8"))
@@ -43,7 +47,7 @@ class SavedPropertiesTest {
   }
 
   @Test
-  void unknownKeys_areListedWithoutPossibleSecrets() {
+  void unknownKeys_masksKeysThatCouldBeSecrets() {
     assertThat(
             ClientProperties.unknownKeys(
                 Set.of(

@@ -21,21 +21,22 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains the read committed timelines of a replica with transactions. They grow with the last
- * stable offset, so only newly stable records are read again. Segments without aborted or unstable
- * records share their ordinary timeline. Thread safety: single-writer; guarded by the log's lock.
+ * Maintains the READ_COMMITTED timelines (time indexes) of a replica with transactions. They are
+ * extended as the last stable offset advances, so only newly stable records are read. A segment
+ * without aborted or unstable records uses its ordinary timeline. Thread safety: single-writer;
+ * guarded by the log's lock.
  */
-final class FollowedCommitted {
+final class ReadCommittedTimelines {
   /** The views of stable segments that contain aborted records, by base offset. */
-  private final Map<Long, SegmentView> withAborts = new HashMap<>();
+  private final Map<Long, SegmentView> viewsWithAborts = new HashMap<>();
 
   /** The segment that contains the last stable offset. */
   private @Nullable GrowingSegment growing;
 
   /** The offset up to which the timelines are built. */
-  private long builtTo;
+  private long builtEndOffset;
 
-  /** A segment whose stable part is still growing. */
+  /** The timeline under construction for a segment that is only partly stable. */
   private static final class GrowingSegment {
     private final long baseOffset;
     private SegmentTimelineBuilder timeline = new SegmentTimelineBuilder();
@@ -59,18 +60,21 @@ final class FollowedCommitted {
     }
   }
 
-  /** Starts from the last snapshot before the first transaction. */
+  /** Initializes the timelines from the last snapshot taken before the first transaction. */
   void begin(LogSnapshot log) {
     SegmentView last = log.segment(log.segmentCount() - 1);
     last.timeline()
         .ifPresent(
             timeline -> {
               growing = new GrowingSegment(last.index(), timeline);
-              builtTo = log.highWatermark();
+              builtEndOffset = log.highWatermark();
             });
   }
 
-  /** Adds the records that became stable since the last call. Returns null if a read fails. */
+  /**
+   * Adds the records that became stable since the last call, and returns a search over all
+   * READ_COMMITTED timelines. Returns null if a read fails.
+   */
   @Nullable TimelineSearch advance(LogSnapshot log) {
     try {
       trimToLogStart(log);
@@ -79,35 +83,35 @@ final class FollowedCommitted {
     } catch (WhenceException e) {
       // The timeline may be partly updated, so the next call rebuilds the whole segment.
       growing = null;
-      builtTo = 0;
-      return null; // Lookups fall back to the log and report the failure.
+      builtEndOffset = 0;
+      return null; // Lookups then read the log and report the failure.
     }
   }
 
   /**
-   * Returns the read committed view of a compacted segment. It is empty if the segment has no
-   * aborted records, is not yet stable or is unreadable.
+   * Returns the READ_COMMITTED view of a compacted segment, or empty if the segment has no aborted
+   * records, is not yet stable or is unreadable.
    *
-   * @param log the snapshot before the replacement
+   * @param log the snapshot from before the compacted segment was installed
    */
   static Optional<SegmentView> committedViewOf(
       LogSnapshot log, SegmentView replacement, Cancellation cancellation) {
     SegmentIndex index = replacement.index();
-    LogSnapshot alone =
+    LogSnapshot singleSegmentLog =
         new LogSnapshot(
             List.of(replacement),
             log.firstOffset(),
             log.highWatermark(),
             log.transactions(),
             log.damages());
-    if (index.nextOffset() > log.lastStableOffset() || !alone.hidesSome(index)) {
+    if (index.nextOffset() > log.lastStableOffset() || !singleSegmentLog.hidesSome(index)) {
       return Optional.empty();
     }
     long start = Math.max(index.baseOffset(), log.firstOffset());
     try {
       TimelineScan scan =
           TimelineScan.of(
-              alone,
+              singleSegmentLog,
               IsolationLevel.READ_COMMITTED,
               start,
               index.nextOffset(),
@@ -119,36 +123,39 @@ final class FollowedCommitted {
               index.withTimestamps(scan.timestampHealth()),
               Optional.of(scan.timeline().compacted())));
     } catch (WhenceException e) {
-      return Optional.empty(); // It is rebuilt when needed.
+      return Optional.empty(); // The view is rebuilt when needed.
     }
   }
 
   /**
-   * Replaces segments with a compacted one. If {@code committedView} is empty but needed, the next
-   * {@link #advance} builds it.
+   * Replaces segments with their compacted replacement. If {@code committedView} is empty but the
+   * segment needs one, the next {@link #advance} builds it.
    */
   void replace(List<Long> oldBases, SegmentView replacement, Optional<SegmentView> committedView) {
-    oldBases.forEach(withAborts::remove);
+    oldBases.forEach(viewsWithAborts::remove);
     SegmentIndex index = replacement.index();
     boolean wasGrowing = growing != null && oldBases.contains(growing.baseOffset);
     if (committedView.isPresent() && !wasGrowing) {
-      withAborts.put(index.baseOffset(), committedView.get());
-    } else if (builtTo > index.baseOffset()) {
-      growing = null; // It was built from the replaced segments.
-      builtTo = index.baseOffset();
+      viewsWithAborts.put(index.baseOffset(), committedView.get());
+    } else if (builtEndOffset > index.baseOffset()) {
+      growing = null; // The partial timeline refers to the replaced segments.
+      builtEndOffset = index.baseOffset();
     }
   }
 
-  /** Switches a view to the segment's stored block index, and writes its timeline. */
+  /**
+   * Called when a segment's block index has been written to disk. Switches the segment's
+   * READ_COMMITTED view to that index, and stores its timeline.
+   */
   void settled(LogSnapshot log, SegmentView uncommittedView) {
     long base = uncommittedView.index().baseOffset();
-    SegmentView previousView = withAborts.get(base);
+    SegmentView previousView = viewsWithAborts.get(base);
     if (previousView != null) {
       SegmentIndex index =
           uncommittedView.index().withTimestamps(previousView.index().timestamps());
       SegmentView committedView =
           new SegmentView(uncommittedView.file(), index, previousView.timeline());
-      withAborts.put(base, committedView);
+      viewsWithAborts.put(base, committedView);
       store(log, committedView);
     }
   }
@@ -161,31 +168,35 @@ final class FollowedCommitted {
       if (index.baseOffset() >= end) {
         return;
       }
-      boolean isWhole = i < log.segmentCount() - 1 && index.nextOffset() <= end;
-      if (!isWhole) {
+      boolean isFullyStable = i < log.segmentCount() - 1 && index.nextOffset() <= end;
+      if (!isFullyStable) {
         readStable(log, view);
       } else if (!needsNoScan(log, view)) {
         readStable(log, view);
-        finish(log, view);
+        finishSegment(log, view);
       } else {
-        builtTo = Math.max(builtTo, index.nextOffset());
+        builtEndOffset = Math.max(builtEndOffset, index.nextOffset());
       }
     }
   }
 
-  /** Returns whether a stable segment needs no scan. */
+  /**
+   * Returns whether a stable segment needs no scan, because it has no aborted records or its
+   * READ_COMMITTED timeline already exists. Loads a stored timeline if there is one.
+   */
   private boolean needsNoScan(LogSnapshot log, SegmentView view) {
     SegmentIndex index = view.index();
     if (isGrowing(index)) {
       return false;
     }
-    if (!log.hidesSome(index) || withAborts.containsKey(index.baseOffset())) {
+    if (!log.hidesSome(index) || viewsWithAborts.containsKey(index.baseOffset())) {
       return true;
     }
     Optional<SegmentView> stored = CommittedFile.read(log, view);
     if (stored.isPresent()) {
-      withAborts.put(index.baseOffset(), stored.get());
-      trimToLogStart(log, index.baseOffset()); // The log start may have risen since it was stored.
+      viewsWithAborts.put(index.baseOffset(), stored.get());
+      trimToLogStart(
+          log, index.baseOffset()); // The log start may have advanced since it was stored.
     }
     return stored.isPresent();
   }
@@ -193,7 +204,7 @@ final class FollowedCommitted {
   private int firstUnbuilt(LogSnapshot log) {
     int i = 0;
     while (i < log.segmentCount()
-        && log.segment(i).index().nextOffset() <= Math.max(builtTo, log.logStartOffset())
+        && log.segment(i).index().nextOffset() <= Math.max(builtEndOffset, log.logStartOffset())
         && !isGrowing(log.segment(i).index())) {
       i++;
     }
@@ -207,42 +218,42 @@ final class FollowedCommitted {
   private void readStable(LogSnapshot log, SegmentView view) {
     SegmentIndex index = view.index();
     if (!isGrowing(index)) {
-      enter(log, view);
+      startSegment(log, view);
     }
     GrowingSegment segment = growing;
     long to = Math.min(index.nextOffset(), log.lastStableOffset());
-    if (segment != null && to > builtTo) {
+    if (segment != null && to > builtEndOffset) {
       TimelineScan scan =
-          TimelineScan.of(log, IsolationLevel.READ_COMMITTED, builtTo, to, segment.timeline);
+          TimelineScan.of(log, IsolationLevel.READ_COMMITTED, builtEndOffset, to, segment.timeline);
       segment.timestampHealth = segment.timestampHealth.plus(scan.timestampHealth());
-      builtTo = to;
+      builtEndOffset = to;
     }
   }
 
-  private void enter(LogSnapshot log, SegmentView view) {
+  private void startSegment(LogSnapshot log, SegmentView view) {
     SegmentIndex index = view.index();
     Optional<SegmentTimeline> timeline = view.timeline();
     if (timeline.isPresent() && !log.hidesSome(index)) {
       growing = new GrowingSegment(index, timeline.get());
-      builtTo = index.nextOffset();
+      builtEndOffset = index.nextOffset();
     } else {
       growing = new GrowingSegment(index.baseOffset());
-      builtTo = Math.max(index.baseOffset(), log.logStartOffset());
+      builtEndOffset = Math.max(index.baseOffset(), log.logStartOffset());
     }
   }
 
-  private void finish(LogSnapshot log, SegmentView view) {
+  private void finishSegment(LogSnapshot log, SegmentView view) {
     SegmentIndex index = view.index();
     GrowingSegment segment = growing;
     if (segment != null && segment.baseOffset == index.baseOffset()) {
       growing = null;
       if (log.hidesSome(index)) {
         SegmentView committedView = packed(segment.view(view));
-        withAborts.put(index.baseOffset(), committedView);
+        viewsWithAborts.put(index.baseOffset(), committedView);
         store(log, committedView);
       }
     }
-    builtTo = Math.max(builtTo, index.nextOffset());
+    builtEndOffset = Math.max(builtEndOffset, index.nextOffset());
   }
 
   private static void store(LogSnapshot log, SegmentView committedView) {
@@ -274,14 +285,14 @@ final class FollowedCommitted {
     GrowingSegment segment = growing;
     return segment != null && segment.baseOffset == view.index().baseOffset()
         ? segment.view(view)
-        : withAborts.getOrDefault(view.index().baseOffset(), view);
+        : viewsWithAborts.getOrDefault(view.index().baseOffset(), view);
   }
 
   /** Trims the first segment's timeline to the log start. */
   private void trimToLogStart(LogSnapshot log) {
     long start = log.logStartOffset();
     long firstBase = log.segment(0).index().baseOffset();
-    withAborts.keySet().removeIf(base -> base < firstBase);
+    viewsWithAborts.keySet().removeIf(base -> base < firstBase);
     for (SegmentView view : log.views()) {
       if (view.index().nextOffset() > start) {
         trimToLogStart(log, view.index().baseOffset());
@@ -291,18 +302,27 @@ final class FollowedCommitted {
   }
 
   private void trimToLogStart(LogSnapshot log, long baseOffset) {
-    SegmentView own = withAborts.get(baseOffset);
-    if (own != null) {
-      own.timeline()
+    SegmentView committedView = viewsWithAborts.get(baseOffset);
+    if (committedView != null) {
+      committedView
+          .timeline()
           .flatMap(timeline -> trim(log, timeline))
-          .map(rest -> new SegmentView(own.file(), own.index(), Optional.of(rest.compacted())))
-          .ifPresent(view -> withAborts.put(baseOffset, view)); // Older snapshots keep theirs.
+          .map(
+              trimmed ->
+                  new SegmentView(
+                      committedView.file(),
+                      committedView.index(),
+                      Optional.of(trimmed.compacted())))
+          .ifPresent(
+              view ->
+                  viewsWithAborts.put(
+                      baseOffset, view)); // Older snapshots keep the untrimmed view.
     }
     GrowingSegment segment = growing;
     if (segment != null && segment.baseOffset == baseOffset) {
       trim(log, segment.timeline.build())
-          .ifPresent(rest -> segment.timeline = new SegmentTimelineBuilder(rest));
-      builtTo = Math.max(builtTo, log.logStartOffset());
+          .ifPresent(trimmed -> segment.timeline = new SegmentTimelineBuilder(trimmed));
+      builtEndOffset = Math.max(builtEndOffset, log.logStartOffset());
     }
   }
 

@@ -27,11 +27,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Strips fetched batches and appends them to a replica's segments in large writes. Invariant: after
- * a failure, the log holds exactly the batches written before it, with their transactions and
- * epochs. Thread safety: single-writer; guarded by the log's lock.
+ * Strips the keys and values from fetched batches, and appends the batches to a replica's segments
+ * in large writes.
+ *
+ * <p>Invariant: after a failure, the log holds exactly the batches written before the failure, with
+ * their transactions and epochs. Thread safety: single-writer; guarded by the log's lock.
  */
-final class FollowedIntake {
+final class ReplicaAppender {
   /** The approximate size of one write. */
   private static final int WRITE_BYTES = 1 << 20;
 
@@ -53,7 +55,7 @@ final class FollowedIntake {
   /** Per-thread buffers. The stripper holds the batches that are not yet written. */
   private record Buffers(
       BatchStripper stripper, RecordBatch batch, BatchInspector inspector, RecordBatch stripped) {
-    private static final ThreadLocal<Buffers> OF_THREAD = ThreadLocal.withInitial(Buffers::new);
+    private static final ThreadLocal<Buffers> PER_THREAD = ThreadLocal.withInitial(Buffers::new);
 
     Buffers() {
       this(
@@ -65,7 +67,7 @@ final class FollowedIntake {
   }
 
   /** {@code lastEpoch} is the leader epoch of the last stored batch, or negative for none. */
-  FollowedIntake(
+  ReplicaAppender(
       LogContext context,
       FollowedSegments segments,
       TransactionTracker transactions,
@@ -84,30 +86,30 @@ final class FollowedIntake {
   }
 
   /**
-   * Appends batches, ignoring a partial one at the end.
+   * Appends batches, ignoring a partial batch at the end.
    *
-   * @return whether a batch was unreadable
+   * @return whether any batch was unreadable
    * @throws WhenceException {@code UNSUPPORTED_FORMAT} or {@code DAMAGED_LOG} if the next batch
    *     cannot be located
    */
-  boolean take(ByteBuffer batches, long highWatermark) throws IOException {
-    Buffers buffers = Buffers.OF_THREAD.get();
+  boolean append(ByteBuffer batches, long highWatermark) throws IOException {
+    Buffers buffers = Buffers.PER_THREAD.get();
     ByteBuffer in = batches.slice();
     pendingStart = 0;
     pending.clear();
     buffers.stripper().clear();
     boolean foundCorruption = false;
     try {
-      int at = 0;
-      while (in.limit() - at >= BatchFormat.RECORDS) {
-        RecordBatch batch = buffers.batch().wrap(in, at);
-        requireFrame(batch, buffers);
-        if (batch.sizeInBytes() > in.limit() - at) {
+      int position = 0;
+      while (in.limit() - position >= BatchFormat.RECORDS) {
+        RecordBatch batch = buffers.batch().wrap(in, position);
+        requireValidLengthAndMagic(batch, buffers);
+        if (batch.sizeInBytes() > in.limit() - position) {
           break;
         }
-        at += (int) batch.sizeInBytes();
-        long nextBase = baseOffset(in, at);
-        Optional<BatchFault> fault = take(batch, nextBase, buffers);
+        position += (int) batch.sizeInBytes();
+        long nextBase = baseOffset(in, position);
+        Optional<BatchFault> fault = append(batch, nextBase, buffers);
         if (fault.isPresent()) {
           write(buffers, buffers.stripper().sizeInBytes());
           foundCorruption |= addCorruptRange(batch, fault.get(), Math.min(nextBase, highWatermark));
@@ -120,14 +122,14 @@ final class FollowedIntake {
     }
   }
 
-  /** Adds a batch, or returns why it is unreadable. */
-  private Optional<BatchFault> take(RecordBatch batch, long nextBase, Buffers buffers)
+  /** Adds a batch to the pending writes, or returns the fault that makes it unreadable. */
+  private Optional<BatchFault> append(RecordBatch batch, long nextBase, Buffers buffers)
       throws IOException {
     Optional<BatchFault> fault =
         BatchValidator.fault(batch, batch.sizeInBytes(), FollowPosition.NO_EPOCH);
     if (fault.isEmpty() && batch.lastOffset() >= nextBase && batch.baseOffset() > endOffset()) {
-      // No checksum covers the base offset. Of two overlapping batches, the one after a gap is
-      // corrupt.
+      // The CRC does not cover the base offset. If this batch both follows an offset gap and
+      // overlaps the next batch, its base offset is corrupt.
       return Optional.of(
           new BatchFault("offsets below " + nextBase, "offsets up to " + batch.lastOffset()));
     }
@@ -158,11 +160,12 @@ final class FollowedIntake {
       if (batch.partitionLeaderEpoch() >= 0) {
         epochs.add(batch.partitionLeaderEpoch(), stats.baseOffset());
       }
-      PendingBatches before = new PendingBatches(start - pendingStart, pending.size());
+      PendingBatches pendingBatches = new PendingBatches(start - pendingStart, pending.size());
       LogSegment active = segments.active();
-      boolean isNew = active.isEmpty() && pending.isEmpty();
+      boolean isSegmentEmpty = active.isEmpty() && pending.isEmpty();
       boolean overflowsSegment = stats.lastOffset() - active.baseOffset() > Integer.MAX_VALUE;
-      if (overflowsSegment || (!isNew && active.hasNoRoomFor(stats, context.config(), before))) {
+      if (overflowsSegment
+          || (!isSegmentEmpty && active.hasNoRoomFor(stats, context.config(), pendingBatches))) {
         write(buffers, start);
         long end = segments.endOffset();
         boolean followsGap = stats.lastOffset() - end > Integer.MAX_VALUE;
@@ -221,7 +224,9 @@ final class FollowedIntake {
     pending.clear();
   }
 
-  /** Returns the base offset of the batch at a position, or the largest long if there is none. */
+  /**
+   * Returns the base offset of the batch at a position, or {@link Long#MAX_VALUE} if there is none.
+   */
   private static long baseOffset(ByteBuffer batches, int position) {
     boolean isBatch =
         batches.limit() - position >= BatchFormat.RECORDS
@@ -230,10 +235,10 @@ final class FollowedIntake {
   }
 
   /**
-   * Records an unreadable batch as a corrupt range, so that fetching continues after it.
+   * Records an unreadable batch as a corrupt range, so that fetching can continue after it.
    *
-   * @param limit all offsets of the batch are below this
-   * @return whether the batch had new offsets
+   * @param limit an exclusive upper bound on the batch's offsets
+   * @return whether the batch contained offsets that were not yet in the log
    */
   private boolean addCorruptRange(RecordBatch batch, BatchFault fault, long limit)
       throws IOException {
@@ -262,17 +267,20 @@ final class FollowedIntake {
     return true;
   }
 
-  /** After a batch with an invalid length or magic, the next one cannot be located. */
-  private void requireFrame(RecordBatch batch, Buffers buffers) throws IOException {
-    boolean isOlder = batch.magic() == 0 || batch.magic() == 1;
+  /**
+   * Throws if a batch has an invalid length or magic, because the next batch then cannot be
+   * located.
+   */
+  private void requireValidLengthAndMagic(RecordBatch batch, Buffers buffers) throws IOException {
+    boolean isOldFormat = batch.magic() == 0 || batch.magic() == 1;
     if (batch.magic() == BatchFormat.MAGIC_V2 && batch.sizeInBytes() >= BatchFormat.RECORDS) {
       return;
     }
     write(buffers, buffers.stripper().sizeInBytes());
-    String expected = isOlder ? "magic 2" : "the header of a batch";
+    String expected = isOldFormat ? "magic 2" : "the header of a batch";
     String found = "magic " + batch.magic() + " and length " + batch.sizeInBytes();
     throw WhenceException.of(
-        isOlder ? ErrorReason.UNSUPPORTED_FORMAT : ErrorReason.DAMAGED_LOG,
+        isOldFormat ? ErrorReason.UNSUPPORTED_FORMAT : ErrorReason.DAMAGED_LOG,
         context.partition()
             + " at offset "
             + segments.endOffset()

@@ -11,7 +11,7 @@ import java.util.Optional;
  * Scans the headers of fetched batches to find the next fetch position, without decoding records.
  * The position never moves backwards. Not thread-safe.
  */
-final class BatchWalk {
+final class BatchHeaderScanner {
   private static final int NO_OFFSET = -1;
 
   private final RecordBatch batch = new RecordBatch();
@@ -28,30 +28,33 @@ final class BatchWalk {
    * @param buffer batches from position 0 to its limit; the last may be incomplete
    * @param from the position that was fetched
    */
-  void walk(ByteBuffer buffer, FetchPosition from) {
+  void scan(ByteBuffer buffer, FetchPosition from) {
     end = 0;
     nextOffset = from.nextOffset();
     lastEpoch = from.lastEpoch();
     records = 0;
     fault = Optional.empty();
     oldFormat = false;
-    long previous = NO_OFFSET;
+    long previousLastOffset = NO_OFFSET;
     while (isComplete(buffer)) {
       int remaining = buffer.limit() - end;
-      fault = BatchValidator.headerFault(batch, remaining, previous);
+      fault = BatchValidator.headerFault(batch, remaining, previousLastOffset);
       if (fault.isPresent()) {
         oldFormat = remaining > BatchFormat.MAGIC && batch.magic() < BatchFormat.MAGIC_V2;
         return;
       }
-      previous = batch.lastOffset();
+      previousLastOffset = batch.lastOffset();
       records += batch.recordCount();
-      nextOffset = Math.max(nextOffset, previous + 1);
+      nextOffset = Math.max(nextOffset, previousLastOffset + 1);
       lastEpoch = Math.max(NO_OFFSET, batch.partitionLeaderEpoch());
       end += (int) batch.sizeInBytes();
     }
   }
 
-  /** Brokers fill a response to its size limit, even in the middle of a batch. */
+  /**
+   * Returns whether the next batch is complete. Brokers cut a response at its size limit, even in
+   * the middle of a batch.
+   */
   private boolean isComplete(ByteBuffer buffer) {
     int remaining = buffer.limit() - end;
     if (remaining < BatchFormat.UNCOUNTED_BYTES) {
@@ -74,12 +77,12 @@ final class BatchWalk {
     return new FetchPosition(nextOffset, lastEpoch);
   }
 
-  /** Returns the fault of the batch at {@link #end}, if it has one. */
+  /** Returns the fault of the batch at {@link #end}, if that batch is invalid. */
   Optional<BatchFault> fault() {
     return fault;
   }
 
-  /** Returns whether that batch predates message format v2. */
+  /** Returns whether the batch at {@link #end} predates message format v2. */
   boolean isOldFormat() {
     return oldFormat;
   }

@@ -30,11 +30,11 @@ import org.junit.jupiter.api.io.TempDir;
  * reported.
  */
 @Tag(Tags.SLOW)
-class ReportScaleTest extends WrittenLogFixture {
+class ReportedLargeLogProblemsTest extends WrittenLogFixture {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
 
   @Test
-  void atOrAfter_laterThanFiveThousandSegments_readsNoFile() throws IOException {
+  void atOrAfterTargetAfterFiveThousandSegments_readsNoFile() throws IOException {
     WrittenLog written = empty();
     for (int i = 0; i < 5000; i++) {
       written.segment(i, BatchBuilder.batch(i).record(1000 + i).build());
@@ -42,29 +42,29 @@ class ReportScaleTest extends WrittenLogFixture {
     LogSnapshot log = load(written);
     deleteFiles();
 
-    Resolution answer = resolve(log, new AtOrAfter(6000));
+    Resolution result = resolve(log, new AtOrAfter(6000));
 
-    assertNothing(answer, Outcome.AFTER_END, 5000);
-    assertThat(answer.origin()).isEqualTo(Origin.MEMORY);
+    assertNoMatch(result, Outcome.AFTER_END, 5000);
+    assertThat(result.origin()).isEqualTo(Origin.MEMORY);
   }
 
   @Test
-  void changedFileTimes_doNotAffectResults(@TempDir Path copy) throws IOException {
+  void changedFileModificationTimes_doNotAffectLookups(@TempDir Path copy) throws IOException {
     LogSnapshot log = load(log("0:10 1:20 | 2:-1 || 3:5 4:40 || 5:30"));
-    List<Resolution> before = answers(log);
+    List<Resolution> before = resolveTargets(log);
     Random random = new Random(29);
     for (Path file : files()) {
       Files.setLastModifiedTime(file, FileTime.fromMillis(Math.abs(random.nextInt())));
     }
     Directories.copy(directory, copy);
 
-    assertThat(answers(load(empty()))).isEqualTo(before);
-    assertThat(answers(load(new WrittenLog(copy)))).isEqualTo(before);
+    assertThat(resolveTargets(load(empty()))).isEqualTo(before);
+    assertThat(resolveTargets(load(new WrittenLog(copy)))).isEqualTo(before);
   }
 
   @Test
   void randomLogs_timeAndOffsetLookups_findTheSameRecord() {
-    System.out.println("ReportScaleTest seed=" + SEED);
+    System.out.println("ReportedLargeLogProblemsTest seed=" + SEED);
     for (int i = 0; i < 200; i++) {
       RandomLog random = new RandomLogGenerator(SEED + i).generate();
       random.write(directory);
@@ -84,20 +84,20 @@ class ReportScaleTest extends WrittenLogFixture {
   }
 
   @Test
-  void atOrAfter_matchInTheLastOfAMillion_readsOneBlock() throws IOException {
-    LogSnapshot log = load(million().indexIntervalBytes(4096));
+  void atOrAfterMatchingLastOfMillionRecords_readsOneBlock() throws IOException {
+    LogSnapshot log = load(millionRecordLog().indexIntervalBytes(4096));
     AtomicInteger blocks = new AtomicInteger();
 
-    Resolution answer =
+    Resolution result =
         resolver.resolveFromLog(
             log, new AtOrAfter(5_000_000), READ_UNCOMMITTED, blocks::incrementAndGet);
 
-    assertFound(answer, 999_999, 5_000_000);
-    assertThat(answer.origin()).isEqualTo(Origin.LOG_SCAN);
+    assertFound(result, 999_999, 5_000_000);
+    assertThat(result.origin()).isEqualTo(Origin.LOG_SCAN);
     assertThat(blocks).hasValue(1);
   }
 
-  private WrittenLog million() throws IOException {
+  private WrittenLog millionRecordLog() throws IOException {
     byte[][] batches = new byte[2000][];
     for (int batch = 0; batch < batches.length; batch++) {
       BatchBuilder records = BatchBuilder.batch(batch * 500L);
@@ -110,7 +110,7 @@ class ReportScaleTest extends WrittenLogFixture {
     return empty().segment(0, batches);
   }
 
-  private List<Resolution> answers(LogSnapshot log) {
+  private List<Resolution> resolveTargets(LogSnapshot log) {
     return IntStream.range(0, 50)
         .mapToObj(target -> new AtOrAfter(target))
         .map(position -> resolve(log, position))
