@@ -145,8 +145,8 @@ final class FollowedCompactor {
       if (tryReplace(pass, remainingGroup)) {
         return remainingGroup.droppedCount();
       }
-      remainingGroup =
-          remaining(pass, remainingGroup); // The log start advanced, so this has fewer segments.
+      // The log start advanced, so the next attempt has fewer segments.
+      remainingGroup = remaining(pass, remainingGroup);
     }
     return 0;
   }

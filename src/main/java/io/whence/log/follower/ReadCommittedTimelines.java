@@ -195,8 +195,8 @@ final class ReadCommittedTimelines {
     Optional<SegmentView> stored = CommittedFile.read(log, view);
     if (stored.isPresent()) {
       viewsWithAborts.put(index.baseOffset(), stored.get());
-      trimToLogStart(
-          log, index.baseOffset()); // The log start may have advanced since it was stored.
+      // The log start may have advanced since the timeline was stored.
+      trimToLogStart(log, index.baseOffset());
     }
     return stored.isPresent();
   }
@@ -304,6 +304,7 @@ final class ReadCommittedTimelines {
   private void trimToLogStart(LogSnapshot log, long baseOffset) {
     SegmentView committedView = viewsWithAborts.get(baseOffset);
     if (committedView != null) {
+      // Older snapshots keep the untrimmed view.
       committedView
           .timeline()
           .flatMap(timeline -> trim(log, timeline))
@@ -313,10 +314,7 @@ final class ReadCommittedTimelines {
                       committedView.file(),
                       committedView.index(),
                       Optional.of(trimmed.compacted())))
-          .ifPresent(
-              view ->
-                  viewsWithAborts.put(
-                      baseOffset, view)); // Older snapshots keep the untrimmed view.
+          .ifPresent(view -> viewsWithAborts.put(baseOffset, view));
     }
     GrowingSegment segment = growing;
     if (segment != null && segment.baseOffset == baseOffset) {

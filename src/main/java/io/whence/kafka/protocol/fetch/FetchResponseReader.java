@@ -65,9 +65,8 @@ final class FetchResponseReader {
     if (requested.replica() != null
         && (error != Errors.NONE || FetchResponse.isDivergingEpoch(data))) {
       if (requested.isCurrent()) {
-        requested
-            .state()
-            .rejectReplica(nowMs); // Only the leader may truncate or reset the local log.
+        // Only the leader may truncate or reset the local log.
+        requested.state().rejectReplica(nowMs);
       }
       return;
     }

@@ -32,8 +32,8 @@ final class PartitionErrors {
 
   static Recovery recoveryFor(Errors error) {
     return switch (error) {
-      // An unknown topic may not have been deleted: a broker with stale metadata returns the same
-      // error.
+      // An unknown-topic error does not prove that the topic was deleted, because a broker with
+      // stale metadata returns the same error.
       case NOT_LEADER_OR_FOLLOWER,
           FENCED_LEADER_EPOCH,
           UNKNOWN_TOPIC_OR_PARTITION,

@@ -65,45 +65,46 @@ class ReplicaFetcherOutageIT {
         TestFetcher fetcher =
             TestFetcher.start(cluster.bootstrapServers(), TestFetcher.SHORT_TIMEOUT)) {
       TopicId id = topics.create(new NewTopic("alone", Map.of(0, List.of(2), 1, List.of(3))));
-      TopicId replicatedId = topics.create(new NewTopic("both", Map.of(0, List.of(2, 3))));
-      RecordingFeed feedOnBroker2 = fetcher.follow("alone", 0, id);
-      RecordingFeed feedOnBroker3 = fetcher.follow("alone", 1, id);
-      RecordingFeed replicatedFeed = fetcher.follow("both", 0, replicatedId);
+      TopicId failoverId = topics.create(new NewTopic("both", Map.of(0, List.of(2, 3))));
+      RecordingFeed onBroker2 = fetcher.follow("alone", 0, id);
+      RecordingFeed onBroker3 = fetcher.follow("alone", 1, id);
+      RecordingFeed failoverFeed = fetcher.follow("both", 0, failoverId);
       topics.produce("alone", 0, 10);
       topics.produce("alone", 1, 10);
       topics.produce("both", 0, 10);
-      List<RecordingFeed> feeds = List.of(feedOnBroker2, feedOnBroker3, replicatedFeed);
+      List<RecordingFeed> feeds = List.of(onBroker2, onBroker3, failoverFeed);
       await().atMost(LIMIT).until(() -> feeds.stream().allMatch(feed -> feed.nextOffset() == 10));
 
       cluster.broker(2).pause();
       topics.produce("alone", 1, 10);
-      await().atMost(LIMIT).until(() -> feedOnBroker3.nextOffset() == 20);
-      await().atMost(LIMIT).until(() -> messages(feedOnBroker2).contains("timed out"));
+      await().atMost(LIMIT).until(() -> onBroker3.nextOffset() == 20);
+      await().atMost(LIMIT).until(() -> messages(onBroker2).contains("timed out"));
       // The controller fences the paused broker and elects the other replica.
       topics.produce("both", 0, 10);
-      await().atMost(LIMIT).until(() -> replicatedFeed.nextOffset() == 20);
-      await().atMost(LIMIT).until(() -> messages(feedOnBroker2).contains("has no leader"));
-      assertThat(reasons(feedOnBroker2)).containsOnly(ErrorReason.LEADER_UNAVAILABLE);
+      await().atMost(LIMIT).until(() -> failoverFeed.nextOffset() == 20);
+      await().atMost(LIMIT).until(() -> messages(onBroker2).contains("has no leader"));
+      assertThat(reasons(onBroker2)).containsOnly(ErrorReason.LEADER_UNAVAILABLE);
       assertBrokersAreNotFlooded(fetcher);
-      await()
-          .atMost(LIMIT)
-          .untilAsserted(
-              () ->
-                  assertThat(feeds)
-                      .filteredOn(RecordingFeed::isFailing)
-                      .containsExactly(feedOnBroker2));
+      awaitOnlyFailingFeed(feeds, onBroker2);
 
       cluster.broker(2).resume();
       topics.produce("alone", 0, 10);
-      await().atMost(LIMIT).until(() -> feedOnBroker2.nextOffset() == 20);
+      await().atMost(LIMIT).until(() -> onBroker2.nextOffset() == 20);
       cluster.broker(3).kill();
       cluster.broker(3).restart();
       topics.produce("alone", 1, 10);
-      await().atMost(LIMIT).until(() -> feedOnBroker3.nextOffset() == 30);
-      assertThat(feedOnBroker3.bytes())
+      await().atMost(LIMIT).until(() -> onBroker3.nextOffset() == 30);
+      assertThat(onBroker3.bytes())
           .isEqualTo(TestTopics.bytes(cluster.broker(3).logDir(), "alone", 1));
       assertThat(fetcher.events.fetcherFailures).isEmpty();
     }
+  }
+
+  private static void awaitOnlyFailingFeed(List<RecordingFeed> feeds, RecordingFeed expected) {
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () -> assertThat(feeds).filteredOn(RecordingFeed::isFailing).containsExactly(expected));
   }
 
   private static void assertBrokersAreNotFlooded(TestFetcher fetcher) {
