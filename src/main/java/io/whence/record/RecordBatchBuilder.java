@@ -106,8 +106,9 @@ public final class RecordBatchBuilder {
       byte[] value = record.value();
       int fields = (key == null ? 0 : key.length) + (value == null ? 0 : value.length);
       for (int i = 0; i < record.headers().size(); i++) {
-        byte[] header = record.headers().get(i).value();
-        fields += header == null ? 0 : header.length;
+        SourceRecord.Header header = record.headers().get(i);
+        byte[] headerValue = header.value();
+        fields += 4 + header.key().length() + (headerValue == null ? 0 : headerValue.length);
       }
       size = Math.addExact(size, fields + 32);
     }

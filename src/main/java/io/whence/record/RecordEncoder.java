@@ -2,6 +2,7 @@ package io.whence.record;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ final class RecordEncoder {
 
   private byte[] bytes;
   private int size = BatchFormat.RECORDS;
+  private int prefixBytes = 1;
 
   RecordEncoder(int expectedBytes) {
     bytes = new byte[Math.addExact(expectedBytes, BatchFormat.RECORDS)];
@@ -30,10 +32,10 @@ final class RecordEncoder {
   }
 
   void append(int offsetDelta, long timestampDelta, SourceRecord record) {
-    // The length prefix is a varint, so write the body after the longest possible prefix and then
-    // move it next to the real one.
+    // The length prefix is a varint. Assume that it is as long as the previous record's, and move
+    // the body if it is not.
     int start = size;
-    int bodyStart = start + MAX_VARINT_BYTES;
+    int bodyStart = start + prefixBytes;
     ensureCapacity(MAX_VARINT_BYTES + MAX_HEAD_BYTES);
     size = bodyStart;
     bytes[size++] = 0; // Attributes (unused).
@@ -47,9 +49,13 @@ final class RecordEncoder {
       writeNullable(header.value());
     }
     int bodyLength = size - bodyStart;
+    prefixBytes = ByteUtils.sizeOfVarint(bodyLength);
+    if (start + prefixBytes != bodyStart) {
+      ensureCapacity(MAX_VARINT_BYTES);
+      System.arraycopy(bytes, bodyStart, bytes, start + prefixBytes, bodyLength);
+    }
     size = start;
     writeVarint(bodyLength);
-    System.arraycopy(bytes, bodyStart, bytes, size, bodyLength);
     size += bodyLength;
   }
 

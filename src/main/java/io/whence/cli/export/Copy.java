@@ -1,25 +1,38 @@
 package io.whence.cli.export;
 
+import com.google.protobuf.ByteString;
 import io.whence.v1.ExportRange;
 import io.whence.v1.ReadRecord;
 import io.whence.v1.RecordData;
+import io.whence.v1.RecordHeader;
 
 /**
  * A record to replay. Thread safety: immutable.
  *
  * @param partition the original partition, or {@link #NO_PARTITION}
- * @param origin the value of the origin header
+ * @param data the record, whose last header names its origin
  * @param location names the record in errors
  */
-record Copy(int partition, RecordData data, String origin, String location) {
+record Copy(int partition, RecordData data, String location) {
   static final int NO_PARTITION = -1;
+
+  private static final String ORIGIN_HEADER = "whence.origin";
 
   static String origin(String topic, int partition, long offset) {
     return topic + ":" + partition + ":" + offset;
   }
 
+  static Copy of(int partition, RecordData.Builder data, String origin, String location) {
+    data.addHeaders(
+        RecordHeader.newBuilder().setKey(ORIGIN_HEADER).setValue(ByteString.copyFromUtf8(origin)));
+    return new Copy(partition, data.build(), location);
+  }
+
   static Copy of(ExportRange range, ReadRecord record) {
-    RecordData.Builder data = RecordData.newBuilder().addAllHeaders(record.getHeadersList());
+    RecordData.Builder data = RecordData.newBuilder();
+    for (int i = 0; i < record.getHeadersCount(); i++) {
+      data.addHeaders(record.getHeaders(i));
+    }
     if (record.hasKey()) {
       data.setKey(record.getKey());
     }
@@ -30,6 +43,6 @@ record Copy(int partition, RecordData data, String origin, String location) {
       data.setTimestampMs(record.getInfo().getTimestampMs());
     }
     String origin = origin(range.getTopic(), range.getPartition(), record.getInfo().getOffset());
-    return new Copy(range.getPartition(), data.build(), origin, origin);
+    return of(range.getPartition(), data, origin, origin);
   }
 }

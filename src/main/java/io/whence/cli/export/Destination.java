@@ -2,7 +2,6 @@ package io.whence.cli.export;
 
 import com.google.common.base.Utf8;
 import com.google.common.primitives.Longs;
-import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import io.whence.cli.export.DestinationOptions.Partitioning;
 import io.whence.cli.export.DestinationOptions.Timestamps;
@@ -12,7 +11,6 @@ import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.TopicWords;
 import io.whence.cli.serverless.LocalChannel;
-import io.whence.v1.AppendEntry;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.AppendResult;
 import io.whence.v1.Compression;
@@ -22,7 +20,6 @@ import io.whence.v1.RecordData;
 import io.whence.v1.RecordHeader;
 import io.whence.v1.TopicSummary;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,9 +29,10 @@ import java.util.Optional;
  * thread may append while another prepares copies.
  */
 final class Destination implements AutoCloseable {
-  private static final ByteString ORIGIN_HEADER = ByteString.copyFromUtf8("whence.origin");
   private static final int MAX_BATCH_BYTES = 900 << 10; // Below Kafka's default limit.
   private static final int BATCH_HEADER_BYTES = 61;
+  private static final int RECORD_OVERHEAD_BYTES = 36;
+  private static final int HEADER_OVERHEAD_BYTES = 15;
 
   final TopicSummary topic;
 
@@ -177,26 +175,31 @@ final class Destination implements AutoCloseable {
               + topic.getTopic()
               + " requires; leave the record out, or use another topic");
     }
-    RecordData.Builder record = original.toBuilder();
-    if (options.timestamps == Timestamps.now) {
-      record.clearTimestampMs();
-    } else if (!logAppendTime) {
+    if (options.timestamps == Timestamps.keep && !logAppendTime) {
       checkTimestamp(copy);
     }
-    RecordData marked =
-        record
-            .addHeaders(
-                RecordHeader.newBuilder()
-                    .setKeyBytes(ORIGIN_HEADER)
-                    .setValue(ByteString.copyFromUtf8(copy.origin())))
-            .build();
-    if (compression == Compression.COMPRESSION_NONE && batchBytes(marked) > maxMessageBytes) {
+    if (maxBytes(original) + BATCH_HEADER_BYTES > maxMessageBytes
+        && compression == Compression.COMPRESSION_NONE
+        && batchBytes(original) > maxMessageBytes) {
       throw rejected(
           copy,
           "exceeds max.message.bytes=%s of %s; raise that setting, or add --compression zstd"
               .formatted(maxMessageBytes, topic.getTopic()));
     }
-    return marked;
+    return options.timestamps == Timestamps.now
+        ? original.toBuilder().clearTimestampMs().build()
+        : original;
+  }
+
+  /** Returns an upper bound of a record's size, both in a request and in a Kafka batch. */
+  static int maxBytes(RecordData record) {
+    int size = RECORD_OVERHEAD_BYTES + record.getKey().size() + record.getValue().size();
+    for (int i = 0; i < record.getHeadersCount(); i++) {
+      RecordHeader header = record.getHeaders(i);
+      // A UTF-16 code unit takes at most three bytes in UTF-8.
+      size += HEADER_OVERHEAD_BYTES + 3 * header.getKey().length() + header.getValue().size();
+    }
+    return size;
   }
 
   /** Returns the size of an uncompressed Kafka batch that holds only this record. */
@@ -247,17 +250,17 @@ final class Destination implements AutoCloseable {
     return (int) Math.min(MAX_BATCH_BYTES, maxMessageBytes / 10 * 9 - BATCH_HEADER_BYTES);
   }
 
-  AppendEntry.Builder newEntry(int partition) {
-    return AppendEntry.newBuilder()
-        .setTopic(topic.getTopic())
-        .setPartition(partition)
-        .setCompression(compression);
-  }
-
-  /** Returns when every entry is acknowledged. */
-  void append(Collection<AppendEntry.Builder> entries) throws IOException {
+  /** Appends one batch to each partition, and returns when all are acknowledged. */
+  void append(Map<Integer, List<RecordData>> batches) throws IOException {
     AppendRequest.Builder request = AppendRequest.newBuilder().setSource(topic.getSource());
-    entries.forEach(request::addEntries);
+    batches.forEach(
+        (partition, records) ->
+            request
+                .addEntriesBuilder()
+                .setTopic(topic.getTopic())
+                .setPartition(partition)
+                .setCompression(compression)
+                .addAllRecords(records));
     List<AppendResult> results = client.log(log -> log.append(request.build())).getResultsList();
     for (AppendResult result : results) {
       if (!result.hasRange()) {

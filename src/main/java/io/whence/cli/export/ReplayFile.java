@@ -104,9 +104,9 @@ final class ReplayFile {
     }
     String location = name + ", line " + line;
     boolean exported = !topic.isEmpty() && fields.partition >= 0 && fields.offset >= 0;
-    return new Copy(
+    return Copy.of(
         fields.partition,
-        fields.data.build(),
+        fields.data,
         exported ? Copy.origin(topic, fields.partition, fields.offset) : "line " + line,
         location);
   }

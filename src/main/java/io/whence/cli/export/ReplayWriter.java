@@ -1,15 +1,17 @@
 package io.whence.cli.export;
 
+import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.RateLimiter;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.whence.cli.output.CallFailedException;
-import io.whence.v1.AppendEntry;
 import io.whence.v1.ExportRange;
 import io.whence.v1.RecordData;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -28,9 +30,6 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
   private static final int MAX_REQUEST_BYTES = 2 << 20;
 
   private static final int MAX_REQUEST_RECORDS = 10_000;
-
-  /** Bounds what Kafka's format needs for a record beyond its size in a request. */
-  private static final int RECORD_OVERHEAD_BYTES = 24;
 
   private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -52,9 +51,14 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
     }
   }
 
+  private static final class Batch {
+    final List<RecordData> records = new ArrayList<>();
+    int bytes;
+  }
+
   private static final class Request {
-    final Map<Integer, AppendEntry.Builder> entries = new HashMap<>();
-    final Map<Integer, Integer> entryBytes = new HashMap<>();
+    /** By destination partition. */
+    final Map<Integer, Batch> batches = new HashMap<>();
 
     /** The offsets at which to resume after this request. */
     final Map<ExportRange, Long> positions = new HashMap<>();
@@ -74,19 +78,23 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
   public void add(Copy copy, ExportRange range, long offset) throws IOException {
     int partition = destination.partition(copy);
     RecordData record = destination.prepare(copy);
-    int size = record.getSerializedSize() + RECORD_OVERHEAD_BYTES;
+    int size = Destination.maxBytes(record);
+    Batch batch = filling.batches.get(partition);
     if (filling.records == MAX_REQUEST_RECORDS
         || filling.bytes + size > MAX_REQUEST_BYTES
-        || (filling.entryBytes.containsKey(partition)
-            && filling.entryBytes.getOrDefault(partition, 0) + size
-                > destination.maxBatchBytes())) {
+        || (batch != null && batch.bytes + size > destination.maxBatchBytes())) {
       send();
+      batch = null;
+    }
+    if (batch == null) {
+      batch = new Batch();
+      filling.batches.put(partition, batch);
     }
     if (rate != null) {
       rate.acquire();
     }
-    filling.entries.computeIfAbsent(partition, destination::newEntry).addRecords(record);
-    filling.entryBytes.merge(partition, size, Integer::sum);
+    batch.records.add(record);
+    batch.bytes += size;
     filling.records++;
     filling.bytes += size;
     advance(range, offset + 1);
@@ -122,7 +130,7 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
         sender.submit(
             () -> {
               if (request.records > 0) {
-                destination.append(request.entries.values());
+                destination.append(Maps.transformValues(request.batches, batch -> batch.records));
               }
               state.acknowledge(request.positions, request.records);
               return null;

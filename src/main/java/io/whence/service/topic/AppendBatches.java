@@ -12,6 +12,7 @@ import io.whence.service.request.QueryChecks;
 import io.whence.v1.AppendEntry;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.RecordData;
+import io.whence.v1.RecordHeader;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -58,20 +59,21 @@ final class AppendBatches {
           data.getTimestampMs(),
           data.getTimestampMs() + " is negative; omit it to use the server's clock");
     }
+    SourceRecord.Header[] headers = new SourceRecord.Header[data.getHeadersCount()];
+    for (int i = 0; i < headers.length; i++) {
+      RecordHeader header = data.getHeaders(i);
+      headers[i] =
+          new SourceRecord.Header(header.getKey(), bytes(header.hasValue(), header.getValue()));
+    }
     return new SourceRecord(
         data.hasTimestampMs() ? data.getTimestampMs() : NO_TIMESTAMP,
         bytes(data.hasKey(), data.getKey()),
         bytes(data.hasValue(), data.getValue()),
-        data.getHeadersList().stream()
-            .map(
-                header ->
-                    new SourceRecord.Header(
-                        header.getKey(), bytes(header.hasValue(), header.getValue())))
-            .toList());
+        List.of(headers));
   }
 
   private static byte @Nullable [] bytes(boolean present, ByteString bytes) {
-    return present ? bytes.toByteArray() : null;
+    return present ? SharedBytes.of(bytes) : null;
   }
 
   private static CompressionCodec codec(AppendEntry entry, FieldPath field) {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.SlowLink;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,11 +21,30 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.utils.Utils;
 
 /** A broker without retention, written and read with Kafka's own clients. */
 final class RecordsCluster implements AutoCloseable {
-  private final KafkaBroker broker = KafkaBroker.start(Map.of("log.retention.ms", "-1"));
-  final Admin admin = Admin.create(Map.of("bootstrap.servers", address()));
+  private final KafkaBroker broker;
+  final Admin admin;
+
+  RecordsCluster() {
+    broker = KafkaBroker.start(Map.of("log.retention.ms", "-1"));
+    admin = broker.admin();
+  }
+
+  /** Starts a broker that advertises a relay, which then counts all downloads. */
+  RecordsCluster(SlowLink link) {
+    broker =
+        KafkaBroker.start(
+            Map.of(
+                "log.retention.ms",
+                "-1",
+                "advertised.listeners",
+                "PLAINTEXT://127.0.0.1:" + link.port()));
+    link.forwardTo(Utils.getPort(address()));
+    admin = broker.admin();
+  }
 
   String address() {
     return broker.bootstrapServers();

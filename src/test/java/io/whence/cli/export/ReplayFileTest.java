@@ -30,7 +30,7 @@ class ReplayFileTest {
   @Test
   void fileAsEditorsAndJqSaveIt_hasTheSameRecords() throws IOException {
     Copy expected = parse(LINE.getBytes(UTF_8)).get(0);
-    assertThat(expected.origin()).isEqualTo("t:1:7");
+    assertThat(expected.data().getHeaders(2).getValue().toStringUtf8()).isEqualTo("t:1:7");
     assertThat(expected.data().getKey()).isEqualTo(ByteString.fromHex("fffffffffffffffe"));
     assertThat(expected.data().getValue().toStringUtf8()).isEqualTo("grün 😀");
     assertThat(expected.data().getHeaders(1).hasValue()).isFalse();

@@ -33,6 +33,10 @@ public final class BatchProducer implements AutoCloseable {
   /** Approximates the heap that a pending batch needs beyond its bytes. */
   private static final int BATCH_OVERHEAD_BYTES = 512;
 
+  /** Lets the operating system size the socket buffer. Kafka's 128 KiB limits throughput. */
+  private static final Map<String, Integer> DEFAULTS =
+      Map.of(ProducerConfig.SEND_BUFFER_CONFIG, -1);
+
   private static final KafkaFault FULL =
       new KafkaFault(ErrorReason.OVERLOADED, "too many appends are waiting for Kafka; retry later");
 
@@ -51,7 +55,7 @@ public final class BatchProducer implements AutoCloseable {
     int maxRequestBytes = maxRequestBytes(clients.settings());
     loop =
         new NetworkLoop<>(
-            clients.connector(source + "-appends", requestTimeout),
+            clients.connector(source + "-appends", requestTimeout, DEFAULTS),
             requestTimeout,
             threads,
             router -> new ProduceSession(router, deliveryTimeout.toMillis(), maxRequestBytes),

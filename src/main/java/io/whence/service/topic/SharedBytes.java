@@ -1,0 +1,57 @@
+package io.whence.service.topic;
+
+import com.google.protobuf.ByteOutput;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Obtains the array behind a {@link ByteString}, which saves an append one copy of every payload.
+ * Thread safety: an instance serves one call.
+ */
+final class SharedBytes extends ByteOutput {
+  private final int size;
+  private byte @Nullable [] array;
+
+  private SharedBytes(int size) {
+    this.size = size;
+  }
+
+  /**
+   * Returns an array that must not be modified. It is a copy unless one array holds just these
+   * bytes.
+   */
+  static byte[] of(ByteString bytes) {
+    SharedBytes output = new SharedBytes(bytes.size());
+    try {
+      UnsafeByteOperations.unsafeWriteTo(bytes, output);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return output.array != null ? output.array : bytes.toByteArray();
+  }
+
+  @Override
+  public void writeLazy(byte[] value, int offset, int length) {
+    if (length == size && value.length == size) {
+      array = value;
+    }
+  }
+
+  // Bytes that arrive in any other way are copied afterwards.
+
+  @Override
+  public void writeLazy(ByteBuffer value) {}
+
+  @Override
+  public void write(byte value) {}
+
+  @Override
+  public void write(byte[] value, int offset, int length) {}
+
+  @Override
+  public void write(ByteBuffer value) {}
+}

@@ -1,0 +1,148 @@
+package io.whence.cli.export;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.whence.testkit.Seeds;
+import io.whence.testkit.SlowLink;
+import io.whence.testkit.Tags;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.LongStream;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Counts what serverless commands download for an old five-minute window. Each partition holds a
+ * day of records, 66 MB in 500 kB batches. {@code -Dwhence.cost.partitions=6} gives 400 MB.
+ */
+@Tag(Tags.SLOW)
+class ScanCostIT {
+  private static final int PARTITIONS = Integer.getInteger("whence.cost.partitions", 1);
+  private static final long START = 1_709_949_600_000L;
+  private static final int RECORDS = 66_000;
+  private static final int VALUE_BYTES = 1000;
+  private static final long STEP_MS = 1_310;
+  private static final int WINDOW_RECORDS = 229;
+
+  /** The default budget, in proportion to the topic. */
+  private static final String BUDGET = " --scan-budget " + (64 << 10) * PARTITIONS / 6 + "K";
+
+  private static SlowLink link;
+  private static RecordsCluster cluster;
+  private static long first;
+  private static long minutesLate;
+  private static long hoursLate;
+
+  @BeforeAll
+  static void start() throws IOException {
+    first = 5_000 + Seeds.random(ScanCostIT.class).nextInt(2_000);
+    minutesLate = first + WINDOW_RECORDS + 400;
+    hoursLate = first + 20_000;
+    link = new SlowLink();
+    cluster = new RecordsCluster(link);
+    cluster.create("day", PARTITIONS, Map.of());
+    try (var producer = cluster.producer(Map.of("batch.size", 500_000, "linger.ms", 60_000))) {
+      byte[] value = new byte[VALUE_BYTES];
+      for (long offset = 0; offset < RECORDS; offset++) {
+        long step = offset == minutesLate || offset == hoursLate ? first : offset;
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+          producer.send(new ProducerRecord<>("day", partition, time(step), null, value));
+        }
+      }
+    }
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    cluster.close();
+    link.close();
+  }
+
+  @Test
+  void exportWithMaxLateness_downloadsUnderFivePercent_andIsMarked() {
+    CliRun run = run("export", " --max-lateness 10m", 5);
+
+    assertThat(run.offsets()).containsExactlyInAnyOrderElementsOf(expected(minutesLate));
+    assertThat(run.err()).containsPattern("bounded result: \\d+ offsets \\(about [\\d.]+ MB\\)");
+  }
+
+  @Test
+  void exportWithoutABound_isExact_andAnnouncesTheDownload() {
+    CliRun run = run("export", "", 100);
+
+    assertThat(run.offsets()).containsExactlyInAnyOrderElementsOf(expected(minutesLate, hoursLate));
+    assertThat(run.err()).contains("--max-lateness").doesNotContain("bounded result");
+    assertThat(Double.parseDouble(run.err().replaceFirst("(?s).*about (\\S+) MB.*", "$1")))
+        .isBetween(58.0 * PARTITIONS, 63.0 * PARTITIONS);
+  }
+
+  @Test
+  void replayWithMaxLateness_selectsLikeExport() {
+    CliRun run = run("replay", " --to-topic day --max-lateness 10m", 5);
+
+    assertThat(run.out()).contains("would copy " + expected(minutesLate).size() + " records");
+    assertThat(run.err()).contains("bounded result");
+  }
+
+  @Test
+  void windowThatCannotFinish_downloadsUnderThreePercent() {
+    assertThat(run("window", BUDGET, 3).out()).contains("bounded result", "MB)", "--exact");
+  }
+
+  @Test
+  void windowWithMaxLateness_findsTheLateRecordWithinIt() {
+    CliRun run = run("window", BUDGET + " --max-lateness 10m --format json", 3);
+
+    JsonObject result =
+        JsonParser.parseString(run.out())
+            .getAsJsonObject()
+            .getAsJsonArray("results")
+            .get(0)
+            .getAsJsonObject();
+    JsonObject answer = result.getAsJsonArray("answers").get(0).getAsJsonObject();
+    assertThat(answer.getAsJsonObject("range").get("endOffset").getAsLong())
+        .isEqualTo(minutesLate + 1);
+    assertThat(answer.getAsJsonObject("bounded").get("maxLatenessReached").getAsBoolean()).isTrue();
+  }
+
+  @Test
+  void invalidLateness_isRejected() {
+    run("export", " --max-lateness 10", 1).assertFailed(2, "--max-lateness '10'", "such as 10m");
+    run("window", " --max-lateness 1h --exact", 1).assertFailed(2, "mutually exclusive");
+  }
+
+  private static CliRun run(String command, String options, double maxPercent) {
+    long before = link.downloadedBytes();
+    CliRun run =
+        CliRun.of(
+            "%s day --from %s --to %s --bootstrap-server 127.0.0.1:%s%s"
+                .formatted(
+                    command, time(first), time(first + WINDOW_RECORDS), link.port(), options));
+    double megabytes = (double) (link.downloadedBytes() - before) / 1e6;
+    double percent = 100e6 * megabytes / PARTITIONS / RECORDS / VALUE_BYTES;
+    System.out.printf(Locale.ROOT, "%s%s: %.1f MB, %.2f%%%n", command, options, megabytes, percent);
+    assertThat(percent).as("percent of the topic").isLessThan(maxPercent);
+    return run;
+  }
+
+  /** Returns the window's offsets in all partitions. */
+  private static List<Long> expected(long... late) {
+    List<Long> offsets = new ArrayList<>();
+    LongStream.concat(LongStream.range(first, first + WINDOW_RECORDS), LongStream.of(late))
+        .forEach(offset -> offsets.addAll(Collections.nCopies(PARTITIONS, offset)));
+    return offsets;
+  }
+
+  private static long time(long offset) {
+    return START + offset * STEP_MS;
+  }
+}
