@@ -19,7 +19,6 @@ import io.whence.v1.DescribeTopicResponse;
 import io.whence.v1.RecordData;
 import io.whence.v1.RecordHeader;
 import io.whence.v1.TopicSummary;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -250,8 +249,8 @@ final class Destination implements AutoCloseable {
     return (int) Math.min(MAX_BATCH_BYTES, maxMessageBytes / 10 * 9 - BATCH_HEADER_BYTES);
   }
 
-  /** Appends one batch to each partition, and returns when all are acknowledged. */
-  void append(Map<Integer, List<RecordData>> batches) throws IOException {
+  /** Appends one batch to each partition. Each can fail on its own. */
+  List<AppendResult> append(Map<Integer, List<RecordData>> batches) {
     AppendRequest.Builder request = AppendRequest.newBuilder().setSource(topic.getSource());
     batches.forEach(
         (partition, records) ->
@@ -261,23 +260,7 @@ final class Destination implements AutoCloseable {
                 .setPartition(partition)
                 .setCompression(compression)
                 .addAllRecords(records));
-    List<AppendResult> results = client.log(log -> log.append(request.build())).getResultsList();
-    for (AppendResult result : results) {
-      if (!result.hasRange()) {
-        long written =
-            results.stream()
-                .mapToLong(
-                    other -> other.getRange().getEndOffset() - other.getRange().getStartOffset())
-                .sum();
-        throw new IOException(
-            result.getError().getMessage()
-                + (written == 0
-                    ? ""
-                    : "; the same request also wrote "
-                        + TopicWords.count(written, "record")
-                        + " to other partitions, which the next run repeats"));
-      }
-    }
+    return client.log(log -> log.append(request.build())).getResultsList();
   }
 
   /** Appends go by name, so a topic that was recreated has lost the earlier copies. */

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -267,6 +268,50 @@ class ReplayIT {
     await().atMost(Duration.ofMinutes(1)).until(() -> run(replay).exitCode() == 0);
     assertThat(copies("small")).isEqualTo(expected);
     assertThat(run(replay).out()).contains("copied 0 records", "after 100 in earlier runs");
+  }
+
+  @Test
+  void appendRejectedInOnePartition_leavesNoGapInAny() throws IOException {
+    Random random = Seeds.random(this);
+    cluster.create("uneven", PARTITIONS, Map.of("max.message.bytes", "2000"));
+    List<String> lines = new ArrayList<>();
+    List<List<String>> expected =
+        Stream.<List<String>>generate(ArrayList::new).limit(PARTITIONS).toList();
+    int rejected = 100 + random.nextInt(100);
+    // Runs of one partition make a request combine the batches of several groups.
+    for (int i = 0, partition = 0; i < 300; i++) {
+      partition = random.nextInt(8) == 0 ? random.nextInt(PARTITIONS) : partition;
+      byte[] noise = new byte[i == rejected ? 5000 : 200];
+      random.nextBytes(noise);
+      String value = Base64.getEncoder().encodeToString(noise);
+      lines.add("{\"partition\":%s,\"value\":\"%s\"}".formatted(partition, value));
+      expected.get(partition).add(value);
+    }
+    Path file = Files.write(directory.resolve("uneven.jsonl"), lines);
+    Path state = directory.resolve("uneven.json");
+
+    run("replay --apply --to-topic uneven --compression gzip --from-file "
+            + file
+            + " --resume "
+            + state)
+        .assertFailed(1, "max.message.bytes");
+
+    List<ConsumerRecord<byte[], byte[]>> copies = cluster.read("uneven");
+    for (int partition = 0; partition < PARTITIONS; partition++) {
+      int number = partition;
+      List<String> values =
+          copies.stream()
+              .filter(copy -> copy.partition() == number)
+              .map(copy -> new String(copy.value(), UTF_8))
+              .toList();
+      assertThat(values).isEqualTo(expected.get(partition).subList(0, values.size()));
+    }
+    assertThat(copied(state)).isBetween(1L, (long) rejected);
+    assertThat(
+            copies.stream()
+                .map(copy -> new String(copy.headers().lastHeader("whence.origin").value(), UTF_8)))
+        .containsAll(
+            LongStream.rangeClosed(1, copied(state)).mapToObj(line -> "line " + line).toList());
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.whence.bench.records;
 
+import static org.awaitility.Awaitility.await;
+
 import io.whence.cli.Whence;
 import io.whence.decode.FakeRegistry;
 import io.whence.testkit.KafkaBroker;
@@ -7,7 +9,11 @@ import io.whence.testkit.KafkaTopics;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -24,12 +30,16 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Kills a replay between two brokers three times, and then compares decoded export and replay with
- * a plain client. Each run is a new JVM with a 256 MB heap. Arguments: {@code RECORDS ROUNDS}.
+ * a plain client. Each run is a new JVM with a 256 MB heap. Whence starts through its launcher,
+ * with a warm class archive. Arguments: {@code RECORDS ROUNDS}.
  */
 public final class RecordsBenchmark {
   private static final int KILLS = 3;
 
-  /** The launcher's options, for both sides. */
+  private static final Path HOME = Path.of(System.getProperty("java.io.tmpdir"));
+  private static final Path LAUNCHER = HOME.resolve("bin/whence");
+
+  /** The plain client's options. */
   private static final List<String> JVM =
       List.of(
           "-Xmx256m",
@@ -75,6 +85,7 @@ public final class RecordsBenchmark {
   private boolean run(int rounds, String registry) throws Exception {
     bytes = Orders.write(source, records);
     System.out.printf(Locale.ROOT, "%,d Avro records, %,d MB%n", records, bytes / 1_000_000);
+    install();
     replayWithKills();
     String export = "export %s --bootstrap-server %s --decode --schema-registry %s";
     String plain = source + " " + Orders.TOPIC + " " + records;
@@ -96,6 +107,30 @@ public final class RecordsBenchmark {
                     "plain-" + round,
                     0));
     return decodes && replays;
+  }
+
+  /** Lays out a distribution, and runs it until the launcher has archived its classes. */
+  private void install() throws Exception {
+    Files.createDirectories(HOME.resolve("bin"));
+    Files.copy(
+        Path.of(System.getProperty("basedir"), "src/main/dist/bin/whence"),
+        LAUNCHER,
+        StandardCopyOption.COPY_ATTRIBUTES);
+    Files.createSymbolicLink(
+        HOME.resolve("libexec"), Path.of(System.getProperty("whence.jar")).getParent());
+    KafkaTopics.create(admin, "warm-up", Orders.PARTITIONS);
+    for (int run = 0; run < 2; run++) {
+      time(Whence.class, replay("warm-up") + " --limit 100", 1);
+    }
+    await().atMost(Duration.ofMinutes(5)).until(RecordsBenchmark::hasClassArchive);
+  }
+
+  private static boolean hasClassArchive() throws IOException {
+    try (Stream<Path> files = Files.walk(HOME.resolve("cache"))) {
+      return files.anyMatch(file -> file.toString().endsWith(".jsa"));
+    } catch (UncheckedIOException lockRemoved) {
+      return false;
+    }
   }
 
   private String replay(String topic) {
@@ -202,13 +237,18 @@ public final class RecordsBenchmark {
 
   private static Process start(Class<?> main, String arguments) throws IOException {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(JVM);
-    command.addAll(List.of("-cp", classPath(), main.getName()));
+    if (main == Whence.class) {
+      command.add(LAUNCHER.toString());
+    } else {
+      command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+      command.addAll(JVM);
+      command.addAll(List.of("-cp", classPath(), main.getName()));
+    }
     command.addAll(List.of(arguments.split(" ", -1)));
-    return new ProcessBuilder(command)
-        .directory(new File(System.getProperty("java.io.tmpdir")))
-        .redirectError(ProcessBuilder.Redirect.INHERIT)
-        .start();
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    builder.environment().put("WHENCE_CLI_JAVA_OPTS", "-Xmx256m");
+    builder.environment().put("XDG_CACHE_HOME", HOME.resolve("cache").toString());
+    return builder.directory(HOME.toFile()).redirectError(ProcessBuilder.Redirect.INHERIT).start();
   }
 }
