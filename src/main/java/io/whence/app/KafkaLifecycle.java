@@ -72,6 +72,7 @@ final class KafkaLifecycle implements SourceLifecycle {
   private @Nullable KafkaGroupOffsets groups;
   private @Nullable LagPoller lagPoller;
   private Runnable unwatch = () -> {};
+  private Runnable unwatchDownloads = () -> {};
   private Runnable unwatchCluster = () -> {};
 
   /**
@@ -146,11 +147,14 @@ final class KafkaLifecycle implements SourceLifecycle {
             new IndexLimits(
                 config.indexRetention(),
                 config.bandwidth().map(MemorySize::asLongValue),
-                config.scanBudget().asLongValue()),
+                config.scanBudget().asLongValue(),
+                new IndexLimits.OnDemand(
+                    config.indexAfter(), config.maxBackfill().asLongValue(), config.indexIdle())),
             config.writable());
     KafkaSource opened = KafkaSource.open(name, options, membership, eventIndex());
     source = opened;
     unwatch = metrics.watch(name, opened::hasMetadata, opened::health);
+    unwatchDownloads = metrics.watchDownloads(name, opened.statistics().orElseThrow()::lastDayBytes);
     opened
         .cluster()
         .ifPresent(
@@ -268,6 +272,7 @@ final class KafkaLifecycle implements SourceLifecycle {
   public void close() throws IOException {
     try {
       unwatch.run();
+      unwatchDownloads.run();
       unwatchCluster.run();
       LagPoller poller = lagPoller;
       if (poller != null) {

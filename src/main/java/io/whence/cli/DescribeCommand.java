@@ -66,6 +66,7 @@ final class DescribeCommand implements Callable<Integer> {
             .setTopic(target.topic())
             .addAllPartitions(target.partitions())
             .setIncludeSegments(segments)
+            .setIncludeIndexEstimate(true)
             .setIncludeTimestampReport(timestamps)
             .build();
     try (Client client = server.connect()) {

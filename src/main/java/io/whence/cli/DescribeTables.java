@@ -25,6 +25,7 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
     new TreeMap<>(response.getConfigMap())
         .forEach(
             (key, value) -> output.line(DisplayText.printable("  " + key + "=" + value), Ink.DIM));
+    new IndexSummary(output, times).print(response);
     output.line("");
     output.table(partitions(response));
     IndexTable index = new IndexTable(output, times);

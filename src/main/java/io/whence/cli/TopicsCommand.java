@@ -1,6 +1,9 @@
 package io.whence.cli;
 
 import io.whence.cli.csv.CsvTable;
+import java.util.stream.Collectors;
+import io.whence.text.ByteSizes;
+import io.whence.cli.output.Cells;
 import io.whence.cli.options.Client;
 import io.whence.cli.options.ServerOptions;
 import io.whence.cli.output.DisplayText;
@@ -92,6 +95,18 @@ final class TopicsCommand implements Callable<Integer> {
             + (source.getEventTime().isEmpty()
                 ? ""
                 : ", by event time " + DisplayText.printable(source.getEventTime())));
+    String downloads =
+        source.getDownloadsList().stream()
+            .filter(volume -> volume.getLastDayBytes() > 0)
+            .map(
+                volume ->
+                    Cells.words(volume.getPurpose(), "DOWNLOAD_PURPOSE_")
+                        + " "
+                        + ByteSizes.format(volume.getLastDayBytes()))
+            .collect(Collectors.joining(", "));
+    if (!downloads.isEmpty()) {
+      output.line("    downloaded in the last 24 hours: " + downloads);
+    }
     source
         .getWarningsList()
         .forEach(w -> output.line("    warning: " + DisplayText.printable(w), Ink.YELLOW));

@@ -49,6 +49,7 @@ import picocli.CommandLine.Spec;
       WatchCommand.class,
       TopicsCommand.class,
       DescribeCommand.class,
+      IndexCommand.class,
       CreateCommand.class,
       AppendCommand.class,
       ReadCommand.class,

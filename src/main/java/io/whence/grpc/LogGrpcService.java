@@ -12,11 +12,15 @@ import io.whence.v1.DeleteTopicRequest;
 import io.whence.v1.DeleteTopicResponse;
 import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.DescribeTopicResponse;
+import io.whence.v1.DropIndexRequest;
+import io.whence.v1.DropIndexResponse;
 import io.whence.v1.ListTopicsRequest;
 import io.whence.v1.ListTopicsResponse;
 import io.whence.v1.LogServiceGrpc;
 import io.whence.v1.ReadRequest;
 import io.whence.v1.ReadResponse;
+import io.whence.v1.StartIndexRequest;
+import io.whence.v1.StartIndexResponse;
 import io.whence.v1.TrimLogRequest;
 import io.whence.v1.TrimLogResponse;
 
@@ -67,5 +71,15 @@ class LogGrpcService extends LogServiceGrpc.LogServiceImplBase {
   @Override
   public void trimLog(TrimLogRequest request, StreamObserver<TrimLogResponse> observer) {
     UnaryCall.run(dispatcher, operations.trimLog, request, observer);
+  }
+
+  @Override
+  public void startIndex(StartIndexRequest request, StreamObserver<StartIndexResponse> observer) {
+    UnaryCall.run(dispatcher, operations.startIndex, request, observer);
+  }
+
+  @Override
+  public void dropIndex(DropIndexRequest request, StreamObserver<DropIndexResponse> observer) {
+    UnaryCall.run(dispatcher, operations.dropIndex, request, observer);
   }
 }

@@ -46,8 +46,14 @@ final class LogViews {
   /** The views of other sources that this request reads. */
   private final List<LogViews> others = new ArrayList<>();
 
-  /** The earliest time that each topic has been asked to index. */
-  private final Map<String, Long> requestedFromMs = new HashMap<>();
+  /** The misses already reported, so that a request with several runs counts once. */
+  private final Map<String, Miss> reported = new HashMap<>();
+
+  private record Miss(long fromMs, boolean neededIndex) {
+    Miss plus(Miss other) {
+      return new Miss(Math.min(fromMs, other.fromMs), neededIndex || other.neededIndex);
+    }
+  }
 
   private record Key(TopicPartition partition, IsolationLevel isolation) {}
 
@@ -209,17 +215,26 @@ final class LogViews {
     return rounds.peers().compactionCheckAgeMs(reads, partition);
   }
 
-  /** Asks an on-demand source to index the topics and times that lookups read from the brokers. */
+  /**
+   * Reports the topics and times that lookups read from the brokers, and requests the indexes that
+   * a lookup needed or that the source considers due.
+   */
   void requestIndexes() {
-    Map<String, Long> topics = new HashMap<>();
+    Map<String, Miss> topics = new HashMap<>();
     remoteViews.forEach(
         (key, view) ->
             view.missedFromMs()
-                .ifPresent(ms -> topics.merge(key.partition().topic(), ms, Math::min)));
+                .ifPresent(
+                    ms ->
+                        topics.merge(
+                            key.partition().topic(),
+                            new Miss(ms, view.neededIndex()),
+                            Miss::plus)));
     topics.forEach(
-        (topic, fromMs) -> {
-          if (!fromMs.equals(requestedFromMs.put(topic, fromMs))) {
-            rounds.peers().requestIndex(reads.source(), topic, fromMs);
+        (topic, miss) -> {
+          if (!miss.equals(reported.put(topic, miss))
+              && (miss.neededIndex() || reads.source().countMiss(topic, miss.fromMs()))) {
+            rounds.peers().requestIndex(reads.source(), topic, miss.fromMs());
           }
         });
     others.forEach(LogViews::requestIndexes);

@@ -9,7 +9,8 @@ import io.whence.source.BrokerWait;
  *
  * @param localOnly never contacts the brokers
  * @param maxStalenessMs the maximum age of a replica or partition list
- * @param requestsIndexes whether a search outside the index makes an on-demand source extend it
+ * @param requestsIndexes whether the request counts as a query, which can start, extend and keep an
+ *     on-demand index
  */
 public record LookupOptions(
     IsolationLevel isolation,

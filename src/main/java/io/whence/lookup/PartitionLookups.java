@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  *       its own log end.
  *   <li><b>Try brokers.</b> Offsets that no replica covers are read from the leader, within the
  *       request's scan budget.
- *   <li><b>Request indexes.</b> An on-demand source is asked to index what step 5 had to read.
+ *   <li><b>Request indexes.</b> An on-demand source counts what step 5 had to read, and indexes it
+ *       after repeated requests or if the brokers could not complete the search.
  * </ol>
  *
  * <p>Steps 3 to 5 are invisible to a search, which gets a {@link io.whence.resolve.LogView} from
@@ -81,7 +82,9 @@ public final class PartitionLookups {
   /** Begins a request that names its partitions, or whose topics have just been checked. */
   public static PartitionLookups onCachedMetadata(LogSource source, LookupOptions options) {
     return new PartitionLookups(
-        new PartitionReads(source, options.localOnly(), options.maxStalenessMs()), options);
+        new PartitionReads(
+            source, options.localOnly(), options.maxStalenessMs(), options.requestsIndexes()),
+        options);
   }
 
   /** Only checks metadata, for a request that reads it from the source. Fails if required to. */

@@ -30,6 +30,10 @@ public final class PartitionReads {
 
   private final LogSource source;
   private final Freshness freshness;
+
+  /** See {@link LookupOptions#requestsIndexes}. */
+  private final boolean isQuery;
+
   private final Map<String, TopicReads> topics = new HashMap<>();
   private final Map<String, TopicInfo> infos = new HashMap<>();
 
@@ -53,11 +57,12 @@ public final class PartitionReads {
   private @Nullable Map<TopicPartition, WhenceException> unconfirmed;
 
   public PartitionReads(LogSource source) {
-    this(source, false, LookupOptions.ANY_STALENESS);
+    this(source, false, LookupOptions.ANY_STALENESS, false);
   }
 
-  PartitionReads(LogSource source, boolean localOnly, long maxStalenessMs) {
+  PartitionReads(LogSource source, boolean localOnly, long maxStalenessMs, boolean isQuery) {
     this.source = source;
+    this.isQuery = isQuery;
     this.freshness = Freshness.of(source, localOnly, maxStalenessMs);
   }
 
@@ -127,6 +132,9 @@ public final class PartitionReads {
       found =
           topics.computeIfAbsent(name, key -> new TopicReads(this, freshness, key, topics.size()));
       lastTopic = found;
+      if (isQuery) {
+        source.recordQuery(name, !usesBrokers());
+      }
     }
     return found;
   }

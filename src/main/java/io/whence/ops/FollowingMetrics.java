@@ -8,7 +8,7 @@ import io.whence.kafka.KafkaFault;
 import io.whence.model.FailureText;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.source.kafka.ExpectedDownload;
+import io.whence.source.ExpectedDownload;
 import io.whence.source.kafka.KafkaEvents;
 import java.util.List;
 import java.util.Locale;

@@ -67,6 +67,13 @@ enum KafkaMetric implements Metric {
       "Bytes fetched, including the lanes `NAME-lookups`, `NAME-backfill` and `NAME-compaction`.",
       "source",
       "lane"),
+  DOWNLOAD_LAST_DAY(
+      "whence.kafka.download.last.day.bytes",
+      Kind.GAUGE,
+      "Bytes downloaded in the last 24 hours or since startup, for `follow`, `backfill`,"
+          + " `compaction`, `lookup` or `read`.",
+      "source",
+      "purpose"),
   THROTTLED_MS(
       "whence.kafka.throttled.ms",
       Kind.COUNTER,

@@ -1,6 +1,10 @@
 package io.whence.ops;
 
 import io.micrometer.core.instrument.Meter;
+import io.whence.source.DownloadPurpose;
+import java.util.Locale;
+import java.util.ArrayList;
+import java.util.Map;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.whence.cluster.Cluster;
 import io.whence.cluster.Node;
@@ -63,6 +67,20 @@ public class KafkaMetrics {
                 source,
                 health,
                 partitions -> knownMs(partitions.compactionCheckAgeMs()) / 1000));
+    return () -> gauges.forEach(registry::remove);
+  }
+
+  /** Registers the download gauges of a source, and returns a task that removes them. */
+  public Runnable watchDownloads(String source, Supplier<Map<DownloadPurpose, Long>> lastDayBytes) {
+    List<Meter> gauges = new ArrayList<>();
+    for (DownloadPurpose purpose : DownloadPurpose.values()) {
+      gauges.add(
+          KafkaMetric.DOWNLOAD_LAST_DAY.gauge(
+              registry,
+              () -> lastDayBytes.get().getOrDefault(purpose, 0L),
+              source,
+              purpose.name().toLowerCase(Locale.ROOT)));
+    }
     return () -> gauges.forEach(registry::remove);
   }
 

@@ -43,6 +43,7 @@ public final class CombinedView implements LogView {
   private final Cancellation cancellation;
   private OptionalLong missedFromMs = OptionalLong.empty();
   private @Nullable UnreadSearch unreadSearch;
+  private boolean neededIndex;
 
   /**
    * Creates a view with at least one part.
@@ -74,6 +75,11 @@ public final class CombinedView implements LogView {
    */
   public OptionalLong missedFromMs() {
     return remote != null && remote.lacksReadAcl() ? OptionalLong.empty() : missedFromMs;
+  }
+
+  /** Returns whether the brokers could not replace the index, as for a histogram or a long scan. */
+  public boolean neededIndex() {
+    return neededIndex;
   }
 
   @Override
@@ -125,6 +131,7 @@ public final class CombinedView implements LogView {
             : RESOLVER.histogram(local, buckets, isolation, cancellation);
     if (local == null || result.unindexedBuckets() > 0) {
       missed(buckets.fromMs());
+      neededIndex = true;
     }
     return result;
   }
@@ -243,9 +250,14 @@ public final class CombinedView implements LogView {
       }
     }
     missed(Long.MAX_VALUE);
-    return combined.apply(
-        new CombinedSearch(
-            remote(), local == null ? null : new IndexSearch(local, isolation, cancellation)));
+    try {
+      return combined.apply(
+          new CombinedSearch(
+              remote(), local == null ? null : new IndexSearch(local, isolation, cancellation)));
+    } catch (WhenceException e) {
+      neededIndex |= RemoteSearch.isIncomplete(e);
+      throw e;
+    }
   }
 
   private static <T> Optional<T> withinBudget(Supplier<T> scan) {

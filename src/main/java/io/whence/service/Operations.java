@@ -8,6 +8,12 @@ import static io.whence.auth.Permission.RESET;
 import static io.whence.auth.Permission.WRITE;
 
 import com.google.protobuf.Message;
+import io.whence.v1.DropIndexResponse;
+import io.whence.v1.DropIndexRequest;
+import io.whence.v1.StartIndexResponse;
+import io.whence.v1.StartIndexRequest;
+import io.whence.service.topic.TopicEstimates;
+import io.whence.service.topic.IndexHandlers;
 import io.smallrye.mutiny.Uni;
 import io.whence.auth.Permission;
 import io.whence.commit.lag.LagMonitors;
@@ -133,6 +139,10 @@ public final class Operations {
       write("Append", WRITE, AppendHandler::append, AppendResponse::getResultsCount);
   public final Operation<TrimLogRequest, TrimLogResponse> trimLog =
       write("TrimLog", ADMIN, sync(TrimHandler::trim), TrimLogResponse::getResultsCount);
+  public final Operation<StartIndexRequest, StartIndexResponse> startIndex =
+      write("StartIndex", ADMIN, IndexHandlers::start, response -> 1);
+  public final Operation<DropIndexRequest, DropIndexResponse> dropIndex =
+      write("DropIndex", ADMIN, IndexHandlers::drop, response -> 1);
 
   private final List<PeerRoute> peerRoutes;
 
@@ -172,7 +182,7 @@ public final class Operations {
     planReset =
         lookup("PlanReset", RESET, new PlanResetHandler(new ResetPlanner(clock), plans)::handle);
     listTopics = lookup("ListTopics", LOOKUP, TopicHandlers::list);
-    describeTopic = lookup("DescribeTopic", LOOKUP, TopicDescriptions::describe);
+    describeTopic = lookup("DescribeTopic", LOOKUP, TopicEstimates::describe);
     read = lookup("Read", READ_RECORDS, sync(ReadHandler::read));
     exportRecords =
         new Operation.Streaming<>("ExportRecords", READ_RECORDS, new ExportHandler()::export);
@@ -197,6 +207,8 @@ public final class Operations {
         new PeerRoute.Unary<>(
             TopicDescriptions.PEER_METHOD,
             lookup(TopicDescriptions.PEER_METHOD.name(), LOOKUP, TopicDescriptions::describe)),
+        route(IndexHandlers.PEER_START, IndexHandlers::startForPeer),
+        route(IndexHandlers.PEER_DROP, IndexHandlers::dropForPeer),
         route(ChangeBarrier.CREATED),
         route(ChangeBarrier.DELETED),
         route(ChangeBarrier.TRIMMED),
@@ -248,7 +260,11 @@ public final class Operations {
 
   /** Runs as a lookup, because read-only nodes must learn of changes too. */
   private static <Q extends Message> PeerRoute route(ChangeBarrier<Q> barrier) {
-    return new PeerRoute.Unary<>(
-        barrier.method(), lookup(barrier.method().name(), LOOKUP, sync(barrier::receive)));
+    return route(barrier.method(), sync(barrier::receive));
+  }
+
+  private static <Q extends Message, R extends Message> PeerRoute route(
+      PeerMethod<Q, R> method, BiFunction<Q, CallScope, Uni<R>> handler) {
+    return new PeerRoute.Unary<>(method, lookup(method.name(), LOOKUP, handler));
   }
 }

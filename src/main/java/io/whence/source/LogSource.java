@@ -138,12 +138,36 @@ public interface LogSource {
   }
 
   /**
-   * Reports that a query was served outside the index, so that an on-demand source extends it. It
-   * is cheap, idempotent and never blocks.
+   * Makes an on-demand source start or extend a topic's index. It is cheap, idempotent and never
+   * blocks.
    *
    * @param fromMs the earliest time queried, or {@link Long#MAX_VALUE} to index only new records
    */
   default void requestIndex(String topic, long fromMs) {}
+
+  /**
+   * Reports a client's query, which keeps an on-demand index from expiring. With {@code localOnly},
+   * it also starts the index of a topic that had a {@linkplain #countMiss miss}. Never blocks.
+   */
+  default void recordQuery(String topic, boolean localOnly) {}
+
+  /**
+   * Reports a request that the brokers served because the index lacked a time. Never blocks.
+   *
+   * @return false while there have been too few to justify {@link #requestIndex}
+   */
+  default boolean countMiss(String topic, long fromMs) {
+    return true;
+  }
+
+  /** Returns the index controls of a source with {@code start=on-demand}. */
+  default Optional<OnDemandIndex> onDemandIndex() {
+    return Optional.empty();
+  }
+
+  default Optional<KafkaStatistics> statistics() {
+    return Optional.empty();
+  }
 
   /**
    * Returns whether {@link #requestIndex} and {@link #watch} extend the index back to this time.

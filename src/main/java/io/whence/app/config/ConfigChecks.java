@@ -179,6 +179,14 @@ final class ConfigChecks {
         .isPresent()) {
       problems.add(key + ".index-retention: must be between 1s and 36500d");
     }
+    positive(key + ".index-after", kafka.indexAfter());
+    Duration idle = kafka.indexIdle();
+    if (!idle.isZero() && (idle.toSeconds() < 1 || idle.compareTo(StartSetting.LONGEST) > 0)) {
+      problems.add(key + ".index-idle: must be between 1s and 36500d, or 0");
+    }
+    if (kafka.maxBackfill().asBigInteger().bitLength() >= Long.SIZE) {
+      problems.add(key + ".max-backfill: must be below 8E");
+    }
     if (kafka.scanBudget().asBigInteger().compareTo(BigInteger.valueOf(ScanLimits.MAX_BYTES)) > 0) {
       problems.add(key + ".scan-budget: must be at most 1G");
     }

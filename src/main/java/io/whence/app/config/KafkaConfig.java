@@ -57,6 +57,24 @@ public interface KafkaConfig {
   Optional<Duration> indexRetention();
 
   /**
+   * With {@code on-demand}, the requests within an hour that the brokers serve before their topic
+   * is indexed; positive.
+   */
+  @WithDefault("20")
+  int indexAfter();
+
+  /**
+   * With {@code on-demand}, how long an index is kept after its last query; 1s to 36500d, or 0 for
+   * no limit.
+   */
+  @WithDefault("24h")
+  Duration indexIdle();
+
+  /** With {@code on-demand}, the bytes that queries may backfill per topic and node. */
+  @WithDefault("4G")
+  MemorySize maxBackfill();
+
+  /**
    * Bytes per second shared by catch-up, backfill and compaction checks, such as {@code 20M}; at
    * least 64K. Default: unlimited catch-up, and 32M for the others (8M with {@code on-demand}).
    */

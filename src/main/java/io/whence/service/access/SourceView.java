@@ -1,6 +1,8 @@
 package io.whence.service.access;
 
 import io.smallrye.mutiny.Uni;
+import io.whence.source.OnDemandIndex;
+import io.whence.source.KafkaStatistics;
 import io.whence.auth.Permission;
 import io.whence.auth.Resource;
 import io.whence.cluster.Cluster;
@@ -223,6 +225,29 @@ final class SourceView implements LogSource {
     if (access.allows(Permission.LOOKUP, resource(topic))) {
       source.requestIndex(topic, fromMs);
     }
+  }
+
+  @Override
+  public void recordQuery(String topic, boolean localOnly) {
+    if (source.onDemandIndex().isPresent() && isVisible(topic)) {
+      source.recordQuery(topic, localOnly);
+    }
+  }
+
+  @Override
+  public boolean countMiss(String topic, long fromMs) {
+    return isVisible(topic) && source.countMiss(topic, fromMs);
+  }
+
+  @Override
+  public Optional<OnDemandIndex> onDemandIndex() {
+    return source.onDemandIndex().map(index -> new IndexView(name(), index, access));
+  }
+
+  /** Callers report only on topics that they obtained from {@link #topics} or {@link #topic}. */
+  @Override
+  public Optional<KafkaStatistics> statistics() {
+    return source.statistics();
   }
 
   @Override

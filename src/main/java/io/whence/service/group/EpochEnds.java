@@ -56,7 +56,8 @@ interface EpochEnds {
     }
     LookupOptions options =
         PeerReplicas.options(scope, IsolationLevel.READ_UNCOMMITTED, ScanLimits.DEFAULT)
-            .withLocalOnly(true);
+            .withLocalOnly(true)
+            .withoutIndexRequests();
     return PartitionLookups.onCachedMetadata(source, options)
         .run(
             List.copyOf(keys),

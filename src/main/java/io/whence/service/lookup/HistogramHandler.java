@@ -52,6 +52,10 @@ public final class HistogramHandler {
     LookupOptions options =
         PeerReplicas.options(scope, isolation, ScanLimits.DEFAULT)
             .withLocalOnly(request.getLocalOnly());
+    if (request.getLocalOnly()) { // Keeps an on-demand index, but never starts one.
+      options = options.withoutIndexRequests();
+      scope.source(request.getSource()).recordQuery(request.getTopic(), false);
+    }
     return PartitionLookups.open(
             scope.source(request.getSource()),
             options,

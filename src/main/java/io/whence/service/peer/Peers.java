@@ -6,6 +6,7 @@ import com.google.protobuf.Empty;
 import io.whence.cluster.Cluster;
 import io.whence.cluster.Member;
 import io.whence.source.LogSource;
+import io.whence.source.OnDemandIndex;
 import io.whence.v1.peer.IndexRequest;
 import java.time.Duration;
 import java.util.List;
@@ -73,7 +74,10 @@ public final class Peers implements AutoCloseable {
         .toList();
   }
 
-  /** Pings a source's members and disconnects from those that left. Call it periodically. */
+  /**
+   * Pings a source's members, disconnects from those that left and reports this node's use of
+   * on-demand indexes. Call it periodically.
+   */
   public void refresh(LogSource source) {
     cluster(source)
         .ifPresent(
@@ -88,6 +92,7 @@ public final class Peers implements AutoCloseable {
               listener.onUnreachable(
                   source.name(), (int) live.stream().filter(peer -> !peer.isAvailable()).count());
               live.forEach(Peer::ping);
+              source.onDemandIndex().ifPresent(index -> sendNotices(index, live));
             });
   }
 
@@ -104,8 +109,25 @@ public final class Peers implements AutoCloseable {
       return;
     }
     announced.put(key, fromMs);
-    IndexRequest request = IndexRequest.newBuilder().setTopic(topic).setFromMs(fromMs).build();
-    for (Peer peer : others(source, cluster.get().members())) {
+    send(
+        IndexRequest.newBuilder().setTopic(topic).setFromMs(fromMs).build(),
+        others(source, cluster.get().members()));
+  }
+
+  private void sendNotices(OnDemandIndex index, List<Peer> peers) {
+    for (OnDemandIndex.Notice notice : index.takeNotices()) {
+      send(
+          IndexRequest.newBuilder()
+              .setTopic(notice.topic())
+              .setFromMs(notice.fromMs())
+              .setPrimeOnly(!notice.started())
+              .build(),
+          peers);
+    }
+  }
+
+  private void send(IndexRequest request, List<Peer> peers) {
+    for (Peer peer : peers) {
       if (peer.isAvailable()) {
         var unused = peer.call(PeerMethod.INDEX, request, pingTimeout);
       }
@@ -114,7 +136,13 @@ public final class Peers implements AutoCloseable {
 
   /** Handles {@link PeerMethod#INDEX}. */
   public static Empty indexLocally(IndexRequest request, LogSource source) {
-    source.requestIndex(request.getTopic(), request.getFromMs());
+    if (request.getPrimeOnly()) {
+      source
+          .onDemandIndex()
+          .ifPresent(index -> index.prime(request.getTopic(), request.getFromMs()));
+    } else {
+      source.requestIndex(request.getTopic(), request.getFromMs());
+    }
     return Empty.getDefaultInstance();
   }
 

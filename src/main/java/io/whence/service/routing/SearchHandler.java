@@ -78,7 +78,8 @@ public final class SearchHandler {
               scope.brokerWait());
       lookups =
           PartitionLookups.onCachedMetadata(
-              scope.source(""), options.withLocalOnly(request.getLocalOnly()));
+              scope.source(""),
+              options.withLocalOnly(request.getLocalOnly()).withoutIndexRequests());
       reads = lookups.reads();
       checkTopics();
       request.getTopicsList().forEach(topic -> reads.topic(topic.getName()));

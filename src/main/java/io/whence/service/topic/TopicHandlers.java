@@ -15,16 +15,20 @@ import io.whence.source.LogSource;
 import io.whence.source.MetadataCheck;
 import io.whence.source.SourceKind;
 import io.whence.source.SourceWriter;
+import io.whence.source.TopicActivity;
 import io.whence.source.TopicInfo;
 import io.whence.v1.CreateTopicRequest;
 import io.whence.v1.CreateTopicResponse;
 import io.whence.v1.DeleteTopicRequest;
 import io.whence.v1.DeleteTopicResponse;
+import io.whence.v1.DownloadPurpose;
+import io.whence.v1.DownloadVolume;
 import io.whence.v1.ListTopicsRequest;
 import io.whence.v1.ListTopicsResponse;
 import io.whence.v1.SourceInfo;
 import io.whence.v1.TopicSummary;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Creates, deletes and lists topics. */
@@ -81,7 +85,10 @@ public final class TopicHandlers {
     for (LogSource source : request.getRefresh() ? sources : List.<LogSource>of()) {
       refreshed = refreshed.chain(() -> refresh(source, response, scope));
     }
-    return refreshed.replaceWith(() -> list(sources, response, scope));
+    for (LogSource source : sources) {
+      refreshed = refreshed.chain(() -> add(source, request.getIncludeActivity(), response, scope));
+    }
+    return refreshed.replaceWith(response::build);
   }
 
   /** A Kafka source is not ready while a new partition catches up, but it keeps serving. */
@@ -110,16 +117,46 @@ public final class TopicHandlers {
             });
   }
 
-  private static ListTopicsResponse list(
-      List<LogSource> sources, ListTopicsResponse.Builder response, CallScope scope) {
-    for (LogSource source : sources) {
-      boolean ready = hasTopics(source);
-      response.addSources(info(source, source.health().isServing(), scope));
-      if (ready) {
-        source.topics().forEach(topic -> response.addTopics(summary(source, topic)));
-      }
+  private static Uni<Void> add(
+      LogSource source,
+      boolean withActivity,
+      ListTopicsResponse.Builder response,
+      CallScope scope) {
+    boolean ready = hasTopics(source);
+    response.addSources(info(source, source.health().isServing(), scope));
+    if (!ready) {
+      return Uni.createFrom().voidItem();
     }
-    return response.build();
+    Uni<Map<String, TopicActivity>> measured =
+        withActivity ? TopicActivities.of(source, scope) : Uni.createFrom().item(Map.of());
+    return measured
+        .invoke(
+            activity -> {
+              for (TopicInfo topic : source.topics()) {
+                TopicSummary.Builder summary = summary(source, topic).toBuilder();
+                source
+                    .statistics()
+                    .ifPresent(known -> summary.setIndexed(known.isIndexed(topic.name())));
+                Optional.ofNullable(activity.get(topic.name()))
+                    .map(TopicActivities::proto)
+                    .ifPresent(summary::setActivity);
+                response.addTopics(summary);
+              }
+            })
+        .replaceWithVoid();
+  }
+
+  private static List<DownloadVolume> downloads(LogSource source) {
+    return source.statistics().stream()
+        .flatMap(statistics -> statistics.lastDayBytes().entrySet().stream())
+        .map(
+            bytes ->
+                DownloadVolume.newBuilder()
+                    .setPurpose(
+                        DownloadPurpose.valueOf("DOWNLOAD_PURPOSE_" + bytes.getKey().name()))
+                    .setLastDayBytes(bytes.getValue())
+                    .build())
+        .toList();
   }
 
   static TopicSummary summary(LogSource source, TopicInfo topic) {
@@ -139,6 +176,7 @@ public final class TopicHandlers {
         .setReady(ready)
         .setEventTime(source.eventTime().map(setting -> setting.spec().toString()).orElse(""))
         .setHasSchemaRegistry(scope.decoder(source).isPresent())
+        .addAllDownloads(downloads(source))
         .addAllWarnings(source.warnings())
         .addAllWarnings(scope.groupWarnings(source))
         .build();

@@ -99,7 +99,9 @@ final class WatchTarget {
       return Optional.of(source.snapshot(partition));
     } catch (WhenceException e) {
       boolean willBeIndexed =
-          e.reason() == ErrorReason.NOT_FOLLOWED && source.indexesOnDemand(target.timestampMs());
+          e.reason() == ErrorReason.NOT_FOLLOWED
+              && source.indexesOnDemand(target.timestampMs())
+              && !source.isBackfillBlocked(partition);
       if (willBeIndexed || (source.isFollower() && e.reason().isRetriable())) {
         return Optional.empty();
       }

@@ -1,6 +1,5 @@
 package io.whence.source.kafka;
 
-import io.whence.model.Durations;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
@@ -35,12 +34,6 @@ import org.jspecify.annotations.Nullable;
  * thread may read the warnings.
  */
 final class CompactionChecks {
-  /** A busy partition whose size shows no removal is still reread at every twelfth check. */
-  private static final int MAX_DEFERRALS = 11;
-
-  /** Without sizes, the interval doubles this often while rereads find nothing. */
-  private static final int MAX_DOUBLINGS = 4;
-
   /** The time allowed for fetching the records that were written during a measurement. */
   private static final long IN_FLIGHT_MS = 200;
 
@@ -65,7 +58,7 @@ final class CompactionChecks {
     private long firstOffset;
     private long inFlightBytes;
     private int deferrals;
-    private int doublings;
+    private final RereadBackoff backoff = new RereadBackoff();
     private boolean retrying;
 
     /** Whether compaction was already disabled at the last successful check. */
@@ -205,7 +198,7 @@ final class CompactionChecks {
       state.before = null; // Backfilled records may predate a compaction that the last pass saw.
     }
     state.firstOffset = firstOffset;
-    if (state.deferrals < MAX_DEFERRALS
+    if (state.deferrals + 1 < state.backoff.busyIntervals()
         && check.measure().suggestsNothingRemovedSince(state.before, state.inFlightBytes)) {
       state.deferrals++; // This is no proof, so the check time stays.
       return true;
@@ -235,9 +228,10 @@ final class CompactionChecks {
     if (removed.getAsLong() > 0) {
       onRemoved.accept(replica.partition(), removed.getAsLong());
     }
-    boolean backOff = removed.getAsLong() == 0 && check.measure().size().isEmpty();
-    state.doublings = backOff ? Math.min(state.doublings + 1, MAX_DOUBLINGS) : 0;
-    state.dueNanos += ((1L << state.doublings) - 1) * interval.toNanos();
+    state.backoff.reread(removed.getAsLong() > 0);
+    if (check.measure().size().isEmpty()) {
+      state.dueNanos += (state.backoff.intervals() - 1) * interval.toNanos();
+    }
     state.firstOffset = pass.firstOffset();
     succeeded(replica, check, pass.startNanos(), pass.firstOffset());
   }
@@ -273,18 +267,13 @@ final class CompactionChecks {
     }
   }
 
+  /** Returns why DescribeLogDirs failed, if there are compacted partitions. */
+  Optional<String> sizeFailure() {
+    return states.isEmpty() ? Optional.empty() : Optional.ofNullable(sizeFailure);
+  }
+
   List<String> warnings() {
     List<String> all = new ArrayList<>();
-    String noSizes = sizeFailure;
-    if (noSizes != null && !states.isEmpty()) {
-      all.add(
-          "DescribeLogDirs failed, so every compaction check downloads the compacted partitions"
-              + " again. While nothing is removed, checks back off to one every "
-              + Durations.format(interval.multipliedBy(1L << MAX_DOUBLINGS))
-              + ". Grant Describe on the cluster, raise compaction-check or exclude those topics."
-              + " Cause: "
-              + noSizes);
-    }
     states.forEach(
         (replica, state) -> {
           String failure = state.failure;

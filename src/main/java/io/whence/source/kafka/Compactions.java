@@ -4,10 +4,14 @@ import io.whence.kafka.BackgroundTask;
 import io.whence.kafka.Bandwidth;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.protocol.lookup.LeaderClient;
+import io.whence.model.Durations;
+import io.whence.source.DownloadPurpose;
 import io.whence.source.kafka.replica.FollowedPartition;
+import io.whence.text.ByteSizes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -28,6 +32,8 @@ final class Compactions implements AutoCloseable {
   private final CleaningReads reads;
   private final CleaningPolicies policies;
   private final CompactionChecks checks;
+  private final DownloadLedger downloads;
+  private final Duration interval;
   private final Duration tick;
   private final BackgroundTask policyTask;
   private final BackgroundTask checkTask;
@@ -37,11 +43,13 @@ final class Compactions implements AutoCloseable {
       Supplier<List<FollowedPartition>> replicas,
       KafkaMetadataClient admin,
       KafkaOptions options,
-      Bandwidth bandwidth) {
+      Bandwidth bandwidth,
+      DownloadLedger downloads) {
+    this.downloads = downloads;
     this.source = source;
     this.replicas = replicas;
     this.events = options.resources().events();
-    Duration interval = options.timing().compactionCheck();
+    this.interval = options.timing().compactionCheck();
     Duration refresh = options.timing().refresh();
     CleanerQueries queries = admin.cleaning();
     // Its own connections, so that rereads never delay lookups.
@@ -52,7 +60,7 @@ final class Compactions implements AutoCloseable {
             options.timing().request(),
             0,
             options.resources().threads(),
-            bytes -> events.reread(source, bytes));
+            this::countReread);
     this.reads = new CleaningReads(leaders, queries, bandwidth);
     this.policies =
         new CleaningPolicies(queries, refresh.isZero() ? interval : min(interval, refresh));
@@ -67,6 +75,11 @@ final class Compactions implements AutoCloseable {
     this.tick = min(interval, TICK);
     this.policyTask = new BackgroundTask(options.resources().threads(), this::pollPolicies);
     this.checkTask = new BackgroundTask(options.resources().threads(), this::runChecks);
+  }
+
+  private void countReread(long bytes) {
+    downloads.add(DownloadPurpose.COMPACTION, bytes);
+    events.reread(source, bytes);
   }
 
   private static Duration min(Duration one, Duration other) {
@@ -96,6 +109,22 @@ final class Compactions implements AutoCloseable {
         }
       }
     } while (task.pause(tick));
+  }
+
+  /** Returns the cost of checking compacted partitions whose size is unknown, if there are any. */
+  Optional<String> sizeWarning() {
+    return checks
+        .sizeFailure()
+        .map(
+            cause ->
+                ("DescribeLogDirs failed, so every compaction check downloads the compacted"
+                        + " partitions again: %s in the last 24 hours. While nothing is removed,"
+                        + " checks back off to one every %s. Grant Describe on the cluster, raise"
+                        + " compaction-check or exclude those topics. Cause: %s")
+                    .formatted(
+                        ByteSizes.format(downloads.lastDay(DownloadPurpose.COMPACTION)),
+                        Durations.format(interval.multipliedBy(RereadBackoff.MAX_INTERVALS)),
+                        cause));
   }
 
   List<String> warnings() {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.function.LongConsumer;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -54,6 +55,7 @@ final class ConsumerScan implements RecordScan {
   private final Duration timeout;
   private final List<Range> ranges;
   private final Runnable topicCheck;
+  private final ConsumerBytes received;
   private final Cancellation cancellation;
   private final Map<TopicPartition, Cursor> assigned = new LinkedHashMap<>();
   private final Queue<Chunk> chunks = new ArrayDeque<>();
@@ -69,7 +71,9 @@ final class ConsumerScan implements RecordScan {
       List<Range> ranges,
       IsolationLevel isolation,
       Runnable topicCheck,
+      LongConsumer onBytes,
       Cancellation cancellation) {
+    this.received = new ConsumerBytes(onBytes);
     this.ranges = ranges;
     this.topicCheck = topicCheck;
     this.cancellation = cancellation;
@@ -154,6 +158,7 @@ final class ConsumerScan implements RecordScan {
       assign(open);
     }
     if (System.nanoTime() - checkedNanos > TOPIC_CHECK_INTERVAL.toNanos()) {
+      received.report(open);
       verifyTopics();
     }
   }
@@ -199,6 +204,7 @@ final class ConsumerScan implements RecordScan {
   @Override
   public void close() {
     if (consumer != null) {
+      received.report(consumer);
       consumer.close(CloseOptions.timeout(POLL));
     }
   }

@@ -3,20 +3,46 @@ package io.whence.source.kafka;
 import io.whence.log.LogSnapshot;
 import io.whence.model.OffsetRange;
 import io.whence.model.TopicPartition;
+import io.whence.source.ExpectedDownload;
 import io.whence.source.kafka.index.IndexDemand;
 import io.whence.source.kafka.replica.FollowedPartition;
+import io.whence.source.kafka.replica.FollowedTopic;
+import io.whence.text.ByteSizes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.jboss.logging.Logger;
 
-/** Reports the {@link ExpectedDownload} once at startup, on a thread of its own. */
-record DownloadForecast(
-    String source, CleanerQueries cluster, IndexDemand demand, KafkaOptions options) {
+/** Estimates what indexing will download, from ListOffsets and DescribeLogDirs. Thread-safe. */
+final class DownloadForecast {
+  private static final Logger LOG = Logger.getLogger("io.whence.kafka");
+  private static final String RULE = "*".repeat(100);
+  private static final long LARGE_BYTES = 10_000_000_000L;
+
+  /** Applies if sizes are unknown. At 1 kB per record, it equals {@link #LARGE_BYTES}. */
+  private static final long LARGE_OFFSETS = 10_000_000;
+
+  private final String source;
+  private final CleanerQueries cluster;
+  private final IndexDemand demand;
+  private final KafkaOptions options;
+  private volatile Optional<String> startupWarning = Optional.empty();
+
+  DownloadForecast(
+      String source, CleanerQueries cluster, IndexDemand demand, KafkaOptions options) {
+    this.source = source;
+    this.cluster = cluster;
+    this.demand = demand;
+    this.options = options;
+  }
+
   private record Replica(OffsetRange indexed, long fromMs) {
     OffsetSpec start() {
       if (fromMs == IndexDemand.LOG_END) {
@@ -26,6 +52,7 @@ record DownloadForecast(
     }
   }
 
+  /** Reports the startup download once, on a thread of its own. */
   void announceAfter(CompletionStage<Void> listing, Supplier<List<FollowedPartition>> partitions) {
     listing.thenRunAsync(
         () -> announce(partitions.get()),
@@ -35,23 +62,72 @@ record DownloadForecast(
   private void announce(List<FollowedPartition> partitions) {
     Map<TopicPartition, Replica> replicas = new HashMap<>();
     for (FollowedPartition partition : partitions) {
-      LogSnapshot log = partition.log().snapshot();
       replicas.put(
-          partition.partition(),
-          new Replica(
-              new OffsetRange(log.firstOffset(), log.highWatermark()),
-              demand.fromMs(partition.topicId())));
+          partition.partition(), new Replica(range(partition), demand.fromMs(partition.topicId())));
     }
     try {
-      options
-          .resources()
-          .events()
-          .expectsDownload(source, replicas.isEmpty() ? ExpectedDownload.NONE : estimate(replicas));
+      ExpectedDownload download = replicas.isEmpty() ? ExpectedDownload.NONE : estimate(replicas);
+      startupWarning = warning(source, download, demand.isOnDemand());
+      startupWarning.ifPresent(
+          text -> LOG.warnf("%n%s%nLARGE DOWNLOAD: source '%s' %s%n%s", RULE, source, text, RULE));
+      options.resources().events().expectsDownload(source, download);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
       options.resources().events().taskFailed(source, e);
     }
+  }
+
+  /** Returns a warning with the alternatives if a download exceeds 10 GB, or probably does. */
+  static Optional<String> warning(String source, ExpectedDownload download, boolean onDemand) {
+    boolean unsized = download.unsizedPartitions() > 0;
+    if (download.bytes() <= LARGE_BYTES && !(unsized && download.offsets() > LARGE_OFFSETS)) {
+      return Optional.empty();
+    }
+    String size =
+        download.bytes() > LARGE_BYTES
+            ? (unsized ? "at least " : "about ") + ByteSizes.format(download.bytes())
+            : download.offsets() + " records of unknown size";
+    String alternative =
+        onDemand
+            ? "To stop indexing a topic, run whence index drop TOPIC"
+            : "To index only the topics that are queried, restart with -Dwhence.kafka."
+                + source
+                + ".start=on-demand; for single queries, use the CLI with --bootstrap-server";
+    return Optional.of("needs to download " + size + " from Kafka for its index. " + alternative);
+  }
+
+  /** Returns the warning about the startup download until {@code finished} first holds. */
+  Optional<String> startupWarning(BooleanSupplier finished) {
+    if (startupWarning.isPresent() && finished.getAsBoolean()) {
+      startupWarning = Optional.empty();
+    }
+    return startupWarning;
+  }
+
+  /**
+   * Estimates the download for indexing a topic from a time, and blocks meanwhile.
+   *
+   * @param indexed by partition, the offsets that other nodes have indexed
+   */
+  ExpectedDownload estimate(FollowedTopic topic, long fromMs, Map<Integer, OffsetRange> indexed)
+      throws InterruptedException {
+    Map<TopicPartition, Replica> replicas = new HashMap<>();
+    for (int number = 0; number < topic.count(); number++) {
+      OffsetRange range =
+          topic.hosts(number)
+              ? range(topic.partition(number))
+              : indexed.getOrDefault(number, new OffsetRange(0, 0));
+      replicas.put(
+          new TopicPartition(topic.name(), number),
+          new Replica(range, Math.max(demand.cutoffMs(), fromMs)));
+    }
+    return estimate(replicas);
+  }
+
+  private static OffsetRange range(FollowedPartition replica) {
+    LogSnapshot log = replica.log().snapshot();
+    return new OffsetRange(log.firstOffset(), log.highWatermark());
   }
 
   private ExpectedDownload estimate(Map<TopicPartition, Replica> replicas)

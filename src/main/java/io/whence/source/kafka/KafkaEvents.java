@@ -2,6 +2,7 @@ package io.whence.source.kafka;
 
 import io.whence.kafka.protocol.fetch.FetchEvents;
 import io.whence.model.TopicPartition;
+import io.whence.source.ExpectedDownload;
 import io.whence.source.kafka.membership.MembershipEvents;
 
 /** Receives the events of a Kafka source on its threads, and must not block. */

@@ -2,6 +2,7 @@ package io.whence.source.kafka;
 
 import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
+import io.whence.model.Cancellation;
 import io.whence.source.kafka.index.IndexLimits;
 import io.whence.source.kafka.replica.StartPoint;
 import java.nio.file.Path;
@@ -62,7 +63,19 @@ public record KafkaOptions(
    * @param compactionCheck the interval between checks for records removed by compaction
    */
   public record Timing(
-      Duration refresh, Duration request, Duration maxStaleness, Duration compactionCheck) {}
+      Duration refresh, Duration request, Duration maxStaleness, Duration compactionCheck) {
+    /** One fifth of a caller's remaining time is reserved for sending the response. */
+    private static final int RESPONSE_SHARE = 5;
+
+    /**
+     * Returns a timeout that expires before the caller's, so that only the slow partitions fail.
+     */
+    Duration brokerTimeout(Cancellation cancellation) {
+      Duration remaining = Duration.ofNanos(Math.max(0, cancellation.remainingNanos()));
+      Duration share = remaining.minus(remaining.dividedBy(RESPONSE_SHARE));
+      return share.compareTo(request) < 0 ? share : request;
+    }
+  }
 
   /** Dependencies that the application supplies. The scheduler runs only short tasks. */
   public record Resources(

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -44,9 +45,11 @@ final class KafkaRecordReader {
   private final String source;
   private final ClientFactory clients;
   private final Duration timeout;
+  private final LongConsumer onBytes;
   private final Semaphore readers = new Semaphore(MAX_READERS, true);
 
-  KafkaRecordReader(String source, ClientFactory clients, Duration timeout) {
+  KafkaRecordReader(String source, ClientFactory clients, Duration timeout, LongConsumer onBytes) {
+    this.onBytes = onBytes;
     this.source = source;
     this.clients = clients;
     this.timeout = timeout;
@@ -66,6 +69,7 @@ final class KafkaRecordReader {
       try {
         return read(consumer, range, endOffset, cancellation);
       } finally {
+        new ConsumerBytes(onBytes).report(consumer);
         consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT)); // The default is 30 s.
       }
     } catch (InterruptException e) {

@@ -23,15 +23,17 @@ import io.whence.log.segment.LogEnvironment;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
-import io.whence.model.KafkaWait;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.remote.Brokers;
 import io.whence.source.BrokerWait;
+import io.whence.source.DownloadPurpose;
 import io.whence.source.IndexProgress;
+import io.whence.source.KafkaStatistics;
 import io.whence.source.LogSource;
 import io.whence.source.MetadataCheck;
+import io.whence.source.OnDemandIndex;
 import io.whence.source.PartitionLogs;
 import io.whence.source.PartitionsByTopic;
 import io.whence.source.ReadRange;
@@ -51,9 +53,7 @@ import io.whence.source.kafka.replica.CatchUp;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.HeadBoundProber;
-import io.whence.source.kafka.replica.KafkaPartition;
 import io.whence.source.kafka.replica.LeaderBounds;
-import io.whence.source.kafka.replica.LeaderResponses;
 import io.whence.source.kafka.replica.ReplicaFetchers;
 import io.whence.source.kafka.replica.ResetOffsetLookup;
 import io.whence.source.kafka.replica.StartOffsetResolver;
@@ -66,7 +66,6 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,9 +79,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KafkaSource implements LogSource, PreloadSource, AutoCloseable {
   private static final int CHECKPOINT_BYTES = 16 << 20;
-
-  /** One fifth of a caller's remaining time is reserved for sending the response. */
-  private static final int RESPONSE_SHARE = 5;
 
   /** Caps the warnings, because an unreachable cluster causes one per partition. */
   private static final int MAX_WARNINGS = 20;
@@ -99,7 +95,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private final Optional<EventTimeSetting> eventTime;
   private final ClientFactory clients;
   private final KafkaMetadataClient admin;
-  private final KafkaRecordReader reader;
+  private final DownloadLedger downloads = new DownloadLedger(System::nanoTime);
+  private final RecordReads records;
   private final LeaderClient leaders;
   private final LogEndClient logEnds;
   private final SourceTasks tasks;
@@ -109,7 +106,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private final StartOffsetResolver resolver;
   private final KafkaTopicCache topics;
   private final TopicFilter filter;
-  private final TopicIdSupport topicIds;
+  private final BrokerLimitations limitations;
   private final TopicRefresh refresh;
   private final MetadataChecks checks;
 
@@ -121,6 +118,10 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private final IndexDemand demand;
   private final Indexer indexer;
   private final ServedTopics served;
+  private final DownloadForecast forecast;
+  private final ReportThreads reports;
+  private final KafkaStatistics statistics;
+  private final Optional<OnDemandIndex> onDemand;
   private final @Nullable KafkaWriter writer;
   private final Optional<Rebalancer> rebalancer;
   private final Optional<Cluster> cluster;
@@ -141,7 +142,6 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.options = options;
     this.clients = new ClientFactory(options.client());
     this.admin = new KafkaMetadataClient(clients, options.timing().request());
-    this.reader = new KafkaRecordReader(name, clients, options.timing().request());
     this.leaders = newLeaderClient();
     this.logEnds = newLogEndClient();
     this.health = new FollowingHealth(options.timing().maxStaleness(), System::nanoTime);
@@ -159,14 +159,20 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.resolver = new StartOffsetResolver(admin, configured, fetchers, tasks);
     this.topics =
         new KafkaTopicCache(
-            name, options.directory(), environment(), this::partition, resolver, demand::includes);
+            name, options.directory(), environment(), this::partition, resolver, demand::partitionCount);
     this.filter = new TopicFilter(name, options.topics(), membership);
-    this.topicIds = new TopicIdSupport(name, topics, fetchers::fetchesByName);
     this.refresh = newRefresh();
-    this.compactions = new Compactions(name, topics::partitions, admin, options, bandwidth);
+    this.compactions =
+        new Compactions(name, topics::partitions, admin, options, bandwidth, downloads);
+    this.limitations = new BrokerLimitations(name, topics, fetchers::fetchesByName, compactions);
     this.indexer = newIndexer();
     this.checks = newChecks();
     this.served = new ServedTopics(topics, filter, refresh, resolver, checks);
+    this.records = newRecordReads();
+    this.forecast = new DownloadForecast(name, admin.cleaning(), demand, options);
+    this.reports = newReportThreads();
+    this.statistics = newStatistics();
+    this.onDemand = demand.isOnDemand() ? Optional.of(newIndexControl()) : Optional.empty();
     this.writer = options.writable() ? newWriter() : null;
     Rebalancer.Parts parts = new Rebalancer.Parts(topics, refresh, indexer, demand);
     this.rebalancer =
@@ -176,7 +182,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   private ReplicaFetchers startFetchers(int count) {
     return new ReplicaFetchers(
-        IntStream.range(0, count).mapToObj(i -> startFetcher("-" + i)).toList());
+        IntStream.range(0, count)
+            .mapToObj(i -> startFetcher("-" + i, DownloadPurpose.FOLLOW))
+            .toList());
   }
 
   private LeaderClient newLeaderClient() {
@@ -186,7 +194,42 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         options.timing().request(),
         options.limits().scanBytes(),
         options.resources().threads(),
-        options.resources().events()::fetchedForLookups);
+        bytes -> {
+          downloads.add(DownloadPurpose.LOOKUP, bytes);
+          options.resources().events().fetchedForLookups(bytes);
+        });
+  }
+
+  private RecordReads newRecordReads() {
+    return new RecordReads(
+        name,
+        served,
+        admin,
+        checks,
+        options.timing(),
+        bytes -> downloads.add(DownloadPurpose.READ, bytes));
+  }
+
+  private ReportThreads newReportThreads() {
+    return new ReportThreads(
+        options.resources().threads(),
+        options.timing().request().multipliedBy(2),
+        this::taskFailed);
+  }
+
+  private KafkaStatistics newStatistics() {
+    TopicSurvey survey = new TopicSurvey(admin, options.timing().request());
+    return new SourceStatistics(
+        topics, demand, downloads, survey, reports, options.resources().clock());
+  }
+
+  private OnDemandIndex newIndexControl() {
+    return new KafkaIndexControl(
+        served, topics, indexer.onDemand(), forecast, reports, options.directory());
+  }
+
+  private void taskFailed(RuntimeException failure) {
+    options.resources().events().taskFailed(name, failure);
   }
 
   private TopicRefresh newRefresh() {
@@ -220,25 +263,31 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private Indexer newIndexer() {
     BackfillPlanner planner = new BackfillPlanner(demand, admin, options.timing().request());
     return new Indexer(
+        name,
+        options.timing().request().multipliedBy(2),
         demand,
         topics,
-        new Backfills(planner, () -> startFetcher("-backfill"), fetchers, bandwidth),
+        new Backfills(
+            planner,
+            () -> startFetcher("-backfill", DownloadPurpose.BACKFILL),
+            fetchers,
+            bandwidth),
         resolver::lookUpOffsets,
         options.resources().threads(),
-        failure -> options.resources().events().taskFailed(name, failure));
+        this::taskFailed);
   }
 
   private LogEndClient newLogEndClient() {
     return new LogEndClient(clients, options.timing().request(), options.resources().threads());
   }
 
-  private ReplicaFetcher startFetcher(String suffix) {
+  private ReplicaFetcher startFetcher(String suffix, DownloadPurpose purpose) {
     return ReplicaFetcher.start(
         name + suffix,
         clients,
         FetchLimits.configured(options.client(), options.timing().request()),
         options.resources().threads(),
-        options.resources().events());
+        downloads.counting(purpose, options.resources().events()));
   }
 
   private StartOffsets startOffsets(StartPoint point) {
@@ -324,8 +373,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     KafkaEvents events = options.resources().events();
     HeadBoundProber headProber =
         new HeadBoundProber(admin, topics::partitions, tasks, options.timing().request());
-    FollowingProgress progress = new FollowingProgress(name, topics::partitions, events);
+    FollowingProgress progress = new FollowingProgress(name, topics::supportedPartitions, events);
     DamageRepair repair = new DamageRepair(name, topics::partitions, fetchers, events);
+    indexer.start();
     rebalancer.ifPresent(Rebalancer::start);
     refresh.start();
     checks.start();
@@ -336,13 +386,11 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     }
     tasks.every(REPAIR_INTERVAL, REPAIR_INTERVAL, repair::check);
     tasks.every(REPORT_INTERVAL, REPORT_INTERVAL, this::notifyOfPermanentFaults);
-    tasks.every(REPORT_INTERVAL, REPORT_INTERVAL, topicIds::log);
+    tasks.every(REPORT_INTERVAL, REPORT_INTERVAL, limitations::log);
     compactions.start();
-    indexer.start();
-    new DownloadForecast(name, admin.cleaning(), demand, options)
-        .announceAfter(
-            rebalancer.map(Rebalancer::firstPlacement).orElseGet(refresh::firstListing),
-            topics::partitions);
+    forecast.announceAfter(
+        rebalancer.map(Rebalancer::firstPlacement).orElseGet(refresh::firstListing),
+        topics::partitions);
   }
 
   private void notifyOfPermanentFaults() {
@@ -395,10 +443,10 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     }
     if (refresh.isListed() && !options.start().isEager()) {
       return health.withOptionalIndex(
-          refresh.isReachable(), refresh.problem(), topics.partitions());
+          refresh.isReachable(), refresh.problem(), topics.supportedPartitions());
     }
     return health.evaluate(
-        refresh.hasMetadata(), refresh.isListed(), refresh.problem(), topics.partitions());
+        refresh.hasMetadata(), refresh.isListed(), refresh.problem(), topics.supportedPartitions());
   }
 
   /** Returns whether the topics were listed since startup. Their replicas may not be open yet. */
@@ -410,11 +458,12 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>(refresh.warnings());
     rebalancer.flatMap(Rebalancer::warning).ifPresent(warnings::add);
-    topicIds.warning().ifPresent(warnings::add);
+    forecast.startupWarning(indexer::isComplete).ifPresent(warnings::add);
+    warnings.addAll(limitations.warnings());
     if (eventIndex.isPresent() && refresh.isListed()) {
       warnings.addAll(eventIndex.get().warnings(topics.all().keySet()));
     }
-    for (FollowedPartition partition : topics.partitions()) {
+    for (FollowedPartition partition : topics.supportedPartitions()) {
       FollowingProgress.failing(partition).ifPresent(warnings::add);
     }
     warnings.addAll(compactions.warnings());
@@ -455,12 +504,16 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public Uni<Map<String, WhenceException>> checkTopics(
       Collection<String> names, MetadataCheck check, BrokerWait wait) {
-    return checks.check(names, check, brokerTimeout(wait.cancellation()).dividedBy(2), wait);
+    return checks.check(
+        names, check, options.timing().brokerTimeout(wait.cancellation()).dividedBy(2), wait);
   }
 
   @Override
   public Uni<List<String>> listTopicNames(BrokerWait wait) {
-    return wait.await(brokerTimeout(wait.cancellation()).dividedBy(2), admin::topicNames, List::of)
+    return wait.await(
+            options.timing().brokerTimeout(wait.cancellation()).dividedBy(2),
+            admin::topicNames,
+            List::of)
         .map(
             response -> {
               if (!response.isDone() || response.isCompletedExceptionally()) {
@@ -499,15 +552,47 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     // Skip failing replicas, each of which reports its fault instead.
     List<Integer> healthy =
         partitions.stream()
-            .filter(n -> !found.hosts(n) || found.partition(n).fault().isEmpty())
+            .filter(n -> !found.isFailing(n) || found.partition(n).isUnsupported())
             .toList();
     return LeaderBounds.list(
-        admin, found, healthy, Deadline.in(brokerTimeout(cancellation)), cancellation);
+        admin,
+        found,
+        healthy,
+        Deadline.in(options.timing().brokerTimeout(cancellation)),
+        cancellation);
   }
 
   @Override
   public void requestIndex(String topic, long fromMs) {
-    topics.find(topic).ifPresent(found -> indexer.request(found, fromMs));
+    topics.find(topic).ifPresent(found -> indexer.onDemand().queries().request(found, fromMs));
+  }
+
+  @Override
+  public void recordQuery(String topic, boolean localOnly) {
+    if (onDemand.isPresent()) {
+      topics
+          .find(topic)
+          .ifPresent(found -> indexer.onDemand().queries().recordQuery(found, localOnly));
+    }
+  }
+
+  @Override
+  public boolean countMiss(String topic, long fromMs) {
+    return onDemand.isPresent()
+        && topics
+            .find(topic)
+            .filter(found -> indexer.onDemand().queries().countMiss(found, fromMs))
+            .isPresent();
+  }
+
+  @Override
+  public Optional<OnDemandIndex> onDemandIndex() {
+    return onDemand;
+  }
+
+  @Override
+  public Optional<KafkaStatistics> statistics() {
+    return Optional.of(statistics);
   }
 
   @Override
@@ -534,60 +619,18 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   @Override
   public LogSnapshot snapshotForRead(TopicPartition partition, Cancellation cancellation) {
-    int number = partition.partition();
-    Deadline deadline = Deadline.in(brokerTimeout(cancellation));
-    return LeaderBounds.list(
-            admin, requireTopic(partition.topic()), List.of(number), deadline, cancellation)
-        .snapshot(number);
+    return records.snapshot(partition, cancellation);
   }
 
   @Override
   public RecordScan scan(
       List<RecordScan.Range> ranges, IsolationLevel isolation, Cancellation cancellation) {
-    Map<String, KafkaPartition> byTopic = new HashMap<>();
-    for (RecordScan.Range range : ranges) {
-      String topic = range.partition().topic();
-      byTopic.put(topic, requireTopic(topic).identify(range.partition().partition()));
-    }
-    return new ConsumerScan(
-        clients.settings(),
-        options.timing().request(),
-        ranges,
-        isolation,
-        () -> requireSameTopics(byTopic.values(), cancellation),
-        cancellation);
+    return records.scan(ranges, isolation, cancellation);
   }
 
   @Override
   public List<StoredRecord> read(LogSnapshot log, ReadRange range, Cancellation cancellation) {
-    KafkaPartition partition =
-        requireTopic(range.partition().topic()).identify(range.partition().partition());
-    try (KafkaWait unused = KafkaWait.begin()) {
-      try {
-        List<StoredRecord> records =
-            reader.read(range, log.endOffset(range.isolation()), cancellation);
-        requireSameTopics(List.of(partition), cancellation);
-        return records;
-      } catch (WhenceException e) {
-        if (e.reason() == ErrorReason.OFFSET_OUT_OF_RANGE) {
-          requireSameTopics(List.of(partition), cancellation);
-        }
-        throw e;
-      }
-    }
-  }
-
-  private void requireSameTopics(Collection<KafkaPartition> partitions, Cancellation cancellation) {
-    List<String> names = partitions.stream().map(each -> each.partition().topic()).toList();
-    Duration timeout = brokerTimeout(cancellation);
-    var ids =
-        BrokerWait.block(
-            cancellation, wait -> wait.await(timeout, () -> admin.ids(names), Map::values));
-    ids.forEach(
-        (topic, response) ->
-            Optional.ofNullable(response.exceptionally(failure -> null).getNow(null))
-                .ifPresent(id -> checks.observed(topic, id, 0)));
-    partitions.forEach(partition -> LeaderResponses.requireSameTopic(partition, ids));
+    return records.read(log, range, cancellation);
   }
 
   @Override
@@ -608,7 +651,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public Uni<Map<TopicPartition, WhenceException>> catchUp(
       Collection<TopicPartition> partitions, BrokerWait wait) {
-    CatchUp catchUp = new CatchUp(logEnds::submit, admin, brokerTimeout(wait.cancellation()), wait);
+    CatchUp catchUp =
+        new CatchUp(
+            logEnds::submit, admin, options.timing().brokerTimeout(wait.cancellation()), wait);
     PartitionsByTopic.of(partitions).forEachTopic((topic, numbers) -> add(catchUp, topic, numbers));
     return catchUp.confirm();
   }
@@ -625,14 +670,6 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     }
     found.ifPresent(
         replicas -> catchUp.add(replicas, hosted == null ? partitions : hosted.build().toArray()));
-  }
-
-  /** Returns a timeout that expires before the caller's, so that only the slow partitions fail. */
-  private Duration brokerTimeout(Cancellation cancellation) {
-    Duration remaining = Duration.ofNanos(Math.max(0, cancellation.remainingNanos()));
-    Duration share = remaining.minus(remaining.dividedBy(RESPONSE_SHARE));
-    Duration requestTimeout = options.timing().request();
-    return share.compareTo(requestTimeout) < 0 ? share : requestTimeout;
   }
 
   @Override
@@ -670,6 +707,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     refresh.stop(); // First, so that it does not report the failures caused by closing.
     checks.stop();
     indexer.stop();
+    reports.close();
     rebalancer.ifPresent(Rebalancer::stop);
     admin.close(); // Fails the pending calls, which unblocks their threads.
     boolean isClosed = true;

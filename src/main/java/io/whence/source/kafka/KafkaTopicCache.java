@@ -35,7 +35,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
+import java.util.function.ToIntBiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +64,7 @@ final class KafkaTopicCache implements Indexer.Topics {
   private final PartitionMaker maker;
   private final Follower follower;
   private final Map<String, Integer> absences = new TreeMap<>();
-  private final Predicate<TopicId> indexed;
+  private final ToIntBiFunction<String, TopicId> indexed;
 
   /** Recently deleted or replaced topics, which an outdated response must not bring back. */
   private final Set<TopicId> retiredIds =
@@ -91,13 +91,14 @@ final class KafkaTopicCache implements Indexer.Topics {
     FollowedPartition make(TopicId id, FollowedLog log);
   }
 
+  /** {@code indexed} returns how many of a topic's first partitions need replicas. */
   KafkaTopicCache(
       String source,
       Path directory,
       LogEnvironment environment,
       PartitionMaker maker,
       Follower follower,
-      Predicate<TopicId> indexed) {
+      ToIntBiFunction<String, TopicId> indexed) {
     this.indexed = indexed;
     this.source = source;
     this.directory = directory;
@@ -107,8 +108,8 @@ final class KafkaTopicCache implements Indexer.Topics {
     this.released = new ReleasedReplicas(follower);
   }
 
-  /** Returns the topics, by name. */
-  Map<String, FollowedTopic> all() {
+  @Override
+  public Map<String, FollowedTopic> all() {
     return Collections.unmodifiableMap(topics);
   }
 
@@ -123,6 +124,18 @@ final class KafkaTopicCache implements Indexer.Topics {
     if (known != null) {
       reconcile(name, new KafkaMetadataClient.Topic(known.id(), known.count()), closed);
     }
+  }
+
+  @Override
+  public synchronized void deleteIndex(String name, TopicId id) throws IOException {
+    if (find(name).filter(topic -> topic.id().equals(id) && topic.isIndexed()).isPresent()) {
+      return; // A rebalance has just restarted the index.
+    }
+    released.closeTopic(id);
+    for (int number : ReplicaDirectories.stored(directory, id, name)) {
+      ReplicaDirectories.delete(directory, id, new TopicPartition(name, number));
+    }
+    ReplicaDirectories.delete(directory, id);
   }
 
   @Override
@@ -174,6 +187,11 @@ final class KafkaTopicCache implements Indexer.Topics {
   @Override
   public List<FollowedPartition> partitions() {
     return topics.values().stream().flatMap(topic -> topic.partitions().stream()).toList();
+  }
+
+  /** Omits the partitions that the brokers serve because they cannot be replicated. */
+  List<FollowedPartition> supportedPartitions() {
+    return partitions().stream().filter(replica -> !replica.isUnsupported()).toList();
   }
 
   /** Returns whether a partition was in the first listing. */
@@ -320,15 +338,16 @@ final class KafkaTopicCache implements Indexer.Topics {
     int count = Math.max(seen.partitionCount(), known.count());
     List<FollowedPartition> hosted = new ArrayList<>();
     List<FollowedPartition> dropped = new ArrayList<>();
-    known.partitions().forEach(replica -> (isNeeded(replica) ? hosted : dropped).add(replica));
+    int wanted = Math.min(count, indexed.applyAsInt(name, seen.id()));
+    known
+        .partitions()
+        .forEach(replica -> (wanted > 0 && isNeeded(replica) ? hosted : dropped).add(replica));
     List<TopicPartition> missing = new ArrayList<>();
-    if (known.isIndexed() || indexed.test(seen.id())) {
-      IntStream.range(0, count)
-          .filter(number -> !known.hosts(number) && owns(seen.id(), number))
-          .mapToObj(number -> new TopicPartition(name, number))
-          .forEach(
-              added -> released.find(added).ifPresentOrElse(hosted::add, () -> missing.add(added)));
-    }
+    IntStream.range(0, wanted)
+        .filter(number -> !known.hosts(number) && owns(seen.id(), number))
+        .mapToObj(number -> new TopicPartition(name, number))
+        .forEach(
+            added -> released.find(added).ifPresentOrElse(hosted::add, () -> missing.add(added)));
     hosted.addAll(
         follow(missing, seen.id(), recreated ? previous.partitions() : List.of(), closed));
     hosted.forEach(released::remove);

@@ -7,6 +7,7 @@ import io.whence.kafka.Deadline;
 import io.whence.kafka.KafkaFault;
 import io.whence.kafka.client.ClientFactory;
 import io.whence.model.ErrorReason;
+import io.whence.model.TopicId;
 import io.whence.source.IndexProgress;
 import io.whence.source.SourceHealth;
 import io.whence.source.kafka.index.IndexDemand;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -47,6 +49,8 @@ final class Rebalancer {
   private final CompletableFuture<Void> firstPlacement = new CompletableFuture<>();
   private volatile @Nullable Placement applied;
   private volatile boolean served;
+
+  private Map<TopicId, Long> mergedDemand = Map.of();
 
   /** When the directory must next be updated; null while it is current. */
   private @Nullable Deadline cleanUp;
@@ -123,7 +127,7 @@ final class Rebalancer {
           served ? SourceHealth.State.NOT_SERVING : SourceHealth.State.LOADING, reason);
     }
     String problem = cluster.problem().orElse(refresh.problem());
-    List<FollowedPartition> replicas = parts.topics().partitions();
+    List<FollowedPartition> replicas = parts.topics().supportedPartitions();
     SourceHealth result =
         served || cluster.isWarm() || !options.start().isEager()
             ? health.withOptionalIndex(refresh.isReachable(), problem, replicas)
@@ -160,7 +164,7 @@ final class Rebalancer {
     KafkaTopicCache topics = parts.topics();
     Placement placement = cluster.placement();
     if (!placement.equals(applied)) {
-      parts.demand().merge(topics.all().values(), cluster.demand());
+      mergeDemand();
       topics.assign(placement::role, placementTask::isStopped);
       applied = placement;
       if (isPlaced()) {
@@ -185,8 +189,18 @@ final class Rebalancer {
     }
   }
 
+  /** Merges each roster once, because it may list an index that has been dropped since. */
+  @SuppressWarnings("ReferenceEquality")
+  private void mergeDemand() {
+    Map<TopicId, Long> demand = cluster.demand();
+    if (demand != mergedDemand) {
+      parts.demand().merge(parts.topics().all().values(), demand);
+      mergedDemand = demand;
+    }
+  }
+
   private boolean isCaughtUp() {
-    List<FollowedPartition> replicas = parts.topics().partitions();
+    List<FollowedPartition> replicas = parts.topics().supportedPartitions();
     List<FollowedPartition> readable =
         replicas.stream().filter(replica -> !isUnreadable(replica)).toList();
     return parts.topics().failures().isEmpty()

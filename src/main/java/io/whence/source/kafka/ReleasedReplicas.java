@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * Replicas that moved to other nodes. They keep fetching for a while, so that requests holding
- * their snapshots can finish. Thread safety: single-writer.
+ * Replicas that moved to other nodes, or whose index was dropped. They keep fetching for a while,
+ * so that requests holding their snapshots can finish. Thread safety: single-writer.
  */
 final class ReleasedReplicas {
   private final Follower follower;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.whence.log.LogSnapshot;
+import io.whence.source.ExpectedDownload;
 import io.whence.log.LogWatch;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;

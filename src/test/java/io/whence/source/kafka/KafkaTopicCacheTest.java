@@ -48,7 +48,7 @@ class KafkaTopicCacheTest {
               "cluster", id, log, new ResetOffsetLookup(null, null), Duration.ofSeconds(1));
         },
         new ReplicaFetchers(List.of(KafkaSourceRig.idleFetcher())),
-        id -> true);
+        (name, id) -> Integer.MAX_VALUE);
   }
 
   @Test

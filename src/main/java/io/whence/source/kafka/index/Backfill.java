@@ -27,6 +27,7 @@ final class Backfill implements PartitionFeed {
   private final FollowedPartition replica;
   private final BackfillLog log;
   private final Bandwidth bandwidth;
+  private final IndexDemand demand;
   private final Runnable onEnd;
   private final int truncations;
   private final long fetchedSinceNanos;
@@ -37,9 +38,16 @@ final class Backfill implements PartitionFeed {
   private volatile boolean complete;
 
   private volatile boolean rejected;
+  private volatile boolean capped;
   private volatile @Nullable String problem;
 
-  Backfill(FollowedPartition replica, BackfillLog log, Bandwidth bandwidth, Runnable onEnd) {
+  Backfill(
+      FollowedPartition replica,
+      BackfillLog log,
+      Bandwidth bandwidth,
+      IndexDemand demand,
+      Runnable onEnd) {
+    this.demand = demand;
     this.replica = replica;
     this.log = log;
     this.bandwidth = bandwidth;
@@ -60,6 +68,11 @@ final class Backfill implements PartitionFeed {
 
   boolean isComplete() {
     return complete;
+  }
+
+  /** Returns whether it stopped at its topic's backfill limit. */
+  boolean isCapped() {
+    return capped;
   }
 
   /** Returns whether a truncation or deletion has made the staged records unusable. */
@@ -94,7 +107,7 @@ final class Backfill implements PartitionFeed {
 
   @Override
   public boolean isFinished() {
-    return complete || rejected;
+    return complete || rejected || capped;
   }
 
   @Override
@@ -108,6 +121,7 @@ final class Backfill implements PartitionFeed {
     if (isFinished()) {
       return;
     }
+    demand.countBackfill(topicId(), batches.remaining());
     try {
       log.append(
           replica.withStoredTimestamps(batches),
@@ -131,6 +145,9 @@ final class Backfill implements PartitionFeed {
     problem = null;
     if (log.isComplete()) {
       complete = true;
+      onEnd.run();
+    } else if (demand.isCapped(topicId())) {
+      capped = true;
       onEnd.run();
     }
   }

@@ -5,6 +5,7 @@ import io.whence.log.LogSnapshot;
 import io.whence.log.UnfollowedHead;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
+import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.LeaderOffset;
@@ -42,7 +43,7 @@ public final class BackfillPlanner {
   private final Map<FollowedPartition, Check> checks = new ConcurrentHashMap<>();
   private final Map<FollowedPartition, Retry> retries = new ConcurrentHashMap<>();
 
-  private record Goal(long requestedMs, int truncations) {}
+  private record Goal(long requestedMs, int truncations, boolean capped) {}
 
   private enum Result {
     PLANNED,
@@ -62,8 +63,13 @@ public final class BackfillPlanner {
     this.timeout = timeout;
   }
 
+  IndexDemand demand() {
+    return demand;
+  }
+
   private Goal goal(FollowedPartition partition) {
-    return new Goal(demand.requestedMs(partition.topicId()), partition.truncations());
+    TopicId topic = partition.topicId();
+    return new Goal(demand.requestedMs(topic), partition.truncations(), demand.isCapped(topic));
   }
 
   /** Returns whether the partition may still lack records that should be indexed. */
@@ -218,6 +224,9 @@ public final class BackfillPlanner {
   }
 
   private OptionalLong planned(Lookup lookup, long offset) {
+    if (lookup.goal().capped()) {
+      return finished(lookup.partition(), lookup.goal(), Result.BLOCKED);
+    }
     checks.put(lookup.partition(), new Check(lookup.goal(), Result.PLANNED));
     return OptionalLong.of(Math.max(offset, lookup.head().startOffset()));
   }

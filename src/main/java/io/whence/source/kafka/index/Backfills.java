@@ -67,6 +67,8 @@ public final class Backfills {
                   || backfill.isObsolete()
                   || !partitions.contains(partition))) {
             finish(partition, backfill);
+          } else if (!closed.getAsBoolean() && backfill.isCapped()) {
+            suspend(partition);
           }
         });
     planner
@@ -140,7 +142,7 @@ public final class Backfills {
               partition.log(),
               Math.max(range.startOffset(), head.startOffset()),
               range.chunkOffsets(head.endOffset()));
-      Backfill backfill = new Backfill(partition, log, bandwidth, onComplete);
+      Backfill backfill = new Backfill(partition, log, bandwidth, planner.demand(), onComplete);
       if (log.endOffset() == range.endOffset()) {
         ranges.put(partition, range.resumed(backfill.stagedOffsets()));
       }

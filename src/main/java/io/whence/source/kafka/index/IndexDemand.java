@@ -1,138 +1,200 @@
 package io.whence.source.kafka.index;
 
-import io.whence.log.file.AtomicFile;
-import io.whence.log.file.CheckpointLines;
-import io.whence.log.file.CorruptFileException;
 import io.whence.model.TopicId;
+import io.whence.source.kafka.index.TopicDemand.Stored;
 import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.StartPoint;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The topics and times that should be indexed, according to the settings and past queries. An
- * on-demand topic's earliest requested time is stored in its directory. Thread-safe.
+ * The topics and times that should be indexed, according to the settings and past queries.
+ * Thread-safe; only {@link #partitionCount} does I/O.
  */
 public final class IndexDemand {
   /** The time that stands for "new records only". */
   public static final long LOG_END = Long.MAX_VALUE;
 
-  private static final String FILE_NAME = "index-from";
+  static final int ALL_PARTITIONS = Integer.MAX_VALUE;
 
   /** Indexed before a queried time, because many lookups also need the preceding record. */
   private static final long MARGIN_MS = 60_000;
 
-  private final Path directory;
+  private final DemandFiles files;
   private final StartPoint start;
   private final IndexLimits limits;
   private final InstantSource clock;
-  private final Map<TopicId, Long> requested = new ConcurrentHashMap<>();
-  private final Map<TopicId, String> unsaved = new ConcurrentHashMap<>();
+  private final Map<TopicId, TopicDemand> topics = new ConcurrentHashMap<>();
+
+  /** The dropped topics whose files still exist, and must not be restored. */
+  private final Map<TopicId, Dropped> dropped = new ConcurrentHashMap<>();
+
+  record Dropped(String name, long atNanos) {}
 
   public IndexDemand(Path directory, StartPoint start, IndexLimits limits, InstantSource clock) {
-    this.directory = directory;
+    this.files = new DemandFiles(directory);
     this.start = start;
     this.limits = limits;
     this.clock = clock;
   }
 
-  /** Records a query without I/O; returns whether it extends the demand. */
-  boolean request(FollowedTopic topic, long fromMs) {
-    if (!(start instanceof StartPoint.OnDemand)) {
-      return false;
-    }
-    Long known = requested.get(topic.id());
-    if (known != null && known <= Math.max(0, fromMs)) {
-      return false;
-    }
-    requested.merge(
-        topic.id(),
-        fromMs == LOG_END ? LOG_END : Math.max(MARGIN_MS, fromMs) - MARGIN_MS,
-        Math::min);
-    unsaved.put(topic.id(), topic.name());
-    return true;
+  public boolean isOnDemand() {
+    return start instanceof StartPoint.OnDemand;
   }
 
-  /** Returns the times from which the queried ones among these topics are indexed. */
-  public Map<TopicId, Long> export(Collection<FollowedTopic> topics) {
-    return topics.stream()
-        .map(FollowedTopic::id)
-        .filter(requested::containsKey)
-        .collect(Collectors.toMap(id -> id, this::requestedMs));
+  /** Returns whether a topic is indexed or queued for indexing. */
+  public boolean includes(TopicId topic) {
+    return start.isEager() || topics.containsKey(topic);
+  }
+
+  /** Returns whether a topic's demand already reaches back to a queried time. */
+  boolean covers(TopicId topic, long fromMs) {
+    TopicDemand known = topics.get(topic);
+    return known != null && known.fromMs.get() <= Math.max(0, fromMs);
+  }
+
+  /** Starts, extends or renews a topic's demand for a queried time. */
+  TopicDemand request(FollowedTopic topic, long fromMs) {
+    TopicDemand demand = findOrAdd(topic);
+    demand.usedMs = clock.millis();
+    if (demand.fromMs.get() > Math.max(0, fromMs)) {
+      demand.fromMs.accumulateAndGet(Math.max(MARGIN_MS, fromMs) - MARGIN_MS, Math::min);
+    }
+    return demand;
+  }
+
+  /** Returns the queried time for which {@link #request} produces a topic's demand. */
+  static long queriedMs(TopicDemand demand) {
+    return Math.min(demand.fromMs.get(), LOG_END - MARGIN_MS) + MARGIN_MS;
+  }
+
+  private TopicDemand findOrAdd(FollowedTopic topic) {
+    return topics.computeIfAbsent(
+        topic.id(),
+        id -> new TopicDemand(topic.name(), id, new Stored(LOG_END, false, clock.millis(), 0)));
+  }
+
+  @Nullable TopicDemand find(TopicId topic) {
+    return topics.get(topic);
+  }
+
+  Collection<TopicDemand> all() {
+    return topics.values();
+  }
+
+  void drop(String name, TopicId topic) {
+    dropped.put(topic, new Dropped(name, System.nanoTime()));
+    topics.remove(topic);
+  }
+
+  Map<TopicId, Dropped> dropped() {
+    return dropped;
+  }
+
+  /**
+   * Returns the times from which the queried ones among these topics are indexed. A pinned topic
+   * has a second entry under {@link #pinKey}.
+   */
+  public Map<TopicId, Long> export(Collection<FollowedTopic> known) {
+    Map<TopicId, Long> exported = new HashMap<>();
+    for (FollowedTopic topic : known) {
+      TopicDemand demand = topics.get(topic.id());
+      if (demand != null) {
+        exported.put(topic.id(), demand.fromMs.get());
+        if (demand.pinned) {
+          exported.put(pinKey(topic.id()), demand.fromMs.get());
+        }
+      }
+    }
+    return exported;
+  }
+
+  /** An ID that no topic has, so that nodes of older releases pass the entry on and ignore it. */
+  private static TopicId pinKey(TopicId topic) {
+    UUID id = topic.uuid();
+    return new TopicId(new UUID(~id.getMostSignificantBits(), ~id.getLeastSignificantBits()));
   }
 
   /** Adds the demand that other nodes {@link #export exported}. */
-  public void merge(Collection<FollowedTopic> topics, Map<TopicId, Long> exported) {
-    for (FollowedTopic topic : topics) {
+  public void merge(Collection<FollowedTopic> known, Map<TopicId, Long> exported) {
+    for (FollowedTopic topic : known) {
       Long fromMs = exported.get(topic.id());
-      if (fromMs != null
-          && (!requested.containsKey(topic.id()) || fromMs < requestedMs(topic.id()))) {
-        requested.merge(topic.id(), fromMs, Math::min);
-        unsaved.put(topic.id(), topic.name());
+      if (fromMs != null) {
+        TopicDemand demand = findOrAdd(topic);
+        demand.fromMs.accumulateAndGet(fromMs, Math::min);
+        if (exported.containsKey(pinKey(topic.id()))) {
+          demand.pinned = true;
+        }
+        demand.admitted = ALL_PARTITIONS; // A new owner is warm only once it has all its replicas.
       }
     }
   }
 
-  /** Returns the names of the topics whose demand grew since the last call. */
-  List<String> takeChanged() {
-    List<String> names = new ArrayList<>();
-    unsaved.forEach(
-        (id, name) -> {
-          unsaved.remove(id);
-          names.add(name);
-        });
-    return names;
-  }
-
-  void save(TopicId topic) throws IOException {
-    CheckpointLines.write(file(topic), List.of(Long.toString(requestedMs(topic))));
-  }
-
   /**
-   * Returns whether a topic needs replicas, restoring its demand from an earlier run if there is
-   * one.
+   * Returns how many of a topic's first partitions need replicas, after restoring its demand from
+   * an earlier run if there is one.
    */
-  public boolean includes(TopicId topic) {
-    if (!(start instanceof StartPoint.OnDemand)) {
-      return start.isEager();
+  public int partitionCount(String name, TopicId topic) {
+    if (!isOnDemand()) {
+      return start.isEager() ? ALL_PARTITIONS : 0;
     }
-    if (Files.exists(path(topic))) {
-      requested.merge(topic, storedMs(topic), Math::min);
+    if (!topics.containsKey(topic) && !dropped.containsKey(topic)) {
+      files.read(topic, clock.millis()).ifPresent(stored -> restore(name, topic, stored));
     }
-    return requested.containsKey(topic);
+    TopicDemand demand = topics.get(topic);
+    return demand == null ? 0 : demand.admitted;
   }
 
-  private long storedMs(TopicId topic) {
-    try {
-      return CheckpointLines.read(file(topic), 1).stream()
-          .mapToLong(line -> line.number(0, LOG_END))
-          .min()
-          .orElse(LOG_END);
-    } catch (IOException | CorruptFileException e) {
-      return LOG_END; // The next query outside the index rewrites the file.
+  private void restore(String name, TopicId topic, Stored stored) {
+    if (stored.usedMs() == 0) {
+      dropped.putIfAbsent(topic, new Dropped(name, System.nanoTime()));
+      return;
+    }
+    TopicDemand demand = new TopicDemand(name, topic, stored);
+    demand.admitted = isIdle(demand) ? 0 : ALL_PARTITIONS;
+    topics.putIfAbsent(topic, demand);
+  }
+
+  /** Returns when a topic's index is dropped unless it is queried. */
+  OptionalLong expiresMs(TopicDemand demand) {
+    Duration idle = limits.onDemand().idle();
+    return demand.pinned || idle.isZero()
+        ? OptionalLong.empty()
+        : OptionalLong.of((demand.queried ? clock.millis() : demand.usedMs) + idle.toMillis());
+  }
+
+  boolean isIdle(TopicDemand demand) {
+    return expiresMs(demand).orElse(Long.MAX_VALUE) <= clock.millis();
+  }
+
+  /** Counts backfilled bytes towards a topic's limit. */
+  void countBackfill(TopicId topic, long bytes) {
+    TopicDemand demand = topics.get(topic);
+    if (demand != null) {
+      demand.backfilledBytes.addAndGet(bytes);
     }
   }
 
-  private AtomicFile file(TopicId topic) {
-    return new AtomicFile(path(topic));
-  }
-
-  private Path path(TopicId topic) {
-    return directory.resolve(topic.toString()).resolve(FILE_NAME);
+  /** Returns whether a topic has used up the backfill that queries may cause. */
+  boolean isCapped(TopicId topic) {
+    TopicDemand demand = topics.get(topic);
+    return demand != null
+        && !demand.pinned
+        && demand.backfilledBytes.get() >= limits.onDemand().maxBackfillBytes();
   }
 
   long requestedMs(TopicId topic) {
-    return requested.getOrDefault(topic, LOG_END);
+    TopicDemand demand = topics.get(topic);
+    return demand == null ? LOG_END : demand.fromMs.get();
   }
 
   /**
@@ -148,7 +210,7 @@ public final class IndexDemand {
 
   /** Returns whether a query for this time makes the index cover it. */
   public boolean extendsTo(long fromMs) {
-    return start instanceof StartPoint.OnDemand && Math.max(0, fromMs) >= cutoffMs();
+    return isOnDemand() && Math.max(0, fromMs) >= cutoffMs();
   }
 
   Optional<Duration> retention() {
@@ -156,7 +218,19 @@ public final class IndexDemand {
   }
 
   /** Returns the time before which records have expired; 0 without retention. */
-  long cutoffMs() {
+  public long cutoffMs() {
     return retention().map(age -> Math.max(0, clock.millis() - age.toMillis())).orElse(0L);
+  }
+
+  IndexLimits.OnDemand limits() {
+    return limits.onDemand();
+  }
+
+  DemandFiles files() {
+    return files;
+  }
+
+  long nowMs() {
+    return clock.millis();
   }
 }

@@ -11,9 +11,24 @@ import java.util.Optional;
  * @param retention the age beyond which records are not indexed
  * @param bytesPerSecond the rate shared by catch-up, backfill and compaction checks
  * @param scanBytes the default budget of a request for scans outside the index
+ * @param onDemand applies only to {@code start=on-demand}
  */
 public record IndexLimits(
-    Optional<Duration> retention, Optional<Long> bytesPerSecond, long scanBytes) {
+    Optional<Duration> retention,
+    Optional<Long> bytesPerSecond,
+    long scanBytes,
+    OnDemand onDemand) {
+  /**
+   * When queries start, extend and keep an index.
+   *
+   * @param afterLookups the requests per hour that the brokers serve before a topic is indexed
+   * @param maxBackfillBytes what queries may backfill per topic
+   * @param idle how long an index outlives its last query; zero for no limit
+   */
+  public record OnDemand(int afterLookups, long maxBackfillBytes, Duration idle) {
+    public static final OnDemand DEFAULT = new OnDemand(20, 4L << 30, Duration.ofDays(1));
+  }
+
   /** No retention, unlimited catch-up and the default rate for background downloads. */
   public static final IndexLimits DEFAULT = new IndexLimits(Optional.empty(), Optional.empty());
 
@@ -22,9 +37,9 @@ public record IndexLimits(
   /** Lower, because any client can trigger a backfill. */
   private static final long ON_DEMAND_RATE = 8L << 20;
 
-  /** Uses the default scan budget. */
+  /** Uses the default scan budget and on-demand limits. */
   public IndexLimits(Optional<Duration> retention, Optional<Long> bytesPerSecond) {
-    this(retention, bytesPerSecond, ScanLimits.DEFAULT_BYTES);
+    this(retention, bytesPerSecond, ScanLimits.DEFAULT_BYTES, OnDemand.DEFAULT);
   }
 
   /** Returns the bytes per second for backfill and compaction checks. */

@@ -9,10 +9,10 @@ import io.whence.source.IndexProgress;
 import io.whence.source.ReplicaProgress;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;
-import io.whence.source.kafka.replica.KafkaPartition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,13 +33,15 @@ public final class Indexer {
   private static final Duration INTERVAL = Duration.ofMillis(500);
   private static final int CHECKS_PER_RETENTION = 8;
 
+  private final String source;
   private final IndexDemand demand;
   private final Topics topics;
   private final Backfills backfills;
   private final Runnable onOpened;
   private final Consumer<RuntimeException> onFailure;
   private final BackgroundTask task;
-  private final PendingWatches watches = new PendingWatches();
+  private final OnDemandTopics onDemand;
+  private final OnDemandWatches watches = new OnDemandWatches();
   private final Map<FollowedPartition, DownloadMeter> catchUps = new ConcurrentHashMap<>();
 
   /** The retention cutoff last applied to each partition. */
@@ -49,18 +51,29 @@ public final class Indexer {
   public interface Topics {
     Optional<FollowedTopic> find(String name);
 
+    /** Returns the topics, by name. */
+    Map<String, FollowedTopic> all();
+
     /** Returns the partitions that have replicas. */
     List<FollowedPartition> partitions();
 
     /** Returns whether the placement assigns a partition to this node. */
     boolean owns(TopicId topic, int partition);
 
-    /** Opens the replicas of a topic that the demand now includes. */
+    /** Opens and releases a topic's replicas to match the demand. */
     void index(String name, BooleanSupplier closed) throws IOException;
+
+    /** Closes the released replicas of a topic and deletes its directory. */
+    void deleteIndex(String name, TopicId topic) throws IOException;
   }
 
-  /** {@code onOpened} runs after new replicas were opened. */
+  /**
+   * {@code onOpened} runs after new replicas were opened. {@code drainTime} is how long running
+   * requests may still read a dropped index.
+   */
   public Indexer(
+      String source,
+      Duration drainTime,
       IndexDemand demand,
       Topics topics,
       Backfills backfills,
@@ -73,27 +86,29 @@ public final class Indexer {
     this.onOpened = onOpened;
     this.onFailure = onFailure;
     this.task = new BackgroundTask(threads, this::run);
+    this.source = source;
+    this.onDemand = new OnDemandTopics(source, demand, topics, drainTime, task::wakeUp);
   }
 
+  /** Call it before the first query. */
   public void start() {
+    if (demand.isOnDemand()) {
+      onDemand.restore();
+    }
     task.start();
   }
 
-  /** Records a query; see {@link io.whence.source.LogSource#requestIndex}. */
-  public void request(FollowedTopic topic, long fromMs) {
-    if (demand.request(topic, fromMs)) {
-      task.wakeUp();
-    }
+  public OnDemandTopics onDemand() {
+    return onDemand;
   }
 
-  /** Registers a watch, which counts as a query for its target time. */
+  /** Registers a watch, which needs the index from its target time. */
   public LogWatch watch(FollowedTopic topic, int partition, long targetMs, Runnable listener) {
-    KafkaPartition id = topic.identify(partition);
-    request(topic, targetMs);
-    return !topic.hosts(partition)
-            && topics.owns(topic.id(), partition)
-            && demand.extendsTo(targetMs)
-        ? watches.add(id, targetMs, listener)
+    topic.identify(partition);
+    onDemand.queries().request(topic, targetMs);
+    boolean willHaveReplica = topics.owns(topic.id(), partition) && demand.extendsTo(targetMs);
+    return demand.isOnDemand() && (topic.hosts(partition) || willHaveReplica)
+        ? watches.add(topic, partition, targetMs, listener)
         : topic.partition(partition).log().watch(targetMs, listener);
   }
 
@@ -108,8 +123,12 @@ public final class Indexer {
   }
 
   private void update() {
-    demand.takeChanged().forEach(name -> attempt(() -> open(name)));
-    watches.attach(topics);
+    if (demand.isOnDemand()) {
+      if (onDemand.update(this::attempt, task::isStopped)) {
+        onOpened.run();
+      }
+      watches.update(topics, demand, onDemand.queries());
+    }
     Set<FollowedPartition> partitions = new LinkedHashSet<>(topics.partitions());
     catchUps
         .keySet()
@@ -125,15 +144,6 @@ public final class Indexer {
       }
     }
     backfills.update(partitions, task::wakeUp, task::isStopped);
-  }
-
-  private void open(String name) throws IOException {
-    topics.index(name, task::isStopped);
-    onOpened.run();
-    Optional<FollowedTopic> topic = topics.find(name).filter(FollowedTopic::isIndexed);
-    if (topic.isPresent()) {
-      demand.save(topic.get().id());
-    }
   }
 
   private void expire(FollowedPartition partition, Duration retention) {
@@ -156,7 +166,7 @@ public final class Indexer {
   }
 
   @FunctionalInterface
-  private interface Step {
+  interface Step {
     void run() throws IOException;
   }
 
@@ -180,6 +190,9 @@ public final class Indexer {
   }
 
   public IndexProgress progress(FollowedPartition partition) {
+    if (partition.isUnsupported()) {
+      return IndexProgress.of(IndexProgress.State.NOT_INDEXED);
+    }
     if (partition.isCaughtUp()) {
       return backfills.progress(partition);
     }
@@ -188,6 +201,15 @@ public final class Indexer {
     return catchUps
         .getOrDefault(partition, new DownloadMeter(log.highWatermark(), System.nanoTime()))
         .progress(IndexProgress.State.CATCHING_UP, log.firstOffset(), log.highWatermark(), end);
+  }
+
+  /** Returns whether every replica that can be fetched has its whole range. */
+  public boolean isComplete() {
+    return topics.partitions().stream()
+        .allMatch(
+            replica ->
+                replica.fault().isPresent()
+                    || progress(replica).state() == IndexProgress.State.FOLLOWING);
   }
 
   /** Returns a replica's progress, lag and staleness. */
@@ -207,11 +229,22 @@ public final class Indexer {
 
   /** See {@link io.whence.source.LogSource#isBackfillBlocked}. */
   public boolean isBlocked(FollowedPartition partition) {
-    return backfills.planner().isBlocked(partition);
+    return partition.isUnsupported() || backfills.planner().isBlocked(partition);
   }
 
   public List<String> warnings() {
-    return backfills.warnings();
+    List<String> warnings = new ArrayList<>(backfills.warnings());
+    topics.partitions().stream()
+        .filter(replica -> demand.isCapped(replica.topicId()) && isBlocked(replica))
+        .map(replica -> replica.partition().topic())
+        .distinct()
+        .forEach(
+            topic ->
+                warnings.add(
+                    ("%s: the backfill stopped at whence.kafka.%s.max-backfill, so the brokers serve"
+                            + " older times; to index them, run whence index start")
+                        .formatted(topic, source)));
+    return warnings;
   }
 
   /** Begins to shut down without waiting. */

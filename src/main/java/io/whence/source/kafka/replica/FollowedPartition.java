@@ -233,9 +233,21 @@ public final class FollowedPartition implements PartitionFeed {
         : ": at offset " + log.snapshot().highWatermark() + " of " + known.highWatermark();
   }
 
+  /**
+   * Returns whether the brokers serve this partition because its leader lacks a feature that
+   * replication needs, such as Fetch v12. They cannot serve event times.
+   */
+  public boolean isUnsupported() {
+    KafkaFault now = state.fault;
+    return now != null && now.reason() == ErrorReason.UNSUPPORTED && hasRecordTimestamps();
+  }
+
+  /** Reports an unsupported replica as {@code NOT_FOLLOWED}, so that lookups use the brokers. */
   public WhenceException failure(ErrorReason reason, String what) {
     return id.failure(
-        reason,
+        reason == ErrorReason.UNSUPPORTED && hasRecordTimestamps()
+            ? ErrorReason.NOT_FOLLOWED
+            : reason,
         hasRecordTimestamps() || isCaughtUp()
             ? what
             : what + "; the brokers cannot search by event time, so wait for the index to load");

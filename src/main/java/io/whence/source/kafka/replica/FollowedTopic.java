@@ -222,10 +222,11 @@ public final class FollowedTopic implements PartitionLogs {
         .failure(
             ErrorReason.NOT_FOLLOWED,
             isIndexed()
-                ? "is indexed by other nodes of the cluster; check them with whence nodes"
+                ? "is indexed by other nodes of the cluster, or is queued for indexing; check it with"
+                    + " whence describe"
                 : "is not indexed, and this request needs the index; check whence.kafka."
                     + source
-                    + ".start");
+                    + ".start, or run whence index start");
   }
 
   /** Identifies a partition, or throws {@code UNKNOWN_PARTITION}. */

@@ -1,4 +1,4 @@
-package io.whence.source.kafka;
+package io.whence.source;
 
 import io.whence.model.OffsetRange;
 
@@ -12,8 +12,8 @@ import io.whence.model.OffsetRange;
  */
 public record ExpectedDownload(
     long offsets, long remoteOffsets, long bytes, int unsizedPartitions) {
-  static final ExpectedDownload NONE = new ExpectedDownload(0, 0, 0, 0);
-  static final ExpectedDownload UNKNOWN = new ExpectedDownload(0, 0, 0, 1);
+  public static final ExpectedDownload NONE = new ExpectedDownload(0, 0, 0, 0);
+  public static final ExpectedDownload UNKNOWN = new ExpectedDownload(0, 0, 0, 1);
 
   /**
    * Estimates one partition.
@@ -23,7 +23,7 @@ public record ExpectedDownload(
    * @param local the offsets on the leader's disk
    * @param localBytes their size, or 0 if it is unknown
    */
-  static ExpectedDownload of(
+  public static ExpectedDownload of(
       long fromOffset, OffsetRange indexed, OffsetRange local, long localBytes) {
     long offsets = missing(fromOffset, local.endOffset(), indexed);
     long remote = missing(fromOffset, local.startOffset(), indexed);
@@ -39,7 +39,7 @@ public record ExpectedDownload(
     return Math.max(0, to - from) - Math.max(0, overlap);
   }
 
-  ExpectedDownload plus(ExpectedDownload other) {
+  public ExpectedDownload plus(ExpectedDownload other) {
     return new ExpectedDownload(
         offsets + other.offsets,
         remoteOffsets + other.remoteOffsets,

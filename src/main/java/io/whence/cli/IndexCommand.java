@@ -1,0 +1,169 @@
+package io.whence.cli;
+
+import io.whence.cli.options.Client;
+import io.whence.cli.options.ClientTime;
+import io.whence.cli.options.ServerOptions;
+import io.whence.cli.options.TimeOptions;
+import io.whence.cli.options.TopicNameOption;
+import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.Consent;
+import io.whence.cli.output.DisplayText;
+import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.HelpLayout;
+import io.whence.cli.output.OutputOptions;
+import io.whence.v1.DescribeTopicRequest;
+import io.whence.v1.DescribeTopicResponse;
+import io.whence.v1.DownloadEstimate;
+import io.whence.v1.DropIndexRequest;
+import io.whence.v1.DropIndexResponse;
+import io.whence.v1.StartIndexRequest;
+import io.whence.v1.StartIndexResponse;
+import io.whence.v1.TopicIndex;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Groups the commands that control an on-demand index. */
+@Command(
+    name = "index",
+    description = "Start or drop a topic's index on an on-demand server.",
+    mixinStandardHelpOptions = true,
+    subcommands = {IndexCommand.Start.class, IndexCommand.Drop.class},
+    footerHeading = HelpLayout.EXAMPLE,
+    footer = "  whence index start orders --from '2d ago'")
+final class IndexCommand {
+  /** Shows the estimated download and starts the index. Single-writer. */
+  @Command(
+      name = "start",
+      description = "Show the estimated download, then index a topic until it is dropped.",
+      mixinStandardHelpOptions = true,
+      footerHeading = HelpLayout.EXAMPLE,
+      footer = "  whence index start orders --from '2d ago' --dry-run")
+  static final class Start implements Callable<Integer> {
+    private static final long LARGE_BYTES = 10_000_000_000L;
+
+    @Mixin private ServerOptions server = new ServerOptions();
+    @Mixin private OutputOptions output = new OutputOptions();
+    @Mixin private TimeOptions time = new TimeOptions();
+    @Mixin private TopicNameOption target = new TopicNameOption();
+
+    @Option(
+        names = "--from",
+        paramLabel = "TIME",
+        description = "Index the records from this time. Default: all.")
+    private @Nullable String from;
+
+    @Option(names = "--dry-run", description = "Only show the estimate.")
+    private boolean dryRun;
+
+    @Option(
+        names = {"-y", "--yes"},
+        description = "Do not prompt if the download exceeds 10 GB or its size is unknown.")
+    private boolean confirmed;
+
+    @Override
+    public Integer call() {
+      long fromMs = from == null ? 0 : Math.max(0, ClientTime.epochMs("--from", from, time, Instant.now()));
+      DescribeTopicRequest describe =
+          DescribeTopicRequest.newBuilder()
+              .setSource(server.source())
+              .setTopic(target.topic())
+              .setIncludeIndexEstimate(true)
+              .setEstimateFromMs(fromMs)
+              .build();
+      try (Client client = server.connect()) {
+        DescribeTopicResponse described = client.log(log -> log.describeTopic(describe));
+        if (!described.hasIndex()) {
+          throw new BadInputException(
+              "--source",
+              "this source does not index on demand, or the server is too old; use a server whose"
+                  + " Kafka source has start=on-demand");
+        }
+        if (dryRun && output.json()) {
+          output.document(described.getIndex());
+        } else if (dryRun) {
+          output.line(estimate(described.getIndex()));
+        } else {
+          confirm(described.getIndex());
+          start(client, fromMs);
+        }
+        return ExitCode.ANSWERED;
+      }
+    }
+
+    private static String estimate(TopicIndex index) {
+      return "indexing downloads "
+          + (index.hasEstimate()
+              ? IndexSummary.cost(index.getEstimate())
+              : "an unknown size (the brokers did not respond)")
+          + ", and then every new record";
+    }
+
+    private void confirm(TopicIndex index) {
+      DownloadEstimate estimate = index.getEstimate();
+      boolean small =
+          index.hasEstimate()
+              && estimate.getUnsizedPartitionCount() == 0
+              && estimate.getSizeBytes() <= LARGE_BYTES;
+      if (small || confirmed) {
+        if (!output.json()) {
+          output.line(estimate(index));
+        }
+      } else if (!Consent.canAsk()) {
+        throw new BadInputException(
+            "--yes", estimate(index) + ". Nothing was started; set a later --from, or add --yes to confirm");
+      } else if (!Consent.isGranted(estimate(index) + ". Continue?", output)) {
+        throw new BadInputException("--yes", "cancelled; nothing was started");
+      }
+    }
+
+    private void start(Client client, long fromMs) {
+      StartIndexRequest request =
+          StartIndexRequest.newBuilder()
+              .setSource(server.source())
+              .setTopic(target.topic())
+              .setFromMs(fromMs)
+              .build();
+      StartIndexResponse response = client.log(log -> log.startIndex(request));
+      if (output.json()) {
+        output.document(response);
+      } else {
+        String topic = DisplayText.printable(response.getTopic().getTopic());
+        output.line("indexing " + topic + ": " + new IndexSummary(output, time.display()).state(response.getIndex()));
+        output.note("for progress, run: whence describe " + topic);
+      }
+    }
+  }
+
+  /** Drops an index. Single-writer. */
+  @Command(
+      name = "drop",
+      description = "Stop indexing a topic and delete its index. The topic in Kafka is unchanged.",
+      mixinStandardHelpOptions = true,
+      footerHeading = HelpLayout.EXAMPLE,
+      footer = "  whence index drop orders")
+  static final class Drop implements Callable<Integer> {
+    @Mixin private ServerOptions server = new ServerOptions();
+    @Mixin private OutputOptions output = new OutputOptions();
+    @Mixin private TopicNameOption target = new TopicNameOption();
+
+    @Override
+    public Integer call() {
+      DropIndexRequest request =
+          DropIndexRequest.newBuilder().setSource(server.source()).setTopic(target.topic()).build();
+      try (Client client = server.connect()) {
+        DropIndexResponse response = client.log(log -> log.dropIndex(request));
+        if (output.json()) {
+          output.document(response);
+        } else {
+          output.line("dropped the index of " + DisplayText.printable(response.getTopic().getTopic()));
+          output.note("repeated lookups, a histogram or an open watch start it again");
+        }
+        return ExitCode.ANSWERED;
+      }
+    }
+  }
+}

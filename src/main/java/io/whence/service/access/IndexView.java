@@ -1,0 +1,71 @@
+package io.whence.service.access;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.auth.Permission;
+import io.whence.auth.Resource;
+import io.whence.model.OffsetRange;
+import io.whence.source.BrokerWait;
+import io.whence.source.ExpectedDownload;
+import io.whence.source.OnDemandIndex;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Authorizes access to on-demand indexes, and audits their changes. Thread safety: thread-safe. */
+record IndexView(String source, OnDemandIndex index, CallAccess access) implements OnDemandIndex {
+  @Override
+  public State state(String topic) {
+    access.require(Permission.LOOKUP, Resource.topic(source, topic));
+    return index.state(topic);
+  }
+
+  @Override
+  public Uni<Optional<ExpectedDownload>> estimate(
+      String topic, long fromMs, Map<Integer, OffsetRange> indexed, BrokerWait wait) {
+    access.require(Permission.LOOKUP, Resource.topic(source, topic));
+    return index.estimate(topic, fromMs, indexed, wait);
+  }
+
+  @Override
+  public void start(String topic, long fromMs) {
+    change("start-index", topic, () -> index.start(topic, fromMs));
+  }
+
+  @Override
+  public void drop(String topic) {
+    change("drop-index", topic, () -> index.drop(topic));
+  }
+
+  private void change(String event, String topic, Runnable change) {
+    Resource resource = Resource.topic(source, topic);
+    access.require(Permission.ADMIN, resource);
+    Map<String, Object> before = describe(index.state(topic));
+    change.run();
+    access
+        .audit(event, resource)
+        .with("before", before)
+        .with("after", describe(index.state(topic)))
+        .write();
+  }
+
+  private static Map<String, Object> describe(State state) {
+    Map<String, Object> fields =
+        new TreeMap<>(Map.of("started", state.started(), "pinned", state.pinned()));
+    state.fromMs().ifPresent(ms -> fields.put("from_ms", ms));
+    return fields;
+  }
+
+  /** Notices cover all topics, so a call never receives them. */
+  @Override
+  public List<Notice> takeNotices() {
+    return List.of();
+  }
+
+  @Override
+  public void prime(String topic, long fromMs) {
+    if (access.allows(Permission.LOOKUP, Resource.topic(source, topic))) {
+      index.prime(topic, fromMs);
+    }
+  }
+}

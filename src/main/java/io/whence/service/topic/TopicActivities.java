@@ -1,0 +1,81 @@
+package io.whence.service.topic;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.log.LogSnapshot;
+import io.whence.model.IsolationLevel;
+import io.whence.model.Position;
+import io.whence.model.Resolution;
+import io.whence.model.WhenceException;
+import io.whence.resolve.LogResolver;
+import io.whence.service.call.CallScope;
+import io.whence.source.LogSource;
+import io.whence.source.PartitionLogs;
+import io.whence.source.TopicActivity;
+import io.whence.source.TopicInfo;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/** Finds the recent traffic of a source's topics for ListTopics. Call it on a worker. */
+final class TopicActivities {
+  private static final LogResolver RESOLVER = new LogResolver();
+
+  private TopicActivities() {}
+
+  /** Emits the activity by topic name, omitting the topics for which it is unknown. */
+  static Uni<Map<String, TopicActivity>> of(LogSource source, CallScope scope) {
+    return source
+        .statistics()
+        .map(statistics -> statistics.activity(scope.brokerWait()))
+        .orElseGet(() -> Uni.createFrom().item(fromLogs(source, scope)));
+  }
+
+  private static Map<String, TopicActivity> fromLogs(LogSource source, CallScope scope) {
+    Map<String, TopicActivity> topics = new HashMap<>();
+    for (TopicInfo topic : source.topics()) {
+      try {
+        PartitionLogs logs = source.logs(topic.name());
+        TopicActivity total = TopicActivity.empty(scope.serverTimeMs());
+        for (int partition = 0; partition < logs.count(); partition++) {
+          total = total.plus(of(logs.snapshot(partition), scope));
+        }
+        topics.put(topic.name(), total);
+      } catch (WhenceException e) {
+        scope.cancellation().check(); // A missing or corrupt partition leaves the topic unknown.
+      }
+    }
+    return topics;
+  }
+
+  private static TopicActivity of(LogSnapshot log, CallScope scope) {
+    long nowMs = scope.serverTimeMs();
+    if (log.logStartOffset() >= log.highWatermark()) {
+      return TopicActivity.empty(nowMs);
+    }
+    Resolution largest = resolve(log, new Position.MaxTimestamp(), scope);
+    long sinceMs = Math.max(0, nowMs - TopicActivity.RECENT.toMillis());
+    Resolution first = resolve(log, new Position.AtOrAfter(sinceMs), scope);
+    return new TopicActivity(
+        nowMs,
+        largest.record() == null
+            ? OptionalLong.empty()
+            : OptionalLong.of(largest.record().timestampMs()),
+        first.record() == null ? 0 : log.highWatermark() - first.record().offset(),
+        false);
+  }
+
+  private static Resolution resolve(LogSnapshot log, Position position, CallScope scope) {
+    return RESOLVER.resolve(log, position, IsolationLevel.READ_UNCOMMITTED, scope.cancellation());
+  }
+
+  static io.whence.v1.TopicActivity proto(TopicActivity activity) {
+    io.whence.v1.TopicActivity.Builder proto =
+        io.whence.v1.TopicActivity.newBuilder()
+            .setAsOfMs(activity.asOfMs())
+            .setRecentOffsetCount(activity.recentOffsets())
+            .setRecentSpanMs(TopicActivity.RECENT.toMillis())
+            .setEmpty(activity.empty());
+    activity.maxTimestampMs().ifPresent(proto::setMaxTimestampMs);
+    return proto.build();
+  }
+}

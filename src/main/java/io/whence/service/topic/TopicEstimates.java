@@ -1,0 +1,91 @@
+package io.whence.service.topic;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.model.OffsetRange;
+import io.whence.service.call.CallScope;
+import io.whence.source.ExpectedDownload;
+import io.whence.source.KafkaStatistics;
+import io.whence.source.LogSource;
+import io.whence.source.OnDemandIndex;
+import io.whence.v1.DescribeTopicRequest;
+import io.whence.v1.DescribeTopicResponse;
+import io.whence.v1.DownloadEstimate;
+import io.whence.v1.PartitionDescription;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Adds the topic-wide parts of DescribeTopic: the on-demand index, its estimated download and the
+ * time range. Only the node that received the call computes them.
+ */
+public final class TopicEstimates {
+  private TopicEstimates() {}
+
+  public static Uni<DescribeTopicResponse> describe(DescribeTopicRequest request, CallScope scope) {
+    IndexHandlers.requireTime(request.getEstimateFromMs(), "estimate_from_ms");
+    return TopicDescriptions.describe(request, scope)
+        .map(DescribeTopicResponse::toBuilder)
+        .call(response -> addIndex(request, response, scope))
+        .call(response -> addTimeRange(request, response, scope))
+        .map(DescribeTopicResponse.Builder::build);
+  }
+
+  private static Uni<?> addIndex(
+      DescribeTopicRequest request, DescribeTopicResponse.Builder response, CallScope scope) {
+    Optional<OnDemandIndex> index = scope.source(request.getSource()).onDemandIndex();
+    index.ifPresent(
+        known -> response.setIndex(IndexHandlers.describe(known.state(request.getTopic()))));
+    if (index.isEmpty() || !request.getIncludeIndexEstimate()) {
+      return Uni.createFrom().voidItem();
+    }
+    return index
+        .get()
+        .estimate(
+            request.getTopic(), request.getEstimateFromMs(), indexed(response), scope.brokerWait())
+        .invoke(
+            download ->
+                download
+                    .map(TopicEstimates::estimate)
+                    .ifPresent(response.getIndexBuilder()::setEstimate));
+  }
+
+  private static Map<Integer, OffsetRange> indexed(DescribeTopicResponse.Builder response) {
+    Map<Integer, OffsetRange> ranges = new HashMap<>();
+    for (PartitionDescription partition : response.getPartitionsList()) {
+      if (partition.getSegmentCount() > 0) {
+        long first = Math.max(partition.getFollowedFrom(), partition.getLogStartOffset());
+        ranges.put(
+            partition.getPartition(),
+            new OffsetRange(first, Math.max(first, partition.getHighWatermark())));
+      }
+    }
+    return ranges;
+  }
+
+  private static DownloadEstimate estimate(ExpectedDownload download) {
+    return DownloadEstimate.newBuilder()
+        .setOffsetCount(download.offsets())
+        .setRemoteOffsetCount(download.remoteOffsets())
+        .setSizeBytes(download.bytes())
+        .setUnsizedPartitionCount(download.unsizedPartitions())
+        .build();
+  }
+
+  private static Uni<?> addTimeRange(
+      DescribeTopicRequest request, DescribeTopicResponse.Builder response, CallScope scope) {
+    LogSource source = scope.source(request.getSource());
+    Optional<KafkaStatistics> statistics = source.statistics();
+    if (statistics.isEmpty() || !request.getIncludeTimeRange()) {
+      return Uni.createFrom().voidItem();
+    }
+    return statistics
+        .get()
+        .timeRange(request.getTopic(), scope.brokerWait())
+        .invoke(
+            range -> {
+              range.firstMs().ifPresent(response::setFirstTimestampMs);
+              range.maxMs().ifPresent(response::setMaxTimestampMs);
+            });
+  }
+}

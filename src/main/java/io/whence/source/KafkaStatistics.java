@@ -1,0 +1,28 @@
+package io.whence.source;
+
+import io.smallrye.mutiny.Uni;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/**
+ * What a Kafka source reports without downloading records. A result omits whatever the brokers did
+ * not provide in time. Callers authorize the topics. Thread safety: thread-safe.
+ */
+public interface KafkaStatistics {
+  /** The earliest timestamp among the partitions' first records, and the largest timestamp. */
+  record TimeRange(OptionalLong firstMs, OptionalLong maxMs) {
+    public static final TimeRange UNKNOWN =
+        new TimeRange(OptionalLong.empty(), OptionalLong.empty());
+  }
+
+  /** Returns the record bytes that this node downloaded in the last 24 hours. */
+  Map<DownloadPurpose, Long> lastDayBytes();
+
+  /** Returns whether a topic is indexed or queued for indexing, here or on another node. */
+  boolean isIndexed(String topic);
+
+  /** Emits the activity of all topics, by name. It may be up to 30 seconds old. */
+  Uni<Map<String, TopicActivity>> activity(BrokerWait wait);
+
+  Uni<TimeRange> timeRange(String topic, BrokerWait wait);
+}

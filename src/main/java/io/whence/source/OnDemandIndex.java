@@ -1,0 +1,57 @@
+package io.whence.source;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.model.OffsetRange;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Inspects and controls which topics an on-demand source indexes on this node. Thread safety:
+ * thread-safe.
+ */
+public interface OnDemandIndex {
+  /**
+   * The index of one topic.
+   *
+   * @param fromMs the requested start; empty without an index, or if it has only new records
+   * @param pinned whether {@link #start} exempted it from idle expiry and the backfill limit
+   * @param expiresMs when it is dropped unless it is queried
+   */
+  record State(
+      boolean started,
+      OptionalLong fromMs,
+      boolean pinned,
+      OptionalLong expiresMs,
+      long maxBackfillBytes) {}
+
+  /**
+   * Reports queries on this node to the other nodes of a cluster.
+   *
+   * @param started true if the topic's index is in use, and false if the brokers served a lookup
+   */
+  record Notice(String topic, long fromMs, boolean started) {}
+
+  State state(String topic);
+
+  /**
+   * Emits what {@link #start} would download, or empty if the brokers did not respond in time.
+   *
+   * @param indexed by partition, the offsets that other nodes have indexed
+   */
+  Uni<Optional<ExpectedDownload>> estimate(
+      String topic, long fromMs, Map<Integer, OffsetRange> indexed, BrokerWait wait);
+
+  /** Starts or extends a topic's index and pins it. Blocks until that is on disk. */
+  void start(String topic, long fromMs);
+
+  /** Stops indexing a topic. Blocks until that is on disk; the files are deleted shortly after. */
+  void drop(String topic);
+
+  /** Removes and returns a bounded number of pending notices. Does not block. */
+  List<Notice> takeNotices();
+
+  /** Records a lookup that the brokers served for another node. Does not block. */
+  void prime(String topic, long fromMs);
+}

@@ -1,0 +1,36 @@
+package io.whence.source;
+
+import java.time.Duration;
+import java.util.OptionalLong;
+
+/**
+ * The recent traffic of a topic or of one partition.
+ *
+ * @param asOfMs the time of the measurement
+ * @param maxTimestampMs the largest record timestamp, if it is known
+ * @param recentOffsets the offsets from the first record of the last {@link #RECENT} to the log end
+ * @param empty whether no offset is retained
+ */
+public record TopicActivity(
+    long asOfMs, OptionalLong maxTimestampMs, long recentOffsets, boolean empty) {
+  public static final Duration RECENT = Duration.ofHours(1);
+
+  public static TopicActivity empty(long asOfMs) {
+    return new TopicActivity(asOfMs, OptionalLong.empty(), 0, true);
+  }
+
+  /** Adds a partition. The maximum is unknown if that of any partition with offsets is. */
+  public TopicActivity plus(TopicActivity other) {
+    if (empty || other.empty) {
+      return empty ? other : this;
+    }
+    return new TopicActivity(
+        asOfMs,
+        maxTimestampMs.isPresent() && other.maxTimestampMs.isPresent()
+            ? OptionalLong.of(
+                Math.max(maxTimestampMs.getAsLong(), other.maxTimestampMs.getAsLong()))
+            : OptionalLong.empty(),
+        recentOffsets + other.recentOffsets,
+        false);
+  }
+}

@@ -1,0 +1,29 @@
+package io.whence.source.kafka;
+
+import java.util.function.LongConsumer;
+import org.apache.kafka.clients.consumer.Consumer;
+
+/** Reports the bytes that one consumer has received. Thread safety: one thread at a time. */
+final class ConsumerBytes {
+  private final LongConsumer onBytes;
+  private long reported;
+
+  ConsumerBytes(LongConsumer onBytes) {
+    this.onBytes = onBytes;
+  }
+
+  /** Reports the bytes since the last call. Call it before the consumer closes. */
+  void report(Consumer<?, ?> consumer) {
+    consumer
+        .metrics()
+        .forEach(
+            (name, metric) -> {
+              if (name.name().equals("incoming-byte-total")
+                  && name.group().equals("consumer-metrics")
+                  && metric.metricValue() instanceof Double total) {
+                onBytes.accept(total.longValue() - reported);
+                reported = total.longValue();
+              }
+            });
+  }
+}

@@ -1,0 +1,67 @@
+package io.whence.source.kafka;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.log.file.StorageFailures;
+import io.whence.model.OffsetRange;
+import io.whence.source.BrokerWait;
+import io.whence.source.ExpectedDownload;
+import io.whence.source.OnDemandIndex;
+import io.whence.source.kafka.index.OnDemandTopics;
+import io.whence.source.kafka.replica.FollowedTopic;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Resolves topic names for {@link OnDemandTopics} and adds estimates. Thread-safe. */
+record KafkaIndexControl(
+    ServedTopics served,
+    KafkaTopicCache topics,
+    OnDemandTopics onDemand,
+    DownloadForecast forecast,
+    ReportThreads threads,
+    Path directory)
+    implements OnDemandIndex {
+  @Override
+  public State state(String topic) {
+    return onDemand.state(served.require(topic).id());
+  }
+
+  @Override
+  public Uni<Optional<ExpectedDownload>> estimate(
+      String topic, long fromMs, Map<Integer, OffsetRange> indexed, BrokerWait wait) {
+    FollowedTopic found = served.require(topic);
+    return threads.await(
+        wait, () -> threads.submit(() -> forecast.estimate(found, fromMs, indexed)));
+  }
+
+  @Override
+  public void start(String topic, long fromMs) {
+    try {
+      onDemand.start(served.require(topic), fromMs);
+    } catch (IOException e) {
+      throw StorageFailures.of(
+          e, "store the start of the index of topic '" + topic + "'", directory);
+    }
+  }
+
+  @Override
+  public void drop(String topic) {
+    try {
+      onDemand.drop(served.require(topic));
+    } catch (IOException e) {
+      throw StorageFailures.of(e, "drop the index of topic '" + topic + "'", directory);
+    }
+  }
+
+  @Override
+  public List<Notice> takeNotices() {
+    return onDemand.queries().takeNotices();
+  }
+
+  @Override
+  public void prime(String topic, long fromMs) {
+    topics.find(topic).ifPresent(found -> onDemand.queries().prime(found.id(), fromMs));
+  }
+}

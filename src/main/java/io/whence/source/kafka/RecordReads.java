@@ -1,0 +1,108 @@
+package io.whence.source.kafka;
+
+import io.whence.kafka.Deadline;
+import io.whence.log.LogSnapshot;
+import io.whence.log.StoredRecord;
+import io.whence.model.Cancellation;
+import io.whence.model.ErrorReason;
+import io.whence.model.IsolationLevel;
+import io.whence.model.KafkaWait;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.source.BrokerWait;
+import io.whence.source.ReadRange;
+import io.whence.source.RecordScan;
+import io.whence.source.kafka.replica.KafkaPartition;
+import io.whence.source.kafka.replica.LeaderBounds;
+import io.whence.source.kafka.replica.LeaderResponses;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+
+/**
+ * Serves a Kafka source's reads and scans from the brokers. A consumer addresses topics by name, so
+ * this class checks that they were not recreated meanwhile. Thread-safe.
+ */
+final class RecordReads {
+  private final ServedTopics served;
+  private final KafkaMetadataClient admin;
+  private final MetadataChecks checks;
+  private final KafkaOptions.Timing timing;
+  private final LongConsumer onBytes;
+  private final KafkaRecordReader reader;
+
+  RecordReads(
+      String source,
+      ServedTopics served,
+      KafkaMetadataClient admin,
+      MetadataChecks checks,
+      KafkaOptions.Timing timing,
+      LongConsumer onBytes) {
+    this.served = served;
+    this.admin = admin;
+    this.checks = checks;
+    this.timing = timing;
+    this.onBytes = onBytes;
+    this.reader = new KafkaRecordReader(source, admin.clients(), timing.request(), onBytes);
+  }
+
+  LogSnapshot snapshot(TopicPartition partition, Cancellation cancellation) {
+    int number = partition.partition();
+    Deadline deadline = Deadline.in(timing.brokerTimeout(cancellation));
+    return LeaderBounds.list(
+            admin, served.require(partition.topic()), List.of(number), deadline, cancellation)
+        .snapshot(number);
+  }
+
+  RecordScan scan(
+      List<RecordScan.Range> ranges, IsolationLevel isolation, Cancellation cancellation) {
+    Map<String, KafkaPartition> byTopic = new HashMap<>();
+    ranges.forEach(range -> byTopic.put(range.partition().topic(), identify(range.partition())));
+    return new ConsumerScan(
+        admin.clients().settings(),
+        timing.request(),
+        ranges,
+        isolation,
+        () -> requireSameTopics(byTopic.values(), cancellation),
+        onBytes,
+        cancellation);
+  }
+
+  List<StoredRecord> read(LogSnapshot log, ReadRange range, Cancellation cancellation) {
+    KafkaPartition partition = identify(range.partition());
+    try (KafkaWait unused = KafkaWait.begin()) {
+      try {
+        List<StoredRecord> records =
+            reader.read(range, log.endOffset(range.isolation()), cancellation);
+        requireSameTopics(List.of(partition), cancellation);
+        return records;
+      } catch (WhenceException e) {
+        if (e.reason() == ErrorReason.OFFSET_OUT_OF_RANGE) {
+          requireSameTopics(List.of(partition), cancellation);
+        }
+        throw e;
+      }
+    }
+  }
+
+  private void requireSameTopics(Collection<KafkaPartition> partitions, Cancellation cancellation) {
+    List<String> names = partitions.stream().map(each -> each.partition().topic()).toList();
+    Duration timeout = timing.brokerTimeout(cancellation);
+    var ids =
+        BrokerWait.block(
+            cancellation, wait -> wait.await(timeout, () -> admin.ids(names), Map::values));
+    ids.forEach(
+        (topic, response) ->
+            Optional.ofNullable(response.exceptionally(failure -> null).getNow(null))
+                .ifPresent(id -> checks.observed(topic, id, 0)));
+    partitions.forEach(partition -> LeaderResponses.requireSameTopic(partition, ids));
+  }
+
+  private KafkaPartition identify(TopicPartition partition) {
+    return served.require(partition.topic()).identify(partition.partition());
+  }
+}

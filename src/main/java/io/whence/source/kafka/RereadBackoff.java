@@ -1,0 +1,29 @@
+package io.whence.source.kafka;
+
+/**
+ * Spaces out the rereads of a compacted partition while they remove nothing. Distances are in check
+ * intervals. Not thread-safe.
+ */
+final class RereadBackoff {
+  /** With the default interval, this allows nine rereads on the first day and five afterwards. */
+  static final int MAX_INTERVALS = 64;
+
+  /** The first distance for a busy partition whose size suggests that nothing was removed. */
+  private static final int BUSY_INTERVALS = 12;
+
+  private int factor = 1;
+
+  void reread(boolean removedRecords) {
+    factor = removedRecords ? 1 : Math.min(2 * factor, MAX_INTERVALS);
+  }
+
+  /** Returns the distance to the next reread if the partition's size is unknown. */
+  int intervals() {
+    return factor;
+  }
+
+  /** Returns the distance to the next reread of a busy partition. */
+  int busyIntervals() {
+    return Math.min(MAX_INTERVALS, BUSY_INTERVALS * Math.max(1, factor / 2));
+  }
+}

@@ -1,0 +1,108 @@
+package io.whence.source.kafka;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.smallrye.mutiny.Uni;
+import io.whence.kafka.Deadline;
+import io.whence.source.BrokerWait;
+import io.whence.source.DownloadPurpose;
+import io.whence.source.KafkaStatistics;
+import io.whence.source.TopicActivity;
+import io.whence.source.kafka.index.IndexDemand;
+import io.whence.source.kafka.replica.FollowedPartition;
+import io.whence.source.kafka.replica.FollowedTopic;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The statistics of one Kafka source. Concurrent callers share one activity survey. Thread-safe.
+ */
+final class SourceStatistics implements KafkaStatistics {
+  private static final Duration ACTIVITY_AGE = Duration.ofSeconds(30);
+
+  private final KafkaTopicCache topics;
+  private final IndexDemand demand;
+  private final DownloadLedger downloads;
+  private final TopicSurvey survey;
+  private final ReportThreads threads;
+  private final InstantSource clock;
+
+  @GuardedBy("this")
+  private CompletableFuture<Optional<Surveyed>> last =
+      CompletableFuture.completedFuture(Optional.empty());
+
+  private record Surveyed(
+      List<FollowedTopic> topics, Map<String, TopicActivity> activity, Deadline expiry) {}
+
+  SourceStatistics(
+      KafkaTopicCache topics,
+      IndexDemand demand,
+      DownloadLedger downloads,
+      TopicSurvey survey,
+      ReportThreads threads,
+      InstantSource clock) {
+    this.topics = topics;
+    this.demand = demand;
+    this.downloads = downloads;
+    this.survey = survey;
+    this.threads = threads;
+    this.clock = clock;
+  }
+
+  @Override
+  public Map<DownloadPurpose, Long> lastDayBytes() {
+    return downloads.lastDay();
+  }
+
+  @Override
+  public boolean isIndexed(String topic) {
+    return topics
+        .find(topic)
+        .filter(found -> demand.includes(found.id()))
+        .filter(
+            found ->
+                !found.isIndexed()
+                    || !found.partitions().stream().allMatch(FollowedPartition::isUnsupported))
+        .isPresent();
+  }
+
+  @Override
+  public Uni<Map<String, TopicActivity>> activity(BrokerWait wait) {
+    return threads
+        .await(wait, this::recentSurvey)
+        .map(surveyed -> surveyed.map(this::withoutRecreated).orElse(Map.of()));
+  }
+
+  private synchronized CompletableFuture<Optional<Surveyed>> recentSurvey() {
+    if (last.isDone() && last.join().filter(done -> !done.expiry().isOver()).isEmpty()) {
+      List<FollowedTopic> all = List.copyOf(topics.all().values());
+      Deadline expiry = Deadline.in(ACTIVITY_AGE);
+      last = threads.submit(() -> new Surveyed(all, survey.activity(all, clock.millis()), expiry));
+    }
+    return last;
+  }
+
+  private Map<String, TopicActivity> withoutRecreated(Surveyed surveyed) {
+    Map<String, TopicActivity> current = new HashMap<>(surveyed.activity());
+    for (FollowedTopic topic : surveyed.topics()) {
+      if (topics.find(topic.name()).filter(now -> now.id().equals(topic.id())).isEmpty()) {
+        current.remove(topic.name());
+      }
+    }
+    return current;
+  }
+
+  @Override
+  public Uni<TimeRange> timeRange(String topic, BrokerWait wait) {
+    Optional<FollowedTopic> found = topics.find(topic);
+    return found.isEmpty()
+        ? Uni.createFrom().item(TimeRange.UNKNOWN)
+        : threads
+            .await(wait, () -> threads.submit(() -> survey.timeRange(found.get())))
+            .map(range -> range.orElse(TimeRange.UNKNOWN));
+  }
+}

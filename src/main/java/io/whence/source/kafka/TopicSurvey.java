@@ -1,0 +1,142 @@
+package io.whence.source.kafka;
+
+import io.whence.model.IsolationLevel;
+import io.whence.model.Position;
+import io.whence.model.TopicPartition;
+import io.whence.source.KafkaStatistics.TimeRange;
+import io.whence.source.TopicActivity;
+import io.whence.source.kafka.replica.FollowedTopic;
+import io.whence.source.kafka.replica.LeaderOffset;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Measures the traffic and time range of topics with ListOffsets, in a few requests per broker. Its
+ * methods block. Thread-safe.
+ */
+record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
+  /** The responses about the partitions whose bounds are known. */
+  private record Listing(
+      Set<TopicPartition> empty,
+      Map<TopicPartition, LeaderOffset> ends,
+      Map<TopicPartition, LeaderOffset> largest,
+      Map<TopicPartition, LeaderOffset> firstSince) {
+    OptionalLong maxMs(TopicPartition partition) {
+      return timestamp(largest, partition);
+    }
+
+    Optional<TopicActivity> activity(TopicPartition partition, long nowMs) {
+      if (empty.contains(partition)) {
+        return Optional.of(TopicActivity.empty(nowMs));
+      }
+      return Optional.ofNullable(firstSince.get(partition))
+          .map(
+              first -> {
+                long end = Objects.requireNonNull(ends.get(partition)).offset();
+                long recent = first.isFound() ? Math.max(0, end - first.offset()) : 0;
+                return new TopicActivity(nowMs, maxMs(partition), recent, false);
+              });
+    }
+  }
+
+  /** Omits a topic if any of its partitions failed. */
+  Map<String, TopicActivity> activity(List<FollowedTopic> topics, long nowMs)
+      throws InterruptedException {
+    Listing listing = list(topics, Math.max(0, nowMs - TopicActivity.RECENT.toMillis()));
+    Map<String, TopicActivity> result = new HashMap<>();
+    for (FollowedTopic topic : topics) {
+      List<TopicActivity> known =
+          partitions(topic).flatMap(each -> listing.activity(each, nowMs).stream()).toList();
+      if (known.size() == topic.count()) {
+        result.put(
+            topic.name(), known.stream().reduce(TopicActivity.empty(nowMs), TopicActivity::plus));
+      }
+    }
+    return result;
+  }
+
+  /** Each end of the range is known only if every partition with offsets reported it. */
+  TimeRange timeRange(FollowedTopic topic) throws InterruptedException {
+    Listing listing = list(List.of(topic), 0);
+    List<TopicPartition> used =
+        partitions(topic).filter(each -> !listing.empty().contains(each)).toList();
+    return new TimeRange(
+        listing.firstSince().keySet().containsAll(used)
+            ? used.stream()
+                .flatMapToLong(each -> timestamp(listing.firstSince(), each).stream())
+                .min()
+            : OptionalLong.empty(),
+        listing.largest().keySet().containsAll(used)
+            ? used.stream().flatMapToLong(each -> listing.maxMs(each).stream()).max()
+            : OptionalLong.empty());
+  }
+
+  private static OptionalLong timestamp(
+      Map<TopicPartition, LeaderOffset> responses, TopicPartition partition) {
+    LeaderOffset found = responses.get(partition);
+    return found == null || found.timestampMs() < 0
+        ? OptionalLong.empty()
+        : OptionalLong.of(found.timestampMs());
+  }
+
+  private static Stream<TopicPartition> partitions(FollowedTopic topic) {
+    return IntStream.range(0, topic.count()).mapToObj(n -> new TopicPartition(topic.name(), n));
+  }
+
+  private Listing list(List<FollowedTopic> topics, long sinceMs) throws InterruptedException {
+    // A partition without a leader would hold up the requests for all others.
+    Set<TopicPartition> led =
+        admin
+            .cleaning()
+            .leaders(topics.stream().flatMap(TopicSurvey::partitions).collect(Collectors.toSet()))
+            .keySet();
+    var starts = offsets(led, new Position.Earliest());
+    var ends = offsets(starts.keySet(), new Position.Latest());
+    Set<TopicPartition> empty = new HashSet<>();
+    Set<TopicPartition> used = new HashSet<>();
+    ends.forEach(
+        (partition, end) ->
+            (Objects.requireNonNull(starts.get(partition)).offset() < end.offset() ? used : empty)
+                .add(partition));
+    return new Listing(
+        empty,
+        ends,
+        offsets(used, new Position.MaxTimestamp()),
+        offsets(used, new Position.AtOrAfter(sinceMs)));
+  }
+
+  /** Omits failures, such as MAX_TIMESTAMP before Kafka 3.0. */
+  private Map<TopicPartition, LeaderOffset> offsets(
+      Collection<TopicPartition> partitions, Position position) {
+    Map<TopicPartition, CompletableFuture<LeaderOffset>> responses =
+        admin.listOffsets(
+            partitions.stream().collect(Collectors.toMap(each -> each, each -> position)),
+            IsolationLevel.READ_UNCOMMITTED,
+            timeout);
+    CompletableFuture.allOf(responses.values().toArray(CompletableFuture<?>[]::new))
+        .orTimeout(2 * timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .handle((done, failure) -> true)
+        .join();
+    Map<TopicPartition, LeaderOffset> offsets = new HashMap<>();
+    responses.forEach(
+        (partition, response) -> {
+          if (response.isDone() && !response.isCompletedExceptionally()) {
+            offsets.put(partition, response.join());
+          }
+        });
+    return offsets;
+  }
+}

@@ -1,0 +1,98 @@
+package io.whence.source.kafka.index;
+
+import io.whence.log.file.AtomicFile;
+import io.whence.log.file.CheckpointLines;
+import io.whence.log.file.CorruptFileException;
+import io.whence.model.TopicId;
+import io.whence.source.kafka.index.TopicDemand.Stored;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Stores on-demand state as {@link CheckpointLines}. An unreadable file counts as empty, which
+ * costs at most a repeated download. Callers serialize their writes.
+ *
+ * <pre>
+ * TOPIC_ID/index-from    fromMs
+ * TOPIC_ID/index-usage   pinned(0|1) usedMs backfilledBytes; absent in directories of older releases
+ * index-primed           topicId fromMs, for each topic with a lookup outside the index
+ * </pre>
+ */
+record DemandFiles(Path directory) {
+  private static final String FROM = "index-from";
+  private static final String USAGE = "index-usage";
+  private static final String PRIMED = "index-primed";
+
+  /** {@code nowMs} stands in for a missing time of last use. */
+  Optional<Stored> read(TopicId topic, long nowMs) {
+    if (!Files.exists(file(topic, FROM).path())) {
+      return Optional.empty();
+    }
+    long fromMs = IndexDemand.LOG_END;
+    try {
+      for (CheckpointLines.Line line : CheckpointLines.read(file(topic, FROM), 1)) {
+        fromMs = Math.min(fromMs, line.number(0, IndexDemand.LOG_END));
+      }
+      List<CheckpointLines.Line> usage = CheckpointLines.read(file(topic, USAGE), 3);
+      if (!usage.isEmpty()) {
+        CheckpointLines.Line line = usage.get(0);
+        return Optional.of(
+            new Stored(
+                fromMs,
+                line.number(0, 1) == 1,
+                line.number(1, Long.MAX_VALUE),
+                line.number(2, Long.MAX_VALUE)));
+      }
+    } catch (IOException | CorruptFileException e) {
+      // The indexer rewrites both files.
+    }
+    return Optional.of(new Stored(fromMs, false, nowMs, 0));
+  }
+
+  boolean exists(TopicId topic) {
+    return Files.isDirectory(directory.resolve(topic.toString()));
+  }
+
+  void write(TopicId topic, Stored stored) throws IOException {
+    if (!exists(topic)) {
+      Files.createDirectories(directory.resolve(topic.toString()));
+      AtomicFile.forceDirectory(directory);
+    }
+    CheckpointLines.write(
+        file(topic, USAGE),
+        List.of(
+            (stored.pinned() ? "1 " : "0 ") + stored.usedMs() + " " + stored.backfilledBytes()));
+    CheckpointLines.write(file(topic, FROM), List.of(Long.toString(stored.fromMs())));
+  }
+
+  Map<TopicId, Long> readPrimed() {
+    Map<TopicId, Long> primed = new HashMap<>();
+    try {
+      for (CheckpointLines.Line line : CheckpointLines.read(primedFile(), 2)) {
+        primed.put(TopicId.parse(line.text(0)), line.number(1, IndexDemand.LOG_END));
+      }
+    } catch (IOException | CorruptFileException | IllegalArgumentException e) {
+      // The next lookup outside the index rewrites the file.
+    }
+    return primed;
+  }
+
+  void writePrimed(Map<TopicId, Long> primed) throws IOException {
+    CheckpointLines.write(
+        primedFile(),
+        primed.entrySet().stream().map(topic -> topic.getKey() + " " + topic.getValue()).toList());
+  }
+
+  private AtomicFile primedFile() {
+    return new AtomicFile(directory.resolve(PRIMED));
+  }
+
+  private AtomicFile file(TopicId topic, String name) {
+    return new AtomicFile(directory.resolve(topic.toString()).resolve(name));
+  }
+}

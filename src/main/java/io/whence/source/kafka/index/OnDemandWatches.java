@@ -1,0 +1,85 @@
+package io.whence.source.kafka.index;
+
+import io.whence.log.LogWatch;
+import io.whence.model.TopicPartition;
+import io.whence.source.kafka.replica.FollowedPartition;
+import io.whence.source.kafka.replica.FollowedTopic;
+import io.whence.source.kafka.replica.KafkaPartition;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The open watches of an on-demand source. Each keeps its topic indexed, and listens to its
+ * partition's replica whenever there is one. Thread-safe; only the indexer calls {@link #update}.
+ */
+final class OnDemandWatches {
+  private static final LogWatch DETACHED = () -> {};
+  private static final LogWatch CLOSED = () -> {};
+
+  private final Set<Watch> open = ConcurrentHashMap.newKeySet();
+
+  private static final class Watch {
+    private final KafkaPartition id;
+    private final long targetMs;
+    private final Runnable listener;
+    private final AtomicReference<LogWatch> registration = new AtomicReference<>(DETACHED);
+    private @Nullable FollowedPartition replica;
+
+    Watch(KafkaPartition id, long targetMs, Runnable listener) {
+      this.id = id;
+      this.targetMs = targetMs;
+      this.listener = listener;
+    }
+
+    /** Returns whether the watch moved to another replica. */
+    boolean attach(FollowedTopic topic) {
+      int number = id.partition().partition();
+      if (!topic.hosts(number) || topic.partition(number).equals(replica)) {
+        return false;
+      }
+      replica = topic.partition(number);
+      LogWatch added = replica.log().watch(targetMs, listener);
+      LogWatch replaced = registration.getAndUpdate(old -> old == CLOSED ? CLOSED : added);
+      (replaced == CLOSED ? added : replaced).close();
+      return true;
+    }
+  }
+
+  LogWatch add(FollowedTopic topic, int partition, long targetMs, Runnable listener) {
+    Watch watch = new Watch(topic.identify(partition), targetMs, listener);
+    watch.attach(topic);
+    open.add(watch);
+    return () -> {
+      open.remove(watch);
+      watch.registration.getAndSet(CLOSED).close();
+    };
+  }
+
+  /**
+   * Moves watches to their new replicas, and notifies those whose partition was deleted or moved.
+   */
+  void update(Indexer.Topics topics, IndexDemand demand, QueryTracker queries) {
+    for (Watch watch : open) {
+      TopicPartition name = watch.id.partition();
+      Optional<FollowedTopic> found =
+          topics.find(name.topic()).filter(topic -> topic.id().equals(watch.id.topicId()));
+      if (found.isEmpty()
+          || !(found.get().hosts(name.partition())
+              || topics.owns(watch.id.topicId(), name.partition()))) {
+        open.remove(watch);
+        watch.listener.run();
+        continue;
+      }
+      if (!demand.covers(watch.id.topicId(), watch.targetMs)) {
+        queries.request(found.get(), watch.targetMs); // The index was dropped.
+      }
+      queries.recordQuery(found.get(), false);
+      if (watch.attach(found.get())) {
+        watch.listener.run();
+      }
+    }
+  }
+}

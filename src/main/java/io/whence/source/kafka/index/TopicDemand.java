@@ -1,0 +1,43 @@
+package io.whence.source.kafka.index;
+
+import io.whence.model.TopicId;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The requested coverage and the usage of one on-demand topic's index. Thread-safe. */
+final class TopicDemand {
+  final String name;
+  final TopicId id;
+  final AtomicLong fromMs;
+  final AtomicLong backfilledBytes;
+  final long createdNanos = System.nanoTime();
+
+  /** Whether an operator started the index. */
+  volatile boolean pinned;
+
+  /** The last query on any node. */
+  volatile long usedMs;
+
+  /** Set by queries instead of {@link #usedMs}, so that they need not read the clock. */
+  volatile boolean queried;
+
+  /** The partitions below this number may be opened. */
+  volatile int admitted;
+
+  /** The part that survives a restart. A {@code usedMs} of 0 marks a dropped index. */
+  record Stored(long fromMs, boolean pinned, long usedMs, long backfilledBytes) {
+    static final Stored DROPPED = new Stored(IndexDemand.LOG_END, false, 0, 0);
+  }
+
+  TopicDemand(String name, TopicId id, Stored stored) {
+    this.name = name;
+    this.id = id;
+    this.fromMs = new AtomicLong(stored.fromMs());
+    this.backfilledBytes = new AtomicLong(stored.backfilledBytes());
+    this.pinned = stored.pinned();
+    this.usedMs = stored.usedMs();
+  }
+
+  Stored stored() {
+    return new Stored(fromMs.get(), pinned, usedMs, backfilledBytes.get());
+  }
+}
