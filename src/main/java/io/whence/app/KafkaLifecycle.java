@@ -154,7 +154,8 @@ final class KafkaLifecycle implements SourceLifecycle {
     KafkaSource opened = KafkaSource.open(name, options, membership, eventIndex());
     source = opened;
     unwatch = metrics.watch(name, opened::hasMetadata, opened::health);
-    unwatchDownloads = metrics.watchDownloads(name, opened.statistics().orElseThrow()::lastDayBytes);
+    unwatchDownloads =
+        metrics.watchDownloads(name, opened.statistics().orElseThrow()::lastDayBytes);
     opened
         .cluster()
         .ifPresent(

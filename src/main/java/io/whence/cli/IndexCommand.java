@@ -31,6 +31,7 @@ import picocli.CommandLine.Option;
     name = "index",
     description = "Start or drop a topic's index on an on-demand server.",
     mixinStandardHelpOptions = true,
+    synopsisSubcommandLabel = "COMMAND",
     subcommands = {IndexCommand.Start.class, IndexCommand.Drop.class},
     footerHeading = HelpLayout.EXAMPLE,
     footer = "  whence index start orders --from '2d ago'")
@@ -66,7 +67,8 @@ final class IndexCommand {
 
     @Override
     public Integer call() {
-      long fromMs = from == null ? 0 : Math.max(0, ClientTime.epochMs("--from", from, time, Instant.now()));
+      long fromMs =
+          from == null ? 0 : Math.max(0, ClientTime.epochMs("--from", from, time, Instant.now()));
       DescribeTopicRequest describe =
           DescribeTopicRequest.newBuilder()
               .setSource(server.source())
@@ -114,7 +116,8 @@ final class IndexCommand {
         }
       } else if (!Consent.canAsk()) {
         throw new BadInputException(
-            "--yes", estimate(index) + ". Nothing was started; set a later --from, or add --yes to confirm");
+            "--yes",
+            estimate(index) + ". Nothing was started; set a later --from, or add --yes to confirm");
       } else if (!Consent.isGranted(estimate(index) + ". Continue?", output)) {
         throw new BadInputException("--yes", "cancelled; nothing was started");
       }
@@ -132,7 +135,11 @@ final class IndexCommand {
         output.document(response);
       } else {
         String topic = DisplayText.printable(response.getTopic().getTopic());
-        output.line("indexing " + topic + ": " + new IndexSummary(output, time.display()).state(response.getIndex()));
+        output.line(
+            "indexing "
+                + topic
+                + ": "
+                + new IndexSummary(output, time.display()).state(response.getIndex()));
         output.note("for progress, run: whence describe " + topic);
       }
     }
@@ -159,7 +166,8 @@ final class IndexCommand {
         if (output.json()) {
           output.document(response);
         } else {
-          output.line("dropped the index of " + DisplayText.printable(response.getTopic().getTopic()));
+          output.line(
+              "dropped the index of " + DisplayText.printable(response.getTopic().getTopic()));
           output.note("repeated lookups, a histogram or an open watch start it again");
         }
         return ExitCode.ANSWERED;

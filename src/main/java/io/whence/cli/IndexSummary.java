@@ -23,7 +23,8 @@ record IndexSummary(OutputOptions output, TimeDisplay times) {
       output.line("  indexing all records would download " + cost(index.getEstimate()));
       if (!index.getPinned() || index.getFromMs() > 0) {
         output.line(
-            "  to start: whence index start " + DisplayText.printable(response.getTopic().getTopic()));
+            "  to start: whence index start "
+                + DisplayText.printable(response.getTopic().getTopic()));
       }
     }
   }
@@ -42,7 +43,8 @@ record IndexSummary(OutputOptions output, TimeDisplay times) {
       return range + "; pinned until whence index drop";
     }
     return index.hasExpiresMs()
-        ? "%s; dropped at %s %s unless queried".formatted(range, times.text(index.getExpiresMs()), times.zoneName())
+        ? "%s; dropped at %s %s unless queried"
+            .formatted(range, times.text(index.getExpiresMs()), times.zoneName())
         : range;
   }
 
@@ -50,7 +52,8 @@ record IndexSummary(OutputOptions output, TimeDisplay times) {
   static String cost(DownloadEstimate estimate) {
     String offsets = String.format(Locale.ROOT, "%,d offsets", estimate.getOffsetCount());
     if (estimate.getRemoteOffsetCount() > 0) {
-      offsets += String.format(Locale.ROOT, ", %,d in tiered storage", estimate.getRemoteOffsetCount());
+      offsets +=
+          String.format(Locale.ROOT, ", %,d in tiered storage", estimate.getRemoteOffsetCount());
     }
     if (estimate.getUnsizedPartitionCount() == 0) {
       return "about " + ByteSizes.format(estimate.getSizeBytes()) + " (" + offsets + ")";

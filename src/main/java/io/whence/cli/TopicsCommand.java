@@ -1,11 +1,9 @@
 package io.whence.cli;
 
 import io.whence.cli.csv.CsvTable;
-import java.util.stream.Collectors;
-import io.whence.text.ByteSizes;
-import io.whence.cli.output.Cells;
 import io.whence.cli.options.Client;
 import io.whence.cli.options.ServerOptions;
+import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.Format;
@@ -15,12 +13,14 @@ import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TextTable.Cell;
+import io.whence.text.ByteSizes;
 import io.whence.v1.ListTopicsRequest;
 import io.whence.v1.ListTopicsResponse;
 import io.whence.v1.SourceInfo;
 import io.whence.v1.TopicSummary;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

@@ -1,18 +1,18 @@
 package io.whence.ops;
 
 import io.micrometer.core.instrument.Meter;
-import io.whence.source.DownloadPurpose;
-import java.util.Locale;
-import java.util.ArrayList;
-import java.util.Map;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.whence.cluster.Cluster;
 import io.whence.cluster.Node;
+import io.whence.source.DownloadPurpose;
 import io.whence.source.SourceHealth;
 import io.whence.source.SourceHealth.Partitions;
 import io.whence.source.kafka.KafkaEvents;
 import jakarta.inject.Singleton;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;

@@ -70,7 +70,7 @@ class PermissionMatrixTest {
       if (needed.equals(held)
           || needed.equals("lookup")
           || (needed.equals("commit") && held.equals("reset"))) {
-        server.user.ok(rpc, request);
+        assertThat(server.user.call(rpc, request)).containsPattern(SampleCall.authorized(rpc));
       } else {
         assertThat(server.user.call(rpc, request)).as(held).startsWith("PERMISSION_DENIED");
       }

@@ -29,8 +29,15 @@ record SampleCall(String permission, boolean mutates, String request) {
       Append write mutation entries {topic: 'orders' records {value: 'v'}}
       CreateTopic admin mutation topic: 'orders-new'
       DeleteTopic admin mutation topic: 'payroll'
+      StartIndex admin mutation topic: 'orders'
+      DropIndex admin mutation topic: 'orders'
       TrimLog admin mutation entries {topic: 'orders' before_offset: 1}
       """;
+
+  /** Returns a pattern for an authorized call's result. The test server has no Kafka source. */
+  static String authorized(String rpc) {
+    return rpc.endsWith("Index") ? "does not index on demand" : "^OK";
+  }
 
   static SampleCall of(String rpc) {
     String[] row =

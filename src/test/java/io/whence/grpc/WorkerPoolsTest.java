@@ -125,6 +125,8 @@ class WorkerPoolsTest {
         "DeleteTopic",
         "Append",
         "TrimLog",
+        "StartIndex",
+        "DropIndex",
         "CommitOffset",
         "DeleteOffset",
         "DeleteGroup",

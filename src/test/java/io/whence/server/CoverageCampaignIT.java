@@ -67,6 +67,7 @@ class CoverageCampaignIT {
             directory.resolve("data"),
             "whence.kafka.prod.bootstrap=" + broker.bootstrapServers(),
             "whence.kafka.prod.start=on-demand",
+            "whence.kafka.prod.index-after=1",
             "whence.kafka.prod.bandwidth=128K",
             "whence.kafka.prod.request-timeout=20s",
             "whence.kafka.prod.refresh=500ms");

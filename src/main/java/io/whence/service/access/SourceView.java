@@ -1,8 +1,6 @@
 package io.whence.service.access;
 
 import io.smallrye.mutiny.Uni;
-import io.whence.source.OnDemandIndex;
-import io.whence.source.KafkaStatistics;
 import io.whence.auth.Permission;
 import io.whence.auth.Resource;
 import io.whence.cluster.Cluster;
@@ -18,8 +16,10 @@ import io.whence.model.WhenceException;
 import io.whence.remote.Brokers;
 import io.whence.source.BrokerWait;
 import io.whence.source.IndexProgress;
+import io.whence.source.KafkaStatistics;
 import io.whence.source.LogSource;
 import io.whence.source.MetadataCheck;
+import io.whence.source.OnDemandIndex;
 import io.whence.source.PartitionLogs;
 import io.whence.source.PartitionsByTopic;
 import io.whence.source.ReadRange;

@@ -40,7 +40,11 @@ final class ReadYourWrites {
               wait -> {
                 LookupOptions options =
                     new LookupOptions(
-                        IsolationLevel.READ_UNCOMMITTED, ScanLimits.DEFAULT, PeerViews.NONE, wait).withoutIndexRequests();
+                            IsolationLevel.READ_UNCOMMITTED,
+                            ScanLimits.DEFAULT,
+                            PeerViews.NONE,
+                            wait)
+                        .withoutIndexRequests();
                 PartitionLookups lookups = PartitionLookups.onCachedMetadata(source, options);
                 return lookups.run(
                     lookups.topic(topic).select(partitions),

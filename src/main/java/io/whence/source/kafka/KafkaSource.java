@@ -159,7 +159,12 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.resolver = new StartOffsetResolver(admin, configured, fetchers, tasks);
     this.topics =
         new KafkaTopicCache(
-            name, options.directory(), environment(), this::partition, resolver, demand::partitionCount);
+            name,
+            options.directory(),
+            environment(),
+            this::partition,
+            resolver,
+            demand::partitionCount);
     this.filter = new TopicFilter(name, options.topics(), membership);
     this.refresh = newRefresh();
     this.compactions =
@@ -264,7 +269,6 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     BackfillPlanner planner = new BackfillPlanner(demand, admin, options.timing().request());
     return new Indexer(
         name,
-        options.timing().request().multipliedBy(2),
         demand,
         topics,
         new Backfills(

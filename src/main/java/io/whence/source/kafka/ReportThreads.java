@@ -5,34 +5,30 @@ import io.whence.source.BrokerWait;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Runs the blocking admin requests behind estimates and statistics. These are optional parts of a
- * response, so a failure or a full queue yields no result instead of an error. Thread-safe.
+ * Runs the blocking admin requests behind estimates and statistics, each on its own thread. These
+ * are optional parts of a response, so a failure or overload yields no result instead of an error.
+ * Closing the admin client ends the threads. Thread-safe.
  */
 final class ReportThreads implements AutoCloseable {
-  private static final int THREADS = 2;
-  private static final int QUEUED = 16;
+  private static final int MAX_RUNNING = 8;
 
-  private final ThreadPoolExecutor pool;
+  private final Semaphore running = new Semaphore(MAX_RUNNING);
+  private final ThreadFactory threads;
   private final Duration maxWait;
   private final Consumer<RuntimeException> onFailure;
+  private volatile boolean closed;
 
   ReportThreads(ThreadFactory threads, Duration maxWait, Consumer<RuntimeException> onFailure) {
+    this.threads = threads;
     this.maxWait = maxWait;
     this.onFailure = onFailure;
-    pool =
-        new ThreadPoolExecutor(
-            THREADS, THREADS, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(QUEUED), threads);
-    pool.allowCoreThreadTimeOut(true);
   }
 
   /** A sequence of admin requests. */
@@ -42,11 +38,9 @@ final class ReportThreads implements AutoCloseable {
   }
 
   <T> CompletableFuture<Optional<T>> submit(Report<T> report) {
-    try {
-      return CompletableFuture.supplyAsync(() -> run(report), pool);
-    } catch (RejectedExecutionException e) {
-      return CompletableFuture.completedFuture(Optional.empty());
-    }
+    return closed || !running.tryAcquire()
+        ? CompletableFuture.completedFuture(Optional.empty())
+        : CompletableFuture.supplyAsync(() -> run(report), task -> threads.newThread(task).start());
   }
 
   private <T> Optional<T> run(Report<T> report) {
@@ -55,9 +49,11 @@ final class ReportThreads implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
-      if (!pool.isShutdown()) {
+      if (!closed) {
         onFailure.accept(e);
       }
+    } finally {
+      running.release();
     }
     return Optional.empty();
   }
@@ -71,6 +67,6 @@ final class ReportThreads implements AutoCloseable {
 
   @Override
   public void close() {
-    pool.shutdownNow();
+    closed = true;
   }
 }

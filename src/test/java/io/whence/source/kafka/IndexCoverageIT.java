@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.whence.log.LogSnapshot;
-import io.whence.source.ExpectedDownload;
 import io.whence.log.LogWatch;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
@@ -17,6 +16,7 @@ import io.whence.model.TopicPartition;
 import io.whence.remote.ScanLimits;
 import io.whence.remote.ViewOracle;
 import io.whence.resolve.Histogram;
+import io.whence.source.ExpectedDownload;
 import io.whence.source.IndexProgress;
 import io.whence.source.ReadRange;
 import io.whence.source.SourceHealth;

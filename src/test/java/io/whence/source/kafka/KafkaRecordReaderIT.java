@@ -79,7 +79,8 @@ class KafkaRecordReaderIT {
   }
 
   private static List<StoredRecord> read(String user, ReadRange range, long endOffset) {
-    return new KafkaRecordReader("cluster", new ClientFactory(client(user)), Duration.ofSeconds(20), bytes -> {})
+    return new KafkaRecordReader(
+            "cluster", new ClientFactory(client(user)), Duration.ofSeconds(20), bytes -> {})
         .read(range, endOffset, Cancellation.NONE);
   }
 

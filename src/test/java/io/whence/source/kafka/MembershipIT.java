@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.whence.cluster.Cluster;
-import io.whence.source.ExpectedDownload;
 import io.whence.cluster.Member;
 import io.whence.cluster.Node;
 import io.whence.log.LogSnapshot;

@@ -78,7 +78,13 @@ class TopicRefreshTest {
         new LogEnvironment(
             InstantSource.system(), Runnable::run, deletion -> {}, 1 << 20, LogEvents.NOOP);
     topics =
-        new KafkaTopicCache("prod", directory, environment, this::slowlyOpened, idle, (name, id) -> Integer.MAX_VALUE);
+        new KafkaTopicCache(
+            "prod",
+            directory,
+            environment,
+            this::slowlyOpened,
+            idle,
+            (name, id) -> Integer.MAX_VALUE);
     StartOffsets rule =
         new StartOffsets(leaders, new StartPoint.Earliest(), InstantSource.system(), LIMIT);
     refresh =

@@ -30,7 +30,7 @@ record DemandFiles(Path directory) {
 
   /** {@code nowMs} stands in for a missing time of last use. */
   Optional<Stored> read(TopicId topic, long nowMs) {
-    if (!Files.exists(file(topic, FROM).path())) {
+    if (!Files.exists(directory.resolve(topic.toString()).resolve(FROM))) {
       return Optional.empty();
     }
     long fromMs = IndexDemand.LOG_END;

@@ -33,6 +33,9 @@ public final class Indexer {
   private static final Duration INTERVAL = Duration.ofMillis(500);
   private static final int CHECKS_PER_RETENTION = 8;
 
+  /** How long running requests can still read a dropped index. */
+  private static final Duration DRAIN_TIME = Duration.ofSeconds(10);
+
   private final String source;
   private final IndexDemand demand;
   private final Topics topics;
@@ -67,13 +70,9 @@ public final class Indexer {
     void deleteIndex(String name, TopicId topic) throws IOException;
   }
 
-  /**
-   * {@code onOpened} runs after new replicas were opened. {@code drainTime} is how long running
-   * requests may still read a dropped index.
-   */
+  /** {@code onOpened} runs after new replicas were opened. */
   public Indexer(
       String source,
-      Duration drainTime,
       IndexDemand demand,
       Topics topics,
       Backfills backfills,
@@ -87,7 +86,7 @@ public final class Indexer {
     this.onFailure = onFailure;
     this.task = new BackgroundTask(threads, this::run);
     this.source = source;
-    this.onDemand = new OnDemandTopics(source, demand, topics, drainTime, task::wakeUp);
+    this.onDemand = new OnDemandTopics(source, demand, topics, DRAIN_TIME, task::wakeUp);
   }
 
   /** Call it before the first query. */

@@ -1,0 +1,369 @@
+package io.whence.multinode;
+
+import static io.whence.multinode.TopicCalls.RECORD_BYTES;
+import static io.whence.multinode.TopicCalls.timeOf;
+import static io.whence.v1.IndexState.INDEX_STATE_FOLLOWING;
+import static io.whence.v1.IndexState.INDEX_STATE_NOT_INDEXED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.ServiceProfile;
+import io.whence.testkit.ServiceRelay;
+import io.whence.testkit.SlowLink;
+import io.whence.testkit.Tags;
+import io.whence.testkit.TextCalls;
+import io.whence.v1.ListTopicsRequest;
+import io.whence.v1.SourceInfo;
+import io.whence.v1.TopicActivity;
+import io.whence.v1.TopicSummary;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * What a packaged server downloads on demand, counted by a relay. Its sources share one broker and
+ * differ in their settings.
+ */
+@Tag(Tags.SLOW)
+class OnDemandIndexIT {
+  private static SlowLink link;
+  private static KafkaBroker broker;
+  private static ServiceRelay oldBroker;
+  private static Node node;
+
+  @BeforeAll
+  static void start() throws IOException {
+    link = new SlowLink();
+    broker =
+        KafkaBroker.start(
+            Map.of(
+                "advertised.listeners",
+                "PLAINTEXT://127.0.0.1:" + link.port(),
+                "log.retention.ms",
+                "-1"));
+    link.forwardTo(Utils.getPort(broker.bootstrapServers()));
+    oldBroker =
+        new ServiceRelay(
+            new ServiceProfile(
+                "Fetch v11",
+                Map.of(ApiKeys.FETCH, 11),
+                Integer.MAX_VALUE,
+                request -> Optional.empty()),
+            broker);
+    TopicCalls.fill(broker, "old", 2, 100);
+    String direct = "127.0.0.1:" + link.port();
+    List<String> settings = new ArrayList<>(List.of("whence.kafka.kafka.start=on-demand"));
+    addSource(
+        settings,
+        "capped",
+        direct,
+        "start=on-demand",
+        "max-backfill=1M",
+        "client.max.partition.fetch.bytes=100000");
+    addSource(settings, "idle", direct, "start=on-demand", "index-idle=4s", "lag-interval=200ms");
+    addSource(
+        settings, "old-demand", oldBroker.bootstrapServers(), "start=on-demand", "topics=old");
+    addSource(settings, "old-eager", oldBroker.bootstrapServers(), "topics=old");
+    node = new Node("single", direct, List.of(), settings);
+    awaitReady();
+  }
+
+  private static void addSource(List<String> all, String name, String bootstrap, String... own) {
+    String prefix = "whence.kafka." + name + ".";
+    all.add(prefix + "bootstrap=" + bootstrap);
+    all.add(prefix + "writable=true");
+    all.add(prefix + "request-timeout=20s");
+    for (String setting : own) {
+      all.add(prefix + setting);
+    }
+  }
+
+  private static void awaitReady() {
+    Nodes.await("the server is ready")
+        .ignoreExceptions()
+        .until(
+            () ->
+                node
+                    .logs()
+                    .listTopics(ListTopicsRequest.getDefaultInstance())
+                    .getSourcesList()
+                    .stream()
+                    .allMatch(SourceInfo::getReady));
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    node.close();
+    oldBroker.close();
+    broker.close();
+    link.close();
+  }
+
+  private static TopicCalls topic(String source, String name, int partitions, int records) {
+    TopicCalls.fill(broker, name, partitions, records);
+    TopicCalls topic = new TopicCalls(node, source, name);
+    Nodes.await(name + " is listed")
+        .ignoreExceptions()
+        .until(
+            () ->
+                topic.describe().getPartitionsList().stream()
+                    .allMatch(p -> p.getHighWatermark() == records));
+    return topic;
+  }
+
+  private static double downloaded(String source, String purpose) {
+    return node.process()
+        .metric(
+            "whence_kafka_download_last_day_bytes\\{purpose=\"%s\",source=\"%s\"\\}"
+                .formatted(purpose, source));
+  }
+
+  private static List<String> warnings(String source) {
+    return node.logs()
+        .listTopics(ListTopicsRequest.newBuilder().setSource(source).build())
+        .getSources(0)
+        .getWarningsList();
+  }
+
+  @Test
+  void oneLookup_downloadsUnderOnePercent_andAHundredLeadToAnIndex() {
+    long topicBytes = 2 * 10_000 * RECORD_BYTES;
+    TopicCalls orders = topic("kafka", "orders", 2, 10_000);
+    TopicCalls control = topic("kafka", "control", 1, 1);
+    long before = link.downloadedBytes();
+    orders.assertServedByBrokers(1_000);
+    long forLookup = link.downloadedBytes() - before;
+    double indexBytes = downloaded("kafka", "follow") + downloaded("kafka", "backfill");
+    // A histogram needs its index. Once that is complete, the indexer has seen the lookup too.
+    control.histogram(0, "");
+    control.awaitState(INDEX_STATE_FOLLOWING);
+
+    assertThat(orders.isStarted()).isFalse();
+    assertThat(forLookup).isLessThan(topicBytes / 100);
+    assertThat(downloaded("kafka", "follow") + downloaded("kafka", "backfill") - indexBytes)
+        .isLessThan(2 * RECORD_BYTES);
+
+    for (int i = 0; i < 100; i++) {
+      assertThat(orders.lookUp(2_000 + i, "")).contains(" offset: " + (2_000 + i) + " ");
+    }
+    orders.awaitState(INDEX_STATE_FOLLOWING);
+    assertThat(orders.lookUp(1_000, "")).contains(" offset: 1000 ").doesNotContain("ORIGIN_BROKER");
+    assertThat(downloaded("kafka", "backfill")).isGreaterThan(0.9 * topicBytes);
+    assertThat(orders.cli("topics"))
+        .containsPattern("last 24 hours: .*backfill [0-9.]+ MB, lookup");
+  }
+
+  @Test
+  void window_startsAnIndexOnlyIfTheBrokersCannotCompleteIt() {
+    TopicCalls topic = topic("kafka", "windows", 1, 1_000);
+    String window =
+        "queries {topic: 'windows' from {epoch_ms: %d} to {epoch_ms: %d}} "
+            .formatted(timeOf(100), timeOf(110));
+    assertThat(topic.call("ResolveWindow", window)).contains("record_count: 10 ");
+    assertThat(topic.call("ResolveWindow", window + "scan {max_bytes: 0 allow_bounded: true}"))
+        .contains("bounded");
+    assertThat(topic.isStarted()).isFalse();
+
+    assertThat(topic.call("ResolveWindow", window + "scan {max_bytes: 0}"))
+        .contains("NOT_FOLLOWED");
+    assertThat(topic.isStarted()).isTrue();
+  }
+
+  @Test
+  void primedAndPinnedAndDroppedTopics_keepTheirStateAfterAKill() throws IOException {
+    TopicCalls primed = topic("kafka", "primed", 2, 300);
+    TopicCalls pinned = topic("kafka", "pinned", 1, 300);
+    TopicCalls dropped = topic("kafka", "dropped", 1, 300);
+    assertThat(primed.lookUp(100, "local_only: true")).contains("NOT_FOLLOWED");
+    primed.assertServedByBrokers(100);
+    assertThat(primed.histogram(0, "local_only: true")).startsWith("OK");
+    assertThat(primed.isStarted()).isFalse();
+    dropped.histogram(0, "");
+    dropped.awaitState(INDEX_STATE_FOLLOWING);
+    assertThat(dropped.call("DropIndex", "topic: 'dropped'")).startsWith("OK");
+    assertThat(pinned.call("StartIndex", "topic: 'pinned'")).contains("pinned: true");
+
+    node.process().kill();
+    node.restart();
+    awaitReady();
+
+    primed.awaitLocalResult(100);
+    pinned.awaitLocalResult(7);
+    assertThat(pinned.describe().getIndex().getPinned()).isTrue();
+    assertThat(dropped.lookUp(100, "local_only: true")).contains("NOT_FOLLOWED");
+    assertThat(dropped.isStarted()).isFalse();
+  }
+
+  @Test
+  void backfillLimit_stopsTheDownloadUntilAnOperatorStartsTheIndex() {
+    TopicCalls topic = topic("capped", "large", 1, 6_000);
+    assertThat(topic.cli("describe", "large"))
+        .contains(
+            "index: none",
+            "would download about 6.1 MB (6,000 offsets)",
+            "whence index start large");
+    assertThat(topic.cli("index", "start", "large", "--from", "" + timeOf(3_000), "--dry-run"))
+        .contains("exit 0", "about 3.0 MB (3,000 offsets)");
+    assertThat(topic.isStarted()).isFalse();
+
+    assertThat(node.calls().call("WatchTimestamp", topic.watchRequest(10)))
+        .contains("NOT_FOLLOWED");
+    assertThat(warnings("capped")).singleElement().asString().contains("large:", "max-backfill");
+    assertThat(downloaded("capped", "backfill")).isBetween(1e6, 1.5e6);
+    topic.assertServedByBrokers(10);
+
+    assertThat(topic.cli("index", "start", "large")).contains("exit 0", "all records; pinned");
+    topic.awaitLocalResult(10);
+    assertThat(warnings("capped")).isEmpty();
+    assertThat(topic.cli("describe", "large")).doesNotContain("would download");
+
+    assertThat(topic.cli("index", "drop", "large")).contains("exit 0", "dropped the index");
+    topic.awaitState(INDEX_STATE_NOT_INDEXED);
+    topic.assertServedByBrokers(10);
+    assertThat(node.process().log()).contains("\"start-index\"", "\"drop-index\"");
+  }
+
+  @Test
+  void idleIndex_isDeletedDespiteLagPolling_unlessItIsWatchedOrPinned() throws Exception {
+    TopicCalls watched = topic("idle", "watched", 1, 100);
+    TopicCalls pinned = topic("idle", "kept", 1, 100);
+    TopicCalls idle = topic("idle", "quiet", 1, 100);
+    try (Admin admin = broker.admin()) {
+      admin
+          .alterConsumerGroupOffsets(
+              "billing", Map.of(new TopicPartition("quiet", 0), new OffsetAndMetadata(5)))
+          .all()
+          .get();
+    }
+    TextCalls.Open watch =
+        node.calls()
+            .open("WatchTimestamp", TextCalls.encode("WatchTimestamp", watched.watchRequest(100)));
+    watch.responded.join();
+    pinned.call("StartIndex", "topic: 'kept'");
+    idle.assertServedByBrokers(80);
+    idle.awaitLocalResult(80);
+    Path files =
+        node.replicaDirectory()
+            .resolveSibling("data-kafka")
+            .resolve("idle")
+            .resolve(idle.describe().getTopic().getTopicId());
+    assertThat(files).isDirectory();
+
+    Nodes.await("the index expires")
+        .until(
+            () -> {
+              assertThat(idle.call("GetGroupLag", "queries {group: 'billing'}"))
+                  .contains("offset_lag: 95");
+              return !idle.isStarted();
+            });
+    assertThat(pinned.isStarted()).isTrue();
+    assertThat(watched.isStarted()).isTrue();
+
+    // The watch restarts a dropped index, and then sees a new record.
+    assertThat(watched.call("DropIndex", "topic: 'watched'")).startsWith("OK");
+    node.calls()
+        .ok(
+            "Append",
+            "source: 'idle' entries {topic: 'watched' records {timestamp_ms: "
+                + timeOf(100)
+                + "}}");
+    assertThat(watch.finish()).contains("reached_count: 1");
+
+    Nodes.await("the files are deleted").untilAsserted(() -> assertThat(files).doesNotExist());
+    idle.awaitLocalResult(80);
+  }
+
+  @Test
+  void brokerWithoutFetchV12_servesLookupsWithOneWarning() {
+    for (String source : List.of("old-demand", "old-eager")) {
+      TopicCalls topic = new TopicCalls(node, source, "old");
+      assertThat(node.calls().call("WatchTimestamp", topic.watchRequest(10)))
+          .contains("NOT_FOLLOWED", "Fetch v12");
+      topic.awaitState(INDEX_STATE_NOT_INDEXED);
+      topic.assertServedByBrokers(10);
+      assertThat(topic.describe().getPartitions(1).getHighWatermark()).isEqualTo(100);
+      assertThat(warnings(source)).singleElement().asString().contains("served from the brokers");
+    }
+    assertThat(node.process().get("/q/health/ready").statusCode()).isEqualTo(200);
+  }
+
+  @Test
+  void startIndex_rejectsBadRequests() {
+    TopicCalls eager = new TopicCalls(node, "old-eager", "old");
+    assertThat(eager.call("StartIndex", "topic: 'old'")).contains("does not index on demand");
+    assertThat(eager.cli("index", "start", "old")).contains("exit 2", "start=on-demand");
+    TopicCalls topic = new TopicCalls(node, "kafka", "old");
+    assertThat(topic.call("StartIndex", "topic: 'old' from_ms: -1")).startsWith("INVALID_ARGUMENT");
+    assertThat(topic.call("StartIndex", "")).startsWith("INVALID_ARGUMENT");
+    assertThat(topic.call("DropIndex", "topic: 'absent'")).startsWith("NOT_FOUND");
+    assertThat(topic.isStarted()).isFalse();
+  }
+
+  @Test
+  void activityAndTimeRange_areKnownWithoutAnIndex_andReadsAreCounted() {
+    TopicCalls topic = topic("capped", "active", 2, 50);
+    long nowMs = System.currentTimeMillis();
+    String record = " records {timestamp_ms: " + nowMs + "}";
+    node.calls().ok("Append", "source: 'capped' entries {topic: 'active'" + record.repeat(3) + "}");
+
+    TopicSummary listed =
+        node
+            .logs()
+            .listTopics(
+                ListTopicsRequest.newBuilder().setSource("capped").setIncludeActivity(true).build())
+            .getTopicsList()
+            .stream()
+            .filter(each -> each.getTopic().equals("active"))
+            .findFirst()
+            .orElseThrow();
+
+    assertThat(listed.getIndexed()).isFalse();
+    assertThat(listed.getActivity())
+        .extracting(TopicActivity::getRecentOffsetCount, TopicActivity::getMaxTimestampMs)
+        .containsExactly(3L, nowMs);
+    assertThat(topic.call("DescribeTopic", "topic: 'active' include_time_range: true"))
+        .contains("first_timestamp_ms: " + timeOf(0), "max_timestamp_ms: " + nowMs);
+    assertThat(topic.call("Read", "topic: 'active'")).startsWith("OK");
+    assertThat(downloaded("capped", "read")).isGreaterThan(10 * RECORD_BYTES);
+  }
+
+  @Test
+  void cluster_sharesPrimesPinsAndDrops() throws IOException {
+    TopicCalls.fill(broker, "shared", 8, 200);
+    try (Nodes nodes =
+        new Nodes(
+            List.of(),
+            "whence.cluster.session-timeout=30s",
+            "whence.kafka.kafka.topics=shared",
+            "whence.kafka.kafka.start=on-demand")) {
+      nodes.start(2, broker.bootstrapServers());
+      TopicCalls first = new TopicCalls(nodes.get(0), "kafka", "shared");
+      TopicCalls second = new TopicCalls(nodes.get(1), "kafka", "shared");
+
+      first.assertServedByBrokers(100);
+      assertThat(first.isStarted() || second.isStarted()).isFalse();
+      second.awaitLocalResult(100);
+      Nodes.await("the other node indexes too").until(first::isStarted);
+
+      assertThat(first.call("StartIndex", "topic: 'shared'")).startsWith("OK");
+      assertThat(second.describe().getIndex().getPinned()).isTrue();
+      first.awaitState(INDEX_STATE_FOLLOWING);
+
+      assertThat(second.call("DropIndex", "topic: 'shared'")).startsWith("OK");
+      assertThat(first.isStarted() || second.isStarted()).isFalse();
+      first.assertServedByBrokers(100);
+    }
+  }
+}

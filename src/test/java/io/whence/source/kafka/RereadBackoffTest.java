@@ -1,0 +1,41 @@
+package io.whence.source.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.function.ToIntFunction;
+import org.junit.jupiter.api.Test;
+
+class RereadBackoffTest {
+  /** With the default {@code compaction-check} of five minutes. */
+  private static final int INTERVALS_PER_DAY = 288;
+
+  private final RereadBackoff backoff = new RereadBackoff();
+
+  private int rereadsInOneDay(ToIntFunction<RereadBackoff> distance) {
+    int rereads = 0;
+    for (int at = 0; at < INTERVALS_PER_DAY; at += distance.applyAsInt(backoff)) {
+      backoff.reread(false);
+      rereads++;
+    }
+    return rereads;
+  }
+
+  @Test
+  void unchangedPartitionWithoutSize_isRereadNineTimesOnTheFirstDayAndThenFive() {
+    assertThat(rereadsInOneDay(RereadBackoff::intervals)).isEqualTo(9);
+    assertThat(rereadsInOneDay(RereadBackoff::intervals)).isEqualTo(5);
+  }
+
+  @Test
+  void busyPartitionWithoutRemovals_backsOffToo() {
+    assertThat(rereadsInOneDay(RereadBackoff::busyIntervals)).isEqualTo(7);
+  }
+
+  @Test
+  void removal_resetsTheDistance() {
+    rereadsInOneDay(RereadBackoff::intervals);
+    backoff.reread(true);
+    assertThat(backoff.intervals()).isOne();
+    assertThat(backoff.busyIntervals()).isEqualTo(12);
+  }
+}

@@ -1,0 +1,18 @@
+package io.whence.source.kafka.index;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class StartPacerTest {
+  @Test
+  void thousandsOfPartitions_startAsOneBurstAndThenAtAFixedRate() {
+    StartPacer pacer = new StartPacer(0);
+    assertThat(pacer.take(6_000, 0)).isEqualTo(256);
+    assertThat(pacer.take(6_000, 0)).isZero();
+    assertThat(pacer.take(5, Duration.ofSeconds(1).toNanos())).isEqualTo(5);
+    assertThat(pacer.take(6_000, Duration.ofSeconds(1).toNanos())).isEqualTo(15);
+    assertThat(pacer.take(6_000, Duration.ofDays(1).toNanos())).isEqualTo(256);
+  }
+}
