@@ -536,7 +536,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public Uni<Map<String, Map<String, String>>> topicConfigs(
       Collection<String> names, BrokerWait wait) {
-    return TopicConfigs.describe(admin.client(), names, brokerTimeout(wait.cancellation()), wait);
+    return TopicConfigs.describe(
+        admin.client(), names, options.timing().brokerTimeout(wait.cancellation()), wait);
   }
 
   @Override
