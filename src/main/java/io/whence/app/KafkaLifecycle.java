@@ -144,12 +144,7 @@ final class KafkaLifecycle implements SourceLifecycle {
                 config.compactionCheck()),
             config.lanes(),
             resources,
-            new IndexLimits(
-                config.indexRetention(),
-                config.bandwidth().map(MemorySize::asLongValue),
-                config.scanBudget().asLongValue(),
-                new IndexLimits.OnDemand(
-                    config.indexAfter(), config.maxBackfill().asLongValue(), config.indexIdle())),
+            indexLimits(),
             config.writable());
     KafkaSource opened = KafkaSource.open(name, options, membership, eventIndex());
     source = opened;
@@ -168,6 +163,15 @@ final class KafkaLifecycle implements SourceLifecycle {
     groups = offsets;
     lagPoller = config.lagInterval().isZero() ? null : lagPoller(opened, offsets);
     return opened;
+  }
+
+  private IndexLimits indexLimits() {
+    return new IndexLimits(
+        config.indexRetention(),
+        config.bandwidth().map(MemorySize::asLongValue),
+        config.scanBudget().asLongValue(),
+        new IndexLimits.OnDemand(
+            config.indexAfter(), config.maxBackfill().asLongValue(), config.indexIdle()));
   }
 
   private LagPoller lagPoller(KafkaSource opened, KafkaGroupOffsets offsets) {

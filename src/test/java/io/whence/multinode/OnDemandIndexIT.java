@@ -123,6 +123,16 @@ class OnDemandIndexIT {
     return topic;
   }
 
+  private static void commit(String group, String topic, long offset) throws Exception {
+    try (Admin admin = broker.admin()) {
+      admin
+          .alterConsumerGroupOffsets(
+              group, Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset)))
+          .all()
+          .get();
+    }
+  }
+
   private static double downloaded(String source, String purpose) {
     return node.process()
         .metric(
@@ -240,13 +250,7 @@ class OnDemandIndexIT {
     TopicCalls watched = topic("idle", "watched", 1, 100);
     TopicCalls pinned = topic("idle", "kept", 1, 100);
     TopicCalls idle = topic("idle", "quiet", 1, 100);
-    try (Admin admin = broker.admin()) {
-      admin
-          .alterConsumerGroupOffsets(
-              "billing", Map.of(new TopicPartition("quiet", 0), new OffsetAndMetadata(5)))
-          .all()
-          .get();
-    }
+    commit("billing", "quiet", 5);
     TextCalls.Open watch =
         node.calls()
             .open("WatchTimestamp", TextCalls.encode("WatchTimestamp", watched.watchRequest(100)));

@@ -146,25 +146,14 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.logEnds = newLogEndClient();
     this.health = new FollowingHealth(options.timing().maxStaleness(), System::nanoTime);
     this.deleter = new DelayedDeleter(options.resources().scheduler(), DELETE_DELAY);
-    this.tasks =
-        new SourceTasks(name, options.resources().scheduler(), options.resources().events());
-    this.bandwidth =
-        new Bandwidth(options.limits().backgroundRate(options.start()), System::nanoTime);
-    this.demand =
-        new IndexDemand(
-            options.directory(), options.start(), options.limits(), options.resources().clock());
+    this.tasks = newTasks();
+    this.bandwidth = newBandwidth();
+    this.demand = newDemand();
     this.fetchers = startFetchers(processLock == null ? 0 : options.lanes());
     this.configured = startOffsets(options.limits().clamp(options.start()));
     this.earliest = startOffsets(new StartPoint.Earliest());
     this.resolver = new StartOffsetResolver(admin, configured, fetchers, tasks);
-    this.topics =
-        new KafkaTopicCache(
-            name,
-            options.directory(),
-            environment(),
-            this::partition,
-            resolver,
-            demand::partitionCount);
+    this.topics = newTopicCache();
     this.filter = new TopicFilter(name, options.topics(), membership);
     this.refresh = newRefresh();
     this.compactions =
@@ -179,10 +168,36 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.statistics = newStatistics();
     this.onDemand = demand.isOnDemand() ? Optional.of(newIndexControl()) : Optional.empty();
     this.writer = options.writable() ? newWriter() : null;
-    Rebalancer.Parts parts = new Rebalancer.Parts(topics, refresh, indexer, demand);
-    this.rebalancer =
-        membership.map(joined -> new Rebalancer(name, options, clients, joined, parts));
+    this.rebalancer = membership.map(this::newRebalancer);
     this.cluster = rebalancer.map(Rebalancer::cluster);
+  }
+
+  private SourceTasks newTasks() {
+    return new SourceTasks(name, options.resources().scheduler(), options.resources().events());
+  }
+
+  private Bandwidth newBandwidth() {
+    return new Bandwidth(options.limits().backgroundRate(options.start()), System::nanoTime);
+  }
+
+  private IndexDemand newDemand() {
+    return new IndexDemand(
+        options.directory(), options.start(), options.limits(), options.resources().clock());
+  }
+
+  private KafkaTopicCache newTopicCache() {
+    return new KafkaTopicCache(
+        name,
+        options.directory(),
+        environment(),
+        this::partition,
+        resolver,
+        demand::partitionCount);
+  }
+
+  private Rebalancer newRebalancer(ClusterOptions membership) {
+    Rebalancer.Parts parts = new Rebalancer.Parts(topics, refresh, indexer, demand);
+    return new Rebalancer(name, options, clients, membership, parts);
   }
 
   private ReplicaFetchers startFetchers(int count) {
