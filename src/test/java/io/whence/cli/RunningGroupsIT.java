@@ -2,6 +2,7 @@ package io.whence.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.testkit.KafkaAcls;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaCoordinators;
 import io.whence.testkit.KafkaProducers;
@@ -25,6 +26,13 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
@@ -46,6 +54,8 @@ class RunningGroupsIT {
     broker =
         KafkaBroker.start(
             Map.of(
+                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "allow.everyone.if.no.acl.found", "true",
                 "share.coordinator.state.topic.replication.factor", "1",
                 "share.coordinator.state.topic.min.isr", "1",
                 "share.coordinator.state.topic.num.partitions", "1"));
@@ -79,6 +89,26 @@ class RunningGroupsIT {
       assertThat(output("lag hung --sample 1s --wide"))
           .containsPattern("hung +0 +4 +10 +6 +6 .* behind +stalled .*app +127.0.0.1");
     }
+  }
+
+  @Test
+  void onlyDescribeAcl_offsetLagIsShownAndTheReadAclIsNamed() throws Exception {
+    try (var consumer = join("secret")) {
+      commit(consumer, "secret", 4);
+    }
+    KafkaAcls.create(
+        admin,
+        List.of(
+            new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, "secret", PatternType.LITERAL),
+                new AccessControlEntry(
+                    "User:*", "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW))));
+
+    assertThat(output("lag secret"))
+        .containsPattern("secret +0 +4 +10 +6 +unknown +unknown +unknown +behind")
+        .containsPattern("unknown: .*Read")
+        .doesNotContain("scan budget");
+    assertThat(output("lag secret --format json")).contains("recordsError", "NOT_AUTHORIZED");
   }
 
   @Test

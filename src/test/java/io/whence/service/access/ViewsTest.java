@@ -14,13 +14,19 @@ import io.whence.commit.CommitEntry;
 import io.whence.commit.CommitReply;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.Expected;
+import io.whence.commit.FetchedShareGroups;
 import io.whence.commit.PartialDeletion;
+import io.whence.commit.ShareOffset;
+import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.service.group.KnownGroups;
+import io.whence.source.BrokerWait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +73,28 @@ class ViewsTest {
     List<String> warnings = List.of("payroll-0 is corrupt");
     assertThat(access.redact("a", warnings)).singleElement().asString().doesNotContain("payroll");
     assertThat(access.redact("b", warnings)).isEqualTo(warnings);
+  }
+
+  @Test
+  void shareGroupOffsets_omitHiddenTopicsAndGroups() {
+    ShareOffset orders = new ShareOffset(new TopicPartition("orders", 0), 1, OptionalLong.of(2));
+    KnownGroups groups = new KnownGroups();
+    groups.share(
+        "jobs", orders, new ShareOffset(new TopicPartition("payroll", 0), 1, OptionalLong.of(2)));
+
+    assertThat(fetchShareGroup("a", groups).offsets("jobs")).containsExactly(orders);
+    assertThatThrownBy(() -> fetchShareGroup("hidden", groups).offsets("jobs"))
+        .isInstanceOfSatisfying(
+            WhenceException.class,
+            e -> assertThat(e.reason()).isEqualTo(ErrorReason.ACCESS_DENIED));
+  }
+
+  private FetchedShareGroups fetchShareGroup(String source, KnownGroups groups) {
+    return BrokerWait.block(
+        Cancellation.NONE,
+        wait ->
+            new GroupOffsetsView(source, groups, access, wait)
+                .fetchShareGroups(List.of("jobs"), wait));
   }
 
   @Test

@@ -1,15 +1,22 @@
 package io.whence.service.group;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.commit.CommitReply;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.Commits;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.DeletedOffset;
+import io.whence.commit.DescribedGroups;
+import io.whence.commit.FetchedShareGroups;
 import io.whence.commit.Group;
+import io.whence.commit.GroupKind;
 import io.whence.commit.GroupOffsets;
+import io.whence.commit.Membership;
 import io.whence.commit.OffsetChange;
+import io.whence.commit.ShareOffset;
 import io.whence.model.Cancellation;
 import io.whence.model.TopicPartition;
+import io.whence.source.BrokerWait;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +28,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /** In-memory groups with a callback for reads. Thread safety: thread-safe. */
-final class KnownGroups implements GroupOffsets {
+public final class KnownGroups implements GroupOffsets {
   private final Map<String, Group> groups = new ConcurrentHashMap<>();
+  private final Map<String, List<ShareOffset>> shareGroups = new ConcurrentHashMap<>();
   private volatile Consumer<String> probe = group -> {};
 
   /** Calls back before each read. */
@@ -38,6 +46,25 @@ final class KnownGroups implements GroupOffsets {
         (name, number, old) -> all.computeIfAbsent(name, t -> new TreeMap<>()).put(number, old));
     all.computeIfAbsent(topic, name -> new TreeMap<>()).put(partition, offset);
     groups.put(group, Commits.group(group, all));
+  }
+
+  /** Adds a share group without members. */
+  public void share(String group, ShareOffset... offsets) {
+    shareGroups.put(group, List.of(offsets));
+  }
+
+  @Override
+  public Uni<DescribedGroups> describe(Collection<String> names, BrokerWait wait) {
+    Membership share = new Membership(GroupKind.SHARE, Membership.State.EMPTY, List.of());
+    DescribedGroups described =
+        name -> Optional.of(share).filter(it -> shareGroups.containsKey(name));
+    return Uni.createFrom().item(described);
+  }
+
+  @Override
+  public Uni<FetchedShareGroups> fetchShareGroups(Collection<String> names, BrokerWait wait) {
+    FetchedShareGroups fetched = shareGroups::get;
+    return Uni.createFrom().item(fetched);
   }
 
   @Override

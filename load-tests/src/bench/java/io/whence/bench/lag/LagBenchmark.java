@@ -32,6 +32,9 @@ import picocli.CommandLine.Option;
  */
 @Command(name = "load-tests/lag")
 public final class LagBenchmark implements Callable<Integer> {
+  /** The goals for cost apply up to this many groups. With more, the cost is only reported. */
+  private static final int GOAL_GROUPS = 500;
+
   private static final int WARM_UP_POLLS = 5;
   private static final Duration EXACT_MODE_LIMIT = Duration.ofSeconds(15);
 
@@ -39,7 +42,7 @@ public final class LagBenchmark implements Callable<Integer> {
   private boolean quick;
 
   @Option(names = "--groups")
-  private int groups = 500;
+  private int groups = GOAL_GROUPS;
 
   @Option(names = "--heap")
   private String heap = "128m";
@@ -131,7 +134,7 @@ public final class LagBenchmark implements Callable<Integer> {
       var unused = polls(monitor, 2); // It has no JIT compiler to warm up.
       Cost idle = cost(polls(monitor, quick ? 2 : 5), monitor, cluster);
       addRow("klag-exporter, idle", idle, peer.pid());
-      addRow("klag-exporter, moving", moving(monitor, cluster), peer.pid());
+      addRow("klag-exporter, moving, per round", moving(monitor, cluster), peer.pid());
       return idle;
     }
   }
@@ -153,12 +156,12 @@ public final class LagBenchmark implements Callable<Integer> {
       checkIdle(idle, peer);
       Machine.progress("Whence, moving");
       Cost moving = moving(monitor, cluster);
-      addRow("Whence, moving", moving, server.pid());
+      addRow("Whence, moving, per round", moving, server.pid());
       checkValues("moving", moving);
       var whence = GroupOffsetsServiceGrpc.newBlockingStub(channels.of(0));
       Machine.progress("checking every partition");
-      PartitionCheck.run(whence, cluster.workload());
-      check(true, "GetGroupLag equals brute force in every partition");
+      long wrong = PartitionCheck.countWrong(whence, cluster.workload());
+      check(wrong == 0, "GetGroupLag equals brute force in every partition: " + wrong + " differ");
       Machine.progress("catch-up time");
       new CatchUpRun(cluster.admin(), whence, quick ? 12 : 24)
           .run(cluster.direct())
@@ -182,7 +185,7 @@ public final class LagBenchmark implements Callable<Integer> {
     while (poll.unknownPartitions() > 0 && poll.number() < 4 * WARM_UP_POLLS) {
       poll = monitor.next();
     }
-    check(
+    checkCost(
         poll.unknownPartitions() == 0 && poll.number() <= WARM_UP_POLLS,
         format(
             "no unknown partition after five polls: %d after poll %d",
@@ -238,15 +241,13 @@ public final class LagBenchmark implements Callable<Integer> {
 
   private void checkIdle(Cost idle, Optional<Cost> peer) {
     checkValues("idle", idle);
-    double limit = Math.max(1, groups / 500.0);
-    check(
-        idle.megabytes() < limit,
-        format("under %.0f MB per idle poll: %.2f MB", limit, idle.megabytes()));
+    checkCost(idle.megabytes() < 1, format("under 1 MB per idle poll: %.2f MB", idle.megabytes()));
     // Fixed costs dominate the poll time of the small workload.
     peer.filter(unused -> !quick)
         .map(cost -> idle.seconds() / cost.seconds())
         .ifPresent(
-            ratio -> check(ratio <= 0.5, format("at most half the peer's poll time: %.2f", ratio)));
+            ratio ->
+                checkCost(ratio <= 0.5, format("at most half the peer's poll time: %.2f", ratio)));
   }
 
   private void checkValues(String phase, Cost cost) {
@@ -261,6 +262,14 @@ public final class LagBenchmark implements Callable<Integer> {
         format(
             "catch-up time within 20%% at %d records/s: estimated %.1f s, took %.1f s",
             result.rate(), result.estimatedSeconds(), result.actualSeconds()));
+  }
+
+  private void checkCost(boolean passed, String goal) {
+    if (groups <= GOAL_GROUPS) {
+      check(passed, goal);
+    } else {
+      verdicts.add("Goal at " + GOAL_GROUPS + " groups: " + goal);
+    }
   }
 
   private void check(boolean passed, String goal) {
@@ -286,7 +295,7 @@ public final class LagBenchmark implements Callable<Integer> {
             "%n%d groups, each behind in %d of %d partitions. Whence is on-demand with -Xmx%s.%n",
             groups, Workload.PARTITIONS, topics * Workload.PARTITIONS, heap));
     System.out.println(
-        "| Monitor | Poll s | MB per poll | Resident MB | Wrong offset lags | Wrong time lags |");
+        "| Monitor | Poll s | Downloaded MB | Resident MB | Wrong offset lags | Wrong time lags |");
     System.out.println("| :-- | --: | --: | --: | --: | --: |");
     rows.forEach(System.out::println);
     System.out.println();

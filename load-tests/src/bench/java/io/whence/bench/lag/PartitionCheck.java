@@ -1,7 +1,5 @@
 package io.whence.bench.lag;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GetGroupLagResponse;
 import io.whence.v1.GroupOffsetsServiceGrpc.GroupOffsetsServiceBlockingStub;
@@ -15,8 +13,9 @@ final class PartitionCheck {
 
   private PartitionCheck() {}
 
-  /** Throws an AssertionError at the first difference. */
-  static void run(GroupOffsetsServiceBlockingStub whence, Workload workload) {
+  /** Returns the number of wrong or missing partitions. */
+  static long countWrong(GroupOffsetsServiceBlockingStub whence, Workload workload) {
+    long wrong = 0;
     for (int first = 0; first < workload.groups(); first += GROUPS_PER_CALL) {
       int end = Math.min(workload.groups(), first + GROUPS_PER_CALL);
       GetGroupLagRequest.Builder request = GetGroupLagRequest.newBuilder();
@@ -27,23 +26,21 @@ final class PartitionCheck {
       GetGroupLagResponse response = whence.getGroupLag(request.build());
       for (int group = first; group < end; group++) {
         List<PartitionLag> rows = response.getResults(group - first).getPartitionsList();
-        assertThat(rows).as(Workload.group(group)).hasSize(Workload.PARTITIONS);
+        wrong += Math.abs(Workload.PARTITIONS - rows.size());
         for (PartitionLag row : rows) {
-          check(row, workload.expected(group, row.getPartition()), response.getServerTimeMs());
+          Workload.Expected expected = workload.expected(group, row.getPartition());
+          wrong += isCorrect(row, expected, response.getServerTimeMs()) ? 0 : 1;
         }
       }
     }
+    return wrong;
   }
 
-  private static void check(PartitionLag row, Workload.Expected expected, long nowMs) {
-    assertThat(
-            List.of(row.getOffsetLag(), row.getRecordLag(), row.getStalenessMs(), row.getSpanMs()))
-        .as(row::toString)
-        .isEqualTo(
-            List.of(
-                expected.offsets(),
-                expected.offsets(),
-                nowMs - expected.nextTimestampMs(),
-                expected.spanMs()));
+  private static boolean isCorrect(PartitionLag row, Workload.Expected expected, long nowMs) {
+    return row.getOffsetLag() == expected.offsets()
+        && row.getRecordLag() == expected.offsets()
+        && row.getStalenessMs() == nowMs - expected.nextTimestampMs()
+        && row.hasSpanMs()
+        && row.getSpanMs() == expected.spanMs();
   }
 }
