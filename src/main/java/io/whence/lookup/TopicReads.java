@@ -286,6 +286,22 @@ public final class TopicReads {
     return logs().snapshot(partition);
   }
 
+  /**
+   * Returns the last snapshot of a replica that {@link #snapshot} rejects as too stale, and null
+   * for any other partition.
+   */
+  public @Nullable LogSnapshot expiredSnapshot(int partition) {
+    if (partition >= count || !isLocal(partition)) {
+      return null;
+    }
+    try {
+      var unused = currentSnapshot(partition);
+      return null;
+    } catch (WhenceException tooStale) {
+      return logs().peek(partition);
+    }
+  }
+
   public long currentStalenessMs(int partition) {
     return logs().stalenessMs(partition, sourceStalenessMs);
   }

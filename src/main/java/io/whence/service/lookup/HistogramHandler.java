@@ -1,6 +1,7 @@
 package io.whence.service.lookup;
 
 import io.smallrye.mutiny.Uni;
+import io.whence.log.LogSnapshot;
 import io.whence.lookup.FreshnessRule;
 import io.whence.lookup.LookupOptions;
 import io.whence.lookup.PartitionAccess;
@@ -12,6 +13,7 @@ import io.whence.model.TimeBuckets;
 import io.whence.model.TimeWindow;
 import io.whence.model.TopicPartition;
 import io.whence.remote.ScanLimits;
+import io.whence.resolve.CombinedView;
 import io.whence.resolve.Histogram;
 import io.whence.service.call.CallScope;
 import io.whence.service.request.ClockFields;
@@ -35,8 +37,13 @@ public final class HistogramHandler {
   private final CallScope scope;
   private final PartitionLookups lookups;
   private final TimeBuckets buckets;
+  private final IsolationLevel isolation;
+  private final boolean allowsStale;
 
-  private HistogramHandler(CallScope scope, PartitionLookups lookups, TimeBuckets buckets) {
+  private HistogramHandler(
+      GetHistogramRequest request, CallScope scope, PartitionLookups lookups, TimeBuckets buckets) {
+    this.isolation = isolation(request);
+    this.allowsStale = request.getAllowStale() && request.getLocalOnly();
     this.scope = scope;
     this.lookups = lookups;
     this.buckets = buckets;
@@ -46,8 +53,7 @@ public final class HistogramHandler {
     PartitionBudget budget = new PartitionBudget(scope.limits().partitions(), "partitions");
     budget.take(request.getPartitionsCount(), FieldPath.of("partitions"));
     HistogramRequests.checkPartitions(request);
-    IsolationLevel isolation =
-        Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
+    IsolationLevel isolation = isolation(request);
     TimeWindow window = HistogramRequests.window(request, scope.serverTimeMs());
     LookupOptions options =
         PeerReplicas.options(scope, isolation, ScanLimits.DEFAULT)
@@ -64,6 +70,10 @@ public final class HistogramHandler {
         .chain(lookups -> count(request, window, lookups, budget, scope));
   }
 
+  private static IsolationLevel isolation(GetHistogramRequest request) {
+    return Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
+  }
+
   private static Uni<GetHistogramResponse> count(
       GetHistogramRequest request,
       TimeWindow window,
@@ -77,7 +87,7 @@ public final class HistogramHandler {
     }
     List<TopicPartition> partitions = topic.select(request.getPartitionsList());
     TimeBuckets buckets = HistogramRequests.buckets(request, window, partitions.size());
-    HistogramHandler call = new HistogramHandler(scope, lookups, buckets);
+    HistogramHandler call = new HistogramHandler(request, scope, lookups, buckets);
     // Every partition is confirmed, because the next record appended could fall into any bucket.
     return lookups
         .run(partitions, FreshnessRule.always(), call::count)
@@ -92,15 +102,30 @@ public final class HistogramHandler {
   }
 
   private PartitionHistogram count(TopicPartition partition, PartitionAccess log) {
-    Histogram histogram = log.view().histogram(buckets);
+    TopicReads topic = lookups.topic(partition.topic());
+    int number = partition.partition();
+    LogSnapshot expired = allowsStale ? topic.expiredSnapshot(number) : null;
+    if (expired == null) {
+      return result(
+          number, log.view().histogram(buckets), log.stalenessMs(), log.compactionCheckAgeMs());
+    }
+    return result(
+        number,
+        new CombinedView(expired, null, isolation, scope.cancellation()).histogram(buckets),
+        topic.currentStalenessMs(number),
+        topic.compactionCheckAgeMs(number));
+  }
+
+  private static PartitionHistogram result(
+      int partition, Histogram histogram, long stalenessMs, long compactionCheckAgeMs) {
     PartitionHistogram.Builder result =
         PartitionHistogram.newBuilder()
-            .setPartition(partition.partition())
+            .setPartition(partition)
             .setUnindexedBuckets(histogram.unindexedBuckets())
             .setBounds(Protos.bounds(histogram.bounds()))
             .setOrigin(Protos.origin(histogram.origin()))
-            .setStalenessMs(log.stalenessMs());
-    Protos.setAge(log.compactionCheckAgeMs(), result::setCompactionCheckAgeMs);
+            .setStalenessMs(stalenessMs);
+    Protos.setAge(compactionCheckAgeMs, result::setCompactionCheckAgeMs);
     OffsetRange unindexed = histogram.unindexed();
     if (unindexed != null) {
       result.setUnindexed(Protos.range(unindexed));
