@@ -42,15 +42,36 @@ record PastedTimes(InstantSource clock) {
     Instant now = Instant.ofEpochMilli(clock.millis());
     TimeParser parser =
         new TimeParser(Optional.of(parse(zone, ZoneParser::parse)), Optional.empty(), false, now);
-    return new TimePoints(now.toEpochMilli(), false)
-        .epochMs(point(parse(text, parser::parse)), Rounding.UP, FieldPath.of("time"));
+    ParsedTime time = parse(text, parser::parse);
+    try {
+      return new TimePoints(now.toEpochMilli(), false)
+          .epochMs(point(time), Rounding.UP, FieldPath.of("time"));
+    } catch (WhenceException e) {
+      throw WhenceException.of(ErrorReason.INVALID_TIME, withConsoleRemedy(e, time));
+    }
+  }
+
+  /** The API's remedies name request fields, which the console's user cannot set. */
+  private static String withConsoleRemedy(WhenceException error, ParsedTime time) {
+    String message = String.valueOf(error.getMessage()).replaceFirst("^time[\\w.]*: ", "");
+    if (time instanceof ParsedTime.EpochMillis millis) {
+      return message
+          .replaceFirst("; or set allow_unusual_time.*", "")
+          .replace("multiply it by 1000", "for seconds, write @" + millis.value());
+    }
+    return message.replace("set choice", "paste one of these, with its UTC offset");
   }
 
   private static <T> T parse(String text, Function<String, T> parser) {
     try {
       return parser.apply(text);
     } catch (TimeFormatException e) {
-      throw WhenceException.of(ErrorReason.INVALID_TIME, "'" + text + "' " + e.getMessage());
+      String remedy =
+          e.setting() == TimeFormatException.Setting.UNIT
+              ? "; for epoch seconds, write @ before the number"
+              : "";
+      throw WhenceException.of(
+          ErrorReason.INVALID_TIME, "'" + text + "' " + e.getMessage() + remedy);
     }
   }
 

@@ -18,6 +18,7 @@ class PastedTimesTest {
   @ValueSource(
       strings = {
         "1709949600000",
+        "@1709949600",
         "23h ago",
         "yesterday 03:00",
         "2024-03-09 10:00:00 +08:00",
@@ -31,5 +32,18 @@ class PastedTimesTest {
   @CsvSource({"1709949600, UTC", "2024-10-27 02:30, Europe/Berlin", "'', UTC", "now, Nowhere"})
   void ambiguousOrInvalidTime_isRejected(String text, String zone) {
     assertThatThrownBy(() -> times.epochMs(text, zone)).isInstanceOf(WhenceException.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "1709949600       | for seconds, write @1709949600",
+        "1709949600.5     | write @ before the number",
+        "1709949600000000 | divide it by 1000",
+        "2024-10-27 02:30 | paste one of these, with its UTC offset"
+      })
+  void rejectedTime_hasARemedyThatWorksInATextField(String text, String remedy) {
+    assertThatThrownBy(() -> times.epochMs(text, "Europe/Berlin")).hasMessageEndingWith(remedy);
   }
 }
