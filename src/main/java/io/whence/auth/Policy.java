@@ -5,6 +5,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.HashCode;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A parsed policy file with its principals' rate limit state. Thread safety: thread-safe. */
@@ -23,6 +24,7 @@ public final class Policy {
   public record Entitlements(Grants grants, @Nullable RateLimit rateLimit) {}
 
   private final Identities identities;
+  private final Optional<ConsoleClient> consoleClient;
   private final List<Grant> grants;
   private final List<Rate> rates;
   private final List<String> warnings;
@@ -33,8 +35,14 @@ public final class Policy {
   private final Cache<Bucket, RateLimit> buckets =
       CacheBuilder.newBuilder().maximumSize(MAX_PRINCIPALS).build();
 
-  Policy(Identities identities, List<Grant> grants, List<Rate> rates, List<String> warnings) {
+  Policy(
+      Identities identities,
+      Optional<ConsoleClient> consoleClient,
+      List<Grant> grants,
+      List<Rate> rates,
+      List<String> warnings) {
     this.identities = identities;
+    this.consoleClient = consoleClient;
     this.grants = List.copyOf(grants);
     this.rates = List.copyOf(rates);
     this.warnings = List.copyOf(warnings);
@@ -43,6 +51,10 @@ public final class Policy {
   /** Returns the valid entries that are probably mistakes, each with its position in the file. */
   public List<String> warnings() {
     return warnings;
+  }
+
+  public Optional<ConsoleClient> consoleClient() {
+    return consoleClient;
   }
 
   Identities identities() {

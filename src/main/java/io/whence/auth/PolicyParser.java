@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -57,6 +58,7 @@ public final class PolicyParser {
             proxies(root.items("trusted-proxies")));
     return new Policy(
         identities,
+        consoleClient(root),
         root.items("grants").stream().map(PolicyParser::grant).toList(),
         root.items("rate-limits").stream().map(PolicyParser::rate).toList(),
         PolicyWarnings.find(root, identities));
@@ -96,7 +98,8 @@ public final class PolicyParser {
   }
 
   private static OidcSettings issuer(YamlValue entry, Path file) {
-    entry.allowKeys("name", "issuer", "audience", "name-claim", "roles-claim", "keys-file");
+    entry.allowKeys(
+        "name", "issuer", "audience", "name-claim", "roles-claim", "keys-file", "console");
     Path keys =
         entry
             .optional("keys-file")
@@ -117,6 +120,17 @@ public final class PolicyParser {
             ? texts(entry.requiredItems("roles-claim"))
             : List.of("groups"),
         keys);
+  }
+
+  private static Optional<ConsoleClient> consoleClient(YamlValue root) {
+    List<YamlValue> issuers =
+        root.items("oidc").stream().filter(entry -> entry.optional("console").isPresent()).toList();
+    if (issuers.size() > 1) {
+      throw issuers.get(1).error("the console signs in with one issuer; remove this 'console'");
+    }
+    return issuers.stream()
+        .findFirst()
+        .map(entry -> ConsoleClient.parse(entry.required("console"), entry.required("issuer")));
   }
 
   private static List<String> texts(List<YamlValue> items) {

@@ -6,6 +6,7 @@ import io.vertx.core.net.HostAndPort;
 import io.vertx.ext.web.RoutingContext;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
+import io.whence.service.access.AccessControl;
 import java.util.List;
 
 /**
@@ -13,15 +14,15 @@ import java.util.List;
  * prevents DNS rebinding, which needs a name, and the Origin check prevents cross-site requests.
  * Immutable.
  */
-record BrowserGuard(List<String> allowedHosts) {
+record BrowserGuard(List<String> allowedHosts, AccessControl access) {
   private static final String POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
-          + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+          + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'; connect-src 'self'";
 
   void check(RoutingContext route) {
     route
         .response()
-        .putHeader("Content-Security-Policy", POLICY)
+        .putHeader("Content-Security-Policy", contentSecurityPolicy())
         .putHeader("X-Content-Type-Options", "nosniff")
         .putHeader("Cross-Origin-Resource-Policy", "same-origin")
         .putHeader("Referrer-Policy", "same-origin")
@@ -34,6 +35,14 @@ record BrowserGuard(List<String> allowedHosts) {
     } else {
       route.next();
     }
+  }
+
+  /** The console may contact only this server and the issuer that it signs in with. */
+  private String contentSecurityPolicy() {
+    return access
+        .consoleClient()
+        .map(client -> POLICY + " " + String.join(" ", client.origins()))
+        .orElse(POLICY);
   }
 
   private boolean isAllowed(String host) {

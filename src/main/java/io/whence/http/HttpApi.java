@@ -8,6 +8,7 @@ import io.vertx.ext.web.RoutingContext;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.service.Operations;
+import io.whence.service.access.AccessControl;
 import io.whence.service.call.Dispatcher;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -42,8 +43,12 @@ public final class HttpApi {
 
   /** Adds the routes without affecting any other path, such as health and metrics. */
   public void mount(
-      Router router, Operations operations, List<String> allowedHosts, InstantSource clock) {
-    BrowserGuard guard = new BrowserGuard(allowedHosts);
+      Router router,
+      Operations operations,
+      AccessControl access,
+      List<String> allowedHosts,
+      InstantSource clock) {
+    BrowserGuard guard = new BrowserGuard(allowedHosts, access);
     for (Procedure procedure : Procedure.all(operations)) {
       router
           .post("/" + procedure.method().getFullMethodName())
@@ -55,6 +60,9 @@ public final class HttpApi {
         .get("/console/time")
         .handler(guard::check)
         .blockingHandler(new PastedTimes(clock)::handle, false);
+    ConsoleSession session = new ConsoleSession(access, contexts);
+    router.get("/console/sign-in").handler(guard::check).handler(session::signIn);
+    router.get("/console/rights").handler(guard::check).handler(session::rights);
     ConsoleFiles files = new ConsoleFiles();
     for (String path : List.of("/", "/console/:file", "/console/:library/:file")) {
       router

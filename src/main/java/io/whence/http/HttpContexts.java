@@ -45,7 +45,7 @@ final class HttpContexts {
     return context.within(Duration.ofMillis(Long.parseLong(timeout)));
   }
 
-  private Caller caller(HttpServerRequest request) {
+  Caller caller(HttpServerRequest request) {
     // The socket's address, because forwarding headers must not make a client a trusted proxy.
     HttpConnection socket = request.connection();
     var remote = socket.remoteAddress(true);

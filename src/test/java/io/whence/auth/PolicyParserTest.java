@@ -61,6 +61,11 @@ class PolicyParserTest {
       '# extra' | oidc: {issuer: "https://idp.invalid"}              | line 7: oidc: 'audience' is missing
       '# extra' | oidc: [{issuer: "https://a.invalid", audience: a}, {issuer: "https://b.invalid", audience: a}] | line 7: oidc: give this issuer
       '# extra' | oidc: [{issuer: "https://a.invalid", audience: a}, {issuer: "https://a.invalid", audience: b}] | line 7: oidc: the issuer appears twice
+      '# extra' | oidc: {issuer: "https://a.invalid", audience: a, console: {client-id: a, client-secret: secret}} | line 7: console: unknown key
+      '# extra' | oidc: {issuer: "https://a.invalid", audience: a, console: {client-id: a, token: refresh}} | line 7: token: expected access or id
+      '# extra' | oidc: {issuer: "https://a.invalid", audience: a, console: {client-id: a, token-endpoint: "http://b.invalid"}} | line 7: token-endpoint: expected an https URL
+      '# extra' | oidc: {issuer: a, keys-file: k, audience: a, console: {client-id: a}} | line 7: issuer: expected an https URL
+      '# extra' | oidc: [{issuer: "https://a.invalid", audience: a, console: {client-id: a}}, {name: b, issuer: "https://b.invalid", audience: a, console: {client-id: a}}] | line 7: oidc: the console signs in with one issuer
       '# extra' | trusted-proxies: [localhost]                       | line 7: trusted-proxies: expected
       '# extra' | trusted-proxies: [127.0.0.1/33]                    | line 7: trusted-proxies: expected
       '# extra' | rate-limits: {requests-per-second: 0}              | line 7: requests-per-second: expected
@@ -102,6 +107,26 @@ class PolicyParserTest {
         .asString()
         .startsWith(message)
         .doesNotContain("secret");
+  }
+
+  @Test
+  void consoleClient_requestsOpenidAndAllowsOnlyTheIssuersOrigins() {
+    String oidc =
+        """
+        oidc:
+          issuer: https://login.invalid/realms/main
+          audience: whence
+          console:
+            client-id: console
+            scopes: ["api://whence/use"]
+            token-endpoint: https://tokens.invalid:8443/token
+        """;
+    ConsoleClient client =
+        PolicyParser.parse((VALID + oidc).getBytes(UTF_8)).consoleClient().orElseThrow();
+
+    assertThat(client.scope()).isEqualTo("openid api://whence/use");
+    assertThat(client.origins())
+        .containsExactly("https://login.invalid", "https://tokens.invalid:8443");
   }
 
   @Test

@@ -20,6 +20,7 @@ import io.whence.http.HttpApi;
 import io.whence.model.Failures;
 import io.whence.ops.CallMetrics;
 import io.whence.service.Operations;
+import io.whence.service.access.AccessControl;
 import io.whence.service.call.Dispatcher;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
@@ -73,10 +74,15 @@ public class HttpApiServer implements HttpServerOptionsCustomizer {
             config.values().limits().streamStall());
   }
 
-  void onRouter(@Observes Router plain, Operations operations, GrpcTls tls, InstantSource clock) {
+  void onRouter(
+      @Observes Router plain,
+      Operations operations,
+      AccessControl access,
+      GrpcTls tls,
+      InstantSource clock) {
     List<String> hosts = http.allowedHosts().orElse(List.of());
     if (exposure == HttpExposure.HTTP_PORT) {
-      api.mount(plain, operations, hosts, clock);
+      api.mount(plain, operations, access, hosts, clock);
       return;
     }
     plain
@@ -90,7 +96,7 @@ public class HttpApiServer implements HttpServerOptionsCustomizer {
                     .end(NOT_HERE));
     if (exposure == HttpExposure.TLS_PORT) {
       Router secure = Router.router(vertx);
-      api.mount(secure, operations, hosts, clock);
+      api.mount(secure, operations, access, hosts, clock);
       listen(secure, tls);
     }
   }

@@ -1,13 +1,14 @@
 package io.whence.service.access;
 
 import io.whence.auth.Authenticator;
-import io.whence.auth.Policy;
+import io.whence.auth.ConsoleClient;
 import io.whence.auth.Principal;
 import io.whence.model.ErrorReason;
 import io.whence.model.Failures;
 import io.whence.model.WhenceException;
 import io.whence.source.LogSource;
 import io.whence.source.SourceCatalog;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -44,15 +45,34 @@ public final class AccessControl {
    * result checks each resource that the call then uses.
    */
   public CompletableFuture<CallAccess> authorize(AccessRequest request) {
+    return authenticate(request).thenApply(access -> admit(request, access));
+  }
+
+  /** Authenticates the caller without requiring a permission. */
+  public CompletableFuture<CallerRights> rights(AccessRequest request) {
+    return authenticate(request).thenApply(access -> new CallerRights(access, readOnly));
+  }
+
+  /** Returns the OAuth client that the current policy defines for the console. */
+  public Optional<ConsoleClient> consoleClient() {
+    return policy == null ? Optional.empty() : policy.get().policy().consoleClient();
+  }
+
+  private CompletableFuture<CallAccess> authenticate(AccessRequest request) {
     if (policy == null) {
-      return CompletableFuture.completedFuture(new CallAccess(request, null, null, audit))
-          .thenApply(access -> checkReadOnly(request, access));
+      return CompletableFuture.completedFuture(new CallAccess(request, null, null, audit));
     }
     Authenticator current = policy.get();
     return current
         .authenticate(request.credentials())
         .exceptionallyCompose(failure -> unauthenticated(request, failure))
-        .thenApply(principal -> admit(request, principal, current.policy()));
+        .thenApply(
+            principal ->
+                new CallAccess(
+                    request,
+                    principal,
+                    current.policy().entitlements(principal, nanoClock.getAsLong()),
+                    audit));
   }
 
   /**
@@ -92,14 +112,12 @@ public final class AccessControl {
             : failure);
   }
 
-  private CallAccess admit(AccessRequest request, Principal principal, Policy current) {
-    Policy.Entitlements entitlements = current.entitlements(principal, nanoClock.getAsLong());
-    CallAccess access = new CallAccess(request, principal, entitlements, audit);
+  private CallAccess admit(AccessRequest request, CallAccess access) {
     checkReadOnly(request, access);
-    if (entitlements.grants().allowsAny(request.permission())) {
+    if (access.allowsAny(request.permission())) {
       return access;
     }
-    throw principal.equals(Principal.ANONYMOUS)
+    throw access.isAnonymous()
         ? access.denied(
             WhenceException.of(
                 ErrorReason.UNAUTHENTICATED,
@@ -107,13 +125,12 @@ public final class AccessControl {
         : access.lacks("any resource");
   }
 
-  private CallAccess checkReadOnly(AccessRequest request, CallAccess access) {
+  private void checkReadOnly(AccessRequest request, CallAccess access) {
     if (readOnly && request.kind() == AccessRequest.Kind.MUTATION) {
       throw access.denied(
           WhenceException.of(
               ErrorReason.ACCESS_DENIED,
               "this server is read-only; send changes to a server without --read-only"));
     }
-    return access;
   }
 }

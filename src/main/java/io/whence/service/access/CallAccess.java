@@ -151,6 +151,14 @@ public final class CallAccess {
     return entitlements == null || entitlements.grants().allows(permission, resource);
   }
 
+  boolean allowsAny(Permission permission) {
+    return entitlements == null || entitlements.grants().allowsAny(permission);
+  }
+
+  boolean isAnonymous() {
+    return Principal.ANONYMOUS.equals(principal);
+  }
+
   public boolean showsAll(Resource.Type type, String source) {
     return entitlements == null || entitlements.grants().showsAll(type, source);
   }
@@ -196,10 +204,14 @@ public final class CallAccess {
     return denied(
         WhenceException.of(
             ErrorReason.ACCESS_DENIED,
-            "'%s' has no '%s' permission on %s; ask the operator for a grant%s"
-                .formatted(principalName(), permission.label(), target, denialHint()),
+            denialMessage(permission, target),
             Stream.concat(Stream.of("permission", permission.label()), Stream.of(metadata))
                 .toArray()));
+  }
+
+  String denialMessage(Permission permission, String target) {
+    return "'%s' has no '%s' permission on %s; ask the operator for a grant%s"
+        .formatted(principalName(), permission.label(), target, denialHint());
   }
 
   private String denialHint() {
@@ -220,12 +232,12 @@ public final class CallAccess {
     return error;
   }
 
-  private String principalName() {
+  String principalName() {
     return (principal != null ? principal : CertificateIdentity.of(request.credentials().tls()))
         .name();
   }
 
-  private static String describe(Resource resource) {
+  static String describe(Resource resource) {
     String source = "source '" + shorten(resource.source()) + "'";
     return resource.type() == Resource.Type.SOURCE
         ? source

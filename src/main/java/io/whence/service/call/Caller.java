@@ -47,7 +47,7 @@ public record Caller(
     return new Caller(address, connection.sibling(), trace, credentials, requestId, identity);
   }
 
-  AccessRequest accessRequest(String rpc, Permission permission, AccessRequest.Kind kind) {
+  public AccessRequest accessRequest(String rpc, Permission permission, AccessRequest.Kind kind) {
     return new AccessRequest(rpc, permission, kind, credentials, this::name, requestId);
   }
 
