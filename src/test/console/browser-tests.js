@@ -1,16 +1,12 @@
 // Uses the console in headless Chromium, and compares what it shows with gRPC and the CLI.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { chromium } from 'playwright-core';
 import { at, grpcClients, START } from './clients.js';
 import { eventually, FIXTURES, ROOT } from './stack.js';
+import { openTab } from './tab.js';
 
 const ORDERS = { view: 'topic', source: 'prod', topic: 'orders' };
 const MARKUP = `-<img src=x onerror="alert(1)"> it's $(echo no) #&=`;
-
-export const launchBrowser = () =>
-  chromium.launch({ executablePath: process.env.CHROMIUM, args: ['--disable-gpu', '--disable-quic'] });
 
 /**
  * @param {import('node:test').TestContext} t @param {import('./stack.js').Server} server
@@ -18,55 +14,22 @@ export const launchBrowser = () =>
  */
 export async function browserTests(t, server, browser) {
   const grpc = grpcClients(server.grpc);
-  const page = await browser.newPage({ permissions: ['clipboard-read', 'clipboard-write'] });
-  /** @type {string[]} */
-  const violations = [];
-  page.on('pageerror', (error) => violations.push(error.message));
-  page.on('console', (line) => /Content Security/.test(line.text()) && violations.push(line.text()));
-  page.on('request', (request) => new URL(request.url()).origin === server.http || violations.push(request.url()));
-
-  /** @param {Record<string, string | number>} params */
-  const open = (params) =>
-    page.goto(`${server.http}/#${new URLSearchParams(Object.entries(params).map((entry) => entry.map(String)))}`);
-  /** @param {string} name */
-  const click = (name) => page.getByRole('button', { name, exact: true }).click();
-  /** @param {string | RegExp} text */
-  const sees = (text) => page.locator('main').getByText(text).first().waitFor();
-  /** @param {number} column @param {unknown[]} values */
-  const hasColumn = (column, values) =>
-    eventually(async () =>
-      assert.deepEqual(await page.locator(`td:nth-child(${column})`).allInnerTexts(), values.map(String)),
-    );
-  /** @param {number} column @param {unknown[]} values */
-  const hasRecords = (column, values) =>
-    eventually(async () => {
-      const cells = await page.locator(`.record summary > :nth-child(${column})`).allInnerTexts();
-      assert.deepEqual(
-        cells.map((cell) => cell.trim()),
-        values.map(String),
-      );
-    });
+  const {
+    page,
+    open,
+    click,
+    sees,
+    hasColumn,
+    hasRecords,
+    enter,
+    signIn,
+    copied,
+    downloaded,
+    apply,
+    isDisabled,
+    violations,
+  } = await openTab(browser, server);
   const selection = () => ['from', 'to'].map((name) => Number(new URLSearchParams(page.url()).get(name)));
-  /** @param {string} label @param {string} text */
-  async function enter(label, text) {
-    await page.getByLabel(label, { exact: true }).fill(text);
-    await page.keyboard.press('Enter');
-  }
-  /** @param {string} token */
-  async function signIn(token) {
-    await page.getByRole('button', { name: /^Token/ }).click();
-    await enter('Token', token);
-  }
-  /** @param {string} name */
-  async function copied(name) {
-    await click(name);
-    return page.evaluate(() => navigator.clipboard.readText());
-  }
-  /** @param {string} name */
-  async function downloaded(name) {
-    const [file] = await Promise.all([page.waitForEvent('download'), click(name)]);
-    return readFileSync(await file.path(), 'utf8');
-  }
   /** @param {string} command */
   const shell = (command) =>
     execFileSync('bash', ['-c', `./${command}`], {
@@ -85,10 +48,6 @@ export async function browserTests(t, server, browser) {
     const { results } = await grpc.groups.fetchOffset({ source: 'prod', queries: [{ group: 'billing' }] });
     return results[0].offsets.map((row) => Number(row.committed?.nextOffset));
   }
-  async function apply() {
-    await click('Apply…');
-    await click('Apply reset');
-  }
 
   await t.test('the policy denies topics, records and resets', async () => {
     await open({});
@@ -97,6 +56,13 @@ export async function browserTests(t, server, browser) {
     await hasColumn(1, ['orders']);
     await open({ ...ORDERS, from: START, to: START + 1000, tab: 'records' });
     await sees('Access denied');
+    await page
+      .locator('.reason', { hasText: "'token:viewer' has no 'read-records' permission on topic 'orders'" })
+      .waitFor();
+    assert.ok(await isDisabled('Download'));
+    await open({ view: 'group', source: 'prod', group: 'billing' });
+    await sees("'token:viewer' has no 'reset' permission on group 'billing'");
+    assert.ok(await isDisabled('Reset offsets'));
     await open({ view: 'reset', source: 'prod', group: 'billing', at: START });
     await sees('Resume from');
     await sees('Access denied');
@@ -104,7 +70,7 @@ export async function browserTests(t, server, browser) {
   await signIn('admin');
 
   await t.test('a dragged window equals gRPC and survives a reload', async () => {
-    await open(ORDERS);
+    await open({ ...ORDERS, start: START, end: START + 600_000 });
     await sees('2,400 records');
     const chart = page.getByRole('application');
     const width = (await chart.boundingBox())?.width ?? 0;
@@ -147,6 +113,10 @@ export async function browserTests(t, server, browser) {
     await hasColumn(4, [30, 30, 30, 30]);
     await enter('From', '03/09/2024 10:00');
     await sees('ambiguous');
+    await enter('From', `${START / 1000}`);
+    await sees(`for seconds, write @${START / 1000}`);
+    await enter('From', `@${START / 1000}`);
+    await hasColumn(4, [120, 120, 120, 120]);
   });
 
   await t.test('offsets above 2^53 stay exact, and copies equal the CLI output', async () => {
@@ -244,11 +214,8 @@ export async function browserTests(t, server, browser) {
     assert.equal(await page.getByText('Retention').count(), 0);
   });
 
-  await t.test('a chart of 1,000 partitions requests indexing only after a click', async () => {
-    /** @type {boolean[]} */
-    const localOnly = [];
+  await t.test('a chart of 1,000 partitions is drawn', async () => {
     await page.route('**/GetHistogram', async (route) => {
-      localOnly.push(Boolean(route.request().postDataJSON().localOnly));
       const json = await (await route.fetch()).json();
       const partitions = Array.from({ length: 1000 }, (_, partition) => ({
         ...json.partitions[0],
@@ -260,12 +227,7 @@ export async function browserTests(t, server, browser) {
     await open(ORDERS);
     await sees('not indexed in 1,000 partitions');
     await page.getByRole('application').waitFor();
-    await click('Index this period');
-    await sees('Requested.');
-    await page.waitForResponse((response) => /"localOnly":true/.test(response.request().postData() ?? ''));
-    assert.deepEqual(localOnly.slice(0, 3), [true, false, true]);
     await page.unroute('**/GetHistogram');
-    await page.getByRole('button', { name: 'Index this period' }).waitFor({ state: 'detached' });
   });
 
   await t.test('fallbacks need consent, and an outdated plan changes nothing', async () => {
@@ -275,8 +237,45 @@ export async function browserTests(t, server, browser) {
     await page.getByRole('checkbox').check();
     await commit('billing', 301n);
     await apply();
+    await page.getByRole('dialog').getByRole('alert').waitFor();
+    assert.doesNotMatch(await page.getByRole('dialog').innerText(), /Retrying is safe/);
     await click('Plan again');
     await hasColumn(3, [301, 301, 301, 301]);
+    assert.equal(await page.getByRole('link', { name: '(unconfirmed)' }).count(), 0);
+  });
+
+  await t.test('a reset from a topic needs a chosen group', async () => {
+    await open({ ...ORDERS, from: START, to: START + 1000 });
+    await page.getByLabel('Marked group').waitFor();
+    assert.ok(await isDisabled('Reset to window'));
+    await page.getByLabel('Marked group').selectOption('billing');
+    await follow('Reset to window');
+    await hasColumn(4, [0, 0, 0, 0]);
+  });
+
+  await t.test('a reset targets the earliest or latest offset, or skips one record', async () => {
+    await open({ view: 'reset', source: 'prod', group: 'billing' });
+    for (const [target, offset] of Object.entries({ earliest: 0, latest: 600 })) {
+      await page.getByLabel('Target', { exact: true }).selectOption(target);
+      await hasColumn(4, Array(4).fill(offset));
+    }
+    await page.getByLabel('Target', { exact: true }).selectOption('offset');
+    await enter('Next offset to read', '7');
+    await sees('Choose a topic, a partition and an offset');
+
+    await open({ view: 'group', source: 'prod', group: 'billing' });
+    await page.getByRole('link', { name: 'Skip…' }).nth(2).click();
+    await hasColumn(4, [302]);
+    const plan = JSON.parse(shell(`${await copied('CLI command')} --format json`));
+    assert.deepEqual(
+      plan.partitions.map((/** @type {Record<string, unknown>} */ row) => [row.partition, String(row.plannedOffset)]),
+      [[2, '302']],
+    );
+    await click('Apply…');
+    assert.match(await page.getByRole('dialog').innerText(), /offset 302 in partition 2 of orders/);
+    await click('Apply reset');
+    await sees('Reset applied to 1 partition');
+    assert.deepEqual(await billingOffsets(), [301, 301, 302, 301]);
   });
 
   await t.test('groups are ranked by time lag, and names stay text in pages and commands', async () => {
@@ -284,7 +283,7 @@ export async function browserTests(t, server, browser) {
     await open({ view: 'groups' });
     await hasColumn(1, ['billing', MARKUP]);
     await page.getByRole('link', { name: MARKUP }).click();
-    await hasColumn(5, [400, 400, 400, 400]);
+    await hasColumn(7, [400, 400, 400, 400]);
     assert.equal(await page.locator('h1').innerText(), MARKUP);
     for (const group of [MARKUP, 'é\\\n\t']) {
       await open({ view: 'reset', source: 'prod', group, topic: 'orders', at: START });
@@ -383,11 +382,21 @@ export async function browserTests(t, server, browser) {
     await page.route('**/ListTopics', (route) => route.abort());
     await open({});
     await sees('unreachable');
-    const topics = Array.from({ length: 5000 }, (_, i) => ({ source: 'prod', topic: `t${i}`, partitionCount: 1 }));
+    const topics = Array.from({ length: 5000 }, (_, i) => ({
+      source: 'prod',
+      topic: `t${i}`,
+      partitionCount: 1,
+      activity: { asOfMs: '9000000', maxTimestampMs: `${i}`, recentOffsetCount: `${i}`, recentSpanMs: '60000' },
+    }));
     await page.route('**/ListTopics', (route) => route.fulfill({ json: { sources: [], topics } }));
     await click('Retry');
     await click('Next');
     await sees('26–50 of 5,000');
+    await click('Last record');
+    await hasColumn(
+      1,
+      Array.from({ length: 25 }, (_, i) => `t${4999 - i}`),
+    );
     await page.keyboard.type('/t4999');
     await hasColumn(1, ['t4999']);
     await page.keyboard.type('x');

@@ -42,3 +42,20 @@ export const connectClients = (baseUrl, token = 'admin', httpVersion = '1.1', no
       interceptors: [bearer(token)],
     }),
   );
+
+/**
+ * Appends to the source "live" from two alternating producers, whose batches overlap in time.
+ * @param {ReturnType<typeof grpcClients>} grpc @param {string} topic @param {number} partition @param {number[]} times
+ */
+export async function produce({ log }, topic, partition, times) {
+  const value = Buffer.from('{"status":"paid"}');
+  for (const producer of [0, 1]) {
+    const records = times.filter((_, i) => i % 2 === producer).map((ms) => ({ timestampMs: BigInt(ms), value }));
+    if (!records.length) continue;
+    const { results } = await log.append({ source: 'live', entries: [{ topic, partition, records }] });
+    if (results[0].error) throw new Error(results[0].error.message);
+  }
+}
+
+/** Evenly spaced times that end at `last`. @param {number} length @param {number} stepMs @param {number} last */
+export const timesUntil = (length, stepMs, last) => Array.from({ length }, (_, i) => last - (length - 1 - i) * stepMs);

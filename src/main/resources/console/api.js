@@ -1,4 +1,6 @@
 // A Connect client. 64-bit integers stay strings, so offsets are never rounded.
+import { bearerToken, signInIfExpected } from './session.js';
+
 /** @import { Request, Response, Rpc } from 'whence' */
 
 export class ApiError extends Error {
@@ -10,21 +12,22 @@ export class ApiError extends Error {
   }
 }
 
-export const token = () => sessionStorage.getItem('token') ?? '';
-
 /** @param {string} path @param {RequestInit} [options] */
 async function send(path, options) {
-  const response = await fetch(path, options).catch(() => {
+  const headers = new Headers(options?.headers);
+  const token = await bearerToken();
+  if (token) headers.set('Authorization', `Bearer ${token}`);
+  const response = await fetch(path, { ...options, headers }).catch(() => {
     throw new Error('The server is unreachable. Check that it is running.');
   });
   if (response.ok) return response;
+  if (response.status === 401 && !token) await signInIfExpected();
   throw new ApiError(await response.json().catch(() => ({ message: `The server returned HTTP ${response.status}.` })));
 }
 
 /** @param {Rpc} rpc @param {string} type @param {BodyInit} body @param {AbortSignal} [signal] */
 function post(rpc, type, body, signal) {
-  const headers = new Headers({ 'Content-Type': type, 'Connect-Protocol-Version': '1' });
-  if (token()) headers.set('Authorization', `Bearer ${token()}`);
+  const headers = { 'Content-Type': type, 'Connect-Protocol-Version': '1' };
   return send(`whence.v1.${rpc}`, { method: 'POST', headers, body, signal });
 }
 
@@ -78,10 +81,16 @@ export async function* stream(rpc, request, signal) {
   }
 }
 
-/** @param {string} text @param {string} zone @returns {Promise<number>} */
-export async function parseTime(text, zone) {
-  return (await send(`console/time?${new URLSearchParams({ text, zone })}`)).json();
+/**
+ * Requests one of the console's own routes.
+ * @param {string} route @param {Record<string, string>} params @param {AbortSignal} [signal]
+ */
+export async function get(route, params, signal) {
+  return (await send(`console/${route}?${new URLSearchParams(params)}`, { signal })).json();
 }
+
+/** @param {string} text @param {string} zone @returns {Promise<number>} */
+export const parseTime = (text, zone) => get('time', { text, zone });
 
 /** @param {number} ms */
 export const timePoint = (ms) => ({ rfc3339: new Date(ms).toISOString() });

@@ -1,14 +1,17 @@
-// The page frame: navigation, time zone, theme and token entry.
-import { token } from './api.js';
-import { groupsView, groupView } from './groups.js';
+// The page frame: navigation, time zone, refresh and theme.
+import { accountButton, accountDialog } from './account.js';
+import { time } from './format.js';
+import { groupView } from './group.js';
+import { groupsView } from './groups.js';
 import { html, render } from './lit-html/lit-html.js';
 import { resetView } from './reset.js';
 import { link, navigate, param, zone } from './route.js';
+import { openSession, session } from './session.js';
 import { statusView } from './status.js';
-import { redraw, refresh, start } from './store.js';
+import { loadedAtMs, pollEvery, redraw, refresh, start } from './store.js';
 import { topicView } from './topic.js';
 import { topicsView } from './topics.js';
-import { dialog, empty, failure, icon, onSubmit, select } from './widgets.js';
+import { empty, errorNotice, failure, icon, message, select } from './widgets.js';
 
 const SECTIONS = /** @type {const} */ ([
   ['topics', 'Topics'],
@@ -23,6 +26,13 @@ const VIEWS = [
   { name: 'reset', section: 'groups', show: resetView },
   { name: 'status', section: 'status', show: statusView },
 ];
+/** In seconds. @type {[string, string][]} */
+const REFRESH_INTERVALS = [
+  ['', 'Off'],
+  ['10', '10s'],
+  ['60', '1m'],
+  ['300', '5m'],
+];
 const LOCAL_ZONE = Intl.DateTimeFormat().resolvedOptions().timeZone;
 const ZONES = [...new Set(['UTC', LOCAL_ZONE, ...Intl.supportedValuesOf('timeZone')])];
 const prefersDark = matchMedia('(prefers-color-scheme: dark)');
@@ -35,28 +45,6 @@ function toggleTheme() {
   redraw();
 }
 
-/** @param {string} text */
-function useToken(text) {
-  sessionStorage.setItem('token', text.trim().replace(/^Bearer\s+/i, ''));
-  dialog('token').querySelector('form')?.reset();
-  dialog('token').close();
-  refresh();
-}
-
-const tokenDialog = () => html`
-  <dialog id="token" aria-labelledby="token-title">
-    <form @submit=${onSubmit((fields) => useToken(fields.token))}>
-      <h2 id="token-title">Access token</h2>
-      <p>Paste a static token or a JWT. The console keeps it for this browser tab only.</p>
-      <label>Token<input name="token" type="password" autocomplete="off" required pattern="[ -~]+"></label>
-      <footer>
-        <button type="button" ?hidden=${!token()} @click=${() => useToken('')}>Forget token</button>
-        <button type="button" @click=${() => dialog('token').close()}>Cancel</button>
-        <button class="primary">Use token</button>
-      </footer>
-    </form>
-  </dialog>`;
-
 function content() {
   try {
     return currentView()?.show() ?? empty('Page not found', 'Choose a page from the navigation.');
@@ -65,7 +53,19 @@ function content() {
   }
 }
 
+function refreshControls() {
+  const interval = REFRESH_INTERVALS.find(([seconds]) => seconds === param('refresh'))?.[0] ?? '';
+  if (interval) pollEvery(1000 * Number(interval));
+  const asOf = loadedAtMs();
+  return html`
+    <span class="as-of" title=${time(asOf)}>${asOf ? `As of ${time(asOf).slice(11, 19)}` : ''}</span>
+    <button title="Refresh" @click=${refresh}>${icon('refresh')}</button>
+    ${select('Automatic refresh', interval, REFRESH_INTERVALS, (seconds) => navigate({ refresh: seconds }))}`;
+}
+
 function page() {
+  // Rendered first, because the header shows the age of its data.
+  const main = content();
   const links = SECTIONS.map(([view, title]) => {
     return html`<a href=${link({ view })} aria-current=${view === currentView()?.section}>${icon(view)}${title}</a>`;
   });
@@ -75,16 +75,16 @@ function page() {
       <nav aria-label="Main">${links}</nav>
     </aside>
     <header>
-      <span>Time zone</span>
+      ${refreshControls()}
       ${select('Time zone', zone(), ZONES, (value) => navigate({ zone: value }))}
-      <button title="Refresh" @click=${refresh}>${icon('refresh')}</button>
       <button title="Switch theme" @click=${toggleTheme}>${icon('theme')}</button>
-      <button @click=${() => dialog('token').showModal()}>${icon('lock')}${token() ? 'Token set' : 'Token'}</button>
+      ${accountButton()}
     </header>
-    <main tabindex="-1">${content()}</main>
-    ${tokenDialog()}`;
+    <main tabindex="-1">${errorNotice(session.error && `Sign-in failed: ${message(session.error)}`)}${main}</main>
+    ${accountDialog()}`;
 }
 
+await openSession();
 let shown = currentView();
 start(() => {
   document.documentElement.dataset.theme = theme();

@@ -6,19 +6,20 @@ import { DAY, MINUTE, time } from './format.js';
  * @typedef {object} ChartData
  * @property {import('whence').Histogram} histogram
  * @property {ReturnType<typeof import('./buckets.js').heatRows>} rows
+ * @property {number} [staleFrom] The time after which records may be missing.
  * @property {{partition: number, ms: number}[]} positions
  */
 
 /** In pixels. */
 export const LAYOUT = { left: 68, right: 20, top: 26, bars: 120, heatTop: 196, bottom: 8 };
 
-const compact = new Intl.NumberFormat('en-US', { notation: 'compact' });
+export const compact = new Intl.NumberFormat('en-US', { notation: 'compact' });
 
 /** @param {number} rows */
 export const heatHeight = (rows) => Math.min(240, rows * 16);
 
 /** @param {string} name */
-const color = (name) => getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim();
+export const color = (name) => getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim();
 
 /** @param {number} ms @param {number} step */
 function tickLabel(ms, step) {
@@ -27,16 +28,36 @@ function tickLabel(ms, step) {
   return step < 1000 ? clock : clock.slice(0, step < MINUTE ? 8 : 5);
 }
 
+export const labelStyle = () => ({ color: color('muted'), fontSize: 11, fontFamily: color('font') });
+
+const BARE_AXIS = { axisLine: { show: false }, axisTick: { show: false }, splitLine: { show: false } };
+
+/** An axis with round times in the selected zone. @param {import('./buckets.js').Span} span @param {number} width */
+export function timeAxis({ from, to }, width) {
+  const round = roundSpan({ from, to }, Math.max(3, width / 100));
+  const ticks = Array.from({ length: (round.to - round.from) / round.step + 1 }, (_, i) => round.from + i * round.step);
+  return /** @type {const} */ ({
+    ...BARE_AXIS,
+    type: 'value',
+    min: from,
+    max: to,
+    position: 'bottom',
+    axisLabel: {
+      ...labelStyle(),
+      customValues: ticks.filter((ms) => ms >= from && ms < to),
+      formatter: (/** @type {number} */ ms) => tickLabel(ms, round.step),
+    },
+  });
+}
+
 /** @param {ChartData} data @param {number} width @returns {import('echarts').EChartsOption} */
 export function chartOptions(data, width) {
   const { histogram, rows } = data;
   const { left, right } = LAYOUT;
   const [from, to] = [Number(histogram.fromMs), Number(histogram.toMs)];
-  const round = roundSpan({ from, to }, Math.max(3, width / 100));
-  const ticks = Array.from({ length: (round.to - round.from) / round.step + 1 }, (_, i) => round.from + i * round.step);
   const buckets = histogram.totals.map((_, i) => i);
-  const text = { color: color('muted'), fontSize: 11, fontFamily: color('font') };
-  const axis = { axisLine: { show: false }, axisTick: { show: false }, splitLine: { show: false }, axisLabel: text };
+  const text = labelStyle();
+  const axis = { ...BARE_AXIS, axisLabel: text };
   const title = { nameGap: 10, nameTextStyle: { ...text, align: /** @type {const} */ ('right'), padding: [0, 8] } };
   return {
     animation: false,
@@ -48,18 +69,7 @@ export function chartOptions(data, width) {
       { type: 'category', data: buckets, show: false },
       { type: 'category', data: buckets, show: false, gridIndex: 1 },
       { type: 'value', min: from, max: to, show: false, gridIndex: 1 },
-      {
-        ...axis,
-        type: 'value',
-        min: from,
-        max: to,
-        position: 'bottom',
-        axisLabel: {
-          ...text,
-          customValues: ticks.filter((ms) => ms >= from && ms < to),
-          formatter: (ms) => tickLabel(ms, round.step),
-        },
-      },
+      timeAxis({ from, to }, width),
     ],
     yAxis: [
       {

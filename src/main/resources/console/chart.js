@@ -117,14 +117,16 @@ class TrafficChart extends HTMLElement {
   #tooltip() {
     const bucket = this.#cursor;
     if (bucket === undefined) return '';
-    const { histogram, rows } = this.#props.data;
+    const { histogram, rows, staleFrom = Infinity } = this.#props.data;
+    /** @param {number} incomplete */
+    const bound = (incomplete) => (bucket < incomplete || this.#time(bucket + 1) > staleFrom ? '≥ ' : '');
     const row = rows[this.#row];
     const share = (100 * bucket) / this.#buckets;
     return html`
       <div class="tooltip" .style=${`left: ${share}%; translate: -${share}%`}>
         <p>${shortTime(this.#time(bucket))}</p>
-        <b>${bucket < histogram.incompleteBuckets ? '≥ ' : ''}${plural(histogram.totals[bucket], 'record')}</b>
-        <p>${row && `Partition ${row.name}: ${bucket < row.incomplete ? '≥ ' : ''}${count(row.counts[bucket])}`}</p>
+        <b>${bound(histogram.incompleteBuckets)}${plural(histogram.totals[bucket], 'record')}</b>
+        <p>${row && `Partition ${row.name}: ${bound(row.incomplete)}${count(row.counts[bucket])}`}</p>
       </div>`;
   }
 
@@ -139,6 +141,7 @@ class TrafficChart extends HTMLElement {
         @pointerdown=${this.#point} @pointermove=${this.#point} @pointerup=${this.#point}
         @pointerleave=${this.#leave} @blur=${this.#leave} @keydown=${this.#key}>
         ${this.#band('incomplete', { from: 0, to: this.#time(data.histogram.incompleteBuckets) })}
+        ${this.#band('stale', { from: data.staleFrom ?? Infinity, to: Infinity })}
         ${this.#band('selection', selection)}${this.#band('cursor', this.#draft())}${this.#tooltip()}
       </div>`;
     render(content, this, { host: this });

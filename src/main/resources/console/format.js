@@ -9,6 +9,7 @@ export const DAY = 24 * HOUR;
 export const ABSENT = '–';
 
 const grouped = new Intl.NumberFormat('en-US');
+const rounded = new Intl.NumberFormat('en-US', { maximumSignificantDigits: 3 });
 
 /** @param {Integer} value */
 export const count = (value) => (value === undefined ? ABSENT : grouped.format(BigInt(value)));
@@ -26,12 +27,25 @@ export function duration(value) {
   if (ms < 1000) return ms ? `${ms}ms` : '0s';
   const parts = [ms / DAY, (ms / HOUR) % 24, (ms / MINUTE) % 60, (ms / 1000) % 60].map(Math.floor);
   const first = parts.findIndex(Boolean);
-  return parts.flatMap((part, i) => (part && i <= first + 1 ? `${part}${'dhms'[i]}` : [])).join(' ');
+  return parts.flatMap((part, i) => (part && i <= first + 1 ? `${count(part)}${'dhms'[i]}` : [])).join(' ');
+}
+
+/** @param {Integer} value */
+export function bytes(value) {
+  const power = Math.max(0, Math.min(4, Math.floor(Math.log10(Number(value)) / 3)));
+  return `${rounded.format(Number(value) / 1000 ** power)} ${['B', 'kB', 'MB', 'GB', 'TB'][power]}`;
+}
+
+/** Uses the shortest unit in which the rate is at least 1. @param {Integer} amount @param {Integer} spanMs */
+export function rate(amount, spanMs) {
+  const perMs = Number(amount) / Number(spanMs);
+  const [unit, ms] = Object.entries({ s: 1000, min: MINUTE }).find(([, length]) => perMs * length >= 1) ?? ['h', HOUR];
+  return perMs ? `${rounded.format(perMs * ms)}/${unit}` : '0';
 }
 
 /** Turns LAG_STATUS_CAUGHT_UP into "Caught up". @param {string} constant */
 export function label(constant) {
-  const words = constant.replace(/^.*?(OUTCOME|STATUS|STATE|KIND)_/, '').replaceAll('_', ' ');
+  const words = constant.replace(/^.*?(OUTCOME|STATUS|STATE|KIND|TREND|PURPOSE)_/, '').replaceAll('_', ' ');
   return words[0] + words.slice(1).toLowerCase();
 }
 

@@ -1,9 +1,10 @@
-// Consumer groups ranked by time lag, and one group's partitions.
+// Consumer groups ranked by time lag.
 import { ApiError, call } from './api.js';
-import { ABSENT, count, duration, plural, time } from './format.js';
+import { ABSENT, count, duration, plural } from './format.js';
+import { exclusions, groupStatus, severity, statusBadge, trendText } from './lag-status.js';
 import { html } from './lit-html/lit-html.js';
 import { isolationLevel, link, param } from './route.js';
-import { query, rpc } from './store.js';
+import { live } from './store.js';
 import { linked, numeric, table } from './table.js';
 import { catalog } from './topics.js';
 import {
@@ -14,20 +15,16 @@ import {
   filterBox,
   filtered,
   heading,
-  icon,
   isolationSelect,
   loaded,
   message,
   meter,
-  outcome,
-  resultFailure,
-  stats,
   warnings,
 } from './widgets.js';
 
 /** @import { GroupLag, GroupSummary } from 'whence' */
 /** @typedef {import('whence').Request<'GroupOffsetsService/GetGroupLag'>} LagRequest */
-/** @typedef {GroupSummary & Pick<GroupLag, 'sum' | 'error'> & {source: string, partitions?: GroupLag['partitions']}} Row */
+/** @typedef {GroupSummary & Partial<GroupLag> & {source: string, usesEventTime?: boolean}} Row */
 
 /** Time lag and offset lag need no download from the brokers. */
 const NO_SCAN = { allowBounded: true, maxBytes: '0' };
@@ -41,7 +38,7 @@ export const lagRequest = (source, queries) => ({ source, queries, isolationLeve
 
 /** @param {string} source @param {boolean} includeMembers */
 export const groupList = (source, includeMembers) =>
-  query(['groups', source, includeMembers], async (signal) => {
+  live(['groups', source, includeMembers], async (signal) => {
     const all = await call('GroupOffsetsService/ListGroups', { source, includeMembers }, signal);
     for (let pageToken = all.nextPageToken; pageToken; ) {
       const page = await call('GroupOffsetsService/ListGroups', { source, includeMembers, pageToken }, signal);
@@ -61,8 +58,10 @@ async function withLag(source, groups, signal) {
   if (groups.length <= GROUPS_PER_CALL) {
     try {
       const queries = groups.map(({ group }) => ({ group }));
-      const { results } = await call('GroupOffsetsService/GetGroupLag', lagRequest(source, queries), signal);
-      return results.map(({ sum, error, partitions }, i) => ({ ...groups[i], source, sum, error, partitions }));
+      const request = { ...lagRequest(source, queries), includeMembers: true };
+      const { results, eventTimes } = await call('GroupOffsetsService/GetGroupLag', request, signal);
+      const usesEventTime = Object.keys(eventTimes).length > 0;
+      return results.map((lag, i) => ({ ...groups[i], source, usesEventTime, ...lag, kind: groups[i].kind }));
     } catch (error) {
       if (!(error instanceof ApiError) || error.reason !== 'LIMIT_EXCEEDED') throw error;
       if (groups.length === 1) return [{ ...groups[0], source }];
@@ -80,8 +79,9 @@ export const groupsView = () => html`
 function ranking(sources) {
   const results = sources.map((source) => {
     const { value: list, error } = groupList(source, true);
-    const lag = list && query(['lag', source, isolationLevel()], (signal) => withLag(source, list.groups, signal));
-    return { source, notes: list?.warnings ?? [], error, ...lag };
+    const key = ['lag', source, isolationLevel(), list?.groups.map(({ group }) => group)];
+    const lag = list && live(key, (signal) => withLag(source, list.groups, signal));
+    return { source, notes: list?.warnings ?? [], value: lag?.value, error: error ?? lag?.error };
   });
   if (results.length && results.every(({ error }) => error)) return failure(results[0].error);
   const rows = filtered(
@@ -101,29 +101,23 @@ function ranking(sources) {
 }
 
 /** @template T @param {T[]} rows @param {(row: T) => string | undefined} lag */
-function timeLagColumn(rows, lag) {
+export function timeLagColumn(rows, lag) {
   const worst = rows.reduce((max, row) => Math.max(max, Number(lag(row) ?? 0)), 0);
-  return numeric('Time lag', lag, (ms) => meter(Number(ms) / worst, duration(ms)));
-}
-
-/** @param {GroupLag['sum']} sum */
-function exclusions(sum) {
-  const unknown = sum ? sum.partitionsFailed + sum.partitionsStale + sum.partitionsWithoutOffset : 0;
-  return unknown ? `Totals exclude ${plural(unknown, 'partition')} with unknown lag.` : '';
+  return numeric('Time lag', lag, (ms) => (ms === undefined ? ABSENT : meter(Number(ms) / worst, duration(ms))));
 }
 
 /** @param {Row} row */
-function lagStatus({ sum, error, kind }) {
-  if (kind === 'GROUP_KIND_SHARE') return badge('SHARE_GROUP');
-  if (!sum) return outcome('FAILED', error?.message ?? 'The group has too many partitions for one request.');
-  if (sum.partitionsBelowStart) return outcome('BELOW_START', exclusions(sum));
-  if (sum.partitionsAheadOfEnd) return outcome('AHEAD_OF_END', exclusions(sum));
-  if (exclusions(sum)) return outcome('PARTIAL', exclusions(sum));
-  if (!sum.partitionCount) return badge('NO_OFFSETS');
-  // Transaction markers add to the offset lag of a group that has read every record.
-  const caughtUp = sum.offsetLag === '0' || (sum.recordLag === '0' && !sum.partitionsUncounted);
-  return badge(caughtUp ? 'CAUGHT_UP' : 'BEHIND');
+const statusOf = ({ sum, partitions }) => (sum && partitions ? groupStatus(partitions) : 'Failed');
+
+/** @param {Row} row */
+function statusCell(row) {
+  const detail = row.sum ? exclusions(row.sum) : 'The group has too many partitions for one request.';
+  return statusBadge(statusOf(row), row.error?.message ?? detail);
 }
+
+/** A sum over no partitions is 0, which would look caught up. @param {Row} row */
+const offsetLag = ({ sum, partitions }) =>
+  partitions?.some((row) => row.offsetLag !== undefined) ? sum?.offsetLag : undefined;
 
 /** @param {Row[]} rows */
 function groupTable(rows) {
@@ -134,58 +128,23 @@ function groupTable(rows) {
       (row) => row.group,
       ({ source, group }) => link({ view: 'group', source, group }),
     ),
+    { title: 'Status', cell: statusCell, key: (row) => severity(statusOf(row)) },
     timeLagColumn(rows, (row) => row.sum?.maxStalenessMs),
-    numeric('Offset lag', (row) => (row.offsetCount ? row.sum?.offsetLag : undefined), count),
-    numeric('Partitions', (row) => row.sum?.partitionCount, count),
-    { title: 'Status', cell: lagStatus },
+    numeric('Offset lag', offsetLag, count),
+    { title: 'Trend', cell: (row) => trendText(row.sum) },
+    numeric('Retention margin', (row) => row.sum?.retentionMarginMs, duration),
     {
       title: 'Members',
-      cell: ({ state, members }) =>
+      cell: ({ state, members, kind }) => [
         state === 'GROUP_STATE_UNSPECIFIED' ? ABSENT : html`${members.length} ${badge(state)}`,
+        kind === 'GROUP_KIND_SHARE' ? badge('SHARE_GROUP') : '',
+      ],
     },
-    { title: 'Source', cell: (row) => row.source, key: (row) => row.source },
+    {
+      title: 'Source',
+      cell: (row) => html`${row.source} ${row.usesEventTime ? html`<span class="badge info">Event time</span>` : ''}`,
+      key: (row) => row.source,
+    },
   ];
   return table(rows, columns, '-Time lag');
-}
-
-export function groupView() {
-  const [source, group] = [param('source'), param('group')];
-  const lag = rpc('GroupOffsetsService/GetGroupLag', lagRequest(source, [{ group }]));
-  const reset = html`
-    <a class="button primary" href=${link({ view: 'reset', source, group })}>${icon('rewind')}Reset offsets</a>`;
-  return html`
-    ${heading(group, html`<a href=${link({ view: 'groups' })}>Consumer groups</a> / ${source}`, [isolationSelect(), reset])}
-    <section>${loaded(lag, ({ results }) => groupDetail(source, results[0]))}</section>`;
-}
-
-/** @param {string} source @param {GroupLag} lag */
-function groupDetail(source, { group, exists, error, sum, partitions }) {
-  if (error) return resultFailure(error);
-  if (!exists) return empty('No committed offsets', 'The group does not exist, or its offsets have expired.');
-  /** @type {import('./table.js').Column<GroupLag['partitions'][0]>[]} */
-  const columns = [
-    linked(
-      'Topic',
-      (row) => row.topic,
-      ({ topic }) => link({ view: 'topic', source, topic, group }),
-    ),
-    numeric('Partition', (row) => row.partition),
-    timeLagColumn(partitions, (row) => row.stalenessMs),
-    numeric('Offset lag', (row) => row.offsetLag, count),
-    numeric('Committed', (row) => row.committedOffset),
-    numeric('Log end', (row) => row.bounds?.endOffset),
-    numeric('Next unread record', (row) => row.nextUnread?.timestampMs, time),
-    { title: 'Status', cell: (row) => outcome(row.status, row.error?.message), key: (row) => row.status },
-  ];
-  return [
-    stats({
-      'Time lag': duration(sum?.maxStalenessMs),
-      'Offset lag': count(sum?.offsetLag),
-      Topics: count(new Set(partitions.map((row) => row.topic)).size),
-      Partitions: count(partitions.length),
-    }),
-    warnings(exclusions(sum)),
-    compactionWarning(partitions),
-    table(partitions, columns, '-Time lag'),
-  ];
 }

@@ -38,7 +38,7 @@ export class RecordMerge {
       const heads = this.#cursors.map(({ buffer }) => buffer).filter((buffer) => buffer.length);
       if (!heads.length) break;
       /** @param {Row[]} buffer */
-      const time = (buffer) => BigInt(buffer[0].info?.timestampMs ?? 0);
+      const time = (buffer) => BigInt(buffer[0].eventTimeMs ?? buffer[0].info?.timestampMs ?? 0);
       this.rows.push(...heads.reduce((a, b) => (time(b) < time(a) ? b : a)).splice(0, 1));
     }
     return this.rows;

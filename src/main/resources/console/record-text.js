@@ -101,11 +101,16 @@ function dataFields(name, bytes, decoded) {
  * @param {Row} row @param {boolean} decode @param {string} keyFormat
  */
 export function jsonLine(row, decode, keyFormat) {
-  const timestamp = Number(row.info?.timestampMs);
+  const [timestamp, eventTimestamp] = [Number(row.info?.timestampMs), Number(row.eventTimeMs)];
+  const eventTime = (row.eventTimeMs || row.eventTimeProblem) && {
+    eventTimestamp,
+    eventTime: new Date(eventTimestamp),
+    eventTimeError: row.eventTimeProblem || undefined,
+  };
   const headers = row.headers.map(({ key, value }) => ({ key, value: represent(value, !decode) }));
   const fields = [
     `"topic":${JSON.stringify(row.topic)},"partition":${row.partition},"offset":${row.info?.offset}`,
-    JSON.stringify({ timestamp, time: new Date(timestamp) }).slice(1, -1),
+    JSON.stringify({ timestamp, time: new Date(timestamp), ...eventTime }).slice(1, -1),
     dataFields('key', represent(row.key, !decode, keyFormat), row.decodedKey),
     dataFields('value', represent(row.value, !decode), row.decodedValue),
     `"headers":${JSON.stringify(headers)}`,

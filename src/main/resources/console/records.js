@@ -5,7 +5,8 @@ import { html } from './lit-html/lit-html.js';
 import { RecordMerge } from './record-merge.js';
 import { encodeKey, encodeText, indent, isJson, jsonLine, KEY_FORMATS, represent } from './record-text.js';
 import { navigate, param } from './route.js';
-import { query, redraw, rpc, state } from './store.js';
+import { query, redraw, state } from './store.js';
+import { sourceCatalog } from './topics.js';
 import { empty, errorNotice, loaded, onSubmit, resultFailure, save, select, warnings } from './widgets.js';
 
 /** @typedef {import('./record-merge.js').Export} Export */
@@ -18,12 +19,12 @@ const MAX_DOWNLOAD_MIB = 256;
 
 const isShown = () => param('tab') === 'records';
 const keyFormat = () => (isShown() && param('keyFormat')) || 'text';
-const sources = () => rpc('LogService/ListTopics', { source: param('source') });
+const usesEventTime = () => Boolean(sourceCatalog().value?.sources[0].eventTime);
 
 /** Adds the filters of the Records tab, or throws if one is invalid. @param {Export} window @returns {Export} */
 function filtered(window) {
   if (!isShown()) return window;
-  const decode = Boolean(sources().value?.sources[0]?.hasSchemaRegistry) && !param('raw');
+  const decode = Boolean(sourceCatalog().value?.sources[0]?.hasSchemaRegistry) && !param('raw');
   const [name, ...value] = param('header').split('=');
   return {
     ...window,
@@ -83,6 +84,12 @@ function expanded(title, { encoding, text }, decoded) {
     </dd>`;
 }
 
+/** @param {Row} row */
+const times = ({ info, eventTimeMs }) =>
+  usesEventTime()
+    ? html`${time(eventTimeMs)}<small title="Record timestamp">Kafka: ${time(info?.timestampMs).slice(0, -4)}</small>`
+    : time(info?.timestampMs);
+
 /** @param {Row} row @param {Set<Row>} open */
 function record(row, open) {
   const [key, value] = [content(row.key, row.decodedKey, keyFormat()), content(row.value, row.decodedValue)];
@@ -101,7 +108,7 @@ function record(row, open) {
   return html`
     <details class="record" ?open=${open.has(row)}>
       <summary @click=${toggle}>
-        <span>${time(row.info?.timestampMs)}</span><span>${row.partition}</span><span>${row.info?.offset}</span>
+        <span>${times(row)}</span><span>${row.partition}</span><span>${row.info?.offset}</span>
         <span>${oneLine(key)}</span>
         <span>${failed ? html`<span class="badge warn">undecodable</span> ` : ''}${oneLine(value)}</span>
       </summary>
@@ -142,7 +149,7 @@ function pages(request) {
   };
   /** @param {Row[]} rows */
   const list = (rows) => html`
-    <div class="record titles"><span>Timestamp</span><span>Partition</span><span>Offset</span><span>Key</span><span>Value</span></div>
+    <div class="record titles"><span>${usesEventTime() ? 'Event time' : 'Timestamp'}</span><span>Partition</span><span>Offset</span><span>Key</span><span>Value</span></div>
     ${rows.slice(view.first, end).map((row) => record(row, view.open))}
     <footer>
       <p>Records ${count(view.first + 1)}–${count(Math.min(end, rows.length))}</p>
@@ -161,7 +168,7 @@ function pages(request) {
 /** @param {Export} window @param {import('whence').PartitionError} [error] of the first failed partition */
 export function preview(window, error) {
   if (!window.ranges?.length) return error ? resultFailure(error) : empty('No records found', 'Select a wider window.');
-  return loaded(sources(), (listing) => {
+  return loaded(sourceCatalog(), (listing) => {
     const form = filterForm(Boolean(listing.sources[0]?.hasSchemaRegistry));
     try {
       return [form, pages(filtered(window))];

@@ -27,5 +27,11 @@ export function storeReset(reset) {
   }
 }
 
+/** @param {Pick<Reset, 'source' | 'group' | 'planId'>} rejected */
+export function forgetReset({ source, group, planId }) {
+  const others = resetHistory(source, group).filter((reset) => reset.planId !== planId);
+  sessionStorage.setItem(storageKey(source, group), JSON.stringify(others));
+}
+
 /** @param {Reset} reset @param {Reset[]} history */
 export const isUndone = ({ planId }, history) => history.some((other) => other.confirmed && other.undoes === planId);

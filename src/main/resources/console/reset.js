@@ -1,12 +1,16 @@
-// Plans, confirms, applies and undoes an offset reset. Opening a link only ever creates a plan.
-import { call, parseTime, timePoint } from './api.js';
-import { command, count, plural, sum, time, zonedTime } from './format.js';
+// Plans and reviews an offset reset or its undo. Opening a link only ever creates a plan.
+import { count, plural, sum, time, zonedTime } from './format.js';
 import { html } from './lit-html/lit-html.js';
-import { isUndone, resetHistory, storeReset } from './reset-history.js';
-import { here, isolationLevel, link, navigate, param, timeParam, zone } from './route.js';
-import { action, redraw, refresh, rpc, state } from './store.js';
+import { confirmation } from './reset-confirmation.js';
+import { isUndone, resetHistory } from './reset-history.js';
+import { chosenReset, targetForm } from './reset-target.js';
+import { changeDenial, reasonText, rights } from './rights.js';
+import { here, isolationLevel, link, param } from './route.js';
+import { redraw, rpc, state } from './store.js';
 import { numeric, table } from './table.js';
+import { sourceCatalog } from './topics.js';
 import {
+  clocksNote,
   copyButton,
   dialog,
   empty,
@@ -15,10 +19,8 @@ import {
   icon,
   isolationSelect,
   loaded,
-  onSubmit,
   outcome,
   save,
-  select,
   stats,
   warnings,
 } from './widgets.js';
@@ -26,6 +28,13 @@ import {
 /** @import { Applied, Plan, Request } from 'whence' */
 /** @import { Reset } from './reset-history.js' */
 /** @typedef {Plan['partitions']} Rows */
+/**
+ * @typedef {object} Intent
+ * @property {Request<'GroupOffsetsService/PlanReset'>} request
+ * @property {string} text Completes "will resume from".
+ * @property {string} [cli]
+ * @property {Reset} [undoing]
+ */
 
 /** @param {Plan | Applied} reset */
 const previousOffsets = ({ partitions }) =>
@@ -44,7 +53,7 @@ export function resetView() {
   const subtitle = html`Group <a href=${link({ view: 'group', source, group })}>${group}</a> in ${source}`;
   return html`
     ${heading(step === 'undo' ? 'Undo reset' : 'Reset offsets', subtitle, step === 'applied' ? '' : isolationSelect())}
-    <section>${step ? afterReset(step) : timeReset(source, group)}</section>`;
+    <section>${step ? afterReset(step) : newReset(source, group)}</section>`;
 }
 
 /** @param {string} step */
@@ -58,7 +67,10 @@ function afterReset(step) {
   const undone = isUndone(applied, history);
   if (step === 'undo') {
     if (undone) return [empty('This reset was already undone'), historyLinks(history)];
-    return [note, planned({ target: { offsets: { offsets } } }, applied)];
+    return [
+      note,
+      planned({ request: { target: { offsets: { offsets } } }, text: 'its previous offsets', undoing: applied }),
+    ];
   }
   const rows = table(applied.partitions, [
     { title: 'Topic', style: 'name', cell: (row) => row.topic },
@@ -95,45 +107,24 @@ function historyLinks(history) {
 }
 
 /** @param {string} source @param {string} group */
-function timeReset(source, group) {
-  const [at, topic] = [timeParam('at'), param('topic')];
-  const parsing = action('parse reset time');
-  const committed = rpc('GroupOffsetsService/FetchOffset', { source, queries: [{ group }] }).value?.results[0].offsets;
-  const picker = select(
-    'Topic',
-    topic,
-    [['', 'All topics of the group'], ...new Set(committed?.map((row) => row.topic))],
-    (name) => navigate({ topic: name }),
-  );
-  /** @param {string} text */
-  async function plan(text) {
-    const ms = await parseTime(text, zone());
-    if (parsing.signal.aborted) return;
-    navigate({ at: ms, page: '' });
-    refresh();
-  }
-  const body =
-    at === undefined
-      ? empty('Choose a time', 'Nothing changes until you have reviewed and confirmed the plan.')
-      : planned({ topics: topic ? [{ topic }] : [], target: { atOrAfter: timePoint(at) } });
-  return html`
-    <form class="fields" @submit=${onSubmit((fields) => parsing.run(() => plan(fields.at)))}>
-      <label>Resume from<input name="at" required placeholder="2h ago" .value=${zonedTime(at)}></label>
-      <label>Topic${picker}</label>
-      <button class="primary">Plan reset</button>
-    </form>
-    ${errorNotice(parsing.error)}${body}${historyLinks(resetHistory(source, group))}`;
+function newReset(source, group) {
+  const chosen = chosenReset();
+  const title = param('target') === 'offset' ? 'Choose a topic, a partition and an offset' : 'Choose a target';
+  const body = chosen
+    ? planned(chosen)
+    : empty(title, 'Nothing changes until you have reviewed and confirmed the plan.');
+  return [targetForm(), body, historyLinks(resetHistory(source, group))];
 }
 
-/** @param {Request<'GroupOffsetsService/PlanReset'>} request @param {Reset} [undoing] */
-function planned(request, undoing) {
+/** @param {Intent} intent */
+function planned(intent) {
   const plan = rpc('GroupOffsetsService/PlanReset', {
     source: param('source'),
     group: param('group'),
     isolationLevel: isolationLevel(),
-    ...request,
+    ...intent.request,
   });
-  return loaded(plan, (value) => review(value, undoing));
+  return loaded(plan, (value) => review(value, intent));
 }
 
 /** @param {Rows} moving @param {Reset} [undoing] */
@@ -152,19 +143,19 @@ function undoWarnings(moving, undoing) {
 const total = (rows, field) =>
   (rows.some((row) => row[field] === undefined) ? '≥ ' : '') + count(sum(rows, (row) => row[field]));
 
-/** @param {Plan} plan */
-const resetCommand = ({ source, group, targetTimestampMs }) =>
-  command('reset', {
-    source,
-    group,
-    topic: param('topic') || false,
-    'to-time': timePoint(Number(targetTimestampMs)).rfc3339,
-    'read-committed': Boolean(param('committed')),
-    'dry-run': true,
-  });
+/** Returns why a plan cannot be applied, if it cannot. @param {Plan} plan @param {Rows} moving */
+function obstacle({ group, members, partitions }, moving) {
+  const denied = changeDenial('reset', { group });
+  if (denied) return denied;
+  if (sourceCatalog().value?.sources[0].kind === 'SOURCE_KIND_ARCHIVE') return 'An archive is read-only.';
+  if (members.length) return `Stop the group's ${plural(members.length, 'member')}, then plan again.`;
+  if (partitions.some((row) => row.error)) return 'A plan with failed partitions cannot be applied.';
+  return moving.length ? undefined : 'No partition would move.';
+}
 
-/** @param {Plan} plan @param {Reset} [undoing] */
-function review(plan, undoing) {
+/** @param {Plan} plan @param {Intent} intent */
+function review(plan, intent) {
+  const { undoing, cli } = intent;
   const choice = state(['fallbacks', plan.planId], () => ({ accept: false }));
   const [moves, fallbacks, failed] = ['MOVE', 'FALLBACK', 'FAILED'].map((name) =>
     plan.partitions.filter((row) => row.outcome === `PLAN_OUTCOME_${name}`),
@@ -176,7 +167,9 @@ function review(plan, undoing) {
     'Records to skip': total(moving, 'recordsSkipped'),
     'Partitions to move': `${count(moving.length)} of ${count(plan.partitions.length)}`,
   });
-  const effect = [totals, undoWarnings(moving, undoing)];
+  const effect = [totals, clocksNote(plan.eventTimes), undoWarnings(moving, undoing)];
+  const reason = obstacle(plan, moving);
+  const { value, error } = rights({ group: plan.group });
   function toggle() {
     choice.accept = !choice.accept;
     redraw();
@@ -189,12 +182,14 @@ function review(plan, undoing) {
       Also move ${plural(fallbacks.length, 'partition')} without a match to the fallback offset shown below.
     </label>
     <header>
-      <h2>Plan</h2>${plan.targetTimestampMs && copyButton('CLI command', () => resetCommand(plan))}
+      <h2>Plan</h2>${cli && copyButton('CLI command', () => cli)}
       ${backupButton('Save current offsets', plan)}
-      <button class="danger" ?disabled=${!moving.length || failed.length > 0 || plan.members.length > 0}
-        @click=${() => dialog('confirm').showModal()}>Apply…</button>
+      <button class="danger" ?disabled=${reason || !(value || error)} @click=${() => dialog('confirm').showModal()}>
+        Apply…
+      </button>
+      ${reasonText(reason)}
     </header>
-    ${planTable(plan.partitions)}${confirmation(plan, moving, effect, undoing)}`;
+    ${planTable(plan.partitions)}${confirmation(plan, moving, effect, intent)}`;
 }
 
 /** @param {Rows[0]} row */
@@ -231,36 +226,3 @@ const planTable = (rows) =>
         ),
     },
   ]);
-
-/** @param {Plan} plan @param {Rows} moving @param {unknown} effect @param {Reset} [undoing] */
-function confirmation({ source, group, planId, targetTimestampMs }, moving, effect, undoing) {
-  const applying = action('apply', planId);
-  // Leaving the view does not cancel this request, because its response confirms the stored reset.
-  async function apply() {
-    const acceptFallbacks = moving.some((row) => row.outcome === 'PLAN_OUTCOME_FALLBACK');
-    const fallbacks = acceptFallbacks ? 'FALLBACK_CHOICE_ACCEPT' : 'FALLBACK_CHOICE_LEAVE_OUT';
-    const sent = { source: param('source'), group, planId, sentMs: Date.now(), undoes: undoing?.planId ?? '' };
-    const partitions = moving.flatMap(({ topic, partition, offsetBefore, plannedOffset: offsetAfter }) =>
-      offsetAfter === undefined ? [] : { topic, partition, offsetBefore, offsetAfter },
-    );
-    // The commit can succeed even if its response is lost.
-    storeReset({ ...sent, partitions, warnings: [], confirmed: false });
-    const applied = await call('GroupOffsetsService/ApplyReset', { source, planId, fallbacks });
-    storeReset({ ...applied, ...sent, confirmed: true });
-    if (!applying.signal.aborted) navigate({ step: 'applied', plan: planId, page: '' });
-  }
-  const target = targetTimestampMs ? zonedTime(Number(targetTimestampMs)) : 'its previous offsets';
-  return html`
-    <dialog id="confirm" aria-labelledby="confirm-title">
-      <h2 id="confirm-title">Apply this reset?</h2>
-      <p>Group <b>${group}</b> in <b>${source}</b> will resume from <b>${target}</b>.</p>
-      <p>Isolation level: <b>${param('committed') ? 'read committed' : 'read uncommitted'}</b>.</p>
-      ${effect}${errorNotice(applying.error)}
-      <p ?hidden=${!applying.error}>Retrying is safe: a plan is applied at most once.</p>
-      <footer>
-        <button ?disabled=${applying.busy} @click=${() => dialog('confirm').close()}>Cancel</button>
-        <button ?hidden=${!applying.error} @click=${refresh}>Plan again</button>
-        <button class="danger" ?disabled=${applying.busy} @click=${() => applying.run(apply)}>Apply reset</button>
-      </footer>
-    </dialog>`;
-}

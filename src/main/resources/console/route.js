@@ -18,9 +18,9 @@ export const zone = () => param('zone') || 'UTC';
 export const isolationLevel = () =>
   param('committed') ? 'ISOLATION_LEVEL_READ_COMMITTED' : 'ISOLATION_LEVEL_READ_UNCOMMITTED';
 
-/** Links to another view with the same time zone and isolation level. @param {Params} values */
+/** Links to another view with the same time zone, isolation level and refresh interval. @param {Params} values */
 export function link(values) {
-  const kept = { zone: values.zone ?? param('zone'), committed: values.committed ?? param('committed') };
+  const kept = Object.fromEntries(['zone', 'committed', 'refresh'].map((name) => [name, values[name] ?? param(name)]));
   const next = new URLSearchParams();
   for (const [name, value] of Object.entries({ ...values, ...kept })) {
     if (value !== undefined && value !== '') next.set(name, String(value));

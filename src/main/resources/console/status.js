@@ -1,12 +1,14 @@
 // Sources, nodes and index coverage.
-import { ABSENT, count, duration, label, plural, sum, time } from './format.js';
+import { ABSENT, bytes, count, duration, label, plural, sum, time } from './format.js';
+import { indexControls } from './indexing.js';
 import { html } from './lit-html/lit-html.js';
 import { link, param } from './route.js';
-import { rpc } from './store.js';
+import { liveRpc } from './store.js';
 import { linked, numeric, table } from './table.js';
 import { catalog } from './topics.js';
 import {
   badge,
+  clockName,
   empty,
   filterBox,
   filtered,
@@ -18,18 +20,30 @@ import {
   tabs,
   warnings,
 } from './widgets.js';
-/** @import { Description, Response, TopicSummary } from 'whence' */
+/** @import { Catalog, Description, Response, TopicSummary } from 'whence' */
 /** @typedef {Description['partitions'][0]} Partition */
 
 export function statusView() {
   const [source, topic] = [param('source'), param('topic')];
   if (!topic) return [heading('Status', 'Sources, nodes and index coverage.'), loaded(catalog(), overview)];
+  const description = liveRpc('LogService/DescribeTopic', { source, topic });
+  const id = description.value?.topic?.topicId;
+  const subtitle = html`
+    <a href=${link({ view: 'status', tab: 'coverage' })}>Index coverage</a> / ${source}${id && html` · ID <code>${id}</code>`}`;
   return html`
-    ${heading(topic, html`<a href=${link({ view: 'status', tab: 'coverage' })}>Index coverage</a> / ${source}`)}
-    <section>${loaded(rpc('LogService/DescribeTopic', { source, topic }), partitionTable)}</section>`;
+    ${heading(topic, subtitle, html`<a class="button" href=${link({ view: 'topic', source, topic })}>Traffic</a>`)}
+    ${description.value && indexControls(description.value)}
+    <section>${loaded(description, partitionTable)}</section>`;
 }
 
-/** @param {Response<'LogService/ListTopics'>} response */
+/** @param {Catalog['sources'][0]} source */
+function downloads(source) {
+  const used = source.downloads.filter(({ lastDayBytes }) => lastDayBytes !== '0');
+  const parts = used.map(({ purpose, lastDayBytes }) => `${label(purpose).toLowerCase()} ${bytes(lastDayBytes)}`);
+  return source.downloads.length ? `Downloaded in the last day: ${parts.join(', ') || 'nothing'}` : '';
+}
+
+/** @param {Catalog} response */
 function overview({ sources, topics }) {
   const cards = sources.map((source) => {
     const own = topics.filter((topic) => topic.source === source.name);
@@ -40,6 +54,7 @@ function overview({ sources, topics }) {
           <div>
             <h2>${source.name}</h2>
             <p>${label(source.kind)} · ${plural(own.length, 'topic')} · ${plural(partitions, 'partition')}</p>
+            <p>${clockName(source.eventTime)}</p><p>${downloads(source)}</p>
           </div>
           ${badge(source.ready ? 'READY' : 'NOT_READY')}
         </header>
@@ -51,7 +66,7 @@ function overview({ sources, topics }) {
     <div class="cards">${cards}</div>
     <section>
       <header>${tabs({ '': 'Nodes', coverage: 'Index coverage' })}${coverage ? filterBox('Filter topics') : ''}</header>
-      ${coverage ? coverageTable(topics) : loaded(rpc('ClusterService/ListNodes', {}), nodeTable)}
+      ${coverage ? coverageTable(topics) : loaded(liveRpc('ClusterService/ListNodes', {}), nodeTable)}
     </section>`;
 }
 
@@ -82,7 +97,7 @@ function coverageTable(topics) {
   const rows = filtered(topics, (row) => row.topic);
   if (!rows.length) return empty('No topics');
   /** @param {TopicSummary} summary */
-  const describe = ({ source, topic }) => rpc('LogService/DescribeTopic', { source, topic });
+  const describe = ({ source, topic }) => liveRpc('LogService/DescribeTopic', { source, topic });
   /** @param {TopicSummary} row */
   function complete(row) {
     const done = describe(row).value?.partitions.filter((partition) => indexState(partition) === 'COMPLETE').length;

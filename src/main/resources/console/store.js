@@ -62,9 +62,77 @@ export function query(key, load) {
 /** @template {Rpc} R @param {R} name @param {Request<R>} request */
 export const rpc = (name, request) => query([name, request], (signal) => call(name, request, signal));
 
+/** A query that `pollEvery` repeats. It shows the previous result until the next one arrives. @template T */
+class LiveQuery {
+  /** @type {T | undefined} */
+  value;
+  /** @type {unknown} */
+  error;
+  /** @type {number | undefined} */
+  loadedAtMs;
+  #loading = false;
+  #signal;
+
+  /** @param {(signal: AbortSignal) => Promise<T>} load @param {AbortSignal} signal */
+  constructor(load, signal) {
+    this.load = load;
+    this.#signal = signal;
+    this.reload();
+  }
+
+  /** A failure removes the previous result, which would otherwise look current. */
+  async reload() {
+    if (this.#loading) return;
+    this.#loading = true;
+    const result = await this.load(this.#signal).then(
+      (value) => ({ value, error: undefined, loadedAtMs: Date.now() }),
+      (error) => ({ value: undefined, error, loadedAtMs: undefined }),
+    );
+    Object.assign(this, result);
+    this.#loading = false;
+    if (!this.#signal.aborted) redraw();
+  }
+}
+
+/** @template T @param {unknown[]} key @param {(signal: AbortSignal) => Promise<T>} load @returns {Query<T>} */
+export function live(key, load) {
+  const result = state(['live', key], (signal) => new LiveQuery(load, signal));
+  result.load = load;
+  return result;
+}
+
+/** @template {Rpc} R @param {R} name @param {Request<R>} request */
+export const liveRpc = (name, request) => live([name, request], (signal) => call(name, request, signal));
+
+const liveQueries = () =>
+  [...entries.values()].flatMap(({ value, used }) => (used && value instanceof LiveQuery ? value : []));
+
+/** Returns when the oldest live result on the page arrived. */
+export function loadedAtMs() {
+  const times = liveQueries().flatMap((result) => result.loadedAtMs ?? []);
+  return times.length ? Math.min(...times) : undefined;
+}
+
+/** Repeats the page's live queries for as long as it renders this call and is visible. @param {number} ms */
+export function pollEvery(ms) {
+  state(['poll', ms], (signal) => {
+    function poll() {
+      for (const result of document.hidden ? [] : liveQueries()) result.reload();
+    }
+    const timer = setInterval(poll, ms);
+    document.addEventListener('visibilitychange', poll, { signal });
+    signal.addEventListener('abort', () => clearInterval(timer));
+  });
+}
+
+/** Returns whether the page has been rendering this call for a time. @param {number} ms */
+export const hasElapsed = (ms) =>
+  query(['elapsed', ms], () => new Promise((resolve) => setTimeout(resolve, ms, true))).value === true;
+
 /** Work that the user starts. It runs once at a time and keeps its last error. */
 export class Action {
   busy = false;
+  succeeded = false;
   /** @type {unknown} */
   error;
 
@@ -73,7 +141,7 @@ export class Action {
     this.signal = signal;
   }
 
-  /** @param {() => Promise<void>} work */
+  /** @param {() => Promise<unknown>} work */
   async run(work) {
     if (this.busy) return;
     this.busy = true;
@@ -81,6 +149,7 @@ export class Action {
     redraw();
     try {
       await work();
+      this.succeeded = true;
     } catch (error) {
       this.error = error;
     }

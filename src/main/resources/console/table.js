@@ -44,11 +44,13 @@ export function table(rows, columns, defaultSort = '') {
   const sort = param('sort') || defaultSort;
   const key = columns.find(({ title }) => title === sort.replace(/^-/, ''))?.key;
   const sign = sort.startsWith('-') ? -1 : 1;
-  const sorted = key ? rows.toSorted((a, b) => sign * (Number(key(a) > key(b)) - Number(key(a) < key(b)))) : rows;
+  const sorted = rows
+    .map((row) => ({ row, key: key?.(row) ?? '' }))
+    .sort((a, b) => sign * (Number(a.key > b.key) - Number(a.key < b.key)));
   const page = Math.max(1, Math.min(Math.ceil(rows.length / PAGE_SIZE), Number.parseInt(param('page'), 10) || 1));
   const body = sorted
     .slice((page - 1) * PAGE_SIZE, page * PAGE_SIZE)
-    .map((row) => html`<tr>${columns.map(({ style, cell }) => html`<td class=${style}>${cell(row)}</td>`)}</tr>`);
+    .map(({ row }) => html`<tr>${columns.map(({ style, cell }) => html`<td class=${style}>${cell(row)}</td>`)}</tr>`);
   return html`
     <div class="scroll">
       <table><thead><tr>${columns.map((column) => header(column, sort))}</tr></thead><tbody>${body}</tbody></table>

@@ -1,41 +1,94 @@
-// The list of topics.
-import { ABSENT, count, plural, sum } from './format.js';
+// The list of topics, with their recent traffic.
+import { isFuture } from './coverage.js';
+import { ABSENT, count, duration, plural, rate, shortTime, sum } from './format.js';
 import { html } from './lit-html/lit-html.js';
-import { link } from './route.js';
-import { rpc } from './store.js';
+import { link, param } from './route.js';
+import { liveRpc, rpc } from './store.js';
 import { linked, numeric, table } from './table.js';
-import { empty, filterBox, filtered, heading, loaded, warnings } from './widgets.js';
-/** @import { Response, TopicSummary } from 'whence' */
+import { badge, empty, filterBox, filtered, heading, loaded, message, meter, tabs, warnings } from './widgets.js';
+/** @import { Catalog, TopicSummary } from 'whence' */
 
-export const catalog = () => rpc('LogService/ListTopics', {});
+export const catalog = () => liveRpc('LogService/ListTopics', {});
 
-/** @param {{source: string, topic: string}} summary */
-export const topicLink = ({ source, topic }) => link({ view: 'topic', source, topic });
+/** The source of the current view, and its topics. */
+export const sourceCatalog = () => rpc('LogService/ListTopics', { source: param('source') });
 
-export const topicsView = () => html`
-  ${heading('Topics', 'Open a topic to see its traffic and select a time window.')}
-  <section>${loaded(catalog(), topicList)}</section>`;
+export function topicsView() {
+  // The names appear first, because the activity takes requests to the brokers.
+  const activity = liveRpc('LogService/ListTopics', { includeActivity: true });
+  return html`
+    ${heading('Topics', 'Open a topic to see its traffic and select a time window.')}
+    <section>${loaded(activity.value ? activity : catalog(), (value) => topicList(value, activity.error))}</section>`;
+}
 
-/** @param {Response<'LogService/ListTopics'>} response */
-function topicList({ sources, topics }) {
-  const rows = filtered(topics, (row) => row.topic).sort(
+/** Has records, but no recent one. @param {TopicSummary} row */
+const isQuiet = ({ activity }) => activity?.recentOffsetCount === '0' && !activity.empty;
+
+/** @param {Catalog} response @param {unknown} activityError */
+function topicList({ sources, topics }, activityError) {
+  const named = filtered(topics, (row) => row.topic);
+  const quiet = named.filter(isQuiet);
+  const rows = (param('tab') === 'quiet' ? quiet : named).toSorted(
     (a, b) => Number(a.topic.startsWith('__')) - Number(b.topic.startsWith('__')),
   );
   const partitions = sum(rows, (row) => row.partitionCount);
   const hint = topics.length ? 'No topic matches the filter.' : 'The sources have no topics that you may see.';
+  const notReady = sources.filter(({ ready }) => !ready);
   return html`
     <header>
       ${filterBox('Filter topics')}<p>${plural(rows.length, 'topic')} · ${plural(partitions, 'partition')}</p>
+      ${tabs({ '': 'All', quiet: topics.some((row) => row.activity) ? `Quiet (${count(quiet.length)})` : 'Quiet' })}
     </header>
-    ${warnings(...sources.map(({ name, ready }) => !ready && `Source ${name} is not ready. Topics may be missing.`))}
+    ${warnings(...notReady.map(({ name }) => `Source ${name} is not ready. Topics and traffic may be missing.`))}
+    ${warnings(Boolean(activityError) && `Recent traffic is unavailable: ${message(activityError)}`)}
     ${rows.length ? topicTable(rows) : empty('No topics', hint)}`;
 }
 
+/** @param {TopicSummary} row */
+function lastRecordAge({ activity }) {
+  if (activity?.maxTimestampMs === undefined) return undefined;
+  return BigInt(activity.asOfMs) - BigInt(activity.maxTimestampMs);
+}
+
+/** @param {TopicSummary} row */
+function lastRecord(row) {
+  const { activity } = row;
+  if (activity?.maxTimestampMs === undefined) return activity?.empty ? badge('EMPTY') : ABSENT;
+  const title = shortTime(activity.maxTimestampMs);
+  if (isFuture(Number(activity.maxTimestampMs), Number(activity.asOfMs))) {
+    return html`<span class="badge warn" title=${title}>In the future</span>`;
+  }
+  const age = duration(Math.max(0, Number(lastRecordAge(row))));
+  return html`<span class=${isQuiet(row) ? 'badge warn' : ''} title=${title}>${age} ago</span>`;
+}
+
 /** @param {TopicSummary[]} rows */
-const topicTable = (rows) =>
-  table(rows, [
-    linked('Topic', (row) => row.topic, topicLink),
-    { title: 'Source', cell: (row) => html`<span class="badge">${row.source}</span>`, key: (row) => row.source },
-    numeric('Partitions', (row) => row.partitionCount, count),
-    { title: 'Topic ID', style: 'number', cell: (row) => html`<code>${row.topicId || ABSENT}</code>` },
-  ]);
+function topicTable(rows) {
+  const busiest = rows.reduce((max, row) => Math.max(max, Number(row.activity?.recentOffsetCount ?? 0)), 0);
+  const spanMs = rows.find((row) => row.activity)?.activity?.recentSpanMs;
+  /** @param {TopicSummary} row */
+  const traffic = ({ activity }) =>
+    activity
+      ? meter(Number(activity.recentOffsetCount) / busiest, rate(activity.recentOffsetCount, activity.recentSpanMs))
+      : ABSENT;
+  /** @param {TopicSummary} row */
+  const origin = ({ source, eventTime, indexed }) => [
+    html`<span class="badge">${source}</span>`,
+    eventTime && html`<span class="badge info" title=${eventTime}>Event time</span>`,
+    indexed === false ? badge('NOT_INDEXED') : '',
+  ];
+  return [
+    table(rows, [
+      linked(
+        'Topic',
+        (row) => row.topic,
+        ({ source, topic }) => link({ view: 'topic', source, topic }),
+      ),
+      { ...numeric('Last record', lastRecordAge), cell: lastRecord },
+      { ...numeric('Traffic', (row) => row.activity?.recentOffsetCount), cell: traffic },
+      numeric('Partitions', (row) => row.partitionCount, count),
+      { title: 'Source', cell: origin, key: (row) => row.source },
+    ]),
+    spanMs && html`<footer><p>Traffic is estimated from the offsets of the last ${duration(spanMs)}.</p></footer>`,
+  ];
+}

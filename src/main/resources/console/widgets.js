@@ -3,7 +3,8 @@ import { ApiError } from './api.js';
 import { duration, label, plural } from './format.js';
 import { html } from './lit-html/lit-html.js';
 import { here, navigate, param, replace } from './route.js';
-import { redraw, refresh, state } from './store.js';
+import { session, signIn } from './session.js';
+import { query, redraw, refresh, state } from './store.js';
 
 const ICONS = {
   topics: 'M4 20v-7M9.3 20V4M14.7 20V9M20 20v-4',
@@ -68,6 +69,21 @@ export function compactionWarning(rows) {
   );
 }
 
+/** Names the clock of a topic. @param {string} eventTime its field, or empty for record timestamps */
+export const clockName = (eventTime) =>
+  eventTime ? html`<span class="badge info">Event time: ${eventTime}</span>` : 'Record timestamps';
+
+/** Names the fields of an event-time source. @param {Record<string, string>} eventTimes by topic */
+export function clocksNote(eventTimes) {
+  const fields = [...new Set(Object.values(eventTimes))].join(', ');
+  return fields && html`<p class="notice info">Times are event times from ${fields}, not record timestamps.</p>`;
+}
+
+export const chartLibrary = () => query(['echarts'], () => import('./echarts/echarts.esm.min.js'));
+
+export const signInButton = () =>
+  html`<button type="button" class="primary" @click=${() => signIn().then(redraw)}>Sign in</button>`;
+
 /** @param {unknown} error */
 export const message = (error) => (error instanceof Error ? error.message : String(error));
 
@@ -84,12 +100,14 @@ export const dialog = (id) => /** @type {HTMLDialogElement} */ (document.getElem
 /** @param {unknown} error */
 export function failure(error) {
   const code = error instanceof ApiError && error.code;
-  const denial = (code === 'unauthenticated' && 'Token required') || (code === 'permission_denied' && 'Access denied');
+  const required = session.client ? 'Sign-in required' : 'Token required';
+  const denial = (code === 'unauthenticated' && required) || (code === 'permission_denied' && 'Access denied');
   return html`
     <div class="blank" role="alert">
       ${icon(denial ? 'lock' : 'alert')}
       <h3>${denial || 'Could not load this view'}</h3>
       <p>${message(error)}</p>
+      ${code === 'unauthenticated' && session.client ? signInButton() : ''}
       <button @click=${denial ? () => dialog('token').showModal() : refresh}>
         ${denial ? 'Enter a token' : 'Retry'}
       </button>

@@ -1,11 +1,13 @@
 // The offsets and counts of the selected time window.
-import { parseTime, timePoint } from './api.js';
+import { call, parseTime, timePoint } from './api.js';
 import { command, count, duration, plural, sum, time, zonedTime } from './format.js';
 import { html } from './lit-html/lit-html.js';
 import { download, preview } from './records.js';
+import { denial, reasonText } from './rights.js';
 import { isolationLevel, navigate, param, timeParam, zone } from './route.js';
-import { action, rpc } from './store.js';
+import { action, query } from './store.js';
 import { numeric, table } from './table.js';
+import { rangeParams, selectedWindow } from './time-range.js';
 import {
   compactionWarning,
   copyButton,
@@ -20,12 +22,8 @@ import {
   tabs,
   warnings,
 } from './widgets.js';
-/** @import { WindowAnswer, WindowResult } from 'whence' */
 
-export function selectedWindow() {
-  const [from, to] = [timeParam('from'), timeParam('to')];
-  return from === undefined || to === undefined ? undefined : { from, to };
-}
+/** @import { WindowAnswer, WindowResult } from 'whence' */
 
 /** The first field may hold both ends. @param {Record<string, string>} fields @param {AbortSignal} signal */
 async function selectPasted(fields, signal) {
@@ -34,7 +32,7 @@ async function selectPasted(fields, signal) {
   const [from, to] = await Promise.all(texts.map((text) => parseTime(text, zone())));
   if (to <= from) throw new Error('The end of the window must be after its start.');
   const isVisible = from >= (timeParam('start') ?? Infinity) && to <= (timeParam('end') ?? 0);
-  const range = isVisible ? {} : { start: Math.max(0, 2 * from - to), end: 2 * to - from };
+  const range = isVisible ? {} : rangeParams({ from: 2 * from - to, to: 2 * to - from });
   if (!signal.aborted) navigate({ from, to, ...range, page: '' });
 }
 
@@ -42,13 +40,15 @@ async function selectPasted(fields, signal) {
 export function windowSection(topicId) {
   const span = selectedWindow();
   const parsing = action('parse window', span);
+  /** @type {import('whence').Request<'ResolverService/ResolveWindow'> | undefined} */
+  const request = span && {
+    source: param('source'),
+    isolationLevel: isolationLevel(),
+    queries: [{ topic: param('topic'), from: timePoint(span.from), to: timePoint(span.to) }],
+  };
+  // The offsets must be resolved again if the topic is recreated.
   const result =
-    span &&
-    rpc('ResolverService/ResolveWindow', {
-      source: param('source'),
-      isolationLevel: isolationLevel(),
-      queries: [{ topic: param('topic'), from: timePoint(span.from), to: timePoint(span.to) }],
-    });
+    request && query(['window', topicId, request], (signal) => call('ResolverService/ResolveWindow', request, signal));
   const body = result
     ? loaded(result, ({ results }) => windowResult(results[0], topicId))
     : empty('Select a window', 'Drag across the chart, or paste times from a log or dashboard.');
@@ -77,6 +77,7 @@ function windowResult(result, topicId) {
   const error = answers.find((row) => row.error)?.error;
   const bound = failed ? '≥ ' : '';
   const saving = action('download', request);
+  const denied = denial('read-records', { topic });
   const summary = stats({
     'Records in window': bound + count(sum(answers, inWindow)),
     Duration: duration(Number(toMs) - Number(fromMs)),
@@ -94,10 +95,11 @@ function windowResult(result, topicId) {
       ${tabs({ '': 'Offsets', records: 'Records' })}
       ${copyButton('CLI command', () => windowCommand(result))}
       ${copyButton('Spark JSON', () => sparkJson(result), failed > 0)}
-      <button ?disabled=${failed > 0 || !ranges.length || saving.busy}
+      <button ?disabled=${denied || failed > 0 || !ranges.length || saving.busy}
         @click=${() => saving.run(() => download(request, saving.signal))}>
         ${icon('download')}${saving.busy ? 'Downloading…' : 'Download'}
       </button>
+      ${reasonText(denied)}
     </header>
     ${param('tab') === 'records' ? preview(request, error) : offsetTable(answers)}`;
 }

@@ -32,6 +32,7 @@ export type Response<R extends Rpc> = Printed<
 >;
 
 export type Applied = Response<'GroupOffsetsService/ApplyReset'>;
+export type Catalog = Response<'LogService/ListTopics'>;
 export type Description = Response<'LogService/DescribeTopic'>;
 export type GroupLag = Response<'GroupOffsetsService/GetGroupLag'>['results'][0];
 export type GroupSummary = Response<'GroupOffsetsService/ListGroups'>['groups'][0];

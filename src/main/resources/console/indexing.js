@@ -1,0 +1,139 @@
+// Estimates, starts and drops the on-demand index of a topic.
+import { call } from './api.js';
+import { hasNoIndex } from './coverage.js';
+import { bytes, count, duration, MINUTE, plural, shortTime, sum } from './format.js';
+import { html } from './lit-html/lit-html.js';
+import { changeDenial, reasonText } from './rights.js';
+import { link, navigate, param, timeParam } from './route.js';
+import { action, hasElapsed, live, pollEvery, refresh, rpc } from './store.js';
+import { extentOf } from './time-range.js';
+import { dialog, errorNotice, message, select } from './widgets.js';
+
+/** @import { Description, Histogram, Request } from 'whence' */
+
+const PROGRESS_POLL_MS = 3000;
+
+const topicRequest = () => ({ source: param('source'), topic: param('topic') });
+
+/** Describes the current topic. The brokers are queried for its time range only if the index lacks it. */
+export function topicDescription() {
+  const request = topicRequest();
+  return live(['description', request], async (signal) => {
+    const description = await call('LogService/DescribeTopic', request, signal);
+    const { hasFirst, hasLast } = extentOf(description);
+    if ((hasFirst && hasLast) || description.partitions.every((row) => row.error)) return description;
+    return call('LogService/DescribeTopic', { ...request, includeTimeRange: true }, signal);
+  });
+}
+
+/** @param {number | undefined} fromMs */
+function estimateFrom(fromMs) {
+  const request = { ...topicRequest(), includeIndexEstimate: true, estimateFromMs: fromMs?.toString() };
+  const { value, error } = rpc('LogService/DescribeTopic', request);
+  const estimate = value?.index?.estimate;
+  if (!estimate) {
+    const problem = error ? `: ${message(error)}` : '.';
+    return {
+      isPending: !value && !error,
+      text: value || error ? `The download size is unknown${problem}` : 'Estimating…',
+    };
+  }
+  const { sizeBytes, offsetCount, remoteOffsetCount, unsizedPartitionCount } = estimate;
+  const size = unsizedPartitionCount ? `at least ${bytes(sizeBytes)}` : `about ${bytes(sizeBytes)}`;
+  const known = unsizedPartitionCount && sizeBytes === '0' ? 'an unknown number of bytes' : size;
+  const remote = remoteOffsetCount === '0' ? '' : `, ${count(remoteOffsetCount)} of them in tiered storage`;
+  const text = `Indexing downloads ${known} (${plural(offsetCount, 'offset')}${remote}), then every new record.`;
+  return { isPending: false, text, sizeBytes: Number(sizeBytes) };
+}
+
+/** Describes a running download, and polls until it ends. @param {Description} description */
+function progress({ partitions, index }) {
+  const pattern = index?.started ? /NOT_INDEXED|CATCHING_UP|BACKFILLING/ : /CATCHING_UP|BACKFILLING/;
+  const loading = partitions.flatMap((row) => (row.index && pattern.test(row.index.state) ? row.index : []));
+  if (!loading.length) return undefined;
+  pollEvery(PROGRESS_POLL_MS);
+  const remainingMs = loading.reduce((max, row) => Math.max(max, Number(row.remainingMs ?? 0)), 0);
+  const offsets = plural(
+    sum(loading, (row) => row.remainingOffsetCount),
+    'offset',
+  );
+  return `Indexing ${plural(loading.length, 'partition')}: ${offsets} left${remainingMs ? `, about ${duration(remainingMs)}` : ''}.`;
+}
+
+/**
+ * Offers to index the chart's period the way a query would, so the backfill limit and idle expiry apply.
+ * @param {Request<'HistogramService/GetHistogram'>} request @param {Histogram} histogram @param {Description} description
+ */
+export function indexOffer(request, histogram, description) {
+  if (!histogram.incompleteBuckets) return '';
+  const running = progress(description);
+  if (running) return html`<header class="offer"><p role="status">${running}</p></header>`;
+  if (!description.index || !histogram.partitions.some((row) => row.unindexedBuckets || hasNoIndex(row))) return '';
+  const indexing = action('index', request.from);
+  const isWaiting = indexing.succeeded && !hasElapsed(MINUTE);
+  if (isWaiting) pollEvery(PROGRESS_POLL_MS);
+  const { text, sizeBytes, isPending } = estimateFrom(Number(histogram.fromMs));
+  const limit = description.index.maxBackfillBytes;
+  const tooLarge = Number(sizeBytes) > Number(limit) && `That exceeds the backfill limit of ${bytes(limit)}.`;
+  const start = () => indexing.run(() => call('HistogramService/GetHistogram', request, indexing.signal));
+  return html`
+    <header class="offer">
+      <p role="status">${isWaiting ? 'Requested. Waiting for the index…' : html`${text} ${tooLarge || ''}`}</p>
+      <a class="button" href=${link({ view: 'status', ...topicRequest(), at: histogram.fromMs })}>Manage index</a>
+      <button ?disabled=${isPending || tooLarge || indexing.busy || isWaiting} @click=${start}>
+        Index this period
+      </button>
+    </header>
+    ${errorNotice(indexing.error)}`;
+}
+
+/** @param {NonNullable<Description['index']>} index */
+function indexSummary({ started, fromMs, pinned, expiresMs }) {
+  if (!started) return 'Not indexed. Lookups go to the brokers.';
+  const start = fromMs === '0' ? 'All records' : fromMs ? `Records from ${shortTime(fromMs)}` : 'New records';
+  const expiry = expiresMs ? ` Without another query, the index expires at ${shortTime(expiresMs)}.` : '';
+  return `${start} are indexed.${pinned ? ' The index stays until it is dropped.' : expiry}`;
+}
+
+/** The operator's controls, for an on-demand source. @param {Description} description */
+export function indexControls(description) {
+  const { index } = description;
+  if (!index) return '';
+  const fromMs = timeParam('at');
+  const changing = action('change index', topicRequest());
+  const denied = changeDenial('admin', { topic: param('topic') });
+  const estimate = estimateFrom(fromMs);
+  const running = progress(description);
+  /** @param {() => Promise<unknown>} send */
+  const change = (send) => () => {
+    dialog('drop').close();
+    changing.run(() => send().then(refresh));
+  };
+  const start = change(() => call('LogService/StartIndex', { ...topicRequest(), fromMs: fromMs?.toString() }));
+  const drop = change(() => call('LogService/DropIndex', topicRequest()));
+  /** @type {[string, string][]} */
+  const periods = fromMs === undefined ? [] : [[String(fromMs), `From ${shortTime(fromMs)}`]];
+  return html`
+    <section>
+      <header>
+        <div><h2>Index</h2><p>${indexSummary(index)}</p><p role="status">${running ?? estimate.text}</p></div>
+        ${select('Records to index', param('at'), [['', 'All records'], ...periods], (at) => navigate({ at }))}
+        <button class="primary" ?disabled=${denied || estimate.isPending || changing.busy} @click=${start}>
+          Start index
+        </button>
+        <button ?disabled=${denied || !index.started || changing.busy} @click=${() => dialog('drop').showModal()}>
+          Drop index…
+        </button>
+        ${reasonText(denied)}
+      </header>
+      ${errorNotice(changing.error)}
+      <dialog id="drop" aria-labelledby="drop-title">
+        <h2 id="drop-title">Drop this index?</h2>
+        <p>Kafka keeps the records of <b>${param('topic')}</b>. Rebuilding the index downloads them again.</p>
+        <footer>
+          <button @click=${() => dialog('drop').close()}>Cancel</button>
+          <button class="danger" @click=${drop}>Drop index</button>
+        </footer>
+      </dialog>
+    </section>`;
+}
