@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The topic that a replay writes to, and what its settings mean for the copies. Thread safety: one
- * thread may append while another prepares copies.
+ * The topic that a replay writes to, and what its settings mean for the copies. Thread safety:
+ * several threads may append while one prepares copies.
  */
 final class Destination implements AutoCloseable {
   private static final int MAX_BATCH_BYTES = 900 << 10; // Below Kafka's default limit.
@@ -250,16 +250,16 @@ final class Destination implements AutoCloseable {
   }
 
   /** Appends one batch to each partition. Each can fail on its own. */
-  List<AppendResult> append(Map<Integer, List<RecordData>> batches) {
+  List<AppendResult> append(List<AppendQueue.Batch> batches) {
     AppendRequest.Builder request = AppendRequest.newBuilder().setSource(topic.getSource());
     batches.forEach(
-        (partition, records) ->
+        batch ->
             request
                 .addEntriesBuilder()
                 .setTopic(topic.getTopic())
-                .setPartition(partition)
+                .setPartition(batch.partition)
                 .setCompression(compression)
-                .addAllRecords(records));
+                .addAllRecords(batch.records));
     return client.log(log -> log.append(request.build())).getResultsList();
   }
 

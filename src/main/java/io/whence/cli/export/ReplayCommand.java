@@ -184,7 +184,7 @@ public final class ReplayCommand implements Callable<Integer> {
     if (resume != null) {
       state.saveTo(resume); // Fixes the end offsets before the first copy can extend them.
     }
-    try (ReplayWriter writer = new ReplayWriter(destination, state, rate)) {
+    try (ReplayWriter writer = ReplayWriter.start(destination, state, rate)) {
       input.read(state, writer);
       writer.finish();
     } catch (IOException | RuntimeException e) {

@@ -39,7 +39,10 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A channel for blocking stubs that leads straight to the service layer. Single-writer. */
+/**
+ * A channel for blocking stubs that leads straight to the service layer. Calls may overlap only if
+ * they name topics that an earlier call has named.
+ */
 public final class LocalChannel extends Channel implements AutoCloseable {
   private static final int MAX_PARTITIONS = 100_000;
   private static final int MAX_RECORDS = 100_000;
@@ -56,7 +59,7 @@ public final class LocalChannel extends Channel implements AutoCloseable {
   private final Operations operations;
   private final Dispatcher dispatcher;
   private final Duration timeout;
-  private @Nullable LocalCall<?, ?> lastCall;
+  private volatile @Nullable LocalCall<?, ?> lastCall;
 
   private LocalChannel(LocalSource source, Map<String, String> clientSettings, Duration timeout) {
     this.clientSettings = clientSettings;

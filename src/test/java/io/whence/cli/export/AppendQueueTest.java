@@ -1,0 +1,68 @@
+package io.whence.cli.export;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.cli.export.AppendQueue.Batch;
+import io.whence.cli.export.AppendQueue.Group;
+import io.whence.v1.ExportRange;
+import io.whence.v1.RecordData;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class AppendQueueTest {
+  private static final ExportRange RANGE = ExportRange.newBuilder().setEndOffset(10).build();
+
+  private final ReplayState state =
+      new ReplayState(new ReplayState.Identity("", "t", "", 2, ""), 0, 1, List.of(RANGE));
+  private final AppendQueue queue = new AppendQueue(state);
+
+  @Test
+  void partitionWithABatchInFlight_isSkippedUntilItIsAcknowledged() throws Exception {
+    Batch first = add(0, 1);
+    assertThat(queue.take()).containsExactly(first);
+    Batch second = add(0, 2);
+    Batch other = add(1, 3);
+
+    assertThat(queue.take()).containsExactly(other);
+    queue.acknowledge(List.of(first));
+    assertThat(queue.take()).containsExactly(second);
+  }
+
+  @Test
+  void laterGroupAcknowledgedFirst_doesNotAdvanceTheState() throws Exception {
+    Batch first = add(0, 1);
+    Batch second = add(1, 2);
+    assertThat(queue.take()).containsExactly(first, second);
+
+    queue.acknowledge(List.of(second));
+    assertThat(state.remaining()).containsExactly(RANGE);
+    assertThat(queue.unsaved()).isOne();
+
+    queue.acknowledge(List.of(first));
+    assertThat(state.remaining().get(0).getStartOffset()).isEqualTo(2);
+    assertThat(queue.unsaved()).isZero();
+  }
+
+  @Test
+  void failure_stopsAllPartitions() throws Exception {
+    add(0, 1);
+    queue.fail(new IOException("rejected"));
+
+    assertThat(queue.take()).isEmpty();
+    assertThat(queue.add(new Group())).isFalse();
+    assertThat(state.copied()).isZero();
+  }
+
+  /** Queues a group of one record. */
+  private Batch add(int partition, long nextOffset) throws InterruptedException {
+    Batch batch = new Batch(partition);
+    batch.records.add(RecordData.getDefaultInstance());
+    Group group = new Group();
+    group.batches.put(partition, batch);
+    group.positions.put(RANGE, nextOffset);
+    group.records = 1;
+    assertThat(queue.add(group)).isTrue();
+    return batch;
+  }
+}
