@@ -408,3 +408,12 @@ spec:
             summary: 'The audit file cannot be written'
             description: '{{ $labels.instance }} wrote audit events to its server log instead. Check the ERROR logs for the cause.'
             runbook_url: 'docs/runbooks.md#whenceauditfilefails'
+        - alert: WhenceRunawayDownload
+          expr: 'sum by (instance, source) (whence_kafka_download_last_day_bytes{purpose=~"backfill|compaction|lookup"}) > 50000000000'
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: 'A server is downloading a lot from Kafka'
+            description: '{{ $labels.instance }} downloaded {{ $value | humanize }}B from source {{ $labels.source }} in 24 hours for backfills, compaction checks and lookups.'
+            runbook_url: 'docs/runbooks.md#whencerunawaydownload'

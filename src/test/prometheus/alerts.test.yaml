@@ -41,6 +41,21 @@ tests:
               summary: A running group has stopped committing
               description: Group hung has unread records but its offset does not advance, on topic t of source prod.
               runbook_url: docs/runbooks.md#whencegroupstalled
+  - name: runawayDownload_addsUpPurposesExceptFollowing
+    interval: 1m
+    input_series:
+      - {series: 'whence_kafka_download_last_day_bytes{instance="a",source="prod",purpose="compaction"}', values: 40000000000x20}
+      - {series: 'whence_kafka_download_last_day_bytes{instance="a",source="prod",purpose="lookup"}', values: 20000000000x20}
+      - {series: 'whence_kafka_download_last_day_bytes{instance="b",source="prod",purpose="follow"}', values: 900000000000x20}
+    alert_rule_test:
+      - alertname: WhenceRunawayDownload
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, source: prod}
+            exp_annotations:
+              summary: A server is downloading a lot from Kafka
+              description: a downloaded 60GB from source prod in 24 hours for backfills, compaction checks and lookups.
+              runbook_url: docs/runbooks.md#whencerunawaydownload
   - name: growingLag_firesOnlyIfItLasts
     interval: 1m
     input_series:

@@ -100,6 +100,13 @@ final class UnusedSettings {
         prefix,
         "index-retention",
         "compaction-check");
+    unless(
+        kafka.start().equals("on-demand"),
+        "without start=on-demand",
+        prefix,
+        "index-after",
+        "index-idle",
+        "max-backfill");
   }
 
   private void variables() {

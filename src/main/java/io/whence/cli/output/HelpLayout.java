@@ -42,7 +42,7 @@ public final class HelpLayout {
           Map.entry("Find offsets", "resolve|window|histogram|offset-time|watch"),
           Map.entry("Read records", "export|read|replay"),
           Map.entry("Consumer groups", "groups|lag|offsets|commit|reset"),
-          Map.entry("Topics", "topics|describe|create|append|trim|delete"));
+          Map.entry("Topics", "topics|describe|index|create|append|trim|delete"));
 
   private HelpLayout() {}
 

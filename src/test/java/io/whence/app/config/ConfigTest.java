@@ -205,6 +205,12 @@ class ConfigTest {
     "bandwidth, 10G, 0",
     "bandwidth, 20, 1",
     "bandwidth, 9Z, 1",
+    "index-after, 1, 0",
+    "index-after, 0, 1",
+    "index-idle, 0, 0",
+    "index-idle, 10ms, 1",
+    "max-backfill, 0, 0",
+    "max-backfill, 9Z, 1",
     "index-retention, 7d, 0",
     "index-retention, 0s, 1",
     "index-retention, 99999d, 1"
@@ -400,6 +406,7 @@ class ConfigTest {
     "traces.ratio=0.5, '', traces.endpoint=http://localhost:4317",
     "kafka.p.lag-groups=a, kafka.p.lag-interval=0, kafka.p.lag-interval=1s",
     "kafka.p.index-retention=1d, kafka.p.start=never, kafka.p.start=on-demand",
+    "kafka.p.index-idle=1h, kafka.p.start=earliest, kafka.p.start=on-demand",
     "grpc.tls.client-ca=, '', grpc.tls.client-ca=a",
     "kafka.p.topics=${unset:}, '', kafka.p.topics=a"
   })
