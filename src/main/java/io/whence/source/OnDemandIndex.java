@@ -52,6 +52,6 @@ public interface OnDemandIndex {
   /** Removes and returns a bounded number of pending notices. Does not block. */
   List<Notice> takeNotices();
 
-  /** Records a lookup that the brokers served for another node. Does not block. */
-  void prime(String topic, long fromMs);
+  /** Applies another node's notice. Does not block. */
+  void receive(Notice notice);
 }

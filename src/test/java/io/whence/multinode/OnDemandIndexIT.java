@@ -17,6 +17,7 @@ import io.whence.v1.SourceInfo;
 import io.whence.v1.TopicActivity;
 import io.whence.v1.TopicSummary;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -198,6 +199,13 @@ class OnDemandIndexIT {
     TopicCalls dropped = topic("kafka", "dropped", 1, 300);
     assertThat(primed.lookUp(100, "local_only: true")).contains("NOT_FOLLOWED");
     primed.assertServedByBrokers(100);
+    String primedId = primed.describe().getTopic().getTopicId();
+    Nodes.await("the lookup is on disk")
+        .ignoreExceptions()
+        .until(
+            () ->
+                Files.readString(node.replicaDirectory().resolve("index-primed"))
+                    .contains(primedId));
     assertThat(primed.histogram(0, "local_only: true")).startsWith("OK");
     assertThat(primed.isStarted()).isFalse();
     dropped.histogram(0, "");

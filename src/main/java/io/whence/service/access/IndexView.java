@@ -63,9 +63,9 @@ record IndexView(String source, OnDemandIndex index, CallAccess access) implemen
   }
 
   @Override
-  public void prime(String topic, long fromMs) {
-    if (access.allows(Permission.LOOKUP, Resource.topic(source, topic))) {
-      index.prime(topic, fromMs);
+  public void receive(Notice notice) {
+    if (access.allows(Permission.LOOKUP, Resource.topic(source, notice.topic()))) {
+      index.receive(notice);
     }
   }
 }

@@ -121,6 +121,7 @@ public final class Peers implements AutoCloseable {
               .setTopic(notice.topic())
               .setFromMs(notice.fromMs())
               .setPrimeOnly(!notice.started())
+              .setDelayed(true)
               .build(),
           peers);
     }
@@ -136,10 +137,11 @@ public final class Peers implements AutoCloseable {
 
   /** Handles {@link PeerMethod#INDEX}. */
   public static Empty indexLocally(IndexRequest request, LogSource source) {
-    if (request.getPrimeOnly()) {
-      source
-          .onDemandIndex()
-          .ifPresent(index -> index.prime(request.getTopic(), request.getFromMs()));
+    if (request.getDelayed()) {
+      OnDemandIndex.Notice notice =
+          new OnDemandIndex.Notice(
+              request.getTopic(), request.getFromMs(), !request.getPrimeOnly());
+      source.onDemandIndex().ifPresent(index -> index.receive(notice));
     } else {
       source.requestIndex(request.getTopic(), request.getFromMs());
     }

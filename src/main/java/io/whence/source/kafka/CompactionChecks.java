@@ -222,6 +222,9 @@ final class CompactionChecks {
       removed = OptionalLong.empty();
     }
     if (removed.isEmpty()) {
+      if (state.failure != null && state.retrying) {
+        state.dueNanos += (state.backoff.failed() - 1) * interval.toNanos();
+      }
       retry(state);
       return;
     }

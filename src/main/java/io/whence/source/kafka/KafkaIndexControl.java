@@ -61,7 +61,7 @@ record KafkaIndexControl(
   }
 
   @Override
-  public void prime(String topic, long fromMs) {
-    topics.find(topic).ifPresent(found -> onDemand.queries().prime(found.id(), fromMs));
+  public void receive(Notice notice) {
+    topics.find(notice.topic()).ifPresent(found -> onDemand.queries().receive(found, notice));
   }
 }

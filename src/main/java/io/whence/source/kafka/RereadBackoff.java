@@ -12,8 +12,16 @@ final class RereadBackoff {
   private static final int BUSY_INTERVALS = 12;
 
   private int factor = 1;
+  private int failureFactor;
+
+  /** Returns the distance to the next attempt. A failed reread may have downloaded almost all. */
+  int failed() {
+    failureFactor = Math.min(Math.max(1, 2 * failureFactor), MAX_INTERVALS);
+    return failureFactor;
+  }
 
   void reread(boolean removedRecords) {
+    failureFactor = 0;
     factor = removedRecords ? 1 : Math.min(2 * factor, MAX_INTERVALS);
   }
 

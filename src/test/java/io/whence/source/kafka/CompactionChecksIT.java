@@ -158,7 +158,10 @@ class CompactionChecksIT {
     send(0, 1_000);
     open();
     await().atMost(LIMIT).until(() -> !rig.source().warnings().isEmpty());
-    assertThat(rig.source().warnings()).singleElement().asString().contains("DescribeLogDirs", "B in the last 24 hours", "one every 32");
+    assertThat(rig.source().warnings())
+        .singleElement()
+        .asString()
+        .contains("DescribeLogDirs", "B in the last 24 hours", "one every 32");
 
     // Checks every 500 ms would never let the age grow this far.
     awaitCheck(1);

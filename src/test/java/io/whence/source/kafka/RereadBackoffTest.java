@@ -3,6 +3,7 @@ package io.whence.source.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RereadBackoffTest {
@@ -29,6 +30,14 @@ class RereadBackoffTest {
   @Test
   void busyPartitionWithoutRemovals_backsOffToo() {
     assertThat(rereadsInOneDay(RereadBackoff::busyIntervals)).isEqualTo(7);
+  }
+
+  @Test
+  void repeatedFailures_backOffUntilARereadSucceeds() {
+    assertThat(IntStream.range(0, 8).map(unused -> backoff.failed()))
+        .containsExactly(1, 2, 4, 8, 16, 32, 64, 64);
+    backoff.reread(false);
+    assertThat(backoff.failed()).isOne();
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.whence.source.kafka.index;
 
-import io.whence.model.TopicId;
 import io.whence.source.OnDemandIndex.Notice;
 import io.whence.source.kafka.replica.FollowedTopic;
 import java.util.ArrayList;
@@ -75,9 +74,16 @@ public final class QueryTracker {
     return earliestMs.isPresent();
   }
 
-  /** See {@link io.whence.source.OnDemandIndex#prime}. */
-  public void prime(TopicId topic, long fromMs) {
-    history.prime(topic, fromMs);
+  /** See {@link io.whence.source.OnDemandIndex#receive}. */
+  public void receive(FollowedTopic topic, Notice notice) {
+    if (demand.dropped().containsKey(topic.id()) && demand.find(topic.id()) == null) {
+      return; // The notice may predate the drop.
+    }
+    if (notice.started()) {
+      request(topic, notice.fromMs());
+    } else {
+      history.prime(topic.id(), notice.fromMs());
+    }
   }
 
   /** Dates the queries since the last call, and queues the notices that keep peers' replicas. */

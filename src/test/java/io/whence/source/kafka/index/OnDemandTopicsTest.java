@@ -166,12 +166,25 @@ class OnDemandTopicsTest {
       assertThat(onDemand.queries().takeNotices())
           .containsExactly(new Notice("orders", FROM_MS, true));
     }
-    onDemand.queries().request(topic, FROM_MS); // What a peer does with a notice.
+    onDemand.queries().receive(topic, new Notice("orders", FROM_MS, true));
     update();
     assertThat(onDemand.queries().takeNotices()).isEmpty();
 
     nowMs += DAY_MS;
     update();
+    assertThat(onDemand.state(topic.id()).started()).isFalse();
+  }
+
+  @Test
+  void noticeThatCrossesADrop_doesNotRestartTheIndex() throws IOException {
+    FollowedTopic topic = topics.add("orders", 3);
+    Notice notice = new Notice("orders", FROM_MS, true);
+    onDemand.queries().receive(topic, notice);
+    assertThat(onDemand.state(topic.id()).started()).isTrue();
+
+    onDemand.drop(topic);
+    onDemand.queries().receive(topic, notice);
+
     assertThat(onDemand.state(topic.id()).started()).isFalse();
   }
 
