@@ -65,6 +65,7 @@ class OptionEffectsTest extends CommandFixture {
       --read-committed | | BASE --read-committed
       --isolation-level | | BASE --isolation-level read_committed
       --scan-budget | | BASE --scan-budget 1K
+      --max-lateness | | BASE --max-lateness 10m
       --exact | BASE --format json | BASE --format json --exact
       --allow-bounded | BASE --format json | BASE --format json --allow-bounded
       --zone | | BASE --zone Asia/Tokyo

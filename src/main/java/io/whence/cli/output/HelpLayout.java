@@ -32,7 +32,7 @@ public final class HelpLayout {
           Map.entry("Times", "--(zone|unit|on-clock-change|allow-unusual-time)"),
           Map.entry(
               "Isolation and scans",
-              "--(read-committed|isolation-level|scan-budget|exact|allow-bounded)"),
+              "--(read-committed|isolation-level|scan-budget|exact|allow-bounded|max-lateness)"),
           Map.entry("Output", "--(format|no-color|help|version)"),
           Map.entry("Whence server", "--(server|source|timeout|token-file|tls.*)"),
           Map.entry("Without a server", "--(bootstrap-server|command-config|dir)"));
