@@ -15,10 +15,19 @@ final class ExpiringMap<K, V> {
 
   private final int capacity;
 
-  /** In order of the last update. */
-  private final Map<K, Entry<V>> entries = new LinkedHashMap<>();
+  /** In access order, so that expired entries come first. */
+  private final Map<K, Entry<V>> entries = new LinkedHashMap<>(16, 0.75f, true);
 
-  private record Entry<V>(V value, long updatedMs) {}
+  /** Mutable, because replacing every entry in every poll would fill the old generation. */
+  private static final class Entry<V> {
+    private V value;
+    private long updatedMs;
+
+    Entry(V value, long updatedMs) {
+      this.value = value;
+      this.updatedMs = updatedMs;
+    }
+  }
 
   ExpiringMap(int capacity) {
     this.capacity = capacity;
@@ -26,13 +35,18 @@ final class ExpiringMap<K, V> {
 
   @Nullable V get(K key, long nowMs) {
     Entry<V> entry = entries.get(key);
-    return entry == null || nowMs - entry.updatedMs() > EXPIRY_MS ? null : entry.value();
+    return entry == null || nowMs - entry.updatedMs > EXPIRY_MS ? null : entry.value;
   }
 
   void put(K key, V value, long nowMs) {
-    entries.remove(key);
+    Entry<V> entry = entries.get(key);
+    if (entry != null) {
+      entry.value = value;
+      entry.updatedMs = nowMs;
+      return;
+    }
     Iterator<Entry<V>> oldestFirst = entries.values().iterator();
-    while (oldestFirst.hasNext() && nowMs - oldestFirst.next().updatedMs() > EXPIRY_MS) {
+    while (oldestFirst.hasNext() && nowMs - oldestFirst.next().updatedMs > EXPIRY_MS) {
       oldestFirst.remove();
     }
     if (entries.size() < capacity) {

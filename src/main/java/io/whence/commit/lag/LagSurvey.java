@@ -1,5 +1,6 @@
 package io.whence.commit.lag;
 
+import com.google.common.collect.Lists;
 import io.smallrye.mutiny.Uni;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.DescribedGroups;
@@ -11,6 +12,7 @@ import io.whence.lookup.PartitionLookups;
 import io.whence.lookup.PeerViews;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
+import io.whence.model.LogBounds;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.remote.ScanLimits;
@@ -67,20 +69,41 @@ public final class LagSurvey {
   }
 
   /** Groups at the same committed offset share a lookup. */
-  private record Lookup(TopicPartition partition, Optional<CommittedOffset> committed) {}
-
-  /** {@code assigned} is empty if the members are unknown. */
-  private record PolledGroup(Group group, Optional<Set<TopicPartition>> assigned) {
-    List<TopicPartition> partitions() {
-      List<TopicPartition> partitions = new ArrayList<>(group.partitions());
-      assigned.orElse(Set.of()).stream()
-          .filter(partition -> group.offset(partition).isEmpty())
-          .forEach(partitions::add);
-      return partitions;
+  private record Lookup(TopicPartition partition, Optional<CommittedOffset> committed, int hash) {
+    Lookup(Group group, TopicPartition partition) {
+      this(partition, group.offset(partition));
     }
 
-    Lookup lookup(TopicPartition partition) {
-      return new Lookup(partition, group.offset(partition));
+    private Lookup(TopicPartition partition, Optional<CommittedOffset> committed) {
+      this(partition, committed, 31 * partition.hashCode() + committed.hashCode());
+    }
+
+    /** Computed once, because a poll hashes each of its many lookups several times. */
+    @Override
+    public int hashCode() {
+      return hash;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Lookup lookup
+          && partition.equals(lookup.partition)
+          && committed.equals(lookup.committed);
+    }
+  }
+
+  /** {@code assigned} is empty if the members are unknown. */
+  private record PolledGroup(
+      String name, List<Lookup> lookups, Optional<Set<TopicPartition>> assigned) {
+    static PolledGroup of(Group group, Optional<Set<TopicPartition>> assigned) {
+      List<Lookup> lookups = new ArrayList<>();
+      group.partitions().forEach(partition -> lookups.add(new Lookup(group, partition)));
+      for (TopicPartition partition : assigned.orElse(Set.of())) {
+        if (group.offset(partition).isEmpty()) {
+          lookups.add(new Lookup(group, partition));
+        }
+      }
+      return new PolledGroup(group.name(), lookups, assigned);
     }
   }
 
@@ -95,18 +118,18 @@ public final class LagSurvey {
     long nowMs = monitor.nowMs();
     List<WhenceException> failures = new ArrayList<>(read.failures());
     List<PolledGroup> polled = withAssignments(read.groups(), failures, cancellation);
-    List<Lookup> keys =
-        polled.stream().flatMap(group -> group.partitions().stream().map(group::lookup)).toList();
+    List<Lookup> keys = polled.stream().flatMap(group -> group.lookups().stream()).toList();
     Results results = BrokerWait.block(cancellation, wait -> readAll(keys, nowMs, wait));
     PollTotals totals = new PollTotals(results.measurement());
     failures.forEach(totals::addFailedGroup);
     for (PolledGroup group : polled) {
       cancellation.check();
+      List<Lookup> lookups = group.lookups();
       totals.add(
-          group.group().name(),
-          group.partitions(),
+          group.name(),
+          Lists.transform(lookups, Lookup::partition),
           group.assigned(),
-          partition -> results.lags().apply(group.lookup(partition)));
+          index -> results.lags().apply(lookups.get(index)));
     }
     monitor.endPoll();
     return totals.result();
@@ -128,9 +151,9 @@ public final class LagSurvey {
       } catch (WhenceException e) {
         failures.add(e);
       }
-      polled.add(new PolledGroup(group, assigned));
+      polled.add(PolledGroup.of(group, assigned));
     }
-    polled.sort(Comparator.comparing(group -> group.group().name()));
+    polled.sort(Comparator.comparing(PolledGroup::name));
     return polled;
   }
 
@@ -155,13 +178,28 @@ public final class LagSurvey {
 
   private Uni<Results> readAll(
       PartitionLookups lookups, List<Lookup> keys, LagMonitor.Measurement measurement) {
-    return read(lookups, keys, measurement)
+    return readBounds(lookups, keys)
+        .chain(() -> read(lookups, keys, measurement))
         .chain(
             lags ->
                 source.cluster().isEmpty()
                     ? Uni.createFrom().item(lags)
                     : readUnindexed(lookups.withoutPeers(), keys, lags, measurement))
         .map(lags -> new Results(measurement, lags));
+  }
+
+  /**
+   * Waits for the bounds of unindexed partitions once, which is much cheaper than suspending the
+   * lookup of every group. A peer returns the bounds with its results.
+   */
+  private Uni<?> readBounds(PartitionLookups lookups, List<Lookup> keys) {
+    if (source.cluster().isPresent()) {
+      return Uni.createFrom().voidItem();
+    }
+    return lookups.run(
+        keys.stream().map(Lookup::partition).distinct().toList(),
+        FreshnessRule.<TopicPartition, LogBounds>always(),
+        (name, partition) -> partition.view().bounds());
   }
 
   /** Uses the brokers only for the groups whose offsets precede a peer's index. */

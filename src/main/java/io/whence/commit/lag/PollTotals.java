@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /** Sums the results of one poll by group and topic. Thread safety: one thread at a time. */
 final class PollTotals {
@@ -39,19 +39,20 @@ final class PollTotals {
    * Adds a group.
    *
    * @param assigned empty if the group's members are unknown
-   * @param results returns a partition's lag or throws its failure
+   * @param results returns the lag of the partition at an index, or throws its failure
    */
   void add(
       String group,
       List<TopicPartition> partitions,
       Optional<Set<TopicPartition>> assigned,
-      Function<TopicPartition, PartitionLag> results) {
+      IntFunction<PartitionLag> results) {
     Map<String, LagSum> sums = new TreeMap<>();
     Map<String, Integer> assignedCounts = new HashMap<>();
-    for (TopicPartition partition : partitions) {
+    for (int i = 0; i < partitions.size(); i++) {
+      TopicPartition partition = partitions.get(i);
       boolean isAssigned = assigned.isPresent() && assigned.get().contains(partition);
       assignedCounts.merge(partition.topic(), isAssigned ? 1 : 0, Integer::sum);
-      PartitionLag lag = lag(partition, results);
+      PartitionLag lag = lag(i, results);
       sums.computeIfAbsent(partition.topic(), topic -> new LagSum())
           .add(lag, measurement.forecast(group, partition, lag), isAssigned);
     }
@@ -65,10 +66,9 @@ final class PollTotals {
         });
   }
 
-  private PartitionLag lag(
-      TopicPartition partition, Function<TopicPartition, PartitionLag> results) {
+  private PartitionLag lag(int index, IntFunction<PartitionLag> results) {
     try {
-      PartitionLag lag = results.apply(partition);
+      PartitionLag lag = results.apply(index);
       WhenceException error = lag.recordsError();
       if (error != null && lag.lacksReadAcl()) {
         unreadable++;
