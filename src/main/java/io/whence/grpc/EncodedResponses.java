@@ -17,8 +17,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Rebinds service methods to return pre-encoded messages. Only the marshaller changes, so server
- * reflection still works. Thread safety: single-writer.
+ * Rebinds service methods so that they return pre-encoded messages. Only the response marshaller
+ * changes, so gRPC server reflection still works. Not thread-safe.
  */
 final class EncodedResponses {
   private final ServiceDescriptor original;
@@ -63,7 +63,8 @@ final class EncodedResponses {
   }
 
   /**
-   * gRPC copies a {@link Drainable} during {@code onNext}, so its buffer can be reused afterwards.
+   * Passes encoded bytes to gRPC. gRPC copies a {@link Drainable} during {@code onNext}, so the
+   * buffer can be reused afterwards.
    */
   static final class Marshaller implements MethodDescriptor.Marshaller<EncodedMessage> {
     @Override

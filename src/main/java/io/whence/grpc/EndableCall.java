@@ -12,29 +12,39 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that an interceptor can close. Writes are dropped after that, and also when they would
- * follow gRPC's RST_STREAM at the deadline. Thread safety: thread-safe.
+ * A server call that an interceptor can close. Writes are dropped once the call is closed. They are
+ * also dropped when the deadline is about to pass, because gRPC then sends RST_STREAM and no frame
+ * may follow it. Thread-safe.
  */
 final class EndableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
-  /** Covers the time between checking the deadline and writing, unless the thread is paused. */
+  /**
+   * The safety margin between checking the deadline and writing. A pause of the thread can exceed
+   * it.
+   */
   private static final long WRITE_MARGIN_NANOS = TimeUnit.MICROSECONDS.toNanos(300);
 
   private final Context context;
   private final @Nullable Deadline deadline;
   private boolean closed;
-  private boolean endedByOthers;
+  private boolean closedByInterceptor;
 
-  /** {@code deadline} is when gRPC resets the stream, or null for never. */
+  /**
+   * Wraps a call. {@code deadline} is the time at which gRPC resets the stream, or null if the call
+   * has no deadline.
+   */
   EndableCall(ServerCall<Q, R> call, Context context, @Nullable Deadline deadline) {
     super(call);
     this.context = context;
     this.deadline = deadline;
   }
 
-  /** Fails the call, unless it is closed or about to be reset. */
+  /**
+   * Closes the call with an error, unless it is already closed or gRPC is about to reset the
+   * stream.
+   */
   synchronized void end(WhenceException failure) {
     if (isOpen()) {
-      endedByOthers = true;
+      closedByInterceptor = true;
       StatusRuntimeException status = GrpcErrors.status(failure);
       Metadata trailers = Status.trailersFromThrowable(status);
       close(status.getStatus(), trailers == null ? new Metadata() : trailers);
@@ -48,8 +58,8 @@ final class EndableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
   }
 
   /** Returns whether {@link #end} closed the call. */
-  synchronized boolean isEndedByOthers() {
-    return endedByOthers;
+  synchronized boolean isClosedByInterceptor() {
+    return closedByInterceptor;
   }
 
   @Override

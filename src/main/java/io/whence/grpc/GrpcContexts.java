@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Converts gRPC's thread-local context into an explicit {@link RequestContext}. */
 public final class GrpcContexts {
-  /** Set by the tracing interceptor. */
+  /** The trace of the current call, which the tracing interceptor sets. */
   public static final Context.Key<CallTrace> TRACE =
       Context.keyWithDefault("trace", CallTrace.NONE);
 
@@ -36,7 +36,7 @@ public final class GrpcContexts {
 
   private GrpcContexts() {}
 
-  /** Returns a filter that gives each transport its own quotas. */
+  /** Returns a transport filter that gives each client connection its own quotas. */
   public static ServerTransportFilter connectionFilter() {
     AtomicLong unreadBytes = new AtomicLong();
     AtomicLong heldBytes = new AtomicLong();
@@ -77,7 +77,7 @@ public final class GrpcContexts {
     return values == null ? "" : String.join(",", values);
   }
 
-  /** Captures the current call. Call it inside the service method. */
+  /** Returns the context of the current gRPC call. Must be called from the gRPC service method. */
   static RequestContext current() {
     Context context = Context.current();
     Caller caller = CALLER.get(context);

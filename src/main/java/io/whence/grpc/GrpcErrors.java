@@ -73,7 +73,7 @@ public final class GrpcErrors {
     };
   }
 
-  /** Returns the failure of a whole call, with its details. */
+  /** Converts the failure of a whole call into a gRPC status with error details. */
   public static StatusRuntimeException status(WhenceException failure) {
     String message = CallErrors.truncate(failure.getMessage(), CallErrors.MAX_MESSAGE_BYTES);
     com.google.rpc.Status.Builder status =
@@ -94,7 +94,8 @@ public final class GrpcErrors {
   }
 
   /**
-   * Reverses {@link #status}. Returns empty if the status has no reason that this version knows.
+   * Converts a status created by {@link #status} back into an exception. Returns empty if the
+   * status has no error reason or one that this release does not define.
    */
   static Optional<WhenceException> parse(Status status, Metadata trailers) {
     try {

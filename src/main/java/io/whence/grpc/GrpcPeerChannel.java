@@ -29,8 +29,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client of {@link PeerGrpcService}. It opens another connection when the existing ones reach
- * the server's stream limit, so that watches cannot delay lookups. Thread-safe.
+ * The client of {@link PeerGrpcService} on one other Whence node. It opens another connection when
+ * the existing ones reach the server's limit on concurrent streams, so that long-lived watches
+ * cannot delay lookups. Thread-safe.
  */
 public final class GrpcPeerChannel implements PeerChannel {
   private static final int MAX_RESPONSE_BYTES = 256 << 20;
@@ -42,11 +43,14 @@ public final class GrpcPeerChannel implements PeerChannel {
   private final int callsPerConnection;
 
   @GuardedBy("this")
-  private final List<Link> links = new ArrayList<>();
+  private final List<PeerConnection> connections = new ArrayList<>();
 
-  private record Link(ManagedChannel channel, Semaphore calls) {}
+  private record PeerConnection(ManagedChannel channel, Semaphore calls) {}
 
-  /** {@code builders} configures the threads and TLS of a channel to {@code HOST:PORT}. */
+  /**
+   * Creates a channel to a node. {@code builders} takes a {@code HOST:PORT} address and returns a
+   * channel builder with its threads and TLS configured.
+   */
   public GrpcPeerChannel(
       String source,
       Cluster cluster,
@@ -85,11 +89,12 @@ public final class GrpcPeerChannel implements PeerChannel {
     Metadata headers = new Metadata();
     headers.put(PeerGrpcService.SOURCE, source);
     headers.put(PeerGrpcService.TOKEN, cluster.token(member));
-    // Pings and started writes must outlive the client call whose context is current.
+    // Use the root context, so that pings and forwarded writes are not cancelled together with the
+    // client call that triggered them.
     Context previous = Context.ROOT.attach();
     try {
-      Link link = acquire();
-      ClientCall<Q, R> call = link.channel().newCall(method, options);
+      PeerConnection connection = acquire();
+      ClientCall<Q, R> call = connection.channel().newCall(method, options);
       Responses<R> responses = new Responses<>(onMessage);
       call.start(responses, headers);
       call.request(Integer.MAX_VALUE);
@@ -98,7 +103,7 @@ public final class GrpcPeerChannel implements PeerChannel {
       var unused =
           responses.result.whenComplete(
               (ignored, failure) -> {
-                link.calls().release();
+                connection.calls().release();
                 if (failure != null) {
                   call.cancel("the response is no longer needed", null);
                 }
@@ -112,10 +117,10 @@ public final class GrpcPeerChannel implements PeerChannel {
     }
   }
 
-  private synchronized Link acquire() {
-    for (Link link : links) {
-      if (link.calls().tryAcquire()) {
-        return link;
+  private synchronized PeerConnection acquire() {
+    for (PeerConnection connection : connections) {
+      if (connection.calls().tryAcquire()) {
+        return connection;
       }
     }
     ManagedChannel channel =
@@ -124,26 +129,29 @@ public final class GrpcPeerChannel implements PeerChannel {
             .directExecutor()
             .maxInboundMessageSize(MAX_RESPONSE_BYTES)
             .build();
-    Link link = new Link(channel, new Semaphore(callsPerConnection - 1));
-    links.add(link);
-    return link;
+    PeerConnection connection = new PeerConnection(channel, new Semaphore(callsPerConnection - 1));
+    connections.add(connection);
+    return connection;
   }
 
   @Override
   public void disconnect() {
-    List<Link> open;
+    List<PeerConnection> open;
     synchronized (this) {
-      open = List.copyOf(links);
-      links.clear();
+      open = List.copyOf(connections);
+      connections.clear();
     }
-    open.forEach(link -> link.channel().shutdownNow());
+    open.forEach(connection -> connection.channel().shutdownNow());
   }
 
-  /** Accepts messages and errors only from the member that the call was meant for. */
+  /**
+   * Receives the responses of one call, and accepts them only if they carry the token of the node
+   * that was called.
+   */
   private final class Responses<R> extends ClientCall.Listener<R> {
     private final CompletableFuture<R> result = new CompletableFuture<>();
     private final Consumer<R> consumer;
-    private @Nullable R last;
+    private @Nullable R lastMessage;
 
     Responses(Consumer<R> consumer) {
       this.consumer = consumer;
@@ -159,15 +167,15 @@ public final class GrpcPeerChannel implements PeerChannel {
     @Override
     public void onMessage(R message) {
       if (!result.isDone()) {
-        last = message;
+        lastMessage = message;
         consumer.accept(message);
       }
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      if (status.isOk() && last != null) {
-        result.complete(last);
+      if (status.isOk() && lastMessage != null) {
+        result.complete(lastMessage);
       } else {
         result.completeExceptionally(
             GrpcErrors.parse(status, trailers)

@@ -32,7 +32,7 @@ public final class HealthWatches implements ServerInterceptor {
     open.add(watch);
     ServerCall.Listener<Q> listener = next.startCall(watch, headers);
     if (draining) {
-      watch.end(draining()); // It arrived after drain().
+      watch.end(draining()); // The watch was opened after drain().
     }
     return new SimpleForwardingServerCallListener<>(listener) {
       @Override

@@ -7,11 +7,12 @@ import com.google.protobuf.WireFormat;
 import java.io.IOException;
 
 /**
- * Counts nested messages before parsing, because an empty one takes two bytes on the wire and
- * thirty times that on the heap. Thread safety: single-writer.
+ * Counts the nested messages of a request before it is parsed. An empty nested message takes two
+ * bytes on the wire but about thirty times as much heap, so a size limit alone does not bound
+ * memory use. Not thread-safe.
  */
 final class MessageCount {
-  /** Exceeds the count of any request within the call limits. */
+  /** The maximum count. No request within the {@code CallLimits} reaches it. */
   static final int LIMIT = 250_000;
 
   private static final int MAX_DEPTH = 32;
@@ -49,7 +50,7 @@ final class MessageCount {
         in.skipRawBytes(Math.max(0, in.getBytesUntilLimit()));
         in.popLimit(outer);
       } else if (!in.skipField(tag)) {
-        return; // An unmatched end-group tag, which the parser reports.
+        return; // Unmatched end-group tag. The protobuf parser reports it later.
       }
     }
   }

@@ -24,8 +24,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Passes the internal peer methods to the dispatcher. Only this service reads peer tokens. It
- * authenticates a call before reading its request, and then presents this node's token in return.
+ * Passes calls from other Whence nodes to the dispatcher. This is the only service that accepts
+ * peer tokens. It authenticates the calling node before reading the request, and returns this
+ * node's token so that the caller can authenticate the response.
  */
 public final class PeerGrpcService {
   static final Metadata.Key<String> SOURCE =
@@ -41,7 +42,10 @@ public final class PeerGrpcService {
     this.dispatcher = dispatcher;
   }
 
-  /** Returns the service. Its server must use {@link GrpcContexts#recordCaller}. */
+  /**
+   * Builds the service definition. The gRPC server must install the {@link
+   * GrpcContexts#recordCaller} interceptor.
+   */
   public static ServerServiceDefinition bind(Dispatcher dispatcher, List<PeerRoute> routes) {
     PeerGrpcService peers = new PeerGrpcService(dispatcher);
     peers.add(
@@ -113,12 +117,12 @@ public final class PeerGrpcService {
     PeerIdentity peer = Objects.requireNonNull(caller.peer());
     return Contexts.interceptCall(
         Context.current().withValue(GrpcContexts.CALLER, caller),
-        presenting(peer.cluster().token(peer.member()), call),
+        withResponseToken(peer.cluster().token(peer.member()), call),
         headers,
         handler);
   }
 
-  private static <Q, R> ServerCall<Q, R> presenting(String token, ServerCall<Q, R> call) {
+  private static <Q, R> ServerCall<Q, R> withResponseToken(String token, ServerCall<Q, R> call) {
     return new SimpleForwardingServerCall<>(call) {
       @Override
       public void sendHeaders(Metadata headers) {
@@ -129,7 +133,7 @@ public final class PeerGrpcService {
       @Override
       public void close(Status status, Metadata trailers) {
         if (!status.isOk()) {
-          trailers.put(TOKEN, token); // A failure may have no headers.
+          trailers.put(TOKEN, token); // A failed call may send only trailers.
         }
         super.close(status, trailers);
       }

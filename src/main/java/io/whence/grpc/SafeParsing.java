@@ -24,9 +24,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects malformed requests, and those with too many nested messages, with INVALID_ARGUMENT.
- * grpc-java would return UNKNOWN and log a stack trace, letting any client flood the log. Thread
- * safety: immutable.
+ * Rejects malformed requests, and requests with too many nested messages, with INVALID_ARGUMENT. By
+ * default, grpc-java returns UNKNOWN and logs a stack trace, which would let any client flood the
+ * log. Stateless.
  */
 public final class SafeParsing {
   /** A request this small cannot exceed the message count limit. */
@@ -63,7 +63,7 @@ public final class SafeParsing {
         });
   }
 
-  /** Exactly one component is non-null. */
+  /** The result of parsing a request: either the message or the failure, never both. */
   private record Parsed<Q>(@Nullable Q message, @Nullable StatusRuntimeException failure) {
     static <Q> Parsed<Q> of(Q message) {
       return new Parsed<>(message, null);
@@ -100,7 +100,7 @@ public final class SafeParsing {
       try {
         // A compressed stream has no known length.
         boolean isSmall = stream instanceof KnownLength && stream.available() <= SMALL_BYTES;
-        return isSmall ? parsed(stream) : counted(stream.readAllBytes());
+        return isSmall ? parseMessage(stream) : parseWithinLimit(stream.readAllBytes());
       } catch (StatusRuntimeException e) {
         return Parsed.failed(e); // The decompressed request exceeds the size limit.
       } catch (IOException e) {
@@ -108,14 +108,14 @@ public final class SafeParsing {
       }
     }
 
-    private Parsed<Q> counted(byte[] bytes) throws IOException {
+    private Parsed<Q> parseWithinLimit(byte[] bytes) throws IOException {
       Descriptor type = type();
       return type != null && MessageCount.isTooLarge(type, bytes)
           ? Parsed.tooMany()
-          : parsed(new ByteArrayInputStream(bytes));
+          : parseMessage(new ByteArrayInputStream(bytes));
     }
 
-    private Parsed<Q> parsed(InputStream stream) {
+    private Parsed<Q> parseMessage(InputStream stream) {
       try {
         return Parsed.of(marshaller.parse(stream));
       } catch (StatusRuntimeException e) {
@@ -123,7 +123,7 @@ public final class SafeParsing {
       }
     }
 
-    /** Returns the type of the messages, if it is known. */
+    /** Returns the protobuf type of the requests, or null if the marshaller does not expose it. */
     private @Nullable Descriptor type() {
       return marshaller instanceof MethodDescriptor.PrototypeMarshaller<?> prototypes
               && prototypes.getMessagePrototype() instanceof Message prototype
@@ -132,11 +132,11 @@ public final class SafeParsing {
     }
   }
 
-  /** The service's view of the call. Only the descriptor depends on the request type. */
+  /** The call that is passed to the wrapped service. It exposes the original method descriptor. */
   private static final class InnerCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final MethodDescriptor<Q, R> descriptor;
 
-    @SuppressWarnings("unchecked") // A call only sends; requests come to the listener.
+    @SuppressWarnings("unchecked") // A ServerCall never handles request messages.
     InnerCall(MethodDescriptor<Q, R> descriptor, ServerCall<Parsed<Q>, R> call) {
       super((ServerCall<Q, R>) (ServerCall<?, R>) call);
       this.descriptor = descriptor;

@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks a stream's unread responses. gRPC exposes only readiness, so responses count as unread,
- * and the stall timer runs, until the stream is ready again or closes. Thread safety: confined to
- * the stream's event loop, except for {@link #closed}.
+ * Tracks the responses that a stream's client has not read yet. gRPC exposes only {@code isReady},
+ * so responses count as unread, and the stall timer runs, until the stream is ready again or
+ * closes. Only {@link #closed} may be called outside the stream's event loop.
  */
 final class SentResponses {
   private final ServerCallStreamObserver<?> client;
@@ -24,7 +24,10 @@ final class SentResponses {
   private long newBytes;
   private @Nullable Runnable timer;
 
-  /** {@code onStall} runs on the loop when responses stay unread for {@code stall}. */
+  /**
+   * Creates a tracker. {@code onStall} runs on the event loop when responses stay unread for {@code
+   * stall}.
+   */
   SentResponses(
       ServerCallStreamObserver<?> client,
       UnreadResponses unread,
@@ -38,7 +41,7 @@ final class SentResponses {
     this.onStall = onStall;
   }
 
-  /** Records a sent response. Follow it with {@link #areRead} or {@link #end}. */
+  /** Records a sent response. The caller must then call {@link #areRead} or {@link #end}. */
   void sent(int bytes) {
     newBytes += bytes;
   }
@@ -52,7 +55,7 @@ final class SentResponses {
       return true;
     }
     if (newBytes > 0) {
-      count();
+      chargeQuota();
       startTimer();
     }
     return false;
@@ -61,31 +64,34 @@ final class SentResponses {
   /** Starts the stall timer, which runs until the client reads. */
   void startTimer() {
     if (timer == null) {
-      timer = loop.schedule(this::stalled, stall);
+      timer = loop.schedule(this::onStallTimeout, stall);
     }
   }
 
-  private void stalled() {
+  private void onStallTimeout() {
     timer = null;
     if (!areRead()) {
-      stopTimer(); // Nothing is sent from here on.
+      stopTimer(); // The stream is about to be closed.
       onStall.run();
     }
   }
 
-  /** Ends sending. Unread bytes stay charged until gRPC closes the call. */
+  /**
+   * Records that no more responses will be sent. Unread bytes count against the quota until gRPC
+   * closes the call.
+   */
   void end() {
-    count();
+    chargeQuota();
     stopTimer();
   }
 
-  /** Releases the quota once the client has received everything or cancelled. */
+  /** Releases the quota once the client has received all responses or has cancelled the call. */
   void closed() {
     closed = true;
     releaseQuota();
   }
 
-  private void count() {
+  private void chargeQuota() {
     unreadBytes.addAndGet(newBytes);
     unread.add(newBytes);
     newBytes = 0;

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Dispatches a server-streaming call, and requests one message whenever gRPC's flow control allows
- * it. Thread safety: thread-safe.
+ * Dispatches a server-streaming call, and requests one response at a time from the operation
+ * whenever gRPC's flow control allows sending. Thread-safe.
  */
 final class ServerStreamCall<R> implements Flow.Subscriber<R> {
   private final ServerCallStreamObserver<R> call;
@@ -23,7 +23,7 @@ final class ServerStreamCall<R> implements Flow.Subscriber<R> {
     this.call = call;
   }
 
-  /** Call it inside the service method. */
+  /** Starts the call. Must be called from the gRPC service method. */
   static <Q, R> void run(
       Dispatcher dispatcher,
       Operation.Streaming<Q, R> operation,

@@ -14,18 +14,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Closes streams with a status just before their deadline. gRPC would reset a stream that has
- * started responding, which proxies report as their own error. No call, unary included, sends after
- * its deadline: frames after RST_STREAM make HAProxy close the whole connection. Thread safety:
- * immutable.
+ * Closes a streaming call with DEADLINE_EXCEEDED just before its deadline. Otherwise gRPC sends
+ * RST_STREAM, which proxies report as their own error.
+ *
+ * <p>It also prevents every call, including unary calls, from sending after its deadline, because
+ * HAProxy closes the whole connection when a frame follows RST_STREAM. Immutable.
  */
 public final class StreamDeadlines implements ServerInterceptor {
-  /** Time for the status to reach the connection before gRPC's reset, allowing for a GC pause. */
+  /**
+   * The maximum time by which a stream is closed before its deadline. It allows for a GC pause
+   * before the status is written.
+   */
   private static final long MAX_LEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final int LEAD_DIVISOR = 10;
 
-  /** Capped at half of a short deadline. */
+  /**
+   * The minimum time by which a stream is closed before its deadline, unless that exceeds half of
+   * the remaining time.
+   */
   private static final long MIN_LEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final Supplier<EventLoop> currentLoop;
@@ -60,8 +67,8 @@ public final class StreamDeadlines implements ServerInterceptor {
       @Override
       public void onComplete() {
         cancelTimer.run();
-        if (endable.isEndedByOthers()) {
-          super.onCancel(); // So the service stops its work.
+        if (endable.isClosedByInterceptor()) {
+          super.onCancel(); // Makes the service stop its work.
         } else {
           super.onComplete();
         }
@@ -71,7 +78,7 @@ public final class StreamDeadlines implements ServerInterceptor {
 
   private static Duration untilShortlyBefore(Deadline deadline) {
     long remaining = deadline.timeRemaining(TimeUnit.NANOSECONDS);
-    long ahead = Math.max(remaining / LEAD_DIVISOR, Math.min(MIN_LEAD_NANOS, remaining / 2));
-    return Duration.ofNanos(remaining - Math.min(MAX_LEAD_NANOS, ahead));
+    long leadNanos = Math.max(remaining / LEAD_DIVISOR, Math.min(MIN_LEAD_NANOS, remaining / 2));
+    return Duration.ofNanos(remaining - Math.min(MAX_LEAD_NANOS, leadNanos));
   }
 }

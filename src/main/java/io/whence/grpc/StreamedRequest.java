@@ -12,8 +12,8 @@ import io.whence.v1.StreamResolveTimestampRequest;
 import io.whence.v1.StreamResolveTimestampResponse;
 
 /**
- * A stream message that has been admitted but not started. A rejected one keeps only its tag.
- * Thread safety: one thread at a time.
+ * A StreamResolveTimestamp request that has been admitted but not started. If it is rejected, only
+ * its tag is retained. Used by one thread at a time.
  */
 final class StreamedRequest {
   private final Dispatcher.Ticket<StreamResolveTimestampRequest, EncodedMessage> ticket;
@@ -30,7 +30,10 @@ final class StreamedRequest {
     this.held = held;
   }
 
-  /** Charges the connection's memory quota, once, because the request has to wait. */
+  /**
+   * Counts the request against the connection's memory quota while it is queued. Repeated calls
+   * count it once.
+   */
   void hold() {
     if (heldBytes == 0 && !ticket.isRejected()) {
       long bytes = RequestBytes.of(message.getRequest());

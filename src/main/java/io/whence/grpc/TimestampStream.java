@@ -17,16 +17,19 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * One StreamResolveTimestamp call. Requests run sequentially, in order. While responses are unread,
- * no request is started or read, so the stream holds at most a few requests and one response. Each
- * request counts as a call from arrival; a rejected one keeps only its tag.
+ * One StreamResolveTimestamp call. Requests run sequentially, in order. While the client has unread
+ * responses, no request is started or read, so the stream buffers at most a few requests and one
+ * response. Each request counts against the limit on in-flight calls from its arrival.
  *
- * <p>Callbacks record events, and the call's event loop processes them. Only lookups that need I/O
- * leave the loop. Thread safety: thread-safe.
+ * <p>gRPC callbacks only record events, which the call's event loop then processes. Only lookups
+ * that need I/O run on a worker. Thread-safe.
  */
 final class TimestampStream implements StreamObserver<StreamResolveTimestampRequest> {
 
-  /** Maximum buffered requests, including the running one. Flow control holds back the rest. */
+  /**
+   * The maximum number of buffered requests, including the running one. gRPC flow control delays
+   * further requests.
+   */
   private static final int WINDOW = 2;
 
   private final TimestampStreams streams;
@@ -56,10 +59,13 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     dispatcher = streams.dispatcher();
     loop = dispatcher.threads().currentLoop().get();
     UnreadResponses unread = caller.connection().unread();
-    sent = new SentResponses(client, unread, loop, streams.stall(), this::stalled);
+    sent = new SentResponses(client, unread, loop, streams.stall(), this::onStall);
   }
 
-  /** Requests the first messages. Call it inside the service method. */
+  /**
+   * Registers the gRPC callbacks and requests the first messages. Must be called from the gRPC
+   * service method.
+   */
   void begin() {
     client.setOnCancelHandler(this::cancel);
     client.setOnCloseHandler(sent::closed);
@@ -71,11 +77,11 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     } else {
       stopAccessChecks =
           dispatcher.superviseStream(
-              streams.operation(), caller, () -> client.request(WINDOW), this::denied);
+              streams.operation(), caller, () -> client.request(WINDOW), this::onAccessDenied);
     }
   }
 
-  private void denied(WhenceException failure) {
+  private void onAccessDenied(WhenceException failure) {
     if (!ended) {
       fail(failure);
     }
@@ -106,7 +112,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     wake();
   }
 
-  /** Closes the stream for shutdown after the running request. */
+  /** Closes the stream for shutdown, once the running request has completed. */
   void drain() {
     draining = true;
     wake();
@@ -118,7 +124,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
 
   private void process() {
     if (processing || yielded) {
-      return; // The running or scheduled pass handles the new event.
+      return; // The running or scheduled process() call handles the event.
     }
     processing = true;
     try {
@@ -137,7 +143,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     inbox.forEach(StreamedRequest::hold);
   }
 
-  /** Refills the request window once the client has read the responses. */
+  /** Requests more messages from gRPC once the client has read the pending responses. */
   private void requestMore() {
     if (toRequest > 0 && !ended && sent.areRead()) {
       int count = toRequest;
@@ -152,12 +158,15 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     }
   }
 
-  /** Returns whether another step can follow immediately. */
+  /**
+   * Starts the next request or ends the stream. Returns whether this method can be called again
+   * immediately.
+   */
   private boolean step(TimeSlice slice) {
-    boolean allHaveArrived = halfClosed;
+    boolean inputComplete = halfClosed;
     if (cancelled) {
       end();
-    } else if (inbox.isEmpty() && allHaveArrived) {
+    } else if (inbox.isEmpty() && inputComplete) {
       end();
       client.onCompleted();
     } else if (draining) {
@@ -178,16 +187,16 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     return true;
   }
 
-  private void startRequest(StreamedRequest arrived) {
+  private void startRequest(StreamedRequest request) {
     requestRunning = true;
-    arrived
+    request
         .run(context.within(dispatcher.limits().defaultDeadline()))
         .emitOn(loop::runOrExecute)
         .subscribe()
         .with(this::send);
   }
 
-  /** Runs on the event loop, and frees a slot in the request window. */
+  /** Sends a response, which allows one more request to be read. Runs on the event loop. */
   private void send(EncodedMessage message) {
     requestRunning = false;
     if (cancelled || ended) {
@@ -211,7 +220,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
         });
   }
 
-  private void stalled() {
+  private void onStall() {
     if (!ended && !requestRunning) {
       dispatcher.abandoned(streams.operation());
       fail(streams.stalled());

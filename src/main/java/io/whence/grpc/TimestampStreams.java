@@ -23,7 +23,10 @@ public final class TimestampStreams {
   private final Set<TimestampStream> open = ConcurrentHashMap.newKeySet();
   private volatile boolean draining;
 
-  /** {@code stall} is how long a client may leave responses unread. */
+  /**
+   * Creates an empty registry. {@code stall} is how long a client may leave responses unread before
+   * its stream fails.
+   */
   public TimestampStreams(
       Dispatcher dispatcher,
       Operation<StreamResolveTimestampRequest, EncodedMessage> operation,
@@ -36,7 +39,7 @@ public final class TimestampStreams {
     this.stall = stall;
   }
 
-  /** Call it on the event loop, inside the service method. */
+  /** Opens a stream. Must be called on the event loop, from the gRPC service method. */
   StreamObserver<StreamResolveTimestampRequest> begin(StreamObserver<EncodedMessage> observer) {
     TimestampStream stream =
         new TimestampStream(this, (ServerCallStreamObserver<EncodedMessage>) observer);

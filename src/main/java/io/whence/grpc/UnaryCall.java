@@ -28,7 +28,7 @@ final class UnaryCall<R> {
     call.setOnCloseHandler(this::closed);
   }
 
-  /** Call it inside the service method. */
+  /** Starts the call. Must be called from the gRPC service method. */
   static <Q, R> void run(
       Dispatcher dispatcher, Operation<Q, R> operation, Q request, StreamObserver<R> observer) {
     RequestContext context = GrpcContexts.current();

@@ -34,15 +34,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A temporary server and its client, so that a warm-up also covers the transport. The server has no
- * access control, so it rejects every call that lacks a secret known only to this client. Thread
- * safety: single-writer.
+ * A temporary gRPC server and client, used at startup so that the JIT warm-up also covers the
+ * transport code. The server has no access control, so it rejects every call that lacks a random
+ * secret shared only with this client. Not thread-safe.
  */
 public final class WarmUpServer implements AutoCloseable {
   private static final Metadata.Key<String> SECRET =
       Metadata.Key.of("whence-warm-up", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Reconnecting also warms the code that serves a new client. */
+  /**
+   * The client reconnects after this many calls, to also warm up the code that accepts a
+   * connection.
+   */
   private static final int CALLS_PER_CONNECTION = 200;
 
   private final String secret = UUID.randomUUID().toString();
@@ -79,8 +82,8 @@ public final class WarmUpServer implements AutoCloseable {
 
   private <Q, R> ServerCall.Listener<Q> requireSecret(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    byte[] given = GrpcContexts.header(headers, SECRET).getBytes(StandardCharsets.UTF_8);
-    if (MessageDigest.isEqual(secret.getBytes(StandardCharsets.UTF_8), given)) {
+    byte[] presentedSecret = GrpcContexts.header(headers, SECRET).getBytes(StandardCharsets.UTF_8);
+    if (MessageDigest.isEqual(secret.getBytes(StandardCharsets.UTF_8), presentedSecret)) {
       return next.startCall(call, headers);
     }
     call.close(
@@ -90,9 +93,9 @@ public final class WarmUpServer implements AutoCloseable {
   }
 
   /**
-   * Runs lookup number {@code call} on the only source, near either end of the data, because new
-   * records are indexed differently from old ones. The response is not decoded, because a server
-   * never does that.
+   * Sends one warm-up lookup; {@code call} is its sequence number. The timestamp is near the oldest
+   * or the newest record, because new records are indexed differently from old ones. The response
+   * is not decoded, because a server never runs that code.
    */
   public void resolve(
       String source,
@@ -119,8 +122,9 @@ public final class WarmUpServer implements AutoCloseable {
   }
 
   /**
-   * Varies the source, position, size and format, because the JVM discards code that meets an
-   * unseen branch. Most requests are small, so that more of them fit into the warm-up.
+   * Builds a request whose source, position, size and format vary with {@code call}, because the
+   * JIT deoptimizes code that takes a branch it has not profiled. Most requests are small, so that
+   * more of them fit into the warm-up time.
    */
   private static ResolveTimestampRequest request(
       String source, String topic, List<Integer> partitions, long timeMs, int call) {

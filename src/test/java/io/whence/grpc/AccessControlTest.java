@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class AccessControlTest {
-  private static final String OWN = "sources: a, topics: orders, groups: 'billing*'";
+  private static final String USER_SCOPE = "sources: a, topics: orders, groups: 'billing*'";
   private static final String WATCH =
       "source: 'a' queries {topic: 'orders' time {epoch_ms: 1700000900000}}";
   private static PolicyServer server;
@@ -38,14 +38,14 @@ class AccessControlTest {
 
   @BeforeEach
   void restore() {
-    server.grant("permissions: [reset, admin, write], " + OWN);
+    server.grant("permissions: [reset, admin, write], " + USER_SCOPE);
     server.commit("a", "billing", "orders", "payroll");
     server.clock.advance(1_000);
     server.audit.clear();
   }
 
   @Test
-  void nodes_omitOtherSourcesAndTotalsOverHiddenTopics() {
+  void listNodesWithRestrictedAccess_omitsOtherSourcesAndReplicaCounts() {
     assertThat(user.ok("ListNodes", ""))
         .contains("NODE_STATE_SERVING")
         .doesNotContain("\"b\"", "replica_count");
@@ -53,7 +53,7 @@ class AccessControlTest {
   }
 
   @Test
-  void listings_omitOtherSourcesTopicsAndGroups() {
+  void listCallsWithRestrictedAccess_omitUnauthorizedSourcesTopicsAndGroups() {
     assertThat(
             List.of(
                 user.ok("ListTopics", ""),
@@ -88,7 +88,7 @@ class AccessControlTest {
       PlanReset | group: 'billing' target {offsets {offsets {topic: 'NAME'}}} | payroll | PERMISSION_DENIED
       ListTopics | source: 'NAME' | b | PERMISSION_DENIED
       """)
-  void deniedResource_failsAlone_andLooksLikeAMissingOne(
+  void unauthorizedResource_failsOnlyItsEntryWithSameErrorAsMissingResource(
       String rpc, String request, String hidden, String expected) {
     String existing = user.call(rpc, request.replace("NAME", hidden));
     String missing = user.call(rpc, request.replace("NAME", "missing"));
@@ -109,18 +109,18 @@ class AccessControlTest {
   }
 
   @Test
-  void rewind_needsReset_alsoWhenReplayed() {
+  void rewindCommitWithoutResetPermission_isDeniedEvenAsRetry() {
     String rewind =
         "group: 'billing' request_id: 'r' entries {topic: 'orders' next_offset: 0 allow_rewind: true}";
     user.ok("CommitOffset", rewind);
     assertThat(user.ok("CommitOffset", rewind)).contains("replayed: true");
 
-    server.grant("permissions: commit, " + OWN);
+    server.grant("permissions: commit, " + USER_SCOPE);
     assertDenied("CommitOffset", rewind);
   }
 
   @Test
-  void outOfRangeCommit_needsReset_andIsAudited() {
+  void outOfRangeCommit_requiresResetPermissionAndIsAudited() {
     String commit =
         "group: 'billing' entries {topic: 'orders' next_offset: 99 allow_out_of_range: true}";
     user.ok("CommitOffset", commit);
@@ -128,16 +128,17 @@ class AccessControlTest {
         .singleElement()
         .asString()
         .contains("unchecked-commit", "\"before\":{\"orders-0\":2},\"after\":{\"orders-0\":99}");
-    server.grant("permissions: commit, " + OWN);
+    server.grant("permissions: commit, " + USER_SCOPE);
     assertThat(assertDenied("CommitOffset", commit)).contains("no 'reset' permission");
   }
 
   @Test
-  void copyingAGroup_isDeniedOnlyForTheGroupWithHiddenTopics() {
+  void planResetFromAnotherGroup_isDeniedOnlyIfThatGroupHasUnauthorizedTopics() {
     assertThat(assertDenied("PlanReset", "group: 'billing-new' target {group: 'billing'}"))
         .contains("group 'billing' of source 'a'");
     server.grant(
-        "permissions: reset, " + OWN, "permissions: reset, sources: b, topics: '*', groups: '*'");
+        "permissions: reset, " + USER_SCOPE,
+        "permissions: reset, sources: b, topics: '*', groups: '*'");
     assertThat(
             assertDenied(
                 "PlanReset", "source: 'b' group: 'billing' target {source_group {source: 'a'}}"))
@@ -151,23 +152,24 @@ class AccessControlTest {
   }
 
   @Test
-  void groupWithHiddenTopics_isNeitherPartlyResetNorDeleted() {
+  void groupWithUnauthorizedTopics_cannotBeResetOrDeleted() {
     assertThat(assertDenied("PlanReset", "group: 'billing' target {earliest {}}"))
         .doesNotContain("payroll");
     assertThat(assertDenied("DeleteGroup", "group: 'billing'")).doesNotContain("payroll");
   }
 
   @Test
-  void visibleGroup_cannotBeChangedWithoutItsOwnGrant() {
+  void changingGroupWithOnlyLookupPermission_isDenied() {
     server.grant(
-        "permissions: [reset, admin], sources: a, topics: '*'", "permissions: lookup, " + OWN);
+        "permissions: [reset, admin], sources: a, topics: '*'",
+        "permissions: lookup, " + USER_SCOPE);
     for (String rpc : List.of("CommitOffset", "PlanReset", "DeleteOffset", "DeleteGroup")) {
       assertDenied(rpc, SampleCall.of(rpc).request());
     }
   }
 
   @Test
-  void appliedPlan_isAuthorizedAgainOnReplay() {
+  void repeatedApplyResetAfterPermissionIsRevoked_isDenied() {
     String apply = user.plan(SampleCall.of("PlanReset").request());
     user.ok("ApplyReset", apply);
 
@@ -176,23 +178,24 @@ class AccessControlTest {
   }
 
   @Test
-  void crossSourcePlan_needsTheOriginsGroupAndTopics() {
+  void planResetFromAnotherSource_requiresAccessToThatSourcesGroupAndTopics() {
     server.commit("b", "billing", "payroll");
     String plan =
         "source: 'a' group: 'billing' topics {topic: 'orders'} target {source_group {source: 'b'}}";
     assertDenied("PlanReset", plan);
     for (String partial : List.of("topics: orders", "topics: payroll, groups: billing")) {
-      server.grant("permissions: reset, " + OWN, "permissions: lookup, sources: b, " + partial);
+      server.grant(
+          "permissions: reset, " + USER_SCOPE, "permissions: lookup, sources: b, " + partial);
       assertDenied("PlanReset", plan);
     }
     server.grant(
-        "permissions: reset, " + OWN,
+        "permissions: reset, " + USER_SCOPE,
         "permissions: lookup, sources: b, topics: orders, groups: billing");
     assertThat(user.ok("PlanReset", plan)).contains("PLAN_OUTCOME_MOVE").doesNotContain("payroll");
   }
 
   @Test
-  void offsetsTopic_isReadableOnlyWithAllGroupsAndTopicsVisible() {
+  void readConsumerOffsetsTopic_requiresAccessToAllGroupsAndTopics() {
     String read = "source: 'a' topic: '__consumer_offsets'";
     server.grant("permissions: read-records, sources: a, topics: '*', groups: billing");
     assertDenied("Read", read);
@@ -202,8 +205,8 @@ class AccessControlTest {
   }
 
   @Test
-  void anonymousGrant_doesNotCoverAWrongToken() {
-    server.policy("- {principals: anonymous, permissions: lookup, " + OWN + "}");
+  void invalidToken_isRejectedEvenIfAnonymousAccessIsAllowed() {
+    server.policy("- {principals: anonymous, permissions: lookup, " + USER_SCOPE + "}");
     assertThat(server.withToken("").ok("ListTopics", "")).contains("orders");
     assertThat(server.withToken("wrong").call("ListTopics", "")).startsWith("UNAUTHENTICATED");
   }
@@ -212,7 +215,10 @@ class AccessControlTest {
   void idleStreams_endWhenTheirTokenExpires() throws Exception {
     try (OidcIssuer issuer = new OidcIssuer()) {
       server.policy(
-          "- {principals: 'role:sre', permissions: lookup, " + OWN + "}\n" + issuer.policy());
+          "- {principals: 'role:sre', permissions: lookup, "
+              + USER_SCOPE
+              + "}\n"
+              + issuer.policy());
       long expiry = server.clock.millis() + 5_000;
       // Two tokens, so that each stream starts after an asynchronous verification.
       List<TextCalls.Open> streams =
@@ -234,7 +240,7 @@ class AccessControlTest {
   }
 
   @Test
-  void watch_endsOnlyWhenItsOwnTopicIsRevoked() {
+  void policyChange_endsWatchOnlyIfAccessToWatchedTopicIsRevoked() {
     TextCalls.Open watch = open(user, "WatchTimestamp", WATCH);
     server.grant("permissions: lookup, sources: a, topics: 'ord*'");
     assertSurvivesRechecks(watch);
@@ -247,7 +253,7 @@ class AccessControlTest {
   void rateLimit_appliesToEachPrincipalSeparately_andRefills() {
     server.policy(
         "- {principals: 'token:user', permissions: lookup, "
-            + OWN
+            + USER_SCOPE
             + "}\n"
             + "rate-limits: {principals: 'token:*', requests-per-second: 2}");
     user.ok("ListTopics", "");
@@ -264,7 +270,7 @@ class AccessControlTest {
   }
 
   @Test
-  void floodOfDenials_isCountedInsteadOfLogged() {
+  void moreThan100Denials_areCountedInsteadOfAuditedIndividually() {
     for (int i = 0; i < 105; i++) {
       server.withToken("wrong-secret").call("ListTopics", "");
     }

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class AuditTest {
   @Test
-  void withoutAPolicy_eachChangeAndReadWritesOneLine(@TempDir Path directory) throws Exception {
+  void changesAndRecordReadsWithoutPolicy_eachWriteOneAuditLine(@TempDir Path directory)
+      throws Exception {
     try (PolicyServer server = new PolicyServer(directory, false, false)) {
       String planId = runWorkload(server);
 

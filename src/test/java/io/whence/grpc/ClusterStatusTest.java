@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The nodes and describe commands against three in-process nodes. */
+/** Tests the {@code nodes} and {@code describe} commands against three in-process nodes. */
 class ClusterStatusTest {
   private TestNodes nodes;
 
@@ -29,7 +29,10 @@ class ClusterStatusTest {
     nodes.close();
   }
 
-  /** Returns the output with single spaces and without ports. */
+  /**
+   * Runs a command and returns its output, with repeated spaces collapsed and addresses replaced by
+   * HOST.
+   */
   private static String cli(TestNodes.TestNode node, String command) {
     StringWriter out = new StringWriter();
     int exitCode =
@@ -39,7 +42,7 @@ class ClusterStatusTest {
   }
 
   @Test
-  void nodes_showEachNodesOwnFigures_inEveryFormat() {
+  void nodesCommand_printsStatusOfEachNodeAsTableCsvAndJson() {
     nodes.node(2).kill();
     assertThat(cli(nodes.node(0), "nodes"))
         .contains(
@@ -58,7 +61,7 @@ class ClusterStatusTest {
   }
 
   @Test
-  void describe_usesAPeersIndex_andListsAllReplicas() {
+  void describeTopicHostedOnPeers_listsEveryReplicaWithItsState() {
     assertThat(cli(nodes.node(0), "describe t"))
         .contains("0 n1 following 1", "0 n2 following 2", "1 n0 following 0")
         .doesNotContain("0 n0");
@@ -74,7 +77,7 @@ class ClusterStatusTest {
   }
 
   @Test
-  void describe_ignoresAReplicaOfAnotherTopicId() {
+  void describeTopic_reportsReplicaWithDifferentTopicIdAsUnavailable() {
     nodes.node(1).a.otherTopicId = TopicId.placeholder("other");
     assertThat(cli(nodes.node(0), "describe t")).contains("0 n1 unavailable", "recreated");
   }

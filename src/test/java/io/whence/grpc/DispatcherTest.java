@@ -28,7 +28,7 @@ class DispatcherTest {
   private static final CallLimits LIMITS = new CallLimits(1, 1, 1, 1, 1, Duration.ofMinutes(2));
 
   private final ManualWorkers workers = new ManualWorkers();
-  private final CompletableFuture<String> disk = new CompletableFuture<>();
+  private final CompletableFuture<String> handlerResult = new CompletableFuture<>();
   private final RecordingCall<String> call = new RecordingCall<>();
   private final Dispatcher dispatcher =
       new Dispatcher(
@@ -45,10 +45,10 @@ class DispatcherTest {
 
   @ParameterizedTest
   @CsvSource({"0, 0", "64, 0", "65, 1", "10000, 1"})
-  void asyncCompletion_handsALargeResponseToAWorker(int results, int queued) {
+  void asyncResponseWithMoreThan64Results_isSentFromWorker(int results, int queued) {
     start(results);
 
-    disk.complete("done");
+    handlerResult.complete("done");
 
     assertThat(workers.waiting(WorkerPool.LOOKUPS)).isEqualTo(queued);
     assertThat(call.isCompleted()).isEqualTo(queued == 0);
@@ -58,19 +58,19 @@ class DispatcherTest {
   }
 
   @Test
-  void fullWorkerPool_sendsALargeResponseInline() {
+  void largeResponseWithFullWorkerPool_isSentFromCompletingThread() {
     start(65);
     workers.fill(true);
 
-    disk.complete("done");
+    handlerResult.complete("done");
 
     assertResponded();
     assertThat(dispatcher.callsInFlight()).isZero();
   }
 
   @Test
-  void completionOnAWorker_respondsFromThatWorker() {
-    disk.complete("done");
+  void largeResponseCompletedOnWorker_isSentWithoutAnotherHandoff() {
+    handlerResult.complete("done");
 
     start(10_000);
 
@@ -79,10 +79,10 @@ class DispatcherTest {
   }
 
   @Test
-  void asyncFailure_isSentInline() {
+  void asyncFailure_isSentWithoutWorkerHandoff() {
     start(10_000);
 
-    disk.completeExceptionally(CallErrors.internal());
+    handlerResult.completeExceptionally(CallErrors.internal());
 
     assertThat(workers.waiting(WorkerPool.LOOKUPS)).isZero();
     assertThat(call.failureCode()).contains(Status.Code.INTERNAL);
@@ -95,7 +95,7 @@ class DispatcherTest {
             "Test",
             Permission.LOOKUP,
             WorkerPool.LOOKUPS,
-            (request, scope) -> Uni.createFrom().completionStage(disk),
+            (request, scope) -> Uni.createFrom().completionStage(handlerResult),
             response -> results),
         "request",
         call);

@@ -35,7 +35,7 @@ class GrpcErrorsTest {
   }
 
   @Test
-  void document_hasEveryReasonWithItsStatus() throws IOException {
+  void errorsDocument_listsEveryReasonWithItsStatusCode() throws IOException {
     List<String> rows =
         Files.readAllLines(Path.of("docs/errors.md")).stream()
             .filter(line -> line.startsWith("| `"))
@@ -84,14 +84,14 @@ class GrpcErrorsTest {
   }
 
   @Test
-  void overload_carriesRetryInfoAndLimitDoesNot() {
+  void retryInfo_isSetForOverloadedAndNotReadyButNotLimitExceeded() {
     assertThat(carriesRetryInfo(ErrorReason.OVERLOADED)).isTrue();
     assertThat(carriesRetryInfo(ErrorReason.NOT_READY)).isTrue();
     assertThat(carriesRetryInfo(ErrorReason.LIMIT_EXCEEDED)).isFalse();
   }
 
   @Test
-  void longTexts_areTruncated() {
+  void longErrorMessageAndMetadata_areTruncated() {
     StatusRuntimeException status =
         GrpcErrors.status(
             WhenceException.of(ErrorReason.INTERNAL, "m".repeat(9_000), "a", "v".repeat(9_000)));

@@ -26,88 +26,88 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The memory quotas of pending requests, per connection and in total. */
+/** Tests the per-connection and server-wide memory quotas for pending requests. */
 class HeldRequestsTest extends TimestampLookupFixture {
   private static final ResolveTimestampRequest MANY_QUERIES =
       request(Collections.nCopies(300, query("memory", 1)).toArray(new TimestampQuery[0]));
 
-  private final AtomicLong unreadOfAll = new AtomicLong();
-  private final AtomicLong heldByAll = new AtomicLong();
-  private final Connection greedy = new Connection(unreadOfAll, heldByAll);
-  private final Connection modest = new Connection(unreadOfAll, heldByAll);
+  private final AtomicLong serverUnreadBytes = new AtomicLong();
+  private final AtomicLong serverHeldBytes = new AtomicLong();
+  private final Connection busyConnection = new Connection(serverUnreadBytes, serverHeldBytes);
+  private final Connection otherConnection = new Connection(serverUnreadBytes, serverHeldBytes);
 
   @AfterEach
   void assertNoQuotaLeaked() {
     loop.runAll();
-    assertThat(heldByAll).hasValue(0);
-    assertThat(greedy.held().bytes()).isZero();
-    assertThat(modest.held().bytes()).isZero();
+    assertThat(serverHeldBytes).hasValue(0);
+    assertThat(busyConnection.held().bytes()).isZero();
+    assertThat(otherConnection.held().bytes()).isZero();
   }
 
   @Test
-  void pendingCall_isChargedUntilItCompletes() {
-    send(greedy, MANY_QUERIES);
-    RecordedResponses onDisk = send(greedy, request(query("mixed")));
+  void pendingCall_countsAgainstMemoryQuotaUntilItCompletes() {
+    send(busyConnection, MANY_QUERIES);
+    RecordedResponses onDisk = send(busyConnection, request(query("mixed")));
 
-    assertThat(greedy.held().bytes())
+    assertThat(busyConnection.held().bytes())
         .isEqualTo(RequestBytes.of(MANY_QUERIES) + RequestBytes.of(request(query("mixed"))));
     loop.runLoop();
-    assertThat(greedy.held().bytes()).isEqualTo(RequestBytes.of(request(query("mixed"))));
+    assertThat(busyConnection.held().bytes()).isEqualTo(RequestBytes.of(request(query("mixed"))));
     loop.runWork();
-    assertThat(greedy.held().bytes()).isZero();
+    assertThat(busyConnection.held().bytes()).isZero();
     assertThat(onDisk.status()).isEqualTo("OK");
   }
 
   @Test
   void exhaustedConnectionQuota_rejectsOnlyThatConnectionsQueuedCalls() {
     long limit = HeldRequests.maxBytes();
-    assertThat(greedy.held().enter(limit)).isEmpty();
+    assertThat(busyConnection.held().enter(limit)).isEmpty();
 
-    RecordedResponses rejected = send(greedy, MANY_QUERIES);
-    RecordedResponses fromMemory = send(greedy, request(query("memory", 1, 2)));
-    RecordedResponses ofOther = send(modest, MANY_QUERIES);
+    RecordedResponses rejected = send(busyConnection, MANY_QUERIES);
+    RecordedResponses fromMemory = send(busyConnection, request(query("memory", 1, 2)));
+    RecordedResponses otherConnectionCall = send(otherConnection, MANY_QUERIES);
     loop.runLoop();
 
     assertOverloaded(
         rejected, "pending requests on this connection already use " + limit + " bytes");
     assertThat(fromMemory.status()).isEqualTo("OK");
-    assertThat(ofOther.status()).isEqualTo("OK");
-    greedy.held().leave(limit);
-    RecordedResponses again = send(greedy, MANY_QUERIES);
+    assertThat(otherConnectionCall.status()).isEqualTo("OK");
+    busyConnection.held().leave(limit);
+    RecordedResponses retry = send(busyConnection, MANY_QUERIES);
     loop.runLoop();
-    assertThat(again.status()).isEqualTo("OK");
+    assertThat(retry.status()).isEqualTo("OK");
     assertThat(many.callsInFlight()).isZero();
   }
 
   @Test
   void exhaustedGlobalQuota_rejectsQueuedCalls() {
     long limit = HeldRequests.maxServerBytes();
-    assertThat(new Connection(unreadOfAll, heldByAll).held().enter(limit)).isEmpty();
+    assertThat(new Connection(serverUnreadBytes, serverHeldBytes).held().enter(limit)).isEmpty();
 
-    RecordedResponses rejected = send(modest, MANY_QUERIES);
+    RecordedResponses rejected = send(otherConnection, MANY_QUERIES);
 
     assertOverloaded(rejected, "pending requests already use " + limit + " bytes");
-    heldByAll.addAndGet(-limit);
+    serverHeldBytes.addAndGet(-limit);
   }
 
   @Test
   void requestAboveTheQuota_isAdmittedIfNoOtherIsPending() {
-    long tooMuch = 2 * HeldRequests.maxServerBytes();
+    long oversizedBytes = 2 * HeldRequests.maxServerBytes();
 
-    assertThat(greedy.held().enter(tooMuch)).isEmpty();
-    assertThat(modest.held().enter(1)).isPresent();
-    assertThat(modest.held().bytes()).isZero();
+    assertThat(busyConnection.held().enter(oversizedBytes)).isEmpty();
+    assertThat(otherConnection.held().enter(1)).isPresent();
+    assertThat(otherConnection.held().bytes()).isZero();
 
-    greedy.held().leave(tooMuch);
-    assertThat(modest.held().enter(1)).isEmpty();
-    modest.held().leave(1);
+    busyConnection.held().leave(oversizedBytes);
+    assertThat(otherConnection.held().enter(1)).isEmpty();
+    otherConnection.held().leave(1);
   }
 
   @Test
-  void largeRequest_isValidatedOnlyWhenScheduled() {
+  void largeInvalidRequest_isRejectedOnlyAfterLeavingTheQueue() {
     RecordedResponses bad =
         send(
-            greedy,
+            busyConnection,
             request(
                 Collections.nCopies(300, TimestampQuery.getDefaultInstance())
                     .toArray(new TimestampQuery[0])));
@@ -124,12 +124,12 @@ class HeldRequestsTest extends TimestampLookupFixture {
     StreamObserver<StreamResolveTimestampRequest> stream = begin();
     answers.ready = false;
     stream.onNext(streamed(1));
-    assertThat(greedy.held().bytes()).isEqualTo(RequestBytes.of(MANY_QUERIES));
-    greedy.held().enter(limit - greedy.held().bytes());
+    assertThat(busyConnection.held().bytes()).isEqualTo(RequestBytes.of(MANY_QUERIES));
+    busyConnection.held().enter(limit - busyConnection.held().bytes());
 
     stream.onNext(streamed(2));
-    assertThat(greedy.held().bytes()).isEqualTo(limit);
-    greedy.held().leave(limit - RequestBytes.of(MANY_QUERIES));
+    assertThat(busyConnection.held().bytes()).isEqualTo(limit);
+    busyConnection.held().leave(limit - RequestBytes.of(MANY_QUERIES));
     answers.ready = true;
     answers.onReady.run();
     loop.runAll();
@@ -142,21 +142,21 @@ class HeldRequestsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void cancelledStream_releasesQueuedRequestsBeforeTheRunningOne() {
+  void cancelledStream_releasesQuotaOfQueuedRequestsButNotOfRunningRequest() {
     StreamObserver<StreamResolveTimestampRequest> stream = begin();
     stream.onNext(streamed(1).toBuilder().setRequest(request(query("mixed"))).build());
     stream.onNext(streamed(2));
-    assertThat(greedy.held().bytes())
+    assertThat(busyConnection.held().bytes())
         .isEqualTo(RequestBytes.of(request(query("mixed"))) + RequestBytes.of(MANY_QUERIES));
 
     answers.onCancel.run();
 
-    assertThat(greedy.held().bytes()).isEqualTo(RequestBytes.of(request(query("mixed"))));
+    assertThat(busyConnection.held().bytes()).isEqualTo(RequestBytes.of(request(query("mixed"))));
     assertThat(many.callsInFlight()).isEqualTo(1);
   }
 
   @Test
-  void estimatedSize_matchesTheMeasuredHeapUse() {
+  void estimatedRequestSize_matchesMeasuredHeapUse() {
     ResolveTimestampRequest listed = request(query("memory", IntStream.range(0, 20_000).toArray()));
 
     // Measured heap use: 12 to 20 times the serialized size for queries, and about 100 kB for these
@@ -185,11 +185,11 @@ class HeldRequestsTest extends TimestampLookupFixture {
     TimestampStreams streams =
         new TimestampStreams(
             many, GrpcCalls.operations(resolver).streamResolveTimestamp, Duration.ofSeconds(30));
-    List<StreamObserver<StreamResolveTimestampRequest>> begun = new ArrayList<>();
+    List<StreamObserver<StreamResolveTimestampRequest>> openedStreams = new ArrayList<>();
     Context.current()
-        .withValue(GrpcCalls.CALLER, new Caller(null, greedy))
-        .run(() -> begun.add(streams.begin(answers)));
-    return begun.get(0);
+        .withValue(GrpcCalls.CALLER, new Caller(null, busyConnection))
+        .run(() -> openedStreams.add(streams.begin(answers)));
+    return openedStreams.get(0);
   }
 
   private static StreamResolveTimestampRequest streamed(long tag) {

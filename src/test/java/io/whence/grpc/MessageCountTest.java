@@ -29,14 +29,14 @@ class MessageCountTest {
   }
 
   @Test
-  void emptyMessages_areCounted() throws IOException {
+  void emptyQueriesBeyondMessageLimit_makeRequestTooLarge() throws IOException {
     TimestampQuery empty = TimestampQuery.getDefaultInstance();
     assertThat(isTooLarge(Collections.nCopies(MessageCount.LIMIT, empty))).isFalse();
     assertThat(isTooLarge(Collections.nCopies(MessageCount.LIMIT + 1, empty))).isTrue();
   }
 
   @Test
-  void nestedEmptyMessages_areCounted() throws IOException {
+  void nestedEmptyRecordsBeyondMessageLimit_makeRequestTooLarge() throws IOException {
     AppendRequest request =
         AppendRequest.newBuilder()
             .addEntries(
@@ -49,7 +49,7 @@ class MessageCountTest {
   }
 
   @Test
-  void unknownFields_areCounted() throws IOException {
+  void unknownFieldsBeyondMessageLimit_makeRequestTooLarge() throws IOException {
     byte[] bytes = new byte[2 * (MessageCount.LIMIT + 1)];
     for (int i = 0; i < bytes.length; i += 2) {
       bytes[i] = 15 << 3; // A varint field with the value 0.
@@ -58,7 +58,7 @@ class MessageCountTest {
   }
 
   @Test
-  void truncatedMessage_isInvalid() {
+  void truncatedMessage_throwsInvalidProtocolBufferException() {
     byte[] bytes = {(4 << 3) | 2, 100, 1};
     assertThatThrownBy(
             () -> MessageCount.isTooLarge(ResolveTimestampRequest.getDescriptor(), bytes))

@@ -40,9 +40,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Only members may call the peer service, and their tokens are worth nothing elsewhere. */
+/**
+ * Tests that only members of the Whence cluster can call the peer service, and that the public
+ * services reject peer tokens.
+ */
 class PeerAuthenticationTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final String LATEST = "source: 'a' queries {topic: 't' position {latest {}}}";
   private static final String POLICY =
       TextCalls.tokens("root", "other")
@@ -73,7 +76,7 @@ class PeerAuthenticationTest {
   void peerService_acceptsOnlyAMembersTokenForThisNodeAndSource(boolean hasPolicy)
       throws Exception {
     try (TestNodes cluster =
-        new TestNodes(directory, PATIENCE, hasPolicy ? POLICY : "", node -> null)) {
+        new TestNodes(directory, TIMEOUT, hasPolicy ? POLICY : "", node -> null)) {
       TestNode caller = cluster.node(0);
       TestNode target = cluster.node(1);
       String valid = caller.a.token(target.a.self());
@@ -111,8 +114,8 @@ class PeerAuthenticationTest {
   }
 
   @Test
-  void entryNode_enforcesThePolicyBeforeForwarding() throws Exception {
-    try (TestNodes cluster = new TestNodes(directory, PATIENCE, POLICY, node -> null)) {
+  void unauthorizedRequest_isDeniedBeforeItIsForwardedToPeer() throws Exception {
+    try (TestNodes cluster = new TestNodes(directory, TIMEOUT, POLICY, node -> null)) {
       TestNode entry = cluster.node(0);
       String peerToken = cluster.node(1).a.token(entry.a.self());
       assertThat(entry.connect(peerToken).call("ResolveTimestamp", LATEST))
@@ -137,8 +140,8 @@ class PeerAuthenticationTest {
   }
 
   @Test
-  void peerCall_cannotNameAnotherSource() throws Exception {
-    try (TestNodes cluster = new TestNodes(directory, PATIENCE)) {
+  void peerCallForSourceNotCoveredByToken_failsWithUnknownSource() throws Exception {
+    try (TestNodes cluster = new TestNodes(directory, TIMEOUT)) {
       TestNode caller = cluster.node(0);
       var request =
           ForwardedTimestamps.newBuilder()
@@ -148,15 +151,15 @@ class PeerAuthenticationTest {
               .build();
       Peer peer = caller.peers.peer(caller.a, cluster.node(1).a.self());
 
-      assertThatThrownBy(() -> peer.call(PeerMethod.TIMESTAMPS, request, PATIENCE).join())
+      assertThatThrownBy(() -> peer.call(PeerMethod.TIMESTAMPS, request, TIMEOUT).join())
           .hasMessageContaining("unknown source 'b'")
           .matches(failure -> !Peer.isUnreachable(failure));
     }
   }
 
   @Test
-  void responseFromAnotherProcess_isRejected() throws Exception {
-    Server stranger =
+  void peerResponseWithoutMemberToken_isRejected() throws Exception {
+    Server nonMemberServer =
         NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
             .addService(
                 ServerServiceDefinition.builder("whence.peer.v1.PeerService")
@@ -171,16 +174,19 @@ class PeerAuthenticationTest {
                     .build())
             .build()
             .start();
-    try (TestNodes cluster = new TestNodes(directory, PATIENCE)) {
+    try (TestNodes cluster = new TestNodes(directory, TIMEOUT)) {
       Member moved =
           new Member(
-              "n1", "127.0.0.1:" + stranger.getPort(), "", cluster.node(1).a.self().tokenHash());
+              "n1",
+              "127.0.0.1:" + nonMemberServer.getPort(),
+              "",
+              cluster.node(1).a.self().tokenHash());
 
       assertThatThrownBy(() -> ping(cluster.node(0), moved))
           .hasMessageContaining(
               "cannot reach node 'n1' at " + moved.address() + ": another process responded");
     } finally {
-      stranger.shutdownNow();
+      nonMemberServer.shutdownNow();
     }
   }
 
@@ -188,16 +194,16 @@ class PeerAuthenticationTest {
     caller
         .peers
         .peer(caller.a, member)
-        .call(PeerMethod.PING, Empty.getDefaultInstance(), PATIENCE)
+        .call(PeerMethod.PING, Empty.getDefaultInstance(), TIMEOUT)
         .join();
   }
 
   @Test
   void mutualTls_connectsOnlyNodesThatTrustEachOther() throws Exception {
-    GrpcTlsConfiguration ours = certificates("ours");
-    GrpcTlsConfiguration foreign = certificates("foreign");
+    GrpcTlsConfiguration clusterTls = certificates("ours");
+    GrpcTlsConfiguration untrustedTls = certificates("foreign");
     try (TestNodes cluster =
-        new TestNodes(directory, PATIENCE, "", node -> node == 1 ? foreign : ours)) {
+        new TestNodes(directory, TIMEOUT, "", node -> node == 1 ? untrustedTls : clusterTls)) {
       assertThat(cluster.node(0).calls.ok("ResolveTimestamp", LATEST)).contains("ORIGIN_PEER");
       assertThatThrownBy(() -> ping(cluster.node(0), cluster.node(1).a.self()))
           .matches(Peer::isUnreachable);

@@ -173,7 +173,9 @@ final class PolicyServer implements EventLoop, CallWorkers, CallListener, AutoCl
     return new TextCalls(channel, token);
   }
 
-  /** Replaces the grants of {@link #user}. Each is the inside of a YAML flow mapping. */
+  /**
+   * Replaces the grants of {@link #user}. Each argument is a YAML flow mapping without its braces.
+   */
   void grant(String... grants) {
     policy(
         Stream.of(grants)
@@ -181,7 +183,10 @@ final class PolicyServer implements EventLoop, CallWorkers, CallListener, AutoCl
             .collect(Collectors.joining()));
   }
 
-  /** Replaces the part of the policy that follows the grant of {@link #root}. */
+  /**
+   * Replaces the policy with the fixed grant for {@link #root}, followed by the YAML in {@code
+   * rest}.
+   */
   void policy(String rest) {
     String yaml =
         TextCalls.tokens("root", "user")
@@ -224,7 +229,7 @@ final class PolicyServer implements EventLoop, CallWorkers, CallListener, AutoCl
     workers.execute(task);
   }
 
-  /** Timers run 50 times faster than in production. */
+  /** Schedules a timer that fires 50 times sooner than in production. */
   @Override
   public Runnable schedule(Runnable task, Duration delay) {
     Future<?> timer =

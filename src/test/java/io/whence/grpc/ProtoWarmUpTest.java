@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class ProtoWarmUpTest {
   @Test
-  void run_loadsTheMessagesOfAllServices() {
+  void warmUp_loadsProtobufDescriptorsOfAllServices() {
     assertThat(ProtoWarmUp.run()).isGreaterThan(60);
   }
 }

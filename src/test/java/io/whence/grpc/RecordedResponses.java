@@ -21,7 +21,7 @@ public final class RecordedResponses extends FakeCall<EncodedMessage> {
   public boolean completed;
   public @Nullable Throwable failure;
 
-  /** Returns the status code of the call, {@code OK} once it is completed; null before the end. */
+  /** Returns the name of the call's status code, or null if the call is still open. */
   public @Nullable String status() {
     if (completed) {
       return "OK";

@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public final class RecordingCall<R> extends FakeCall<R> {
   private final List<R> messages = new ArrayList<>();
-  private int room = Integer.MAX_VALUE;
+  private int remainingCapacity = Integer.MAX_VALUE;
   private boolean completed;
   private Throwable failure;
 
@@ -33,14 +33,14 @@ public final class RecordingCall<R> extends FakeCall<R> {
   }
 
   /** Lets the client read more messages, and signals readiness. */
-  public void take(int more) {
+  public void take(int messageCount) {
     synchronized (this) {
-      room = more;
+      remainingCapacity = messageCount;
     }
     onReady.run();
   }
 
-  /** Signals that the client has received everything. */
+  /** Signals that the client has received all responses. */
   void close() {
     onClose.run();
   }
@@ -53,7 +53,7 @@ public final class RecordingCall<R> extends FakeCall<R> {
   @Override
   public synchronized void onNext(R message) {
     messages.add(message);
-    room--;
+    remainingCapacity--;
   }
 
   @Override
@@ -68,6 +68,6 @@ public final class RecordingCall<R> extends FakeCall<R> {
 
   @Override
   public synchronized boolean isReady() {
-    return room > 0;
+    return remainingCapacity > 0;
   }
 }

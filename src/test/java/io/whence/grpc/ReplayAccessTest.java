@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The calls of a replay's write side obey the policy and are audited. */
+/** Tests that the calls with which a replay writes records are authorized and audited. */
 class ReplayAccessTest {
   private static final String CHECK = "source: 'a' topic: 'orders' check_writable: true";
   private static final String COPY =
@@ -15,7 +15,7 @@ class ReplayAccessTest {
   @TempDir private Path directory;
 
   @Test
-  void copies_needTheWritePermissionAndAreAudited() throws Exception {
+  void appendOfReplayedRecords_requiresWritePermissionAndIsAudited() throws Exception {
     try (PolicyServer server = new PolicyServer(directory, true, false)) {
       server.grant("permissions: [read-records], sources: a, topics: orders");
       assertThat(server.user.call("DescribeTopic", CHECK)).contains("PERMISSION_DENIED");
@@ -35,7 +35,7 @@ class ReplayAccessTest {
   }
 
   @Test
-  void readOnlyServer_rejectsCopies() throws Exception {
+  void appendOfReplayedRecordsOnReadOnlyServer_isDenied() throws Exception {
     try (PolicyServer server = new PolicyServer(directory, false, true)) {
       assertThat(server.withToken("").call("Append", COPY)).contains("PERMISSION_DENIED");
     }

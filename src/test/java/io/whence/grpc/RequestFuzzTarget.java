@@ -11,8 +11,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Sends request bytes to an in-process server. The input is an RPC name, a space and the message.
- * Changes are validated and then denied, so that every input meets the same state.
+ * Sends fuzzed request bytes to an in-process server. The input is an RPC name, a space and the
+ * message. Requests that would change data are validated and then denied, so that every input runs
+ * against the same state.
  */
 public final class RequestFuzzTarget implements FuzzTarget {
   private static final List<String> RPCS =
@@ -55,7 +56,8 @@ public final class RequestFuzzTarget implements FuzzTarget {
     assertThat(result).doesNotContainPattern("^(INTERNAL|UNKNOWN|CANCELLED) ");
     assertThat(server.internalErrors).as(result).hasValue(0);
     try {
-      // The server runs this parser only on requests larger than the fuzzer generates.
+      // Call MessageCount directly, because the server uses it only for requests that are larger
+      // than the fuzzer generates.
       return !MessageCount.isTooLarge(TextCalls.rpc(parts[0]).getInputType(), message)
           && !result.startsWith("INVALID_ARGUMENT");
     } catch (IOException e) {

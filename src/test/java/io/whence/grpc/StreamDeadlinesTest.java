@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The server closes a stream with a status before gRPC's reset, and sends nothing after it. */
+/**
+ * Tests that the server closes a stream with a status before gRPC sends RST_STREAM at the deadline,
+ * and sends nothing afterwards.
+ */
 class StreamDeadlinesTest {
   private static final MethodDescriptor<?, ?> WATCH = ResolverServiceGrpc.getWatchTimestampMethod();
   private static final MethodDescriptor<?, ?> UNARY =
@@ -34,7 +37,7 @@ class StreamDeadlinesTest {
   private final ManualLoop loop = new ManualLoop();
   private final List<String> sent = new ArrayList<>();
   private final List<String> listenerEvents = new ArrayList<>();
-  private final NeverRunning scheduler = new NeverRunning();
+  private final PausedScheduler scheduler = new PausedScheduler();
   private @Nullable ServerCall<Object, Object> call;
   private ServerCall.@Nullable Listener<Object> listener;
 
@@ -47,9 +50,9 @@ class StreamDeadlinesTest {
     }
   }
 
-  /** Keeps the real clock from cancelling a context. */
-  private static final class NeverRunning extends ScheduledThreadPoolExecutor {
-    NeverRunning() {
+  /** A scheduler whose tasks never run, so that the real clock cannot cancel a gRPC context. */
+  private static final class PausedScheduler extends ScheduledThreadPoolExecutor {
+    PausedScheduler() {
       super(0);
     }
 
@@ -164,23 +167,24 @@ class StreamDeadlinesTest {
   }
 
   private ServerCall<Object, Object> call() {
-    return Objects.requireNonNull(call, "the call that the service has");
+    return Objects.requireNonNull(call, "the call passed to the service");
   }
 
   private ServerCall.Listener<Object> listener() {
-    return Objects.requireNonNull(listener, "the listener that gRPC has");
+    return Objects.requireNonNull(listener, "the listener returned to gRPC");
   }
 
   @ParameterizedTest
   @CsvSource({"60000, 100", "2000, 100", "1000, 100", "300, 30", "100, 10", "50, 10", "10, 5"})
-  void stream_isClosedATenthBeforeItsDeadline_withinBounds(long deadlineMs, long aheadMs) {
+  void streamWithDeadline_isClosedEarlyByATenthOfItsTimeoutAtMost100Ms(
+      long deadlineMs, long aheadMs) {
     begin(WATCH, deadlineMs);
 
     assertThat(loop.delays).containsExactly(Duration.ofMillis(deadlineMs - aheadMs));
   }
 
   @Test
-  void beforeTheDeadline_statusIsSent_andLaterWritesAreDropped() {
+  void timerFiresBeforeDeadline_sendsDeadlineExceededAndDropsLaterWrites() {
     begin(WATCH, 2_000);
     call().sendHeaders(new Metadata());
     call().sendMessage("answer");
@@ -192,11 +196,11 @@ class StreamDeadlinesTest {
     listener().onComplete();
 
     assertThat(sent).containsExactly("headers", "message", "DEADLINE_EXCEEDED");
-    assertThat(listenerEvents).as("so that the service stops its work").containsExactly("cancel");
+    assertThat(listenerEvents).as("events received by the service").containsExactly("cancel");
   }
 
   @Test
-  void fromTheDeadlineOn_nothingIsSent() {
+  void streamAfterDeadline_sendsNoMessageOrStatus() {
     begin(WATCH, 2_000);
     call().sendHeaders(new Metadata());
     advance(2_000);
@@ -211,7 +215,7 @@ class StreamDeadlinesTest {
   }
 
   @Test
-  void completedCall_cancelsItsTimer() {
+  void completedStream_cancelsItsDeadlineTimer() {
     begin(WATCH, 2_000);
     call().sendHeaders(new Metadata());
     call().close(Status.OK, new Metadata());
@@ -225,7 +229,7 @@ class StreamDeadlinesTest {
   }
 
   @Test
-  void unaryCall_isNotEnded_butSendsNothingFromTheDeadlineOn() {
+  void unaryCall_hasNoDeadlineTimerAndSendsNothingAfterDeadline() {
     begin(UNARY, 2_000);
     assertThat(loop.tasks).isEmpty();
     call().sendHeaders(new Metadata());

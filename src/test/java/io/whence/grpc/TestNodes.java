@@ -91,10 +91,10 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Three nodes with the real services and peer transport on loopback, and a standalone node to
- * compare them with. An embedded source stands in for Kafka. Node {@code n} hosts every partition
- * except those equal to {@code n} modulo 3. Sources {@code a} and {@code b} have the same data but
- * separate clusters.
+ * Three Whence nodes with the real services and peer transport on loopback, plus a standalone node
+ * for comparison. An embedded source stands in for Kafka. Node {@code n} hosts partition {@code p}
+ * unless {@code p % 3 == n}. Sources {@code a} and {@code b} have the same data, but each forms its
+ * own Whence cluster.
  */
 final class TestNodes implements AutoCloseable {
   static final long T = 1_700_000_000_000L;
@@ -338,11 +338,14 @@ final class TestNodes implements AutoCloseable {
     }
   }
 
-  /** One node's share of a source, and its view of that source's cluster. */
+  /**
+   * The replicas that one node has of a source, and that node's view of the source's Whence
+   * cluster.
+   */
   final class Replicas extends GivenSource implements Cluster {
     final Map<String, Long> requestedIndexes = new ConcurrentHashMap<>();
 
-    /** Replicas that lag until their log end is confirmed. */
+    /** The outdated snapshots of lagging replicas, by partition. {@link #catchUp} removes them. */
     final Map<Integer, LogSnapshot> lagging = new ConcurrentHashMap<>();
 
     volatile boolean failing;
@@ -351,7 +354,10 @@ final class TestNodes implements AutoCloseable {
     private final NodeKey key = new NodeKey();
     private final TestNode node;
 
-    /** Every partition has 100 records here, with the timestamps {@link #T} plus their offset. */
+    /**
+     * On these brokers, every partition has 100 records, and each record's timestamp is {@link #T}
+     * plus its offset.
+     */
     private final FakeBrokers brokers = FakeBrokers.ordered(T, 10);
 
     private Replicas(String name, TestNode node) {

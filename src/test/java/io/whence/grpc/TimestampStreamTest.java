@@ -92,7 +92,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void responses_areInOrder_andEachRefillsTheRequestWindow() {
+  void streamedRequests_getResponsesInOrderAndEachAllowsOneMoreRequest() {
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     assertThat(client.requested).isEqualTo(WINDOW);
 
@@ -110,7 +110,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void invalidRequest_failsWithItsTag_andTheStreamContinues() {
+  void invalidRequest_getsErrorWithItsTagAndStreamContinues() {
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
 
     stream.onNext(StreamResolveTimestampRequest.newBuilder().setTag(1).build());
@@ -150,7 +150,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void unreadyClient_pausesTheStreamUntilItReads() {
+  void clientNotReading_pausesStreamUntilItReads() {
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     client.ready = false;
 
@@ -168,7 +168,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void stalledClient_hasItsStreamClosed() {
+  void clientNotReadingForStallTimeout_failsStreamWithResourceExhausted() {
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     client.ready = false;
     stream.onNext(request(1, "memory"));
@@ -255,7 +255,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void manySmallRequests_yieldTheEventLoop() {
+  void manySmallRequests_yieldEventLoopAfterEachTimeSlice() {
     resolver.beforeMemory(() -> loop.nanos += 100_000);
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     client.ready = false;
@@ -267,12 +267,12 @@ class TimestampStreamTest {
     client.onReady.run();
 
     assertThat(client.messages).hasSize(3);
-    int turns = 1;
-    while (!loop.turns.isEmpty()) {
-      loop.turns.remove().run();
-      turns++;
+    int slices = 1;
+    while (!loop.loopTasks.isEmpty()) {
+      loop.loopTasks.remove().run();
+      slices++;
     }
-    assertThat(turns).isEqualTo(4);
+    assertThat(slices).isEqualTo(4);
     assertThat(client.messages).hasSize(12);
   }
 
@@ -296,7 +296,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void cancelledStream_releasesQueuedAndLateRequests() {
+  void cancelledStream_releasesQueuedRequestsAndRequestsArrivingLater() {
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     client.ready = false;
     stream.onNext(request(1, "memory"));
@@ -330,7 +330,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void unreadResponse_delaysRefillingTheRequestWindow() {
+  void unreadResponse_delaysReadingTheNextRequest() {
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     stream.onNext(request(1, "disk"));
     client.ready = false;

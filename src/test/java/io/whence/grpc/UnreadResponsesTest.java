@@ -19,12 +19,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class UnreadResponsesTest {
-  private final AtomicLong ofAll = new AtomicLong();
-  private final Connection connection = new Connection(ofAll, new AtomicLong());
+  private final AtomicLong serverUnreadBytes = new AtomicLong();
+  private final Connection connection = new Connection(serverUnreadBytes, new AtomicLong());
   private final UnreadResponses unread = connection.unread();
 
   @Test
-  void stalledClient_getsNoMoreLargeResponsesUntilItReads() {
+  void unreadBytesAboveConnectionLimit_rejectLargeLookupsUntilClientReads() {
     assertThat(unread.rejection()).isEmpty();
     unread.add(UnreadResponses.MAX_BYTES);
     assertThat(unread.rejection()).isEmpty();
@@ -39,16 +39,16 @@ class UnreadResponsesTest {
   @Test
   void exhaustedGlobalUnreadQuota_rejectsEveryClient() {
     unread.add(UnreadResponses.MAX_BYTES);
-    UnreadResponses other = new UnreadResponses(ofAll);
+    UnreadResponses other = new UnreadResponses(serverUnreadBytes);
     assertThat(other.rejection()).isEmpty();
 
-    ofAll.addAndGet(Runtime.getRuntime().maxMemory());
+    serverUnreadBytes.addAndGet(Runtime.getRuntime().maxMemory());
 
     assertThat(other.rejection()).isPresent();
   }
 
   @Test
-  void response_isChargedUntilReadOrCancelled() {
+  void unaryResponse_countsAsUnreadUntilCallClosesOrIsCancelled() {
     for (boolean cancelled : new boolean[] {false, true}) {
       RecordingCall<ListTopicsResponse> call = new RecordingCall<>();
       ManualEventLoop loop = new ManualEventLoop();
@@ -75,7 +75,7 @@ class UnreadResponsesTest {
         call.close();
       }
       assertThat(unread.bytes()).isZero();
-      assertThat(ofAll).hasValue(0);
+      assertThat(serverUnreadBytes).hasValue(0);
     }
   }
 }

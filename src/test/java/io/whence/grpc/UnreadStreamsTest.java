@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Unread stream responses are charged to their connection's quota. */
+/** Tests that unread stream responses count against their connection's quota. */
 class UnreadStreamsTest extends TimestampLookupFixture {
   private static final Duration STALL = Duration.ofSeconds(30);
 
@@ -42,7 +42,7 @@ class UnreadStreamsTest extends TimestampLookupFixture {
           dispatcher, GrpcCalls.operations(resolver).streamResolveTimestamp, STALL);
 
   @Test
-  void unreadResponse_isChargedAndTimedUntilItIsRead() {
+  void unreadResponse_countsAgainstQuotaAndRunsStallTimerUntilRead() {
     send(begin(answers));
     answers.ready = false;
 
@@ -60,7 +60,7 @@ class UnreadStreamsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void stalledResponse_closesAnOtherwiseIdleStream() {
+  void responseUnreadForStallTimeout_closesIdleStream() {
     send(begin(answers));
     answers.ready = false;
     loop.runAll();
@@ -76,7 +76,7 @@ class UnreadStreamsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void cancel_releasesUnreadBytes() {
+  void cancelledStream_releasesUnreadResponseQuota() {
     send(begin(answers));
     answers.ready = false;
     loop.runAll();
@@ -90,7 +90,7 @@ class UnreadStreamsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void completedStream_isChargedUntilTheClientHasReadIt() {
+  void completedStream_countsAgainstQuotaUntilClientHasReadIt() {
     StreamObserver<StreamResolveTimestampRequest> stream = begin(answers);
     send(stream);
     stream.onCompleted();
@@ -106,7 +106,7 @@ class UnreadStreamsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void responseReadImmediately_isNeverCharged() {
+  void responseReadImmediately_doesNotCountAgainstQuota() {
     send(begin(answers));
 
     loop.runAll();
@@ -138,11 +138,11 @@ class UnreadStreamsTest extends TimestampLookupFixture {
   }
 
   private StreamObserver<StreamResolveTimestampRequest> begin(RecordedResponses client) {
-    List<StreamObserver<StreamResolveTimestampRequest>> begun = new ArrayList<>();
+    List<StreamObserver<StreamResolveTimestampRequest>> openedStreams = new ArrayList<>();
     Context.current()
         .withValue(GrpcCalls.CALLER, new Caller(null, connection))
-        .run(() -> begun.add(streams.begin(client)));
-    return begun.get(0);
+        .run(() -> openedStreams.add(streams.begin(client)));
+    return openedStreams.get(0);
   }
 
   private static void send(StreamObserver<StreamResolveTimestampRequest> stream) {

@@ -22,7 +22,7 @@ class WarmUpServerTest extends TimestampLookupFixture {
   private SocketAddress address;
 
   @Test
-  void otherClient_isRejected() throws IOException {
+  void clientWithoutWarmUpSecret_isRejectedAsUnauthenticated() throws IOException {
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     try (WarmUpServer server =

@@ -11,8 +11,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs a {@link ChangeRun} on one server and on a cluster. By default, each applies every change
- * once. {@code -Dwhence.campaign.answers=100000} sets the number of results of both together.
+ * Runs a {@link ChangeRun} on one server and on a three-node Whence cluster. By default, each run
+ * applies every kind of topic change once. {@code -Dwhence.campaign.answers=100000} sets the total
+ * number of results that the two runs verify.
  */
 @Tag(Tags.SLOW)
 class ChangeCampaignIT {
@@ -36,12 +37,12 @@ class ChangeCampaignIT {
   }
 
   @Test
-  void oneNode_everyResultIsExactMarkedOrAnError() throws Exception {
+  void topicChangesOnOneNode_everyResultIsExactOrMarkedStaleOrAnError() throws Exception {
     new ChangeRun(broker, admin, Seeds.random(this)).run(1, RESULTS);
   }
 
   @Test
-  void threeNodes_everyResultIsExactMarkedOrAnError() throws Exception {
+  void topicChangesOnThreeNodes_everyResultIsExactOrMarkedStaleOrAnError() throws Exception {
     new ChangeRun(broker, admin, Seeds.random(this)).run(3, RESULTS);
   }
 }

@@ -18,8 +18,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 /**
- * What the broker's files held over the life of one topic ID. Times are {@link System#nanoTime}s.
- * One thread records; any thread may read.
+ * Snapshots of the broker's log files over the lifetime of one topic ID. Times are {@link
+ * System#nanoTime} values. One thread adds snapshots; any thread may read them.
  */
 final class ChangeHistory {
   private final boolean compacted;
@@ -28,7 +28,7 @@ final class ChangeHistory {
   private final Map<Integer, List<OracleRecord>> writtenByPartition = new HashMap<>();
   private volatile long deletedNanos = Long.MAX_VALUE;
 
-  /** All partitions, read at some time between the two given ones. */
+  /** A snapshot of all partitions, read between {@code startNanos} and {@code endNanos}. */
   private record Capture(long startNanos, long endNanos, List<BruteForce> partitions) {
     Optional<BruteForce> partition(int number) {
       return number < partitions.size() ? Optional.of(partitions.get(number)) : Optional.empty();
@@ -36,15 +36,17 @@ final class ChangeHistory {
   }
 
   /**
-   * The times between which a result must have been true. The first three allow for its marks.
+   * The period in which a result must have been correct. It ends at {@code responseNanos}. It has a
+   * separate start for each aspect of the result, which allows for the staleness that the result
+   * reports.
    *
-   * @param endNanos for the log end and the topic's identity
-   * @param startNanos for the log start
-   * @param compactionNanos for the absence of compacted records
+   * @param endNanos the start of the period for the log end offset and the topic ID
+   * @param startNanos the start of the period for the log start offset
+   * @param compactionNanos the time before which compacted records must be absent from the result
    */
   record Span(long endNanos, long startNanos, long compactionNanos, long responseNanos) {}
 
-  /** Call before creating the topic. */
+  /** Starts a history. Must be called before the topic is created. */
   ChangeHistory(boolean compacted) {
     this.compacted = compacted;
   }
@@ -53,7 +55,7 @@ final class ChangeHistory {
     captures.add(new Capture(startNanos, System.nanoTime(), List.copyOf(partitions)));
   }
 
-  /** Call once the broker has deleted the topic. */
+  /** Records that the broker has deleted the topic. */
   void deleted() {
     deletedNanos = System.nanoTime();
   }
@@ -77,7 +79,10 @@ final class ChangeHistory {
         && count <= afterOrLast(toNanos).partitions().size();
   }
 
-  /** Checks that a result's bounds were current, and returns what the log held within them. */
+  /**
+   * Asserts that a result's log bounds were valid during the span, and returns the records within
+   * those bounds.
+   */
   CoverageTruth truth(int partition, LogBounds bounds, IsolationLevel isolation, Span span) {
     BruteForce later = later(partition, span);
     assertThat(bounds.getLogStartOffset())
@@ -88,7 +93,8 @@ final class ChangeHistory {
         .as("log end for %s", isolation)
         .isBetween(
             before(span.endNanos(), partition)
-                // A last stable offset that DeleteRecords has moved arrives with the log start.
+                // When DeleteRecords advances the last stable offset, the server sees that change
+                // only together with the new log start offset.
                 .filter(
                     log ->
                         isolation == IsolationLevel.READ_UNCOMMITTED
@@ -101,7 +107,7 @@ final class ChangeHistory {
         partition, bounds.getLogStartOffset(), bounds.getEndOffset(), isolation, span);
   }
 
-  /** Returns what the log held in an offset range. */
+  /** Returns the records that the log contained in an offset range. */
   CoverageTruth truthOfRange(
       int partition, long from, long to, IsolationLevel isolation, Span span) {
     assertThat(to)
@@ -191,7 +197,10 @@ final class ChangeHistory {
     return log.bounds(IsolationLevel.READ_UNCOMMITTED).logStartOffset();
   }
 
-  /** Kafka's last stable offset can be the start of the batch that contains the log start. */
+  /**
+   * Returns the end offset, but at least the log start offset. Kafka's last stable offset can be
+   * lower: the base offset of the batch that contains the log start.
+   */
   static long end(BruteForce log, IsolationLevel isolation) {
     return Math.max(start(log), log.bounds(isolation).endOffset());
   }

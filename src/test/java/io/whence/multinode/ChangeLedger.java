@@ -22,20 +22,24 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
- * Keeps a campaign's results, and judges them afterwards against the history of their topics. A
- * result must have been true at some time during its request, or as much earlier as its marks say.
- * Thread-safe.
+ * Collects the results of a {@link ChangeRun} and verifies them afterwards against the history of
+ * their topics. A result must have been correct at some time during its request, or earlier by at
+ * most the staleness that it reports. Thread-safe.
  */
 final class ChangeLedger {
   /**
-   * A confirmation checks only the log end. A new log start arrives with the next Fetch response.
+   * How stale a log start offset may be. The server confirms only the log end with the leader, and
+   * receives a new log start offset with the next Fetch response.
    */
   private static final Duration LOG_START_DELAY = Duration.ofSeconds(5);
 
-  /** A new replica has no compaction age until its topic's policy has been read. */
+  /**
+   * How long a new replica may report no compaction age, because the server has not yet read the
+   * topic's {@code cleanup.policy}.
+   */
   private static final Duration POLICY_DELAY = Duration.ofSeconds(3);
 
-  /** The errors that a concurrent change or a small scan budget explains. */
+  /** The errors that a concurrent topic change or a small scan limit can cause. */
   private static final Set<String> EXPECTED_ERRORS =
       Set.of(
           "STALE_TOPIC",
@@ -61,7 +65,10 @@ final class ChangeLedger {
 
   /** One request to one source of one node. */
   record Call(Node node, String source, ChangedTopic topic, long startNanos, long endNanos) {
-    /** Returns the time that an age refers to at the earliest. Ages are rounded down. */
+    /**
+     * Returns the earliest time at which data of the given age can have been read. Reported ages
+     * are rounded down.
+     */
     long before(long ageMs) {
       return startNanos - TimeUnit.MILLISECONDS.toNanos(Math.min(ageMs, Integer.MAX_VALUE) + 1);
     }
@@ -75,16 +82,21 @@ final class ChangeLedger {
   private record Entry(
       String kind, Call call, Message result, long asOfNanos, Consumer<ChangeHistory> check) {}
 
-  /** The first time that a source served a topic ID, by its index in the topic's histories. */
-  private record Sighting(int generation, long nanos) {}
+  /**
+   * The time at which a source first served a topic ID. {@code generation} is the ID's index in the
+   * topic's histories.
+   */
+  private record FirstServed(int generation, long nanos) {}
 
   int results() {
     return results.get();
   }
 
-  /** Counts something that the campaign must have exercised. */
-  void note(String what) {
-    notes.merge(what, 1, Integer::sum);
+  /**
+   * Counts an occurrence of a scenario, so that {@link #verify} can require that it was exercised.
+   */
+  void note(String scenario) {
+    notes.merge(scenario, 1, Integer::sum);
   }
 
   void failed(String kind, String reason, String message) {
@@ -127,7 +139,10 @@ final class ChangeLedger {
             }));
   }
 
-  /** Adds the partition count of a whole-topic request, whose list may be {@code ageMs} old. */
+  /**
+   * Records the partition count from a request for a whole topic. The count may be {@code ageMs}
+   * old.
+   */
   void addPartitionCount(String kind, Call call, Message result, int count, long ageMs) {
     long asOfNanos = call.before(ageMs);
     entries.add(
@@ -161,17 +176,21 @@ final class ChangeLedger {
             }));
   }
 
-  /** Call after the last request and a final capture of every topic. */
+  /**
+   * Verifies all recorded results. Must be called after the last request and a final capture of
+   * every topic.
+   */
   void verify(Set<String> kinds, Set<String> requiredNotes) {
     Map<String, List<String>> wrong = new TreeMap<>();
-    Map<List<Object>, List<Sighting>> sightings = new HashMap<>();
+    Map<List<Object>, List<FirstServed>> firstServed = new HashMap<>();
     entries.stream()
         .sorted(Comparator.comparingLong(entry -> entry.call().startNanos()))
         .forEach(
             entry -> {
               Call call = entry.call();
               List<Object> key = List.of(call.node(), call.source(), call.topic());
-              String problem = judge(entry, sightings.computeIfAbsent(key, k -> new ArrayList<>()));
+              String problem =
+                  findMismatch(entry, firstServed.computeIfAbsent(key, k -> new ArrayList<>()));
               if (!problem.isEmpty()) {
                 wrong.computeIfAbsent(entry.kind(), kind -> new ArrayList<>()).add(problem);
               }
@@ -198,15 +217,16 @@ final class ChangeLedger {
   }
 
   /**
-   * Returns why a result fits none of the topic IDs that it may refer to, or an empty string. Once
-   * a source has served an ID, no mark excuses a result from an older one.
+   * Returns why a result matches none of the topic's possible IDs, or an empty string if it matches
+   * one. Once a source has served a topic ID, a result from an older ID is wrong regardless of its
+   * reported staleness.
    */
-  private String judge(Entry entry, List<Sighting> sightings) {
+  private String findMismatch(Entry entry, List<FirstServed> firstServed) {
     Call call = entry.call();
     int oldest =
-        sightings.stream()
-            .filter(sighting -> sighting.nanos() < call.startNanos())
-            .mapToInt(Sighting::generation)
+        firstServed.stream()
+            .filter(served -> served.nanos() < call.startNanos())
+            .mapToInt(FirstServed::generation)
             .max()
             .orElse(0);
     List<ChangeHistory> histories = call.topic().histories();
@@ -216,7 +236,7 @@ final class ChangeLedger {
         try {
           entry.check().accept(histories.get(generation));
           if (generation > oldest) {
-            sightings.add(new Sighting(generation, call.endNanos()));
+            firstServed.add(new FirstServed(generation, call.endNanos()));
           }
           return "";
         } catch (AssertionError e) {
@@ -239,7 +259,7 @@ final class ChangeLedger {
             problems.isEmpty() ? "\n  the topic did not exist" : problems);
   }
 
-  /** Logs a change on the time scale of the failure messages. */
+  /** Logs a topic change, with the same relative time that failure messages use. */
   void log(String change) {
     System.out.println(
         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - originNanos) + " ms: " + change);

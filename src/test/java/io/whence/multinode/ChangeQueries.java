@@ -54,7 +54,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Sends random whole-topic requests to one source of one node, and adds the results to a ledger.
+ * Sends random whole-topic requests to one source of one node, and records the results in a {@link
+ * ChangeLedger}.
  */
 final class ChangeQueries {
   private final ChangeLedger ledger;
@@ -85,7 +86,7 @@ final class ChangeQueries {
     }
   }
 
-  /** Runs one of the methods below, and records the failure of a whole call. */
+  /** Runs one of this class's request methods, and records the error if the whole call fails. */
   void run(String name, Consumer<ChangeQueries> requests) {
     kind = name;
     try {
@@ -105,11 +106,12 @@ final class ChangeQueries {
     if (random.nextInt(4) == 0) {
       request.setMaxStalenessMs(0);
     }
-    long ms = time();
+    long ms = randomTimestamp();
     List<Position> positions =
         List.of(new Position.AtOrAfter(ms), new Position.AtOrBefore(ms), new Position.AllAfter(ms));
     request.addQueriesBuilder().setTopic(topic.name()).getPositionBuilder().setAtOrAfter(at(ms));
-    // Alone, at_or_after is usually served without a confirmation.
+    // Sometimes omit the other positions, because a request with only at_or_after is usually served
+    // without confirming the log end with the leader.
     if (random.nextBoolean()) {
       request.addQueriesBuilder().setTopic(topic.name()).getPositionBuilder().setAtOrBefore(at(ms));
       request.addQueriesBuilder().setTopic(topic.name()).getPositionBuilder().setAllAfter(at(ms));
@@ -117,13 +119,14 @@ final class ChangeQueries {
     long limitMs = request.hasMaxStalenessMs() ? 0 : Long.MAX_VALUE;
     for (var query :
         send(() -> node.resolver().resolveTimestamp(request.build())).getResultsList()) {
-      if (failed(query.getError())) {
+      if (recordIfFailed(query.getError())) {
         continue;
       }
-      partitions(query, query.getAnswersCount(), Math.min(limitMs, query.getPartitionListAgeMs()));
+      recordPartitionCount(
+          query, query.getAnswersCount(), Math.min(limitMs, query.getPartitionListAgeMs()));
       Position position = positions.get(query.getQueryIndex());
       for (TimestampAnswer result : query.getAnswersList()) {
-        if (!failed(result.getError())) {
+        if (!recordIfFailed(result.getError())) {
           ledger.note(result.hasBounded() ? "bounded" : result.getOrigin().name());
           add(
               result,
@@ -140,7 +143,10 @@ final class ChangeQueries {
     window(randomWindow(), -1);
   }
 
-  /** Returns whether a window covers the topic's current partitions and log ends without errors. */
+  /**
+   * Returns whether ResolveWindow reports the topic's current partitions and log end offsets
+   * without errors.
+   */
   boolean isServed() {
     List<BruteForce> logs = topic.latest();
     var request = ResolveWindowRequest.newBuilder().setSource(source).setAllowUnusualTime(true);
@@ -173,14 +179,14 @@ final class ChangeQueries {
     }
     WindowQueryResult query =
         send(() -> node.resolver().resolveWindow(request.build())).getResults(0);
-    if (!failed(query.getError())) {
-      partitions(
+    if (!recordIfFailed(query.getError())) {
+      recordPartitionCount(
           query,
           query.getAnswersCount(),
           request.hasMaxStalenessMs() ? 0 : query.getPartitionListAgeMs());
     }
     for (WindowAnswer result : query.getAnswersList()) {
-      if (!failed(result.getError())) {
+      if (!recordIfFailed(result.getError())) {
         add(
             result,
             result.getPartition(),
@@ -205,9 +211,9 @@ final class ChangeQueries {
           .addAllOffsets(random.longs(2, 0, end + 20).boxed().toList());
     }
     for (var query : send(() -> node.resolver().resolveOffset(request.build())).getResultsList()) {
-      failed(query.getError());
+      recordIfFailed(query.getError());
       for (OffsetAnswer result : query.getAnswersList()) {
-        if (!failed(result.getError())) {
+        if (!recordIfFailed(result.getError())) {
           add(
               result,
               query.getPartition(),
@@ -234,10 +240,10 @@ final class ChangeQueries {
         HistogramServiceGrpc.newBlockingStub(node.resolver().getChannel())
             .withDeadlineAfter(1, TimeUnit.MINUTES);
     var response = send(() -> stub.getHistogram(request.build()));
-    partitions(response, response.getPartitionsCount(), response.getPartitionListAgeMs());
+    recordPartitionCount(response, response.getPartitionsCount(), response.getPartitionListAgeMs());
     TimeBuckets buckets = new TimeBuckets(window.fromMs(), window.toMs(), response.getBucketMs());
     for (PartitionHistogram result : response.getPartitionsList()) {
-      if (!failed(result.getError())) {
+      if (!recordIfFailed(result.getError())) {
         add(
             result,
             result.getPartition(),
@@ -253,14 +259,14 @@ final class ChangeQueries {
         GetGroupLagRequest.newBuilder().setSource(source).setIsolationLevel(level).setScan(scan);
     request.addQueriesBuilder().setGroup(group()).addTopicsBuilder().setTopic(topic.name());
     var group = send(() -> node.groups().getGroupLag(request.build())).getResults(0);
-    if (failed(group.getError())) {
+    if (recordIfFailed(group.getError())) {
       return;
     }
     if (group.getPartitionsList().stream().allMatch(ChangeQueries::isOfExistingPartition)) {
-      partitions(group, group.getPartitionsCount(), 0);
+      recordPartitionCount(group, group.getPartitionsCount(), 0);
     }
     for (PartitionLag result : group.getPartitionsList()) {
-      if (!failed(result.getError()) && result.hasOffsetLag()) {
+      if (!recordIfFailed(result.getError()) && result.hasOffsetLag()) {
         add(result, result.getPartition(), result.getBounds(), 0, truth -> truth.assertLag(result));
       }
     }
@@ -273,13 +279,13 @@ final class ChangeQueries {
     };
   }
 
-  /** Sends the requests of {@code whence export}. */
+  /** Sends the same sequence of requests as the {@code whence export} command. */
   void export() {
     var describe = DescribeTopicRequest.newBuilder().setSource(source).setTopic(topic.name());
     TopicSummary summary = send(() -> node.logs().describeTopic(describe.build())).getTopic();
     // After a second without a response from Kafka, DescribeTopic uses its cached metadata.
     if (call.endNanos() - call.startNanos() < TimeUnit.SECONDS.toNanos(1)) {
-      partitions(summary, summary.getPartitionCount(), 0);
+      recordPartitionCount(summary, summary.getPartitionCount(), 0);
     }
     TimeWindow window = randomWindow();
     var request =
@@ -360,7 +366,7 @@ final class ChangeQueries {
     PlanResetResponse plan = send(() -> node.groups().planReset(request.build()));
     Map<Integer, Long> planned = new HashMap<>();
     for (PlannedReset row : plan.getPartitionsList()) {
-      if (!failed(row.getError())) {
+      if (!recordIfFailed(row.getError())) {
         planned.put(row.getPartition(), row.getPlannedOffset());
         add(row, row.getPartition(), row.getBounds(), 0, truth -> truth.assertPlanned(target, row));
       }
@@ -368,7 +374,7 @@ final class ChangeQueries {
     if (planned.size() < plan.getPartitionsCount()) {
       return;
     }
-    partitions(plan, planned.size(), 0);
+    recordPartitionCount(plan, planned.size(), 0);
     kind = "apply";
     var apply =
         ApplyResetRequest.newBuilder()
@@ -376,7 +382,7 @@ final class ChangeQueries {
             .setPlanId(plan.getPlanId())
             .setFallbacks(FallbackChoice.FALLBACK_CHOICE_ACCEPT);
     var applied = send(() -> node.groups().applyReset(apply.build()));
-    partitions(applied, planned.size(), 0);
+    recordPartitionCount(applied, planned.size(), 0);
     Map<Integer, Long> committed = committedInKafka.apply(group());
     ledger.addApplied(call, applied, planned, committed);
   }
@@ -390,7 +396,7 @@ final class ChangeQueries {
         request.getTargetBuilder().getLatestBuilder();
         return new Position.Latest();
       default:
-        long ms = time();
+        long ms = randomTimestamp();
         request.getTargetBuilder().setAtOrAfter(at(ms));
         return new Position.AtOrAfter(ms);
     }
@@ -412,7 +418,7 @@ final class ChangeQueries {
     return response;
   }
 
-  private void partitions(Message response, int count, long ageMs) {
+  private void recordPartitionCount(Message response, int count, long ageMs) {
     ledger.addPartitionCount(kind, call, response, count, ageMs);
   }
 
@@ -438,7 +444,10 @@ final class ChangeQueries {
         check);
   }
 
-  /** Returns -1 for a result without an age. A plan row has a warning instead. */
+  /**
+   * Returns the compaction age that a result reports, or -1 if it has none. A planned reset has
+   * only a compaction warning, which counts as an unlimited age.
+   */
   private static long compactionAgeMs(Message result) {
     if (result instanceof PlannedReset row) {
       return row.getWarningsList().stream().anyMatch(text -> text.contains("compaction"))
@@ -449,7 +458,7 @@ final class ChangeQueries {
     return result.hasField(field) ? (Long) result.getField(field) : -1;
   }
 
-  private boolean failed(PartitionError error) {
+  private boolean recordIfFailed(PartitionError error) {
     boolean failed = error.getReasonValue() != 0;
     if (failed) {
       ledger.failed(kind, error.getReason().name(), error.getMessage());
@@ -470,20 +479,23 @@ final class ChangeQueries {
     return failure.getStatus().getCode().name();
   }
 
-  /** Prefers recent times, so that an on-demand index stays partial for a while. */
-  private long time() {
+  /**
+   * Returns a random timestamp near a record. Recent records are preferred, so that an on-demand
+   * index covers only part of the log for a while.
+   */
+  private long randomTimestamp() {
     List<BruteForce> logs = topic.latest();
     List<OracleRecord> records =
         logs.get(random.nextInt(logs.size())).visible(IsolationLevel.READ_UNCOMMITTED);
     if (records.isEmpty()) {
       return System.currentTimeMillis();
     }
-    int back = (int) (records.size() * Math.pow(random.nextDouble(), 3));
-    return records.get(records.size() - 1 - back).timestampMs() + random.nextInt(3) - 1;
+    int recordsFromEnd = (int) (records.size() * Math.pow(random.nextDouble(), 3));
+    return records.get(records.size() - 1 - recordsFromEnd).timestampMs() + random.nextInt(3) - 1;
   }
 
   private TimeWindow randomWindow() {
-    long fromMs = time();
+    long fromMs = randomTimestamp();
     return new TimeWindow(fromMs, fromMs + 1 + random.nextInt(1 << random.nextInt(12, 24)));
   }
 

@@ -19,17 +19,23 @@ import org.apache.kafka.clients.admin.Admin;
 
 /**
  * Recreates, repartitions, trims and compacts topics in Kafka while clients query, export and reset
- * them through sources with different {@code start} settings. {@link ChangeLedger} judges the
+ * them through sources with different {@code start} settings. {@link ChangeLedger} verifies the
  * results.
  */
 final class ChangeRun {
-  /** The {@code start} of each source. {@link Node} defines the one named "kafka". */
+  /**
+   * The {@code start} setting of each source, by source name. {@link Node} defines the source named
+   * "kafka".
+   */
   private static final Map<String, String> STARTS =
       Map.of("kafka", "earliest", "demand", "on-demand", "recent", "1h", "direct", "never");
 
   private static final List<String> SOURCES = STARTS.keySet().stream().sorted().toList();
 
-  /** Far below {@code refresh}, so that only a request can have caused the metadata update. */
+  /**
+   * How soon a topic change must be visible. It is much shorter than the {@code refresh} setting,
+   * so only a request can have caused the metadata update.
+   */
   private static final Duration SERVED_WITHIN = Duration.ofSeconds(30);
 
   private static final Map<String, Consumer<ChangeQueries>> LOOKUPS =
@@ -66,10 +72,11 @@ final class ChangeRun {
   void run(int nodeCount, int results) throws Exception {
     String prefix = "n" + nodeCount + "-";
     try (Nodes nodes = new Nodes(List.of(), settings(prefix));
-        // Transaction markers are newer than the records of one topic, and older than the other's.
+        // Skew the timestamps, so that transaction markers are newer than the records of one topic
+        // and older than the records of the other.
         ChangedTopic orders = topic(prefix + "orders", false, Duration.ofMinutes(-90));
         ChangedTopic states = topic(prefix + "states", true, Duration.ofHours(2));
-        Node alone =
+        Node singleNode =
             nodeCount > 1
                 ? null
                 : new Node(
@@ -80,7 +87,7 @@ final class ChangeRun {
         nodes.start(nodeCount, broker.bootstrapServers());
         servers.addAll(nodes.all());
       } else {
-        servers.add(alone);
+        servers.add(singleNode);
       }
       topics.forEach(topic -> awaitServed(topic, Duration.ofMinutes(3)));
       startClients(clients);

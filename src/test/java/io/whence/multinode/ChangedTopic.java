@@ -27,8 +27,8 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 
 /**
- * A topic that is changed directly in Kafka, with the history of each of its IDs. One thread
- * changes it; any thread may read it.
+ * A topic that the test changes directly in Kafka, with a {@link ChangeHistory} for each topic ID
+ * that it has had. One thread changes it; any thread may read it.
  */
 final class ChangedTopic implements AutoCloseable {
   private static final Duration SEGMENT_SPAN = Duration.ofDays(1);
@@ -137,7 +137,10 @@ final class ChangedTopic implements AutoCloseable {
     capture();
   }
 
-  /** Rolls the segments and waits for the cleaner, which never sees a record before a capture. */
+  /**
+   * Rolls the segments and waits for the log cleaner to compact them. Every record is captured
+   * before the cleaner can remove it.
+   */
   void compact() {
     commit();
     long duplicate = ChangeHistory.end(latest.get(0), IsolationLevel.READ_UNCOMMITTED);
@@ -171,7 +174,10 @@ final class ChangedTopic implements AutoCloseable {
         .equals(log.bounds(IsolationLevel.READ_UNCOMMITTED));
   }
 
-  /** Adds the broker's files to the history, once the cleaner is not replacing them. */
+  /**
+   * Adds a snapshot of the broker's log files to the history. Retries while the log cleaner is
+   * replacing segments.
+   */
   void capture() {
     long startNanos = System.nanoTime();
     List<BruteForce> logs = new ArrayList<>();

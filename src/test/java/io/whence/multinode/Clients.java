@@ -8,7 +8,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Client threads that repeat a step. The first exception fails the next wait. Thread-safe. */
+/**
+ * Threads that run client actions in the background. If an action throws, the next {@link #await}
+ * call fails. Thread-safe.
+ */
 final class Clients implements AutoCloseable {
   private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(16);
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -44,7 +47,7 @@ final class Clients implements AutoCloseable {
     }
   }
 
-  /** Lets the running steps complete. */
+  /** Stops repeating the actions, and waits for the running ones to complete. */
   void finish() {
     threads.shutdown();
     await("the clients stop", threads::isTerminated);

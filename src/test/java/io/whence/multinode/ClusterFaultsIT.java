@@ -31,7 +31,7 @@ class ClusterFaultsIT {
   }
 
   @Test
-  void changeThroughOneNode_isVisibleOnAllNodes() {
+  void topicChangeThroughOneNode_isVisibleOnAllNodes() {
     String earliest = "queries {topic: 'own' position {earliest {}}}";
     for (Node node : cluster.nodes.all().subList(0, 2)) {
       node.calls().ok("CreateTopic", "topic: 'own'");
@@ -67,7 +67,7 @@ class ClusterFaultsIT {
   }
 
   @Test
-  void everyFault_keepsResultsExactAndWritesDurable() throws Exception {
+  void nodeNetworkAndBrokerFaults_causeNoWrongResultOrLostWrite() throws Exception {
     new FaultRun(cluster, Seeds.random(this)).run(Duration.ofMinutes(1));
   }
 

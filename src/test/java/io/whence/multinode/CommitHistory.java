@@ -79,7 +79,7 @@ final class CommitHistory {
   private boolean commit(int group, Node first, Random random) {
     long expected = observed.get(group);
     long proposed = offsets.incrementAndGet();
-    // Allowing a rewind leaves compare-and-set as the only guard.
+    // Allow rewinds, so that only the expected offset can reject the commit.
     CommitEntry.Builder entry =
         CommitEntry.newBuilder()
             .setTopic(TOPIC)
@@ -145,7 +145,10 @@ final class CommitHistory {
     return commits.stream().filter(commit -> !commit.applied()).count();
   }
 
-  /** Call it after the clients have stopped. */
+  /**
+   * Verifies the commit history against the offsets in Kafka. Must be called after the clients have
+   * stopped.
+   */
   void verify(Admin admin) throws Exception {
     for (int group : IntStream.range(0, observed.length()).toArray()) {
       verifyChain(

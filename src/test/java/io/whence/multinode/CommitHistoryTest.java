@@ -13,7 +13,7 @@ class CommitHistoryTest {
   private static final Commit FIRST = new Commit(0, 0, 1, true, 1);
 
   @Test
-  void chainWithAConflict_isAccepted() {
+  void consistentCommitHistoryWithConflict_passesVerification() {
     List<Commit> history =
         List.of(FIRST, new Commit(0, 0, 2, false, 1), new Commit(0, 1, 3, true, 3));
     assertThatCode(() -> CommitHistory.verifyChain(history, 3)).doesNotThrowAnyException();
@@ -27,7 +27,8 @@ class CommitHistoryTest {
     "conflict with itself, 1, false, 2, 2",
     "conflict with an aborted commit, 1, false, 7, 1"
   })
-  void anomaly_isRejected(String anomaly, long expected, boolean applied, long now, long stored) {
+  void inconsistentCommitHistory_failsVerification(
+      String anomaly, long expected, boolean applied, long now, long stored) {
     List<Commit> history = List.of(FIRST, new Commit(0, expected, 2, applied, now));
     assertThatThrownBy(() -> CommitHistory.verifyChain(history, stored), anomaly)
         .isInstanceOf(AssertionError.class);

@@ -20,9 +20,9 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.common.ElectionType;
 
 /**
- * Injects one fault at a time under checked load. No result may be wrong and no acknowledged write
- * lost. Reads may fail only on a node that is stopped or cut off from Kafka, or while a broker is
- * lost.
+ * Injects one fault at a time while clients read and write. No result may be wrong, and no
+ * acknowledged write may be lost. Reads may fail only on a node that is stopped or disconnected
+ * from Kafka, or while a broker is down.
  */
 public final class FaultRun {
   private static final int PARTITIONS = 12;
@@ -79,7 +79,8 @@ public final class FaultRun {
         minimumFault = i >= faults.size() && random.nextBoolean() ? LONG_FAULT : Duration.ZERO;
         inject(faults.get(i % faults.size()), random.nextInt(3));
       }
-      readers.finish(); // Watches need appends to complete.
+      // Stop the writers last, because open watches complete only after more appends.
+      readers.finish();
       writers.finish();
     }
     System.out.println("faults: " + completed);
@@ -119,7 +120,7 @@ public final class FaultRun {
     node.beginFault();
     node.process().kill();
     assertThat(node.process().exitCode()).isEqualTo(SIGKILL_EXIT_CODE);
-    runWithout(node);
+    runLoadDuringFault(node);
     node.restart();
     recover(List.of(node));
   }
@@ -127,17 +128,20 @@ public final class FaultRun {
   private void pause(Node node) {
     node.beginFault();
     node.process().signal("STOP");
-    runWithout(node);
+    runLoadDuringFault(node);
 
     node.process().signal("CONT");
     recover(List.of(node));
   }
 
-  /** The node still reaches Kafka, so all three nodes must keep serving. */
+  /**
+   * Disconnects a node from its peers. It can still reach Kafka, so all three nodes must keep
+   * serving.
+   */
   private void cutFromPeers(int index) {
     SlowLink link = cluster.peerLinks.get(index);
     link.cut();
-    runWithout(nodes.get(index));
+    runLoadDuringFault(nodes.get(index));
     link.restore();
     nodes.awaitServing();
   }
@@ -145,7 +149,7 @@ public final class FaultRun {
   private void cutFromKafka(Node node) {
     node.beginFault();
     cluster.kafkaLinks.forEach(SlowLink::cut);
-    runWithout(node);
+    runLoadDuringFault(node);
     cluster.kafkaLinks.forEach(SlowLink::restore);
     recover(List.of(node));
   }
@@ -202,8 +206,8 @@ public final class FaultRun {
     awaitProgress(nodes.all());
   }
 
-  /** Returns once the other nodes have noticed the fault and have served load during it. */
-  private void runWithout(Node faulty) {
+  /** Returns once the other nodes have detected the fault and have served requests during it. */
+  private void runLoadDuringFault(Node faulty) {
     Deadline end = Deadline.in(minimumFault);
     List<Node> others = nodes.all().stream().filter(node -> node != faulty).toList();
     writers.once(source -> writes.append(faulty, source));
@@ -212,7 +216,7 @@ public final class FaultRun {
     do {
       awaitProgress(others);
     } while (!end.isOver());
-    reads.probe(faulty, readers); // These reads are pending when the fault ends.
+    reads.probe(faulty, readers); // The probe's reads are still pending when the fault ends.
     commits.advanceAll(new Random(random.nextLong()));
   }
 
@@ -222,7 +226,10 @@ public final class FaultRun {
     faulty.forEach(Node::endFault);
   }
 
-  /** Waits for two error-free read rounds per node. The second began after this call. */
+  /**
+   * Waits for an append to every partition and for two error-free read rounds per node. Two rounds
+   * ensure that one of them began after this call.
+   */
   private void awaitProgress(List<Node> serving) {
     Map<Node, Integer> rounds =
         serving.stream().collect(Collectors.toMap(node -> node, reads::cleanRounds));

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Random;
 import org.apache.kafka.clients.admin.Admin;
 
-/** Checks guarded commits through three nodes, which are killed in turn. */
+/**
+ * Verifies compare-and-set commits sent through three nodes, which are killed and restarted one
+ * after another.
+ */
 public final class HistoryRun {
   private static final int GROUPS = 8;
   private static final int CLIENTS = 8;

@@ -41,7 +41,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A writable Kafka source on one node that never refreshes its topics. */
+/**
+ * Tests writes to a Kafka source through a single node, with the periodic metadata refresh
+ * effectively disabled.
+ */
 @Tag(Tags.SLOW)
 class KafkaWritesIT {
   private static KafkaBroker broker;
@@ -79,7 +82,7 @@ class KafkaWritesIT {
   }
 
   @Test
-  void everyChange_isVisibleToTheNextCall_andAudited() {
+  void createAppendTrimAndDelete_areVisibleToNextCallAndTopicChangesAreAudited() {
     String earliest = "queries {topic: 'life' position {earliest {}}}";
     for (int round = 0; round < 2; round++) {
       calls.ok("CreateTopic", "topic: 'life'");
@@ -136,7 +139,7 @@ class KafkaWritesIT {
   }
 
   @Test
-  void kafkasRestrictions_areReportedWithTheirCause() {
+  void writeRejectedByKafka_isReportedWithItsCause() {
     calls.ok("CreateTopic", "topic: 'a.b' config {key: 'cleanup.policy' value: 'compact'}");
     assertThat(calls.call("Append", "entries {topic: 'a.b' records {}}"))
         .contains("INVALID_ARGUMENT", "without key");
@@ -149,7 +152,7 @@ class KafkaWritesIT {
 
   @ParameterizedTest
   @CsvSource({"__consumer_offsets, reserved", "__whence-state-prod, reserved", "hidden, .exclude"})
-  void protectedTopic_rejectsEveryWrite(String name, String cause) {
+  void internalOrExcludedTopic_rejectsEveryWrite(String name, String cause) {
     String topic = "topic: '" + name + "'";
     assertThat(
             List.of(
@@ -161,7 +164,7 @@ class KafkaWritesIT {
   }
 
   @Test
-  void missingAcl_isNamed() throws Exception {
+  void writeWithoutAcl_failsWithNameOfMissingAcl() throws Exception {
     calls.ok("CreateTopic", "topic: 'locked'");
     KafkaAcls.create(
         admin,
@@ -177,7 +180,7 @@ class KafkaWritesIT {
   }
 
   @Test
-  void topicRecreatedElsewhere_isNeitherTrimmedNorDeleted() throws Exception {
+  void topicRecreatedDirectlyInKafka_isNeitherTrimmedNorDeleted() throws Exception {
     calls.ok("CreateTopic", "topic: 'replaced'");
     admin.deleteTopics(List.of("replaced")).all().get();
     Nodes.await("the deletion").until(() -> !admin.listTopics().names().get().contains("replaced"));
@@ -188,14 +191,14 @@ class KafkaWritesIT {
   }
 
   @Test
-  void topicCreatedElsewhere_isUsableAfterTopicExists() {
+  void createTopicThatExistsInKafka_failsButMakesTopicWritable() {
     KafkaTopics.create(admin, "outside", 2);
     assertThat(calls.call("CreateTopic", "topic: 'outside'")).startsWith("ALREADY_EXISTS");
     calls.ok("Append", "entries {topic: 'outside' partition: 1 records {}}");
   }
 
   @Test
-  void lostResponse_isRetriedWithoutDuplicates_orReportedAsUnknown() {
+  void lostProduceResponse_isRetriedWithoutDuplicatesOrReportedAsUnknownOutcome() {
     TopicId id =
         TopicId.parse(
             node.logs()
@@ -203,15 +206,15 @@ class KafkaWritesIT {
                     CreateTopicRequest.newBuilder().setTopic("lost").setPartitionCount(2).build())
                 .getTopic()
                 .getTopicId());
-    try (BatchProducer patient = producer(120);
-        BatchProducer hasty = producer(3)) {
-      send(patient, id, 0, "first").join();
-      sendUntilAcknowledged(hasty, id, "first");
+    try (BatchProducer longTimeoutProducer = producer(120);
+        BatchProducer shortTimeoutProducer = producer(3)) {
+      send(longTimeoutProducer, id, 0, "first").join();
+      sendUntilAcknowledged(shortTimeoutProducer, id, "first");
       CompletableFuture<OffsetRange> retried;
       broker.pause();
       try {
-        retried = send(patient, id, 0, "retried");
-        assertThatThrownBy(send(hasty, id, 1, "abandoned")::join)
+        retried = send(longTimeoutProducer, id, 0, "retried");
+        assertThatThrownBy(send(shortTimeoutProducer, id, 1, "abandoned")::join)
             .cause()
             .isInstanceOfSatisfying(
                 WhenceException.class, e -> assertThat(e.isOutcomeUnknown()).isTrue());
@@ -220,7 +223,7 @@ class KafkaWritesIT {
       }
       assertThat(retried.join()).isEqualTo(new OffsetRange(1, 2));
       assertThat(calls.ok("Read", "topic: 'lost'")).containsOnlyOnce("retried");
-      long offset = sendUntilAcknowledged(hasty, id, "later");
+      long offset = sendUntilAcknowledged(shortTimeoutProducer, id, "later");
       assertThat(calls.ok("Read", "topic: 'lost' partition: 1 max_records: 1 offset: " + offset))
           .contains("later");
     }

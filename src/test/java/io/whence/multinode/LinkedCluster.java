@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * Three brokers and three nodes. Peer traffic and the first node's Kafka traffic pass through links
- * that can be cut.
+ * Three Kafka brokers and three Whence nodes. Traffic between the nodes, and between the first node
+ * and Kafka, passes through proxies that a test can disconnect.
  */
 public final class LinkedCluster implements AutoCloseable {
   private static final Map<String, String> BROKER_SETTINGS =

@@ -12,9 +12,9 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
- * Checks results by scanning a partition's final timestamps. A result that depends on the log end
- * must match the prefix that it reports, and that prefix must include every append acknowledged
- * before the call.
+ * Verifies results by scanning a partition's final timestamps. A result that depends on the log end
+ * must be correct for the end offset that it reports, and that end offset must include every append
+ * acknowledged before the call.
  */
 final class LogOracle {
   private final long[] timestamps;
@@ -26,26 +26,26 @@ final class LogOracle {
   }
 
   void atOrAfter(long targetMs, TimestampAnswer result) {
-    long end = result.hasRecord() ? timestamps.length : freshEnd(result.getBounds());
-    found(result, scan(end, targetMs, Long.MAX_VALUE).findFirst());
+    long end = result.hasRecord() ? timestamps.length : verifiedEndOffset(result.getBounds());
+    assertFound(result, scan(end, targetMs, Long.MAX_VALUE).findFirst());
   }
 
   void atOrBefore(long targetMs, TimestampAnswer result) {
-    found(result, scan(freshEnd(result.getBounds()), 0, targetMs + 1).max());
+    assertFound(result, scan(verifiedEndOffset(result.getBounds()), 0, targetMs + 1).max());
   }
 
-  private void found(TimestampAnswer result, OptionalInt offset) {
+  private void assertFound(TimestampAnswer result, OptionalInt offset) {
     assertThat(result.getOutcome() == Outcome.OUTCOME_FOUND)
         .as("expected %s", offset)
         .isEqualTo(offset.isPresent());
     if (offset.isPresent()) {
       assertThat(result.getOffset()).isEqualTo(offset.getAsInt());
-      isRecord(result.getRecord(), offset.getAsInt());
+      assertRecord(result.getRecord(), offset.getAsInt());
     }
   }
 
   void window(long fromMs, long toMs, WindowAnswer result) {
-    int[] inside = scan(freshEnd(result.getBounds()), fromMs, toMs).toArray();
+    int[] inside = scan(verifiedEndOffset(result.getBounds()), fromMs, toMs).toArray();
     assertThat(result.getRecordCount() - result.getOutsideCount()).isEqualTo(inside.length);
     if (inside.length > 0) {
       int end = inside[inside.length - 1] + 1;
@@ -56,7 +56,7 @@ final class LogOracle {
   }
 
   void lag(long acknowledgedCommit, PartitionLag result) {
-    long end = freshEnd(result.getBounds());
+    long end = verifiedEndOffset(result.getBounds());
     long committed = result.getCommittedOffset();
     assertThat(committed).isBetween(acknowledgedCommit, end);
     if (result.hasCommittedOffset()) {
@@ -65,17 +65,17 @@ final class LogOracle {
         assertThat(result.getRecordLag()).isEqualTo(end - committed);
       }
       if (committed < end) {
-        isRecord(result.getNextUnread(), (int) committed);
+        assertRecord(result.getNextUnread(), (int) committed);
       }
     }
   }
 
-  private void isRecord(RecordInfo record, int offset) {
+  private void assertRecord(RecordInfo record, int offset) {
     assertThat(record.getOffset()).isEqualTo(offset);
     assertThat(record.getTimestampMs()).isEqualTo(timestamps[offset]);
   }
 
-  private long freshEnd(LogBounds bounds) {
+  private long verifiedEndOffset(LogBounds bounds) {
     assertThat(bounds.getEndOffset())
         .as("log end")
         .isBetween(acknowledgedEnd, (long) timestamps.length);

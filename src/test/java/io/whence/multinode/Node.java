@@ -43,10 +43,13 @@ public final class Node implements AutoCloseable {
           .build();
   private final StringBuilder earlierLogs = new StringBuilder();
 
-  /** Odd while a fault excuses failed calls. */
+  /**
+   * Incremented when a fault begins and when it ends. While it is odd, calls to this node are
+   * allowed to fail.
+   */
   private final AtomicInteger faultEpoch = new AtomicInteger();
 
-  /** Empty for the current build. */
+  /** The jar of an earlier release to run, or empty to run the current build. */
   private Optional<Path> releaseJar;
 
   private ServerProcess process;
@@ -127,7 +130,7 @@ public final class Node implements AutoCloseable {
   }
 
   private List<NodeDescription> listNodes() {
-    return bounded(ClusterServiceGrpc.newBlockingStub(channel))
+    return withDeadline(ClusterServiceGrpc.newBlockingStub(channel))
         .listNodes(ListNodesRequest.newBuilder().setSource("kafka").build())
         .getNodesList();
   }
@@ -144,7 +147,7 @@ public final class Node implements AutoCloseable {
     return faultEpoch.get() % 2 == 0;
   }
 
-  /** Returns a test for whether this node has been free of faults ever since this call. */
+  /** Returns a check that is true as long as this node has had no fault since this call. */
   BooleanSupplier staysHealthy() {
     int epoch = faultEpoch.get();
     return () -> epoch % 2 == 0 && faultEpoch.get() == epoch;
@@ -154,7 +157,7 @@ public final class Node implements AutoCloseable {
     return process;
   }
 
-  /** Returns the output of all processes so far. */
+  /** Returns the output of this node's current and earlier processes. */
   String output() {
     return earlierLogs + process.log();
   }
@@ -172,18 +175,18 @@ public final class Node implements AutoCloseable {
   }
 
   public ResolverServiceGrpc.ResolverServiceBlockingStub resolver() {
-    return bounded(ResolverServiceGrpc.newBlockingStub(channel));
+    return withDeadline(ResolverServiceGrpc.newBlockingStub(channel));
   }
 
   public LogServiceGrpc.LogServiceBlockingStub logs() {
-    return bounded(LogServiceGrpc.newBlockingStub(channel));
+    return withDeadline(LogServiceGrpc.newBlockingStub(channel));
   }
 
   GroupOffsetsServiceGrpc.GroupOffsetsServiceBlockingStub groups() {
-    return bounded(GroupOffsetsServiceGrpc.newBlockingStub(channel));
+    return withDeadline(GroupOffsetsServiceGrpc.newBlockingStub(channel));
   }
 
-  private static <S extends AbstractStub<S>> S bounded(S stub) {
+  private static <S extends AbstractStub<S>> S withDeadline(S stub) {
     return stub.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
   }
 

@@ -23,7 +23,7 @@ public final class Nodes implements AutoCloseable {
     this.settings = List.of(settings);
   }
 
-  /** Returns a wait that is long enough for a heavily loaded machine. */
+  /** Returns an Awaitility condition whose timeout is long enough for a heavily loaded machine. */
   public static ConditionFactory await(String condition) {
     return Awaitility.await(condition)
         .pollInSameThread()
@@ -74,12 +74,12 @@ public final class Nodes implements AutoCloseable {
     return List.copyOf(nodes);
   }
 
-  /** Returns a node, counting round-robin. */
+  /** Returns the node at {@code index} modulo the number of nodes. */
   public Node get(int index) {
     return nodes.get(index % nodes.size());
   }
 
-  /** Returns a random node, and a healthy one if there is any. */
+  /** Returns a random healthy node, or any random node if none is healthy. */
   Node pick(Random random) {
     List<Node> healthy = nodes.stream().filter(Node::isHealthy).toList();
     List<Node> choices = healthy.isEmpty() ? nodes : healthy;

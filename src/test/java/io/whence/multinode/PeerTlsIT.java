@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two packaged nodes with mutual TLS and on-demand indexing, one of which advertises a wrong port.
+ * Tests two packaged nodes with mutual TLS and on-demand indexing. One of them advertises the wrong
+ * port.
  */
 @Tag(Tags.SLOW)
 class PeerTlsIT {
@@ -39,7 +40,7 @@ class PeerTlsIT {
   }
 
   @Test
-  void reachablePeerServes_andTheOtherIsReportedOnce() throws Exception {
+  void peerWithWrongAdvertisedPort_isLoggedOnceAndLookupsStillSucceed() throws Exception {
     CertificateAuthority authority = CertificateAuthority.create(directory, "ca");
     CertificateAuthority.Issued shared = authority.issue("node");
     ChannelCredentials tls =
@@ -47,7 +48,8 @@ class PeerTlsIT {
             .trustManager(authority.file().toFile())
             .keyManager(shared.certificate().toFile(), shared.key().toFile())
             .build();
-    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    try (ServerSocket unresponsiveSocket =
+            new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         KafkaBroker broker = KafkaBroker.start(Map.of("broker.session.timeout.ms", "600000"));
         Nodes nodes =
             new Nodes(
@@ -63,7 +65,7 @@ class PeerTlsIT {
       Node second =
           nodes.add(
               broker.bootstrapServers(),
-              "whence.cluster.advertise=127.0.0.1:" + silent.getLocalPort());
+              "whence.cluster.advertise=127.0.0.1:" + unresponsiveSocket.getLocalPort());
       Nodes.await("the wrong address is reported").until(() -> first.output().contains(ERROR));
 
       check(connect(first, tls), connect(second, tls));

@@ -59,7 +59,7 @@ final class ReadLoad {
     return cleanRounds.getOrDefault(node, 0);
   }
 
-  /** Sends one request of each unary kind. */
+  /** Sends one round of requests: two timestamp lookups, a window lookup and a lag request. */
   void round(Node node, Random random) {
     long nowMs = writes.clockMs();
     long timeMs =
@@ -84,7 +84,7 @@ final class ReadLoad {
     requests.forEach(request -> clients.once(random -> new Call(node).run(request)));
   }
 
-  /** Watches for a time that no partition has reached yet. */
+  /** Runs a watch for a timestamp that no partition has reached yet. */
   void watch(Node node) {
     watch(node, writes.clockMs() + 3 * WriteLoad.TICK_MS);
   }
@@ -103,7 +103,10 @@ final class ReadLoad {
     checks.forEach(check -> check.accept(logs));
   }
 
-  /** Also checks that healthy nodes never failed and that the run covered every kind of call. */
+  /**
+   * Runs {@link #verifyResults}, and also checks that no call to a healthy node failed and that the
+   * run covered every kind of call.
+   */
   void verify(List<long[]> logs) {
     System.out.println(outages.size() + " failed calls to healthy nodes");
     verifyResults(logs);
@@ -123,7 +126,7 @@ final class ReadLoad {
     private final Map<Integer, Long> ends = writes.ends();
     private final List<Integer> partitions =
         IntStream.range(0, writes.partitions()).boxed().toList();
-    private final List<Integer> returned = new ArrayList<>();
+    private final List<Integer> returnedPartitions = new ArrayList<>();
     private final List<String> errors = new ArrayList<>();
 
     Call(Node node) {
@@ -138,7 +141,7 @@ final class ReadLoad {
         errors.add(e.getMessage());
       }
       if (errors.isEmpty()) {
-        assertThat(returned).as("partitions from %s", node).isEqualTo(partitions);
+        assertThat(returnedPartitions).as("partitions from %s", node).isEqualTo(partitions);
       } else if (healthy.getAsBoolean()) {
         outages.add(Instant.now() + " " + node + " " + errors.get(0));
       } else {
@@ -160,7 +163,7 @@ final class ReadLoad {
           .setPosition(position);
       for (TimestampAnswer result :
           node.resolver().resolveTimestamp(request.build()).getResults(0).getAnswersList()) {
-        keep(
+        recordResult(
             "timestamp " + result.getOrigin(),
             result.getPartition(),
             result.getError(),
@@ -179,7 +182,7 @@ final class ReadLoad {
           .setTo(time(toMs));
       for (WindowAnswer result :
           node.resolver().resolveWindow(request.build()).getResults(0).getAnswersList()) {
-        keep(
+        recordResult(
             "window " + result.getOrigin(),
             result.getPartition(),
             result.getError(),
@@ -202,7 +205,7 @@ final class ReadLoad {
         errors.add("lag: " + group.getError().getMessage());
       }
       for (PartitionLag result : group.getPartitionsList()) {
-        keep(
+        recordResult(
             "lag " + result.getStatus(),
             result.getPartition(),
             result.getError(),
@@ -226,7 +229,7 @@ final class ReadLoad {
                   TimestampAnswer result = event.getPartition().getAnswer();
                   assertThat(result.getOutcome())
                       .isIn(Outcome.OUTCOME_FOUND, Outcome.OUTCOME_FAILED);
-                  keep(
+                  recordResult(
                       "watch " + result.getOrigin(),
                       result.getPartition(),
                       result.getError(),
@@ -234,16 +237,16 @@ final class ReadLoad {
                       log -> log.atOrAfter(timeMs, result));
                 }
               });
-      Collections.sort(returned);
+      Collections.sort(returnedPartitions);
     }
 
-    private void keep(
+    private void recordResult(
         String kind,
         int partition,
         PartitionError error,
         Message result,
         Consumer<LogOracle> check) {
-      returned.add(partition);
+      returnedPartitions.add(partition);
       if (error.getReason() != ErrorReason.ERROR_REASON_UNSPECIFIED) {
         errors.add(kind + ": " + error.getMessage());
         return;

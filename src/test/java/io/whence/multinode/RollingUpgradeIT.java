@@ -86,7 +86,8 @@ class RollingUpgradeIT {
     write(writes);
     List<ReadLoad> loads = new ArrayList<>();
     for (Node node : nodes.all()) {
-      // A node that missed a ping uses the brokers until the next one succeeds.
+      // After a failed ping, a node queries the brokers instead of its peer until the next ping
+      // succeeds.
       Nodes.await(node + " routes lookups").untilAsserted(() -> assertServedByIndexes(node));
       ReadLoad reads = new ReadLoad(writes);
       Nodes.await(node + " serves every kind of lookup through its peer")
@@ -111,7 +112,10 @@ class RollingUpgradeIT {
                     .isEqualTo(counts(nodes.get(1).calls().ok("GetHistogram", histogram))));
   }
 
-  /** With {@code local_only}, a failed peer request cannot be hidden by the broker fallback. */
+  /**
+   * Asserts that the nodes' indexes serve the lookups. {@code local_only} prevents the node from
+   * querying the brokers when a peer request fails.
+   */
   private static void assertServedByIndexes(Node node) {
     TextCalls calls = node.calls();
     calls.ok("ResolveTimestamp", "local_only: true queries {topic: 'events' position {latest {}}}");
@@ -142,9 +146,9 @@ class RollingUpgradeIT {
   }
 
   /**
-   * A node that cannot forward a commit runs it itself, which fences the owner and increments the
-   * producer epoch. A slow owner has the same effect, so each attempt uses new groups. Their owners
-   * are spread over both nodes.
+   * Asserts that each commit is forwarded to the node that owns its group. If forwarding fails or
+   * is slow, the receiving node commits locally, which fences the owner and increments the producer
+   * epoch. Each attempt therefore uses new groups, enough for both nodes to own some.
    */
   private void assertCommitsAreForwarded(Nodes nodes, Admin admin) {
     Nodes.await("no node fences the other")

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Plans, request IDs and commit forwarding between two packaged nodes with an access policy. */
+/**
+ * Tests that two packaged nodes with an access policy share reset plans and request IDs, and
+ * forward commits.
+ */
 @Tag(Tags.SLOW)
 class SharedStateIT {
   private static final String POLICY =
@@ -30,15 +33,16 @@ class SharedStateIT {
       "group: 'g' request_id: 'r%d' entries {topic: 'orders' next_offset: %<d allow_out_of_range: true}";
 
   @Test
-  void planAndRequestId_outliveTheirNode(@TempDir Path home) throws Exception {
+  void nodeKilled_itsResetPlansAndRequestIdsRemainUsableOnOtherNode(@TempDir Path home)
+      throws Exception {
     Path policy = Files.writeString(home.resolve("policy.yaml"), POLICY);
     try (KafkaBroker broker = KafkaBroker.start(Map.of());
         Admin admin = broker.admin();
         Nodes nodes = new Nodes(List.of(), "whence.access.policy=" + policy)) {
       KafkaCoordinators.await(admin);
       KafkaTopics.create(admin, "orders", 1);
-      TextCalls first = as("sre", nodes.add(broker.bootstrapServers()));
-      TextCalls second = as("sre", nodes.add(broker.bootstrapServers()));
+      TextCalls first = clientFor("sre", nodes.add(broker.bootstrapServers()));
+      TextCalls second = clientFor("sre", nodes.add(broker.bootstrapServers()));
       Nodes.await("both are ready")
           .until(() -> nodes.all().stream().allMatch(node -> node.output().contains(" ready: ")));
       for (TextCalls node : List.of(first, second)) {
@@ -62,19 +66,19 @@ class SharedStateIT {
       nodes.get(0).process().kill();
 
       assertThat(second.ok("CommitOffset", COMMIT.formatted(1))).contains("replayed: true");
-      assertThat(as("other", nodes.get(1)).call("ApplyReset", apply))
+      assertThat(clientFor("other", nodes.get(1)).call("ApplyReset", apply))
           .startsWith("PERMISSION_DENIED");
       String applied = second.ok("ApplyReset", apply);
       assertThat(applied).contains("offset_before: 3");
       second.ok("CommitOffset", COMMIT.formatted(4));
       assertThat(second.ok("ApplyReset", apply)).isEqualTo(applied);
-      assertThat(as("other", nodes.get(1)).call("ApplyReset", apply))
+      assertThat(clientFor("other", nodes.get(1)).call("ApplyReset", apply))
           .startsWith("PERMISSION_DENIED");
       assertThat(second.ok("ListTopics", "")).doesNotContain("__whence");
     }
   }
 
-  private static TextCalls as(String principal, Node node) {
+  private static TextCalls clientFor(String principal, Node node) {
     return new TextCalls(node.calls().channel(), "secret-" + principal);
   }
 }

@@ -29,15 +29,18 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * Appends out-of-order records and commits offsets through random nodes, and remembers the
- * acknowledgements. Thread-safe.
+ * Appends out-of-order records and commits offsets through random nodes, and records which writes
+ * were acknowledged. Thread-safe.
  */
 final class WriteLoad {
   static final String TOPIC = "events";
   static final String GROUP = "lagging";
   static final long START_MS = 1_700_000_000_000L;
 
-  /** The topic's clock advances this much per request. Records are up to five ticks late. */
+  /**
+   * Record timestamps advance by this much per append request. A record can be up to five ticks out
+   * of order.
+   */
   static final long TICK_MS = 100;
 
   private final Nodes nodes;
@@ -129,7 +132,10 @@ final class WriteLoad {
     }
   }
 
-  /** Accepts the statuses of an outage. A transport error has a local cause. */
+  /**
+   * Rethrows a failure unless an outage can explain it: UNAVAILABLE, DEADLINE_EXCEEDED or a
+   * transport error, which has a cause on the client.
+   */
   static void requireRetriable(StatusRuntimeException failure) {
     Status.Code code = failure.getStatus().getCode();
     if (code != Status.Code.UNAVAILABLE

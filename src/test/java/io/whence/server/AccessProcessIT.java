@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The packaged server with mutual TLS, an OIDC issuer and a policy, in front of a real broker. */
+/**
+ * Tests the packaged server with mutual TLS, an OIDC issuer and an access policy, against a real
+ * broker.
+ */
 @Tag(Tags.SLOW)
 class AccessProcessIT {
   private static final String POLICY =
@@ -48,7 +51,7 @@ class AccessProcessIT {
   @TempDir private Path directory;
 
   @Test
-  void policy_isEnforcedAuditedAndReloaded() throws Exception {
+  void accessPolicy_isEnforcedAuditedAndReloaded() throws Exception {
     CertificateAuthority ca = CertificateAuthority.create(directory, "ca");
     CertificateAuthority.Issued app =
         ca.issue("app", "-ext", "san=dns:localhost,ip:127.0.0.1,uri:spiffe://test/app");
@@ -152,7 +155,7 @@ class AccessProcessIT {
     Awaitility.await().until(() -> server.log().contains("policy.yaml: line 2"));
     ci.ok("ListTopics", "");
 
-    // As a proxy that forwards no certificate, the client becomes anonymous.
+    // The client is now a trusted proxy. It forwards no certificate, so its calls are anonymous.
     Files.writeString(policy, "trusted-proxies: 'cert:CN=app'\ngrants: []");
     assertThat(watch.result.join()).startsWith("UNAUTHENTICATED");
     assertThat(certificate.call("ListTopics", "")).startsWith("UNAUTHENTICATED");
@@ -179,7 +182,7 @@ class AccessProcessIT {
   }
 
   @Test
-  void invalidPolicy_stopsStartupWithItsLine() throws IOException {
+  void invalidPolicy_failsStartupWithLineNumber() throws IOException {
     Path policy =
         Files.writeString(directory.resolve("policy.yaml"), POLICY.replace("commit", "comit"));
     assertThat(

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The packaged server with an OIDC issuer and an audit file, over gRPC and the HTTP API. */
+/** Tests the packaged server with an OIDC issuer and an audit file, over gRPC and the HTTP API. */
 @Tag(Tags.SLOW)
 class AccessTokensProcessIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -92,7 +92,7 @@ class AccessTokensProcessIT {
   }
 
   @Test
-  void groupOverage_isNamedInTheDenialAndAuditedWithItsTime() throws Exception {
+  void tokenWithGroupsOverageClaim_isDeniedWithExplanationAndAudited() throws Exception {
     Instant before = Instant.now().minusMillis(1);
     try (Client client = server.client()) {
       String token = token("_claim_names", Map.of("groups", "src1"));
@@ -150,7 +150,7 @@ class AccessTokensProcessIT {
   }
 
   @Test
-  void unknownProcedure_isAConnectError() throws Exception {
+  void unknownHttpProcedure_returnsConnectUnimplementedError() throws Exception {
     HttpResponse<String> response =
         HttpClient.newHttpClient()
             .send(

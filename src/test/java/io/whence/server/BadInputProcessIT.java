@@ -39,14 +39,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Sends bad input to a server with a small heap. Each error names its field, and the server
- * survives.
+ * Sends invalid input to a server with a small heap. Each error must name the invalid field, and
+ * the server must keep serving.
  */
 @Tag(Tags.SLOW)
 class BadInputProcessIT {
   private static final String RESOLVE = "whence.v1.ResolverService/ResolveTimestamp";
   private static final long T = 1_717_200_000_000L;
-  private static final int MANY = 10_000;
+  private static final int BAD_REQUEST_COUNT = 10_000;
   private static final MethodDescriptor<byte[], byte[]> RAW_RESOLVE =
       MethodDescriptor.<byte[], byte[]>newBuilder()
           .setType(MethodDescriptor.MethodType.UNARY)
@@ -108,8 +108,8 @@ class BadInputProcessIT {
   }
 
   /**
-   * Millions of nested messages compress to a few kilobytes, so the server must count before it
-   * parses.
+   * Millions of nested messages compress to a few kilobytes, so the server must count them before
+   * parsing the request.
    */
   @Test
   void compressedRequestWithTooManyMessages_isRejectedBeforeParsing() throws Exception {
@@ -153,7 +153,7 @@ class BadInputProcessIT {
   }
 
   @Test
-  void invalidTimes_areRejectedWithTheirField() {
+  void invalidTimes_areRejectedWithFieldPath() {
     assertRejected(TimePoint.newBuilder().setEpochMs(-5), "epoch_ms: ", "negative");
     assertRejected(TimePoint.newBuilder().setEpochMs(T / 1000), "epoch_ms: ", "seconds");
     assertRejected(TimePoint.newBuilder().setRfc3339("2024-03-09T14:00:00"), "rfc3339: ", "offset");
@@ -187,7 +187,7 @@ class BadInputProcessIT {
   }
 
   @Test
-  void otherProtocols_areDisconnected() throws IOException {
+  void clientNotSpeakingHttp2_isDisconnected() throws IOException {
     for (String greeting :
         new String[] {"GET / HTTP/1.1\r\nHost: x\r\n\r\n", "\u0016\u0003\u0001", "junk"}) {
       try (Socket socket = new Socket("127.0.0.1", server.grpcPort())) {
@@ -205,18 +205,18 @@ class BadInputProcessIT {
     try {
       socket.getInputStream().readAllBytes();
     } catch (SocketException e) {
-      return true; // Reset.
+      return true; // The server reset the connection.
     }
     return true;
   }
 
   @Test
   void manyBadRequests_leaveMemoryAndThreadsBounded() throws Exception {
-    sendBad(MANY / 10);
+    sendInvalidRequests(BAD_REQUEST_COUNT / 10);
     double threads = server.metric("jvm_threads_live_threads");
     double direct = server.metric("jvm_buffer_memory_used_bytes");
 
-    sendBad(MANY);
+    sendInvalidRequests(BAD_REQUEST_COUNT);
 
     assertThat(server.metric("jvm_threads_live_threads")).isLessThanOrEqualTo(threads + 5);
     assertThat(server.metric("jvm_buffer_memory_used_bytes")).isLessThan(direct + (16 << 20));
@@ -228,7 +228,7 @@ class BadInputProcessIT {
   }
 
   /** Sends four kinds of invalid request in rotation. */
-  private void sendBad(int count) throws Exception {
+  private void sendInvalidRequests(int count) throws Exception {
     byte[] truncated = {10, 127, 1};
     try (RawHttp2 connection = new RawHttp2(server.grpcPort())) {
       for (int i = 0; i < count; i++) {

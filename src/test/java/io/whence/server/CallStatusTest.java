@@ -37,7 +37,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** {@code whence_calls_seconds} records the status that the client saw, however a call ends. */
+/**
+ * Tests that the {@code whence_calls_seconds} metric records the status that the client received,
+ * regardless of how the call ends.
+ */
 @QuarkusTest
 @TestProfile(ServerTestProfile.class)
 class CallStatusTest {
@@ -75,41 +78,45 @@ class CallStatusTest {
 
   @ParameterizedTest
   @MethodSource("methods")
-  void failures_areCountedAsTheClientSawThem(MethodDescriptor<?, ?> method) {
+  void failedCalls_areCountedWithStatusThatClientReceived(MethodDescriptor<?, ?> method) {
     byte[] unknownSource = "\n\007nowhere".getBytes(StandardCharsets.US_ASCII);
-    assertThat(counted(method, unknownSource))
+    assertThat(callAndAssertCounted(method, unknownSource))
         .isIn(Status.Code.NOT_FOUND, Status.Code.INVALID_ARGUMENT, Status.Code.OK);
-    assertThat(counted(method, GARBAGE)).isEqualTo(Status.Code.INVALID_ARGUMENT);
-    assertThat(counted(method, OVERSIZED)).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+    assertThat(callAndAssertCounted(method, GARBAGE)).isEqualTo(Status.Code.INVALID_ARGUMENT);
+    assertThat(callAndAssertCounted(method, OVERSIZED)).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
   }
 
   @ParameterizedTest
   @MethodSource("methods")
-  void expiredAndCancelledCalls_areCountedAsTheClientSawThem(MethodDescriptor<?, ?> method) {
+  void expiredAndCancelledCalls_areCountedWithStatusThatClientReceived(
+      MethodDescriptor<?, ?> method) {
     Map<String, Long> before = counts(method);
-    Call late = new Call(method, CallOptions.DEFAULT.withDeadlineAfter(SHORT));
-    reachServer();
-    assertThat(late.status()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
-    requireCounted(method, before, late.status());
+    Call expired = new Call(method, CallOptions.DEFAULT.withDeadlineAfter(SHORT));
+    flushConnection();
+    assertThat(expired.status()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
+    requireCounted(method, before, expired.status());
 
     before = counts(method);
     Call cancelled = new Call(method, CallOptions.DEFAULT.withDeadlineAfter(Duration.ofMinutes(1)));
-    reachServer();
+    flushConnection();
     cancelled.call.cancel("cancelled by the test", null);
     assertThat(cancelled.status()).isEqualTo(Status.Code.CANCELLED);
     requireCounted(method, before, cancelled.status());
   }
 
-  /** gRPC buffers a call's headers until the connection is flushed, which this call does. */
-  private void reachServer() {
+  /**
+   * Sends a health check, which flushes the connection and with it the buffered headers of earlier
+   * calls.
+   */
+  private void flushConnection() {
     assertThat(client.health.check(HealthCheckRequest.getDefaultInstance())).isNotNull();
   }
 
   @Test
-  void responses_areCountedAsTheClientSawThem() {
-    assertThat(counted(LogServiceGrpc.getListTopicsMethod(), new byte[0]))
+  void completedCalls_areCountedWithStatusThatClientReceived() {
+    assertThat(callAndAssertCounted(LogServiceGrpc.getListTopicsMethod(), new byte[0]))
         .isEqualTo(Status.Code.OK);
-    assertThat(counted(GroupOffsetsServiceGrpc.getListGroupsMethod(), new byte[0]))
+    assertThat(callAndAssertCounted(GroupOffsetsServiceGrpc.getListGroupsMethod(), new byte[0]))
         .isEqualTo(Status.Code.OK);
     assertThat(describe("there-is-none")).isEqualTo(Status.Code.NOT_FOUND);
     assertThat(describe(FakeSource.UNAVAILABLE_TOPIC)).isEqualTo(Status.Code.UNAVAILABLE);
@@ -133,13 +140,15 @@ class CallStatusTest {
   }
 
   private Status.Code describe(String topic) {
-    return counted(
+    return callAndAssertCounted(
         LogServiceGrpc.getDescribeTopicMethod(),
         DescribeTopicRequest.newBuilder().setTopic(topic).build().toByteArray());
   }
 
-  /** Runs a call, asserts that exactly its status is counted, and returns that status. */
-  private Status.Code counted(MethodDescriptor<?, ?> method, byte[] message) {
+  /**
+   * Runs a call, asserts that the metric counted it once with its status, and returns that status.
+   */
+  private Status.Code callAndAssertCounted(MethodDescriptor<?, ?> method, byte[] message) {
     Map<String, Long> before = counts(method);
     Call call = new Call(method, CallOptions.DEFAULT.withDeadlineAfter(Duration.ofMinutes(1)));
     call.send(message);
@@ -148,9 +157,9 @@ class CallStatusTest {
   }
 
   private void requireCounted(
-      MethodDescriptor<?, ?> method, Map<String, Long> before, Status.Code seen) {
+      MethodDescriptor<?, ?> method, Map<String, Long> before, Status.Code status) {
     Map<String, Long> expected = new TreeMap<>(before);
-    expected.merge(seen.name(), 1L, Long::sum);
+    expected.merge(status.name(), 1L, Long::sum);
     await(() -> sum(counts(method)) >= sum(expected));
     assertThat(counts(method)).isEqualTo(expected);
   }

@@ -79,7 +79,7 @@ final class Client implements AutoCloseable {
   }
 
   /** Sets a deadline that only the server enforces. */
-  static ClientInterceptor deadlineOfServer(String timeout) {
+  static ClientInterceptor serverOnlyDeadline(String timeout) {
     Metadata headers = new Metadata();
     headers.put(Metadata.Key.of("grpc-timeout", Metadata.ASCII_STRING_MARSHALLER), timeout);
     return MetadataUtils.newAttachHeadersInterceptor(headers);

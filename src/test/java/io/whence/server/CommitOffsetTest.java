@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Batches of commits over gRPC. */
+/** Tests CommitOffset batches over gRPC. */
 @QuarkusTest
 @TestProfile(ServerTestProfile.class)
 class CommitOffsetTest {
@@ -37,7 +37,7 @@ class CommitOffsetTest {
   private GroupClient group;
 
   @BeforeEach
-  void makeTopic() {
+  void createTopic() {
     client = new Client(server.port());
     topic = "commits-" + topics++;
     client.topic(topic, 3, LongStream.range(0, 10).map(i -> T + i).toArray());
@@ -50,7 +50,7 @@ class CommitOffsetTest {
   }
 
   @Test
-  void batch_isPartialUnlessAtomic() {
+  void nonAtomicBatchWithInvalidEntries_commitsTheValidEntries() {
     CommitOffsetResponse response =
         group.commit(
             group.request(
@@ -111,7 +111,7 @@ class CommitOffsetTest {
   }
 
   @Test
-  void identicalCommit_isUnchanged() {
+  void repeatedIdenticalCommit_isReportedAsUnchanged() {
     group.commit(entry(topic, 0, 4).setMetadata("m"));
     CommitResult again = group.commit(entry(topic, 0, 4).setMetadata("m"));
     assertThat(again.getOutcome()).isEqualTo(CommitOutcome.COMMIT_OUTCOME_UNCHANGED);
@@ -174,7 +174,7 @@ class CommitOffsetTest {
   }
 
   @Test
-  void severalGroups_resultsInTheOrderOfTheRequest() {
+  void commitForSeveralGroups_returnsResultsInRequestOrder() {
     String other = "other-of-" + topic;
     CommitOffsetResponse response =
         group.commit(
@@ -191,7 +191,7 @@ class CommitOffsetTest {
   }
 
   @Test
-  void thousandPartitions_inOneCall() {
+  void commitForThousandPartitions_succeedsInOneCall() {
     String wide = "wide-" + topic;
     client.topic(wide, 1000);
     CommitOffsetRequest.Builder request = group.request();
@@ -219,7 +219,7 @@ class CommitOffsetTest {
   }
 
   @Test
-  void badRequest_failsTheWholeCall() {
+  void negativeOffsetInOneEntry_failsWholeCall() {
     assertRejected(
         group.request(entry(topic, 0, 4), entry(topic, 1, -1)).build(),
         "entries[1].next_offset: -1 is negative");

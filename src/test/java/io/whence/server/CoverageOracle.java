@@ -56,7 +56,10 @@ final class CoverageOracle {
     }
   }
 
-  /** Queries the times and offsets of the newest {@code share} of the records. */
+  /**
+   * Runs lookups for timestamps and offsets in the newest part of the log. {@code share} is that
+   * part's fraction of the records.
+   */
   void check(double share) {
     List<OracleRecord> data = truth.visible(IsolationLevel.READ_UNCOMMITTED);
     List<OracleRecord> sample =
@@ -98,7 +101,7 @@ final class CoverageOracle {
 
   private void checkPosition(Position position, long targetMs, TimestampAnswer actual) {
     if (actual.hasError()) {
-      rejected(actual.getError());
+      recordFailure(actual.getError());
       return;
     }
     expected.assertPosition(position, targetMs, actual);
@@ -136,7 +139,7 @@ final class CoverageOracle {
 
   private void checkWindow(TimeWindow window, WindowAnswer actual) {
     if (actual.hasError()) {
-      rejected(actual.getError());
+      recordFailure(actual.getError());
       return;
     }
     expected.assertWindow(window, actual);
@@ -158,8 +161,8 @@ final class CoverageOracle {
     }
   }
 
-  /** Only a lowered scan budget may fail a lookup. */
-  private void rejected(PartitionError error) {
+  /** Counts a failed lookup, and asserts that a lowered scan limit caused the failure. */
+  private void recordFailure(PartitionError error) {
     assertThat(scan.hasMaxBytes()).as("%s", error).isTrue();
     assertThat(error.getReason().name())
         .as("%s", error)

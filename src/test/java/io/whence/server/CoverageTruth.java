@@ -33,10 +33,12 @@ import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
 /**
- * Compares results with brute force. While a partition is being compacted, its log is only known to
- * contain the {@code certain} records and to be contained in the {@code possible} ones. A result
- * must then be right for the certain records plus those that it cites, and a count must lie between
- * the counts of the two logs. If the logs are equal, every comparison is exact.
+ * Compares results with a brute-force scan.
+ *
+ * <p>While a partition is being compacted, its exact content is unknown: it has all of the {@code
+ * certain} records and may have any of the {@code possible} ones. A result must then be correct for
+ * the certain records plus the records that the result returns, and a count must be between the
+ * counts for the two logs. If the logs are equal, every comparison is exact.
  */
 public record CoverageTruth(BruteForce certain, BruteForce possible, IsolationLevel isolation) {
   public static CoverageTruth of(BruteForce log, IsolationLevel isolation) {
@@ -49,13 +51,14 @@ public record CoverageTruth(BruteForce certain, BruteForce possible, IsolationLe
 
   public void assertPosition(Position position, long targetMs, TimestampAnswer actual) {
     BruteForce log =
-        citing(
+        withReturnedRecords(
             actual.hasRecord() ? actual.getRecord().getOffset() : -1,
             actual.hasBoundaryOffset() ? actual.getBoundaryOffset() - 1 : -1);
     long lastMs = position instanceof Position.AllAfter ? targetMs - 1 : targetMs;
     Resolution expected =
-        searched(log, actual.getBounded(), lastMs + 1).resolve(position, isolation);
-    // The record at a bounded all_after offset can itself be among the unsearched ones.
+        assumedLog(log, actual.getBounded(), lastMs + 1).resolve(position, isolation);
+    // The record at the offset of a bounded all_after result can be in the unsearched range, so
+    // read it from the unmodified log.
     RecordStamp atOffset =
         expected.record() == null ? null : log.resolveOffset(expected.offset(), isolation).record();
     assertThat(
@@ -75,10 +78,11 @@ public record CoverageTruth(BruteForce certain, BruteForce possible, IsolationLe
   public void assertWindow(TimeWindow window, WindowAnswer actual) {
     BruteForce log =
         actual.hasRange()
-            ? citing(actual.getFirstRecord().getOffset(), actual.getLastRecord().getOffset())
+            ? withReturnedRecords(
+                actual.getFirstRecord().getOffset(), actual.getLastRecord().getOffset())
             : certain;
     WindowResolution expected =
-        searched(log, actual.getBounded(), window.toMs()).resolveWindow(window, isolation);
+        assumedLog(log, actual.getBounded(), window.toMs()).resolveWindow(window, isolation);
     assertThat(
             List.<Object>of(
                 comparable(actual.getOutcome()), actual.getFirstRecord(), actual.getLastRecord()))
@@ -103,7 +107,7 @@ public record CoverageTruth(BruteForce certain, BruteForce possible, IsolationLe
     if (result.getBounded().getCountsUnknown()) {
       return 0;
     }
-    return searched(log, result.getBounded(), window.toMs()).visible(isolation).stream()
+    return assumedLog(log, result.getBounded(), window.toMs()).visible(isolation).stream()
         .filter(record -> contains(result.getRange(), record.offset()))
         .filter(record -> (record.isTimed() && window.contains(record.timestampMs())) == inside)
         .count();
@@ -111,7 +115,7 @@ public record CoverageTruth(BruteForce certain, BruteForce possible, IsolationLe
 
   public void assertOffset(OffsetAnswer actual) {
     OffsetResolution expected =
-        citing(actual.hasRecord() ? actual.getRecord().getOffset() : -1)
+        withReturnedRecords(actual.hasRecord() ? actual.getRecord().getOffset() : -1)
             .resolveOffset(actual.getOffset(), isolation);
     assertThat(
             List.<Object>of(comparable(actual.getOutcome()), actual.getExact(), actual.getRecord()))
@@ -123,13 +127,13 @@ public record CoverageTruth(BruteForce certain, BruteForce possible, IsolationLe
   }
 
   public void assertHistogram(TimeBuckets buckets, PartitionHistogram actual) {
-    long[] least = certain.histogram(buckets, 0, isolation);
-    long[] most = possible.histogram(buckets, 0, isolation);
-    assertThat(actual.getCountsList()).hasSize(most.length);
-    for (int i = 0; i < most.length; i++) {
+    long[] lowerBound = certain.histogram(buckets, 0, isolation);
+    long[] upperBound = possible.histogram(buckets, 0, isolation);
+    assertThat(actual.getCountsList()).hasSize(upperBound.length);
+    for (int i = 0; i < upperBound.length; i++) {
       assertThat(actual.getCounts(i))
           .as("bucket %d of %s %s", i, buckets, isolation)
-          .isBetween(i < actual.getUnindexedBuckets() ? 0 : least[i], most[i]);
+          .isBetween(i < actual.getUnindexedBuckets() ? 0 : lowerBound[i], upperBound[i]);
     }
   }
 
@@ -139,10 +143,10 @@ public record CoverageTruth(BruteForce certain, BruteForce possible, IsolationLe
     long committed = actual.getCommittedOffset();
     long from = Math.max(committed, bounds.logStartOffset());
     UnreadRecords expected =
-        citing(actual.hasNextUnread() ? actual.getNextUnread().getOffset() : -1)
+        withReturnedRecords(actual.hasNextUnread() ? actual.getNextUnread().getOffset() : -1)
             .unread(from, isolation);
-    UnreadRecords least = certain.unread(from, isolation);
-    UnreadRecords most = possible.unread(from, isolation);
+    UnreadRecords lowerBound = certain.unread(from, isolation);
+    UnreadRecords upperBound = possible.unread(from, isolation);
     LagStatus status =
         expected.first() == null ? LagStatus.LAG_STATUS_CAUGHT_UP : LagStatus.LAG_STATUS_BEHIND;
     if (committed < bounds.logStartOffset()) {
@@ -154,19 +158,24 @@ public record CoverageTruth(BruteForce certain, BruteForce possible, IsolationLe
         .as("%s", isolation)
         .containsExactly(status, record(expected.first()), Math.max(0, bounds.endOffset() - from));
     if (actual.hasRecordLag()) {
-      assertThat(actual.getRecordLag()).isBetween(least.recordCount(), most.recordCount());
+      assertThat(actual.getRecordLag())
+          .isBetween(lowerBound.recordCount(), upperBound.recordCount());
     }
     if (actual.hasSpanMs() && actual.hasNextUnread()) {
       assertThat(actual.getNextUnread().getTimestampMs() + actual.getSpanMs())
           .as("the largest unread timestamp")
-          .isBetween(least.maxTimestampMs(), most.maxTimestampMs());
+          .isBetween(lowerBound.maxTimestampMs(), upperBound.maxTimestampMs());
     }
   }
 
-  /** Checks a plan row. Without a matching record, the planned offset is the log end. */
+  /**
+   * Checks one partition of a reset plan. If no record matches the target, the planned offset must
+   * be the log end.
+   */
   public void assertPlanned(Position target, PlannedReset actual) {
     BruteForce log =
-        citing(actual.getPlannedOffset(), actual.hasRecord() ? actual.getRecord().getOffset() : -1);
+        withReturnedRecords(
+            actual.getPlannedOffset(), actual.hasRecord() ? actual.getRecord().getOffset() : -1);
     Resolution expected = log.resolve(target, isolation);
     assertThat(actual.hasPlannedOffset()).as("has a planned offset").isTrue();
     assertThat(actual.getPlannedOffset())
@@ -189,7 +198,9 @@ public record CoverageTruth(BruteForce certain, BruteForce possible, IsolationLe
     return log.visible(isolation).stream().mapToLong(OracleRecord::offset).filter(selected).count();
   }
 
-  /** Checks the exported records of the logs' whole offset range. */
+  /**
+   * Checks the records that were exported for a window, over the whole offset range of the logs.
+   */
   public void assertExported(TimeWindow window, List<RecordInfo> actual) {
     assertThat(exported(possible, window)).as("%s %s", window, isolation).containsAll(actual);
     Set<RecordInfo> missing = new HashSet<>(exported(certain, window));
@@ -207,13 +218,16 @@ public record CoverageTruth(BruteForce certain, BruteForce possible, IsolationLe
         .collect(Collectors.toSet());
   }
 
-  /** The reason why nothing was found can depend on records that a result does not cite. */
+  /**
+   * Returns the outcome to compare. During compaction, all outcomes other than FOUND are treated as
+   * equal, because they depend on records that may have been removed.
+   */
   private Outcome comparable(Outcome outcome) {
     return outcome == Outcome.OUTCOME_FOUND || isExact() ? outcome : Outcome.OUTCOME_UNSPECIFIED;
   }
 
-  /** Returns the certain records plus the possible ones at the given offsets. */
-  private BruteForce citing(long... offsets) {
+  /** Returns a log with the certain records, plus the possible records at the given offsets. */
+  private BruteForce withReturnedRecords(long... offsets) {
     if (isExact()) {
       return certain;
     }
@@ -222,8 +236,11 @@ public record CoverageTruth(BruteForce certain, BruteForce possible, IsolationLe
     return with(possible.records().stream().filter(r -> kept.contains(r.offset())).toList());
   }
 
-  /** Returns the log that a bounded result assumes: no unsearched record precedes a time. */
-  private BruteForce searched(BruteForce log, BoundedResult bounded, long notLateMs) {
+  /**
+   * Returns the log that a bounded result assumes, in which every record in the unsearched range
+   * has a timestamp of at least {@code minTimestampMs}.
+   */
+  private BruteForce assumedLog(BruteForce log, BoundedResult bounded, long minTimestampMs) {
     if (!bounded.hasUnsearched()) {
       return log;
     }
@@ -234,7 +251,7 @@ public record CoverageTruth(BruteForce certain, BruteForce possible, IsolationLe
                     contains(bounded.getUnsearched(), r.offset())
                         ? new OracleRecord(
                             r.offset(),
-                            Math.max(r.timestampMs(), notLateMs),
+                            Math.max(r.timestampMs(), minTimestampMs),
                             r.leaderEpoch(),
                             r.kind())
                         : r)

@@ -77,20 +77,20 @@ class CrashProcessIT {
 
   private void appendUntilKilled(ServerProcess server) throws Exception {
     ExecutorService writers = Executors.newFixedThreadPool(PARTITIONS);
-    List<Future<?>> ends = new ArrayList<>();
+    List<Future<?>> writerResults = new ArrayList<>();
     try (Client client = server.client()) {
       int before = count();
       for (int partition = 0; partition < PARTITIONS; partition++) {
-        int own = partition;
-        ends.add(writers.submit(() -> append(client, own, random.split())));
+        int writerPartition = partition;
+        writerResults.add(writers.submit(() -> append(client, writerPartition, random.split())));
       }
-      int wanted = before + 200 + random.nextInt(400);
+      int targetCount = before + 200 + random.nextInt(400);
       Awaitility.await()
           .pollInterval(Duration.ofMillis(1))
           .atMost(Duration.ofSeconds(60))
-          .until(() -> count() >= wanted);
+          .until(() -> count() >= targetCount);
       server.kill();
-      for (Future<?> end : ends) {
+      for (Future<?> end : writerResults) {
         end.get(60, TimeUnit.SECONDS);
       }
     } finally {
@@ -121,7 +121,7 @@ class CrashProcessIT {
           offsets.put(result.getRange().getStartOffset() + i, timestampsMs.get(i));
         }
       } catch (StatusRuntimeException e) {
-        return; // Killed.
+        return; // The server was killed.
       }
     }
   }

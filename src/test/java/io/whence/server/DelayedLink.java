@@ -15,30 +15,30 @@ import java.util.concurrent.TimeUnit;
 final class DelayedLink implements AutoCloseable {
   private static final int CHUNK = 64 << 10;
 
-  private final ServerSocket listening;
+  private final ServerSocket listener;
   private final int target;
   private final long delayNanos;
 
   /** Starts relaying to the target port. */
   DelayedLink(int target, int roundTripMs) throws IOException {
-    this.listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    this.listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     this.target = target;
     this.delayNanos = TimeUnit.MILLISECONDS.toNanos(roundTripMs) / 2;
     daemon(this::accept);
   }
 
   int port() {
-    return listening.getLocalPort();
+    return listener.getLocalPort();
   }
 
   private void accept() throws IOException {
-    while (!listening.isClosed()) {
-      Socket near = listening.accept();
-      Socket far = new Socket(InetAddress.getLoopbackAddress(), target);
-      near.setTcpNoDelay(true);
-      far.setTcpNoDelay(true);
-      relay(near, far);
-      relay(far, near);
+    while (!listener.isClosed()) {
+      Socket clientSocket = listener.accept();
+      Socket serverSocket = new Socket(InetAddress.getLoopbackAddress(), target);
+      clientSocket.setTcpNoDelay(true);
+      serverSocket.setTcpNoDelay(true);
+      relay(clientSocket, serverSocket);
+      relay(serverSocket, clientSocket);
     }
   }
 
@@ -58,7 +58,7 @@ final class DelayedLink implements AutoCloseable {
     }
   }
 
-  /** An empty chunk marks EOF. */
+  /** Writes each chunk when it is due, until an empty chunk signals EOF. */
   private static void write(DelayQueue<Chunk> inTransit, Socket to)
       throws IOException, InterruptedException {
     try (to) {
@@ -85,7 +85,7 @@ final class DelayedLink implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    listening.close();
+    listener.close();
   }
 
   @FunctionalInterface

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the server one embedded source in a temporary directory. */
+/** A {@link SourcePlan} with one embedded source in a temporary directory. */
 @Alternative
 @Singleton
 class FakePlan implements SourcePlan {

@@ -69,7 +69,7 @@ class FaultsTest {
   }
 
   @Test
-  void fault_failsItsPartitionOnly() {
+  void exceptionInOnePartition_failsOnlyThatPartition() {
     ResolveTimestampResponse response =
         client.resolver.resolveTimestamp(
             ResolveTimestampRequest.newBuilder()
@@ -108,8 +108,8 @@ class FaultsTest {
   private void fill(int capacity, Client other) throws Exception {
     List<ListenableFuture<ResolveTimestampResponse>> calls = new ArrayList<>();
     for (int i = 0; i < capacity; i++) {
-      Client either = i % 2 == 0 ? client : other;
-      calls.add(ResolverServiceGrpc.newFutureStub(either.channel).resolveTimestamp(gated()));
+      Client sender = i % 2 == 0 ? client : other;
+      calls.add(ResolverServiceGrpc.newFutureStub(sender.channel).resolveTimestamp(gated()));
       // Let each worker take a call first, or the queue would fill early.
       int busy = Math.min(i + 1, ServerTestProfile.THREADS);
       await(() -> resolver.waiting.get() == busy);
@@ -127,7 +127,7 @@ class FaultsTest {
   }
 
   @Test
-  void deadline_stopsWork() {
+  void expiredDeadline_stopsRunningLookup() {
     int before = resolver.stopped.get();
     StatusRuntimeException failure =
         Client.failure(
@@ -142,7 +142,7 @@ class FaultsTest {
   }
 
   @Test
-  void cancelledCalls_stopOrNeverStart() {
+  void cancelledCalls_stopRunningAndQueuedLookups() {
     List<ListenableFuture<ResolveTimestampResponse>> calls = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       calls.add(ResolverServiceGrpc.newFutureStub(client.channel).resolveTimestamp(gated()));
@@ -154,7 +154,7 @@ class FaultsTest {
   }
 
   @Test
-  void resetStreams_doNotAffectOtherCalls() throws Exception {
+  void rstStreamOnSomeCalls_doesNotAffectOtherCalls() throws Exception {
     try (RawHttp2 connection = new RawHttp2(server.port())) {
       for (Http2Error error :
           List.of(Http2Error.NO_ERROR, Http2Error.CANCEL, Http2Error.INTERNAL_ERROR)) {
@@ -206,7 +206,7 @@ class FaultsTest {
   }
 
   @Test
-  void unknownMethod_unimplemented() {
+  void unknownMethod_failsWithUnimplemented() {
     StatusRuntimeException failure =
         Client.failure(() -> raw("whence.v1.ResolverService/Guess", new byte[0]));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.UNIMPLEMENTED);

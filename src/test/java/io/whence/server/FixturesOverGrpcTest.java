@@ -103,25 +103,31 @@ class FixturesOverGrpcTest {
     for (int i = 0; i < partition.queries().size(); i++) {
       Query query = partition.queries().get(i);
       Fixture.Answer expected = query.answer(isolation);
-      String what = name + " " + partition.dir() + " " + isolation + " " + query.timestampMs();
-      compare(what + " at or after", expected.firstAtOrAfter(), answers.get(2 + 3 * i));
-      compare(what + " at or before", expected.lastAtOrBefore(), answers.get(3 + 3 * i));
+      String description =
+          name + " " + partition.dir() + " " + isolation + " " + query.timestampMs();
+      compare(description + " at or after", expected.firstAtOrAfter(), answers.get(2 + 3 * i));
+      compare(description + " at or before", expected.lastAtOrBefore(), answers.get(3 + 3 * i));
       assertThat(answers.get(4 + 3 * i).getBoundaryOffset())
-          .as(what + " all after")
+          .as(description + " all after")
           .isEqualTo(expected.suffixSafeOffset());
     }
   }
 
-  private static void compare(String what, @Nullable Stamp expected, TimestampAnswer answer) {
+  private static void compare(
+      String description, @Nullable Stamp expected, TimestampAnswer answer) {
     Optional<Long> offset = answer.hasOffset() ? Optional.of(answer.getOffset()) : Optional.empty();
-    assertThat(offset).as(what).isEqualTo(Optional.ofNullable(expected).map(Stamp::offset));
-    assertThat(answer.hasError()).as(what).isFalse();
+    assertThat(offset).as(description).isEqualTo(Optional.ofNullable(expected).map(Stamp::offset));
+    assertThat(answer.hasError()).as(description).isFalse();
     if (expected == null) {
-      assertThat(answer.getOutcome()).as(what).isNotEqualTo(Outcome.OUTCOME_FOUND);
+      assertThat(answer.getOutcome()).as(description).isNotEqualTo(Outcome.OUTCOME_FOUND);
     } else {
-      assertThat(answer.getOutcome()).as(what).isEqualTo(Outcome.OUTCOME_FOUND);
-      assertThat(answer.getRecord().getTimestampMs()).as(what).isEqualTo(expected.timestampMs());
-      assertThat(answer.getRecord().getLeaderEpoch()).as(what).isEqualTo(expected.leaderEpoch());
+      assertThat(answer.getOutcome()).as(description).isEqualTo(Outcome.OUTCOME_FOUND);
+      assertThat(answer.getRecord().getTimestampMs())
+          .as(description)
+          .isEqualTo(expected.timestampMs());
+      assertThat(answer.getRecord().getLeaderEpoch())
+          .as(description)
+          .isEqualTo(expected.leaderEpoch());
     }
   }
 }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Fills the 8 MiB file system that holds a server's data. */
+/** Tests a server whose data directory is on an 8 MiB file system that fills up. */
 @Tag(Tags.ROOT)
 class FullDiskProcessIT {
   private static final String TOPIC = "orders";
@@ -86,7 +86,7 @@ class FullDiskProcessIT {
   }
 
   @Test
-  void killOnFullDisk_restartsWithAllAcknowledged() throws Exception {
+  void serverKilledWithFullDisk_keepsAllAcknowledgedRecords() throws Exception {
     Path filler = Files.write(disk.resolve("filler"), new byte[FILLER_BYTES]);
     try (ServerProcess server = ServerProcess.start(data);
         Client client = server.client()) {

@@ -26,7 +26,7 @@ final class GroupClient {
     return CommitEntry.newBuilder().setTopic(topic).setPartition(partition).setNextOffset(offset);
   }
 
-  /** Returns a request of the group. */
+  /** Returns a commit request for the group. */
   CommitOffsetRequest.Builder request(CommitEntry.Builder... entries) {
     CommitOffsetRequest.Builder request = CommitOffsetRequest.newBuilder().setGroup(group);
     Arrays.stream(entries).forEach(request::addEntries);

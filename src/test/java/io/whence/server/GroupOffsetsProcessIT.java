@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Committed offsets across server restarts. */
+/** Tests that committed offsets survive a server restart. */
 class GroupOffsetsProcessIT {
   private static final String TOPIC = "orders";
   private static final int PARTITIONS = 50;

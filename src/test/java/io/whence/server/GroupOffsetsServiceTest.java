@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Fetching, listing and deleting committed offsets over gRPC. */
+/** Tests fetching, listing and deleting committed offsets over gRPC. */
 @QuarkusTest
 @TestProfile(ServerTestProfile.class)
 class GroupOffsetsServiceTest {
@@ -44,7 +44,7 @@ class GroupOffsetsServiceTest {
   private GroupClient group;
 
   @BeforeEach
-  void makeTopic() {
+  void createTopic() {
     client = new Client(server.port());
     topic = "groups-" + topics++;
     name = "of-" + topic;
@@ -58,7 +58,7 @@ class GroupOffsetsServiceTest {
   }
 
   @Test
-  void fetch_givesWhatWasCommitted() {
+  void fetchOffset_returnsAllCommittedFields() {
     group.commit(entry(topic, 0, 2).setLeaderEpoch(0).setMetadata("m").setWriterEpoch(5));
     OffsetResult fetched = group.fetch().getOffsets(0);
     assertThat(fetched.getTopic()).isEqualTo(topic);
@@ -100,7 +100,7 @@ class GroupOffsetsServiceTest {
   }
 
   @Test
-  void fetchFault_failsItsPartitionOnly() {
+  void exceptionDuringFetchOffset_failsOnlyThatPartition() {
     group.commit(entry(topic, 0, 1));
     GroupOffsetsResult result =
         group.fetch(query(topics(FakeSource.EXPLODING, 0), topics(topic, 0)), 0);
@@ -123,7 +123,7 @@ class GroupOffsetsServiceTest {
   }
 
   @Test
-  void badFetches_nameTheField() {
+  void invalidFetchOffsetRequests_areRejectedWithFieldPath() {
     assertRejected(FetchOffsetRequest.getDefaultInstance(), "queries: ");
     assertRejected(fetch(GroupQuery.newBuilder()), "queries[0].group: ");
     assertRejected(
@@ -146,7 +146,7 @@ class GroupOffsetsServiceTest {
   }
 
   @Test
-  void list_summarisesGroups() {
+  void listGroups_returnsSummaryOfEachGroup() {
     String other = "other-" + topic;
     client.topic(other, 1);
     group.commit(group.request(entry(topic, 0, 1), entry(topic, 1, 0), entry(other, 0, 0)));
@@ -166,7 +166,7 @@ class GroupOffsetsServiceTest {
   }
 
   @Test
-  void listPages_continueAfterThePreviousPage() {
+  void listGroupsWithPageToken_continuesAfterPreviousPage() {
     for (String suffix : List.of("-c", "-a", "-b")) {
       new GroupClient(client, name + suffix).commit(entry(topic, 0, 1));
     }
@@ -219,7 +219,7 @@ class GroupOffsetsServiceTest {
   }
 
   @Test
-  void deleteOffset_ofUnknownGroup_findsNothing() {
+  void deleteOffsetOfUnknownGroup_returnsNoResults() {
     assertThat(
             client
                 .groups
@@ -233,7 +233,7 @@ class GroupOffsetsServiceTest {
   }
 
   @Test
-  void deleteGroup_removesAllOnce() {
+  void deleteGroup_removesAllOffsetsAndFailsIfRepeated() {
     group.commit(group.request(entry(topic, 0, 1), entry(topic, 1, 0)));
     DeleteGroupRequest request = DeleteGroupRequest.newBuilder().setGroup(name).build();
     assertThat(client.groups.deleteGroup(request).getDeletedOffsetCount()).isEqualTo(2);
@@ -244,7 +244,7 @@ class GroupOffsetsServiceTest {
   }
 
   @Test
-  void badDeletions_nameTheField() {
+  void invalidDeleteRequests_areRejectedWithFieldPath() {
     assertThat(
             Client.failure(() -> client.groups.deleteGroup(DeleteGroupRequest.getDefaultInstance()))
                 .getStatus()

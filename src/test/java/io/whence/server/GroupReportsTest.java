@@ -47,7 +47,7 @@ class GroupReportsTest {
   private GroupClient group;
 
   @BeforeEach
-  void makeTopic() {
+  void createTopic() {
     client = new Client(server.port());
     topic = "reports-" + topics++;
     client.topic(topic, 2, times(RECORDS));
@@ -59,7 +59,7 @@ class GroupReportsTest {
     client.close();
   }
 
-  /** Guards against this bug: a commit that was retried after a newer one moved the group back. */
+  /** Reported bug: a commit that was retried after a newer commit rewound the group. */
   @Test
   void lateRetryOfAnOlderCommit_isRejected() {
     CommitOffsetRequest.Builder late = group.request(entry(topic, 0, 100)).setRequestId("late");
@@ -67,13 +67,15 @@ class GroupReportsTest {
     CommitResult retry = group.commit(late).getResults(0);
     assertFailed(retry, "REGRESSION");
     assertThat(retry.getOffsetNow()).isEqualTo(120);
-    CommitResult meant = group.commit(entry(topic, 0, 100).setAllowRewind(true));
-    assertThat(meant.getOffsetNow()).isEqualTo(100);
+    CommitResult explicitRewind = group.commit(entry(topic, 0, 100).setAllowRewind(true));
+    assertThat(explicitRewind.getOffsetNow()).isEqualTo(100);
   }
 
-  /** Guards against this bug: the writer of a much older offset could not be identified. */
+  /**
+   * Reported bug: operators could not identify the client that had committed a much older offset.
+   */
   @Test
-  void everyChange_isInTheHistoryWithItsWriter() {
+  void offsetHistory_listsEveryChangeWithItsWriter() {
     group.commit(group.request(entry(topic, 0, 500)).setWriter("app-1").setRequestId("a"));
     group.commit(group.request(entry(topic, 0, 10).setAllowRewind(true)).setWriter("intern"));
     group.commit(group.request(entry(topic, 0, 11)));
@@ -94,7 +96,7 @@ class GroupReportsTest {
             });
   }
 
-  /** Guards against this bug: a lower commit silently rewound the group. */
+  /** Reported bug: committing a lower offset silently rewound the group. */
   @Test
   void lowerCommit_requiresAllowRewind() {
     group.commit(entry(topic, 0, 500));
@@ -113,18 +115,21 @@ class GroupReportsTest {
     assertThat(right.getOffsetBefore()).isEqualTo(500);
   }
 
-  /** Guards against this bug: a time that was not found was committed as -1. */
+  /**
+   * Reported bug: when a timestamp lookup found no record, its result of -1 was committed as the
+   * offset.
+   */
   @Test
-  void minusOne_isRejected() {
+  void commitOfOffsetMinusOne_isRejected() {
     StatusRuntimeException failure = Client.failure(() -> group.commit(entry(topic, 0, -1)));
     assertThat(Client.reason(failure)).isEqualTo("INVALID_ARGUMENT");
     assertThat(failure.getStatus().getDescription()).startsWith("entries[0].next_offset: -1 is ");
     assertThat(group.fetch().getExists()).isFalse();
   }
 
-  /** Guards against this bug: a commit without a client timestamp expired within a minute. */
+  /** Reported bug: a commit without a client timestamp expired within a minute. */
   @Test
-  void commitTime_isTheServers() throws Exception {
+  void commit_usesServerClockForCommitTimeAndExpiry() throws Exception {
     group.commit(entry(topic, 0, 1));
     plan.groups().expire().toCompletableFuture().get(60, TimeUnit.SECONDS);
     OffsetResult fetched = group.fetch(topic, 0);
@@ -135,7 +140,7 @@ class GroupReportsTest {
 
   /** KAFKA-16371: one oversized metadata string left the rest of its batch pending. */
   @Test
-  void longMetadata_failsAlone() {
+  void oversizedMetadata_failsOnlyItsEntry() {
     assertFailed(
         group
             .commit(
@@ -164,79 +169,80 @@ class GroupReportsTest {
     assertThat(commits("metadata_too_large") - tooLarge).isEqualTo(3);
   }
 
-  /** Guards against this bug: offsets outside the log were committed. */
+  /** Reported bug: offsets outside the log were accepted. */
   @Test
   void offsetOutsideTheLog_isRejectedUnlessAllowed() {
-    String short10 = "short-" + topic;
-    client.topic(short10, 1, times(10));
+    String shortTopic = "short-" + topic;
+    client.topic(shortTopic, 1, times(10));
     client.log.trimLog(
         TrimLogRequest.newBuilder()
-            .addEntries(TrimEntry.newBuilder().setTopic(short10).setBeforeOffset(5))
+            .addEntries(TrimEntry.newBuilder().setTopic(shortTopic).setBeforeOffset(5))
             .build());
-    CommitResult above = group.commit(entry(short10, 0, 11));
+    CommitResult above = group.commit(entry(shortTopic, 0, 11));
     assertFailed(above, "OFFSET_OUT_OF_RANGE");
     assertThat(above.getError().getMetadataMap())
         .containsEntry("offset", "11")
         .containsEntry("log_start_offset", "5")
         .containsEntry("end_offset", "10");
-    assertFailed(group.commit(entry(short10, 0, 3)), "OFFSET_OUT_OF_RANGE");
-    assertThat(group.commit(entry(short10, 0, 3).setAllowOutOfRange(true)).getOffsetNow())
+    assertFailed(group.commit(entry(shortTopic, 0, 3)), "OFFSET_OUT_OF_RANGE");
+    assertThat(group.commit(entry(shortTopic, 0, 3).setAllowOutOfRange(true)).getOffsetNow())
         .isEqualTo(3);
-    assertThat(group.commit(entry(short10, 0, 5)).getOffsetNow()).isEqualTo(5);
-    assertThat(group.commit(entry(short10, 0, 10)).getOffsetNow()).isEqualTo(10);
-    assertThat(group.commit(entry(short10, 0, 11).setAllowOutOfRange(true)).getOffsetNow())
+    assertThat(group.commit(entry(shortTopic, 0, 5)).getOffsetNow()).isEqualTo(5);
+    assertThat(group.commit(entry(shortTopic, 0, 10)).getOffsetNow()).isEqualTo(10);
+    assertThat(group.commit(entry(shortTopic, 0, 11).setAllowOutOfRange(true)).getOffsetNow())
         .isEqualTo(11);
   }
 
   /** KAFKA-10048: offset 0 was mistaken for no commit. */
   @Test
-  void offsetZero_isACommit() {
+  void committedOffsetZero_isDistinguishedFromNoCommit() {
     group.commit(entry(topic, 0, 0));
     OffsetResult fetched = group.fetch(topic, 0);
     assertThat(fetched.getStatus()).isEqualTo(OffsetStatus.OFFSET_STATUS_CURRENT);
     assertThat(fetched.hasCommitted()).isTrue();
     assertThat(fetched.getCommitted().getNextOffset()).isZero();
-    GroupClient never = new GroupClient(client, "never-" + topic);
-    assertThat(never.fetch().getExists()).isFalse();
-    assertThat(never.fetch(topic, 0).hasCommitted()).isFalse();
+    GroupClient groupWithoutCommits = new GroupClient(client, "never-" + topic);
+    assertThat(groupWithoutCommits.fetch().getExists()).isFalse();
+    assertThat(groupWithoutCommits.fetch(topic, 0).hasCommitted()).isFalse();
   }
 
   /**
-   * Guards against this bug: offsets from before a topic's recreation made the group read nothing.
+   * Reported bug: after a topic was recreated, the group's old offsets prevented it from reading
+   * any records.
    */
   @Test
-  void offsetAboveTheEndOfARecreatedTopic_stale() {
+  void oldOffsetBeyondEndOfRecreatedTopic_isReportedAsStale() {
     group.commit(entry(topic, 0, RECORDS));
     recreate(5);
     assertStale();
   }
 
   /**
-   * Guards against this bug: the recreated topic had already passed the old offset, so its first
-   * records were skipped.
+   * Reported bug: a recreated topic had already grown past the group's old offset, so the group
+   * skipped its first records.
    */
   @Test
-  void offsetInsideARecreatedTopic_isStillStale() {
+  void oldOffsetWithinRecreatedTopic_isReportedAsStale() {
     group.commit(entry(topic, 0, 5));
     recreate(10);
     assertStale();
-    CommitResult blind = group.commit(entry(topic, 0, 6));
-    assertFailed(blind, "STALE_TOPIC");
+    CommitResult withoutTopicId = group.commit(entry(topic, 0, 6));
+    assertFailed(withoutTopicId, "STALE_TOPIC");
     String id =
         client
             .log
             .describeTopic(DescribeTopicRequest.newBuilder().setTopic(topic).build())
             .getTopic()
             .getTopicId();
-    assertThat(blind.getError().getMetadataMap()).containsEntry("topic_id", id);
+    assertThat(withoutTopicId.getError().getMetadataMap()).containsEntry("topic_id", id);
     assertThat(group.commit(entry(topic, 0, 1).setTopicId(id)).getOutcome())
         .isEqualTo(CommitOutcome.COMMIT_OUTCOME_COMMITTED);
     assertThat(group.fetch(topic, 0).getStatus()).isEqualTo(OffsetStatus.OFFSET_STATUS_CURRENT);
   }
 
-  /** Guards against this bug: large offsets were rounded in JavaScript. */
+  /** Reported bug: JavaScript clients rounded large offsets. */
   @Test
-  void largeOffset_exactAlsoInJson() throws Exception {
+  void offsetAbove2To53_isPreservedInProtobufAndJson() throws Exception {
     long large = (1L << 53) + 1;
     group.commit(entry(topic, 0, large).setAllowOutOfRange(true));
     OffsetResult fetched = group.fetch(topic, 0);

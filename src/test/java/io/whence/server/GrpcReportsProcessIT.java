@@ -151,14 +151,14 @@ class GrpcReportsProcessIT {
   }
 
   /**
-   * Uses Vert.x's blocked thread checker. A loaded machine can trigger it too, so one clean round
-   * of three passes.
+   * Relies on Vert.x's blocked thread checker. A loaded machine can also trigger the checker, so
+   * the test passes if one of three rounds has no warning.
    */
   @Test
   @Tag(Tags.ENDURANCE)
-  void fiveThousandCallsCancelledAtOnce_blockNoEventLoop() throws Exception {
-    int quiet = 0;
-    for (int round = 0; round < 3 && quiet == 0; round++) {
+  void fiveThousandCallsCancelledConcurrently_doNotBlockEventLoop() throws Exception {
+    int roundsWithoutWarning = 0;
+    for (int round = 0; round < 3 && roundsWithoutWarning == 0; round++) {
       try (ServerProcess server =
           ServerProcess.start(
               data,
@@ -167,10 +167,11 @@ class GrpcReportsProcessIT {
               "quarkus.vertx.blocked-thread-check-interval=20ms")) {
         String before = server.log();
         cancelMany(server);
-        quiet += server.log().substring(before.length()).contains("has been blocked") ? 0 : 1;
+        roundsWithoutWarning +=
+            server.log().substring(before.length()).contains("has been blocked") ? 0 : 1;
       }
     }
-    assertThat(quiet).isPositive();
+    assertThat(roundsWithoutWarning).isPositive();
   }
 
   private static void cancelMany(ServerProcess server) throws Exception {

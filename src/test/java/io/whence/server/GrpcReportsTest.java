@@ -35,16 +35,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks for failures that were publicly reported in other gRPC servers and need injected faults.
- * {@link GrpcReportsProcessIT} has the others.
+ * Regression tests for failures that were publicly reported in other gRPC servers and require fault
+ * injection. {@link GrpcReportsProcessIT} covers the remaining reports.
  */
 @QuarkusTest
 @TestProfile(ServerTestProfile.class)
 class GrpcReportsTest {
-  private static final int TRIES = 10;
+  private static final int ATTEMPTS = 10;
 
-  /** Far below the server's default deadline. */
-  private static final Duration PROMPTLY = Duration.ofSeconds(2);
+  /** A time limit that is much shorter than the server's default deadline. */
+  private static final Duration TIME_LIMIT = Duration.ofSeconds(2);
 
   @Inject GrpcServerHandle server;
   @Inject FakeResolver resolver;
@@ -92,9 +92,9 @@ class GrpcReportsTest {
   }
 
   @Test
-  void deadline_endsWorkInTime() {
-    long best = Long.MAX_VALUE;
-    for (int i = 0; i < TRIES; i++) {
+  void expiredDeadline_stopsLookupWithinTwoSeconds() {
+    long fastestNanos = Long.MAX_VALUE;
+    for (int i = 0; i < ATTEMPTS; i++) {
       long startNanos = System.nanoTime();
       StatusRuntimeException failure =
           Client.failure(
@@ -105,9 +105,9 @@ class GrpcReportsTest {
                       .resolveTimestamp(gated()));
       assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
       await(() -> resolver.waiting.get() == 0 && dispatcher.callsInFlight() == 0);
-      best = Math.min(best, System.nanoTime() - startNanos);
+      fastestNanos = Math.min(fastestNanos, System.nanoTime() - startNanos);
     }
-    assertThat(Duration.ofNanos(best)).isBetween(Duration.ofMillis(49), PROMPTLY);
+    assertThat(Duration.ofNanos(fastestNanos)).isBetween(Duration.ofMillis(49), TIME_LIMIT);
   }
 
   @Test
@@ -119,27 +119,27 @@ class GrpcReportsTest {
   }
 
   private void assertFailsPromptly(Runnable call) {
-    long best = Long.MAX_VALUE;
-    for (int i = 0; i < TRIES; i++) {
+    long fastestNanos = Long.MAX_VALUE;
+    for (int i = 0; i < ATTEMPTS; i++) {
       long startNanos = System.nanoTime();
       StatusRuntimeException failure = Client.failure(call);
-      best = Math.min(best, System.nanoTime() - startNanos);
+      fastestNanos = Math.min(fastestNanos, System.nanoTime() - startNanos);
       assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INTERNAL);
     }
-    assertThat(Duration.ofNanos(best)).isLessThan(PROMPTLY);
+    assertThat(Duration.ofNanos(fastestNanos)).isLessThan(TIME_LIMIT);
   }
 
   @Test
   void appendFailure_isReportedBeforeTheDeadline() {
     AppendRequest append = append(new byte[1], FakeSource.BROKEN);
-    long best = Long.MAX_VALUE;
-    for (int i = 0; i < TRIES; i++) {
+    long fastestNanos = Long.MAX_VALUE;
+    for (int i = 0; i < ATTEMPTS; i++) {
       long startNanos = System.nanoTime();
       assertThat(client.log.append(append).getResults(0).getError().getReason().name())
           .isEqualTo("ERROR_REASON_INTERNAL");
-      best = Math.min(best, System.nanoTime() - startNanos);
+      fastestNanos = Math.min(fastestNanos, System.nanoTime() - startNanos);
     }
-    assertThat(Duration.ofNanos(best)).isLessThan(PROMPTLY);
+    assertThat(Duration.ofNanos(fastestNanos)).isLessThan(TIME_LIMIT);
   }
 
   @Test

@@ -95,7 +95,10 @@ class HangingClusterProcessIT {
     }
   }
 
-  /** Scraping the metrics uses HTTP, so it does not change this count. */
+  /**
+   * Returns the number of lookups in flight. The metrics request itself is not counted, because it
+   * uses HTTP.
+   */
   private static double callsInFlight(ServerProcess server) {
     return server.metric("whence_calls_in_flight\\{lane=\"lookups\"}");
   }

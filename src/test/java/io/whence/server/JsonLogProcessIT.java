@@ -27,7 +27,7 @@ class JsonLogProcessIT {
   }
 
   @Test
-  void startupAndShutdown_logOneObjectPerEvent() throws JsonProcessingException {
+  void startupAndShutdown_logOneJsonObjectPerEvent() throws JsonProcessingException {
     try (ServerProcess server = ServerProcess.launch(home.resolve("data"), JSON)) {
       Awaitility.await()
           .atMost(Duration.ofSeconds(60))
@@ -56,7 +56,7 @@ class JsonLogProcessIT {
   }
 
   @Test
-  void capitalizedTrue_enablesJson() throws JsonProcessingException {
+  void jsonSettingWithCapitalizedTrue_enablesJsonLogging() throws JsonProcessingException {
     assertThat(
             messages(
                 ServerProcess.startupFailure(

@@ -59,7 +59,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The packaged server against a broker that requires TLS, SASL and ACLs. */
+/** Tests the packaged server against a broker that requires TLS, SASL and ACLs. */
 @Tag(Tags.SLOW)
 class KafkaAccessProcessIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -205,7 +205,7 @@ class KafkaAccessProcessIT {
   }
 
   @Test
-  void applicationSettings_doNotBreakCommitsResetsOrReads() throws Exception {
+  void clientPropertiesCopiedFromApplication_doNotBreakCommitsResetsOrReads() throws Exception {
     Path file = DATA.resolve("application.properties");
     security.writeClientFile(file, broker, "reader");
     Files.write(
@@ -232,7 +232,7 @@ class KafkaAccessProcessIT {
   }
 
   @Test
-  void inlineProviderReference_isResolvedByKafka() throws Exception {
+  void configProviderReferenceInClientSetting_isResolvedByKafkaClient() throws Exception {
     Path file = DATA.resolve("provider.properties");
     security.writeClientFile(file, broker, "unknown");
     String client = "whence.kafka.prod.client.";
@@ -248,8 +248,10 @@ class KafkaAccessProcessIT {
   }
 
   private static void assertEveryClientWorks(
-      Map<String, String> environment, Path file, String... more) throws InterruptedException {
-    String[] settings = Stream.of(settings(file), more).flatMap(Stream::of).toArray(String[]::new);
+      Map<String, String> environment, Path file, String... extraSettings)
+      throws InterruptedException {
+    String[] settings =
+        Stream.of(settings(file), extraSettings).flatMap(Stream::of).toArray(String[]::new);
     Path data = DATA.resolve(file.getFileName() + ".data");
     try (ServerProcess server = ServerProcess.start(environment, data, settings);
         Client client = server.client()) {
@@ -268,7 +270,8 @@ class KafkaAccessProcessIT {
             .atMost(LIMIT)
             .until(
                 () -> resolve(client, BASE_MS + 41_500, ALLOWED_TOPIC, DENIED_TOPIC),
-                // The broker fallback serves the topic until the first Fetch is denied.
+                // Lookups are forwarded to the broker, and succeed, until the topic's first Fetch
+                // is denied.
                 all ->
                     all.get(1).getAnswersCount() > 0
                         && all.get(1).getAnswers(0).getError().getReason()
@@ -333,7 +336,7 @@ class KafkaAccessProcessIT {
   }
 
   @Test
-  void wrongPassword_isReportedWithoutLeakingIt_andACorrectOneRecovers() throws Exception {
+  void wrongPassword_isReportedWithoutLoggingItAndRestartWithCorrectOneWorks() throws Exception {
     Path file = DATA.resolve("corrected.properties");
     security.writeClientFile(file, broker, "stranger");
     try (ServerProcess server = ServerProcess.startUnready(DATA.resolve("own"), settings(file));

@@ -39,7 +39,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The packaged server with topics and groups that its filters include or exclude. */
+/**
+ * Tests the packaged server's {@code topics} and {@code exclude} settings with groups that have
+ * offsets in excluded topics.
+ */
 @Tag(Tags.SLOW)
 class KafkaFiltersProcessIT {
   @TempDir private static Path directory;
@@ -131,7 +134,7 @@ class KafkaFiltersProcessIT {
   }
 
   @Test
-  void topicCreatedSinceTheLastListing_isPartOfTheReset() throws Exception {
+  void topicCreatedAfterLastMetadataRefresh_isIncludedInResetPlan() throws Exception {
     KafkaTopics.create(admin, "new", 1);
     commit("early", "orders", 30);
     commit("early", "new", 0);
@@ -145,7 +148,8 @@ class KafkaFiltersProcessIT {
 
   @ParameterizedTest
   @CsvSource({"prod, all", "all, prod"})
-  void topicExcludedOnEitherSide_failsTheMove(String from, String to) throws Exception {
+  void topicExcludedByEitherSource_failsResetAcrossSources(String from, String to)
+      throws Exception {
     commit("origin", "hidden", 0);
     PlanResetRequest.Builder move = PlanResetRequest.newBuilder().setSource(to).setGroup("moved");
     move.getTargetBuilder().getSourceGroupBuilder().setSource(from).setGroup("origin");

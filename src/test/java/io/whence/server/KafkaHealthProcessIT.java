@@ -41,14 +41,14 @@ class KafkaHealthProcessIT {
   }
 
   @Test
-  void kafkaAppearsAndFails_grpcHealthMatchesReadiness() throws Exception {
+  void kafkaBecomesReachableThenFails_grpcHealthMatchesHttpReadiness() throws Exception {
     Files.writeString(hosts, "127.0.0.1 localhost\n");
     try (KafkaBroker broker = KafkaBroker.start(Map.of());
         Admin admin = broker.admin()) {
       KafkaTopics.create(admin, "orders", 1);
       try (ServerProcess server = start(broker);
           Client client = server.impatientClient()) {
-        List<ServingStatus> pushed = watch(client);
+        List<ServingStatus> updates = watch(client);
         assertThat(status(client)).isEqualTo(ServingStatus.NOT_SERVING);
         assertThat(server.get("/q/health/ready").statusCode()).isEqualTo(503);
 
@@ -60,13 +60,15 @@ class KafkaHealthProcessIT {
         await()
             .atMost(LIMIT)
             .until(() -> server.get("/q/health/ready").body().contains("\"not serving\""));
-        assertThat(server.get("/q/health/ready").statusCode()).as("embedded").isEqualTo(200);
+        assertThat(server.get("/q/health/ready").statusCode())
+            .as("readiness while the embedded source is still serving")
+            .isEqualTo(200);
         assertThat(status(client)).isEqualTo(ServingStatus.SERVING);
-        assertThat(pushed).containsExactly(ServingStatus.NOT_SERVING, ServingStatus.SERVING);
+        assertThat(updates).containsExactly(ServingStatus.NOT_SERVING, ServingStatus.SERVING);
 
         server.terminate();
-        await().atMost(LIMIT).until(() -> pushed.size() == 3);
-        assertThat(pushed.get(2)).isEqualTo(ServingStatus.NOT_SERVING);
+        await().atMost(LIMIT).until(() -> updates.size() == 3);
+        assertThat(updates.get(2)).isEqualTo(ServingStatus.NOT_SERVING);
         assertThat(server.exitCode()).isZero();
         assertThat(server.log()).containsOnlyOnce(" ready: ").doesNotContain("readiness lost");
       }
@@ -91,14 +93,14 @@ class KafkaHealthProcessIT {
 
   /** Starts a health watch and returns the growing list of its updates. */
   private static List<ServingStatus> watch(Client client) {
-    List<ServingStatus> pushed = new CopyOnWriteArrayList<>();
+    List<ServingStatus> updates = new CopyOnWriteArrayList<>();
     HealthGrpc.newStub(client.channel)
         .watch(
             RESOLVER,
             new StreamObserver<>() {
               @Override
               public void onNext(HealthCheckResponse response) {
-                pushed.add(response.getStatus());
+                updates.add(response.getStatus());
               }
 
               @Override
@@ -111,7 +113,7 @@ class KafkaHealthProcessIT {
                 // The server has stopped.
               }
             });
-    await().atMost(LIMIT).until(() -> !pushed.isEmpty());
-    return pushed;
+    await().atMost(LIMIT).until(() -> !updates.isEmpty());
+    return updates;
   }
 }

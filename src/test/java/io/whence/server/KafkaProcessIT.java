@@ -52,7 +52,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The packaged server against a real broker. */
+/** Tests the packaged server against a real broker. */
 class KafkaProcessIT {
   private static final int PARTITIONS = 3;
   private static final int RECORDS = 100;
@@ -111,7 +111,10 @@ class KafkaProcessIT {
         "whence.kafka.prod.refresh=1s");
   }
 
-  /** Waits until the index, and not the broker fallback, serves every partition. */
+  /**
+   * Waits until lookups in every partition are served from the index instead of being forwarded to
+   * the broker.
+   */
   private void awaitFollowed(Client client) {
     await()
         .atMost(60, TimeUnit.SECONDS)
@@ -171,7 +174,7 @@ class KafkaProcessIT {
   }
 
   @Test
-  void group_hasExactLagAndIsResetByTime() throws Exception {
+  void kafkaGroup_reportsExactLagAndCanBeResetToTimestamp() throws Exception {
     try (ServerProcess server = server();
         Client client = server.client()) {
       awaitFollowed(client);

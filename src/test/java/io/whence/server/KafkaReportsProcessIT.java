@@ -47,12 +47,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks a server and a real broker for commit and lag errors that were reported in other tools.
+ * Regression tests, against a real broker, for commit and lag bugs that were reported in other
+ * tools.
  */
 @Tag(Tags.SLOW)
 class KafkaReportsProcessIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final int UNDER_LOAD = 300;
+  private static final int LAG_REQUESTS = 300;
   private static final IsolationLevel COMMITTED = IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED;
   private static final IsolationLevel ALL = IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED;
   private static final Path DATA = Directories.temporary("whence-reports");
@@ -113,8 +114,8 @@ class KafkaReportsProcessIT {
         .getAnswers(0);
   }
 
-  private static KafkaProducer<String, String> producer(Map<String, Object> more) {
-    Map<String, Object> config = new HashMap<>(more);
+  private static KafkaProducer<String, String> producer(Map<String, Object> extraSettings) {
+    Map<String, Object> config = new HashMap<>(extraSettings);
     config.put("bootstrap.servers", broker.bootstrapServers());
     return KafkaProducers.create(config, new StringSerializer(), new StringSerializer());
   }
@@ -144,7 +145,7 @@ class KafkaReportsProcessIT {
 
   /** The last offset holds a transaction marker, which no consumer reads. */
   @Test
-  void onlyMarkerIsLeft_lagIsCaughtUp() throws Exception {
+  void onlyTransactionMarkerUnread_groupIsCaughtUp() throws Exception {
     create("markers");
     try (KafkaProducer<String, String> producer = producer(Map.of("transactional.id", "markers"))) {
       producer.initTransactions();
@@ -165,9 +166,11 @@ class KafkaReportsProcessIT {
     }
   }
 
-  /** Records after the last stable offset are not lag for a read committed consumer. */
+  /**
+   * Records after the last stable offset do not count as lag for a {@code read_committed} consumer.
+   */
   @Test
-  void openTransaction_isLagOfUncommittedReadersOnly() throws Exception {
+  void openTransaction_countsAsLagOnlyForReadUncommitted() throws Exception {
     create("open");
     try (KafkaProducer<String, String> plain = producer(Map.of());
         KafkaProducer<String, String> open = producer(Map.of("transactional.id", "open"))) {
@@ -186,7 +189,9 @@ class KafkaReportsProcessIT {
         .atMost(LIMIT)
         .untilAsserted(
             () -> assertThat(lag("open", COMMITTED).getBounds().getEndOffset()).isEqualTo(84));
-    assertThat(lag("open", COMMITTED).getRecordLag()).as("all of it was aborted").isZero();
+    assertThat(lag("open", COMMITTED).getRecordLag())
+        .as("record lag after the transaction was aborted")
+        .isZero();
   }
 
   /** An empty partition ends at offset 0, and committing 0 differs from having no commit. */
@@ -242,9 +247,12 @@ class KafkaReportsProcessIT {
     assertThat(lag.getRecordLag()).isZero();
   }
 
-  /** Committed offsets and log ends are read at different times and from different places. */
+  /**
+   * The server reads committed offsets and log end offsets separately, so a race between the two
+   * could show a group as ahead of the log end.
+   */
   @Test
-  void commitsAtTheEndUnderLoad_areNeverAheadOfIt() throws Exception {
+  void groupCommittingLogEndUnderLoad_isNeverReportedAsAheadOfLogEnd() throws Exception {
     create("busy");
     TopicPartition partition = new TopicPartition("busy", 0);
     AtomicBoolean ended = new AtomicBoolean();
@@ -252,7 +260,7 @@ class KafkaReportsProcessIT {
     CompletableFuture<Long> load =
         CompletableFuture.supplyAsync(() -> writeAndCommit(partition, ended));
     try {
-      for (int i = 0; i < UNDER_LOAD; i++) {
+      for (int i = 0; i < LAG_REQUESTS; i++) {
         PartitionLag lag = lag("busy", ALL);
         assertThat(lag.getStatus())
             .as("%s", lag)
@@ -266,7 +274,7 @@ class KafkaReportsProcessIT {
     assertThat(load.get()).isPositive();
   }
 
-  /** Commits after each record, as a group without members. */
+  /** Produces records and commits the offset after each one, without joining the group. */
   private static long writeAndCommit(TopicPartition partition, AtomicBoolean ended) {
     long next = 0;
     try (KafkaProducer<String, String> producer = producer(Map.of())) {

@@ -83,7 +83,7 @@ class LogServiceTest {
   }
 
   @Test
-  void invalidTopics_areRejectedWithTheirField() {
+  void invalidCreateTopicRequests_areRejectedWithFieldPath() {
     assertRejected(CreateTopicRequest.newBuilder().setTopic("a/b").build(), "topic: 'a/b' has ");
     assertRejected(CreateTopicRequest.newBuilder().setTopic("..").build(), "topic: '..' ");
     assertRejected(
@@ -115,7 +115,7 @@ class LogServiceTest {
   }
 
   @Test
-  void listTopics_namesSourcesAndTopics() {
+  void listTopics_returnsSourcesAndTopics() {
     ListTopicsResponse response = client.log.listTopics(ListTopicsRequest.getDefaultInstance());
     assertThat(response.getSourcesList()).hasSize(1);
     assertThat(response.getSources(0).getKind()).isEqualTo(SourceKind.SOURCE_KIND_EMBEDDED);
@@ -125,7 +125,7 @@ class LogServiceTest {
   }
 
   @Test
-  void describeTopic_boundsHealthAndSegments() {
+  void describeTopic_returnsLogBoundsTimestampStatisticsAndSegments() {
     DescribeTopicResponse response =
         client.log.describeTopic(
             DescribeTopicRequest.newBuilder()
@@ -217,7 +217,7 @@ class LogServiceTest {
   }
 
   @Test
-  void stuckAppend_endsAtDeadline() {
+  void appendThatNeverCompletes_failsWithDeadlineExceeded() {
     createOnce(FakeSource.STUCK);
     StatusRuntimeException failure =
         Client.failure(
@@ -233,7 +233,7 @@ class LogServiceTest {
   }
 
   @Test
-  void invalidAppends_areRejectedWithTheirField() {
+  void invalidAppendRequests_areRejectedWithFieldPath() {
     assertRejected(AppendRequest.getDefaultInstance(), "entries: ");
     assertRejected(append(entry(topic, 0, 0)), "entries[0].records: ");
     assertRejected(append(entry(topic, -1, 1)), "entries[0].partition: ");

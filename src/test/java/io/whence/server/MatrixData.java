@@ -23,9 +23,9 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 
 /**
- * The known data of the broker matrix. Each partition has 200 records, one per second, except that
- * offset 120 has the largest timestamp and offset 150 arrives late. If the broker has transactions,
- * an aborted record and its marker follow.
+ * The test data for {@link BrokerMatrixIT}. Each partition has 200 records with timestamps one
+ * second apart, except that offset 120 has the largest timestamp and offset 150 is out of order. If
+ * the broker supports transactions, an aborted record and its marker follow.
  */
 final class MatrixData implements AutoCloseable {
   static final String TOPIC = "orders";
@@ -87,15 +87,18 @@ final class MatrixData implements AutoCloseable {
   }
 
   private void create(String topic, Map<String, String> config) {
-    NewTopic wanted = new NewTopic(topic, PARTITIONS, (short) 1).configs(config);
+    NewTopic newTopic = new NewTopic(topic, PARTITIONS, (short) 1).configs(config);
     // Fails while the broker is still fenced, or an older topic is being deleted.
     Awaitility.await()
         .atMost(LIMIT)
         .ignoreExceptions()
-        .untilAsserted(() -> admin.createTopics(List.of(wanted)).all().get());
+        .untilAsserted(() -> admin.createTopics(List.of(newTopic)).all().get());
   }
 
-  /** Creates or recreates a topic, with one record at this time in each partition. */
+  /**
+   * Creates or recreates a topic, with one record per partition whose timestamp is {@code
+   * timeMs(second)}.
+   */
   void recreate(String topic, int second) throws Exception {
     if (admin.listTopics().names().get().contains(topic)) {
       admin.deleteTopics(List.of(topic)).all().get();
@@ -118,23 +121,26 @@ final class MatrixData implements AutoCloseable {
     }
   }
 
-  private static <T> Map<TopicPartition, T> each(T value) {
+  private static <T> Map<TopicPartition, T> forAllPartitions(T value) {
     return IntStream.range(0, PARTITIONS)
         .boxed()
         .collect(Collectors.toMap(number -> new TopicPartition(TOPIC, number), number -> value));
   }
 
-  private void awaitOffsets(OffsetSpec spec, long least) {
+  private void awaitOffsets(OffsetSpec spec, long minOffset) {
     Awaitility.await()
         .atMost(LIMIT)
         .until(
             () ->
-                admin.listOffsets(each(spec)).all().get().values().stream()
-                    .allMatch(info -> info.offset() >= least));
+                admin.listOffsets(forAllPartitions(spec)).all().get().values().stream()
+                    .allMatch(info -> info.offset() >= minOffset));
   }
 
   void commit(String group, long offset) throws Exception {
-    admin.alterConsumerGroupOffsets(group, each(new OffsetAndMetadata(offset))).all().get();
+    admin
+        .alterConsumerGroupOffsets(group, forAllPartitions(new OffsetAndMetadata(offset)))
+        .all()
+        .get();
   }
 
   /** Reads a group's offsets with Kafka's own client, once no transaction is pending. */

@@ -24,12 +24,12 @@ public final class OverlappingTransactions implements AutoCloseable {
   private int partitions;
   private final Random random;
 
-  /** The first is not transactional. */
+  /** The producers. All except the first are transactional. */
   private final List<KafkaProducer<byte[], byte[]>> producers = new ArrayList<>();
 
   private long timeMs;
 
-  /** The first timestamp is {@code skew} after the current time. */
+  /** Creates the producers. Record timestamps start at the current time plus {@code skew}. */
   public OverlappingTransactions(
       KafkaBroker broker, String topic, int partitions, Duration skew, Random random) {
     this.timeMs = System.currentTimeMillis() + skew.toMillis();
@@ -54,7 +54,8 @@ public final class OverlappingTransactions implements AutoCloseable {
   }
 
   /**
-   * Returns once the log is idle: a write in the next transaction waits for the previous markers.
+   * Writes bursts of records. No transaction markers are pending afterwards, because a write in a
+   * new transaction waits for the markers of the previous one.
    */
   public void write(int bursts) {
     for (int i = 0; i < bursts; i++) {
@@ -68,7 +69,7 @@ public final class OverlappingTransactions implements AutoCloseable {
         }
         producer.beginTransaction();
       }
-      for (int left = 1 + random.nextInt(50); left > 0; left--) {
+      for (int remaining = 1 + random.nextInt(50); remaining > 0; remaining--) {
         timeMs += random.nextInt(10_000);
         long lateMs = random.nextInt(5) == 0 ? random.nextInt(1 << random.nextInt(22)) : 0;
         byte[] value = new byte[random.nextInt(2_000)];

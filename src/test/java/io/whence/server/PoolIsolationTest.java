@@ -35,7 +35,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Under overload, lookups and writes must not starve each other, and neither must connections. */
+/**
+ * Tests that, under overload, lookups and writes do not starve each other, and that one connection
+ * does not starve the others.
+ */
 @QuarkusTest
 @TestProfile(ServerTestProfile.class)
 class PoolIsolationTest {
@@ -46,15 +49,15 @@ class PoolIsolationTest {
   @Inject FakeResolver resolver;
   @Inject Dispatcher dispatcher;
 
-  private Client greedy;
-  private Client second;
-  private Client modest;
+  private Client busyClient;
+  private Client secondBusyClient;
+  private Client quietClient;
 
   @BeforeEach
   void closeGates() {
-    greedy = new Client(server.port());
-    second = new Client(server.port());
-    modest = new Client(server.port());
+    busyClient = new Client(server.port());
+    secondBusyClient = new Client(server.port());
+    quietClient = new Client(server.port());
     createOnce(FakeResolver.GATE);
     createOnce(FakeSource.GATED_TRIMS);
     createOnce(QUIET);
@@ -67,25 +70,26 @@ class PoolIsolationTest {
     resolver.gate.open();
     FakeSource.TRIMS.open();
     await(() -> dispatcher.callsInFlight() == 0);
-    greedy.close();
-    second.close();
-    modest.close();
+    busyClient.close();
+    secondBusyClient.close();
+    quietClient.close();
   }
 
   @Test
   void fullLookupPool_stillServesWrites() {
     List<ListenableFuture<?>> calls = new ArrayList<>();
     for (int i = 0; i < CAPACITY; i++) {
-      calls.add(ResolverServiceGrpc.newFutureStub(either(i).channel).resolveTimestamp(gated()));
+      calls.add(
+          ResolverServiceGrpc.newFutureStub(busyClientFor(i).channel).resolveTimestamp(gated()));
       int waiting = i + 1;
       await(() -> dispatcher.callsInFlight(WorkerPool.LOOKUPS) == waiting);
       int busy = Math.min(waiting, ServerTestProfile.THREADS);
       await(() -> resolver.waiting.get() == busy);
     }
 
-    assertOverloaded(() -> modest.resolver.resolveTimestamp(gated()));
+    assertOverloaded(() -> quietClient.resolver.resolveTimestamp(gated()));
     assertThat(
-            modest
+            quietClient
                 .log
                 .withDeadlineAfter(60, TimeUnit.SECONDS)
                 .append(append())
@@ -93,7 +97,7 @@ class PoolIsolationTest {
                 .hasRange())
         .isTrue();
     assertThat(
-            modest
+            quietClient
                 .groups
                 .withDeadlineAfter(60, TimeUnit.SECONDS)
                 .commitOffset(commit())
@@ -107,16 +111,16 @@ class PoolIsolationTest {
   void fullWritePool_stillServesLookups() {
     List<ListenableFuture<?>> calls = new ArrayList<>();
     for (int i = 0; i < CAPACITY; i++) {
-      calls.add(LogServiceGrpc.newFutureStub(either(i).channel).trimLog(trim()));
+      calls.add(LogServiceGrpc.newFutureStub(busyClientFor(i).channel).trimLog(trim()));
       int waiting = i + 1;
       await(() -> dispatcher.callsInFlight(WorkerPool.WRITES) == waiting);
       int busy = Math.min(waiting, ServerTestProfile.THREADS);
       await(() -> FakeSource.TRIMS_WAITING.get() == busy);
     }
 
-    assertOverloaded(() -> modest.log.append(append()));
+    assertOverloaded(() -> quietClient.log.append(append()));
     assertThat(
-            modest
+            quietClient
                 .resolver
                 .withDeadlineAfter(60, TimeUnit.SECONDS)
                 .resolveTimestamp(
@@ -132,22 +136,22 @@ class PoolIsolationTest {
   void connectionAtItsLimit_isRejectedWhileOthersAreServed() throws Exception {
     for (int i = 0; i < ServerTestProfile.CALLS_PER_CONNECTION; i++) {
       ListenableFuture<?> unused =
-          ResolverServiceGrpc.newFutureStub(greedy.channel).resolveTimestamp(gated());
+          ResolverServiceGrpc.newFutureStub(busyClient.channel).resolveTimestamp(gated());
     }
     await(() -> dispatcher.callsInFlight() == ServerTestProfile.CALLS_PER_CONNECTION);
 
-    assertOverloaded(() -> greedy.resolver.resolveTimestamp(gated()));
-    assertOverloaded(() -> greedy.log.append(append()));
+    assertOverloaded(() -> busyClient.resolver.resolveTimestamp(gated()));
+    assertOverloaded(() -> busyClient.log.append(append()));
     ListenableFuture<?> admitted =
-        ResolverServiceGrpc.newFutureStub(modest.channel).resolveTimestamp(gated());
+        ResolverServiceGrpc.newFutureStub(quietClient.channel).resolveTimestamp(gated());
     await(() -> dispatcher.callsInFlight() == ServerTestProfile.CALLS_PER_CONNECTION + 1);
     resolver.gate.open();
 
     assertThat(admitted.get(60, TimeUnit.SECONDS)).isNotNull();
   }
 
-  private Client either(int number) {
-    return number % 2 == 0 ? greedy : second;
+  private Client busyClientFor(int number) {
+    return number % 2 == 0 ? busyClient : secondBusyClient;
   }
 
   private static void assertOverloaded(Runnable call) {
@@ -180,14 +184,15 @@ class PoolIsolationTest {
 
   private static CommitOffsetRequest commit() {
     return CommitOffsetRequest.newBuilder()
-        .addEntries(CommitEntry.newBuilder().setGroup("lanes").setTopic(QUIET).setNextOffset(0))
+        .addEntries(
+            CommitEntry.newBuilder().setGroup("pool-isolation").setTopic(QUIET).setNextOffset(0))
         .build();
   }
 
   private void createOnce(String name) {
-    if (greedy.log.listTopics(ListTopicsRequest.getDefaultInstance()).getTopicsList().stream()
+    if (busyClient.log.listTopics(ListTopicsRequest.getDefaultInstance()).getTopicsList().stream()
         .noneMatch(topic -> topic.getTopic().equals(name))) {
-      greedy.topic(name, 1);
+      busyClient.topic(name, 1);
     }
   }
 

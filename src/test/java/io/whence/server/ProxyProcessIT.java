@@ -32,12 +32,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The packaged server behind real HTTP/2 proxies. */
+/** Tests the packaged server behind real HTTP/2 proxies. */
 @Tag(Tags.EXTERNAL_TOOLS)
 class ProxyProcessIT {
   private static final long T = 1_717_200_000_000L;
   private static final int SHORT_DEADLINES = 200;
-  private static final int NEIGHBOURS = 20;
+  private static final int OTHER_WATCHES = 20;
 
   private static Path data;
   private static ServerProcess server;
@@ -62,7 +62,7 @@ class ProxyProcessIT {
 
   @ParameterizedTest
   @EnumSource
-  void concurrentLookups_allSucceed(HttpProxy.Kind kind) throws Exception {
+  void concurrentLookupsThroughProxy_allSucceed(HttpProxy.Kind kind) throws Exception {
     try (Client client = client(kind)) {
       String topic = topic(client);
       List<ListenableFuture<ResolveTimestampResponse>> calls = new ArrayList<>();
@@ -78,7 +78,7 @@ class ProxyProcessIT {
 
   @ParameterizedTest
   @EnumSource
-  void failure_keepsReason(HttpProxy.Kind kind) throws Exception {
+  void failedCallThroughProxy_keepsStatusAndErrorReason(HttpProxy.Kind kind) throws Exception {
     try (Client client = client(kind)) {
       StatusRuntimeException failure =
           Client.failure(
@@ -93,7 +93,7 @@ class ProxyProcessIT {
 
   @ParameterizedTest
   @EnumSource
-  void streamResponses_areNotBuffered(HttpProxy.Kind kind) throws Exception {
+  void streamResponses_areNotBufferedByProxy(HttpProxy.Kind kind) throws Exception {
     try (Client client = client(kind)) {
       String topic = topic(client);
       OpenStream stream = new OpenStream(ResolverServiceGrpc.newStub(client.channel));
@@ -108,11 +108,12 @@ class ProxyProcessIT {
 
   @ParameterizedTest
   @EnumSource
-  void serverEnforcedDeadline_keepsItsStatus(HttpProxy.Kind kind) throws Exception {
+  void serverEnforcedDeadlineThroughProxy_failsWithDeadlineExceeded(HttpProxy.Kind kind)
+      throws Exception {
     try (Client client = client(kind)) {
       ResolverServiceGrpc.ResolverServiceStub stub =
           ResolverServiceGrpc.newStub(client.channel)
-              .withInterceptors(Client.deadlineOfServer("3S"));
+              .withInterceptors(Client.serverOnlyDeadline("3S"));
       OpenWatch watch = OpenWatch.start(stub, topic(client), T + 50);
 
       assertThat(watch.next().hasStarted()).isTrue();
@@ -126,23 +127,23 @@ class ProxyProcessIT {
     try (Client client = client(kind)) {
       String topic = topic(client);
       ResolverServiceGrpc.ResolverServiceStub stub = ResolverServiceGrpc.newStub(client.channel);
-      List<OpenWatch> neighbours = watches(stub, topic);
+      List<OpenWatch> otherWatches = watches(stub, topic);
       OpenStream stream = new OpenStream(stub);
       List<OpenWatch> cancelled = watches(stub, topic);
-      List<OpenWatch> late = watches(stub.withDeadlineAfter(3, TimeUnit.SECONDS), topic);
+      List<OpenWatch> expiring = watches(stub.withDeadlineAfter(3, TimeUnit.SECONDS), topic);
 
       cancelled.forEach(OpenWatch::cancel);
-      for (OpenWatch watch : late) {
+      for (OpenWatch watch : expiring) {
         assertThat(watch.failure().getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
       }
 
       Awaitility.await()
           .atMost(Duration.ofSeconds(10))
-          .until(() -> server.metric("whence_watches") == NEIGHBOURS);
+          .until(() -> server.metric("whence_watches") == OTHER_WATCHES);
       stream.send(7, topic, T);
       assertThat(stream.next().getTag()).isEqualTo(7);
       append(client, topic, T + 100);
-      for (OpenWatch watch : neighbours) {
+      for (OpenWatch watch : otherWatches) {
         assertThat(watch.next().hasPartition()).isTrue();
       }
     }
@@ -161,7 +162,7 @@ class ProxyProcessIT {
     try (Client client = client(kind)) {
       String topic = topic(client);
       ResolverServiceGrpc.ResolverServiceStub stub = ResolverServiceGrpc.newStub(client.channel);
-      List<OpenWatch> neighbours = watches(stub, topic);
+      List<OpenWatch> otherWatches = watches(stub, topic);
 
       for (int i = 0; i < SHORT_DEADLINES; i++) {
         OpenWatch watch = OpenWatch.start(withDeadline(stub, kind, 5 + i % 40), topic, T + 50);
@@ -170,28 +171,28 @@ class ProxyProcessIT {
       }
 
       append(client, topic, T + 100);
-      for (OpenWatch watch : neighbours) {
+      for (OpenWatch watch : otherWatches) {
         assertThat(watch.next().hasPartition()).isTrue();
       }
     }
   }
 
   /**
-   * Sets a server-only deadline. After an early reset, nginx waits for the client's deadline, so it
-   * gets an ordinary one.
+   * Sets a deadline that only the server enforces. With nginx it sets an ordinary client deadline
+   * instead, because nginx keeps a call that was reset early open until the client's deadline.
    */
   private static ResolverServiceGrpc.ResolverServiceStub withDeadline(
       ResolverServiceGrpc.ResolverServiceStub stub, HttpProxy.Kind kind, int ms) {
     return kind == HttpProxy.Kind.NGINX
         ? stub.withDeadlineAfter(ms, TimeUnit.MILLISECONDS)
-        : stub.withInterceptors(Client.deadlineOfServer(ms + "m"));
+        : stub.withInterceptors(Client.serverOnlyDeadline(ms + "m"));
   }
 
   /** Starts watches for a future timestamp, and waits until all have started. */
   private static List<OpenWatch> watches(ResolverServiceGrpc.ResolverServiceStub stub, String topic)
       throws InterruptedException {
     List<OpenWatch> watches = new ArrayList<>();
-    for (int i = 0; i < NEIGHBOURS; i++) {
+    for (int i = 0; i < OTHER_WATCHES; i++) {
       watches.add(OpenWatch.start(stub, topic, T + 50));
     }
     for (OpenWatch watch : watches) {

@@ -34,7 +34,7 @@ import java.util.concurrent.atomic.AtomicReference;
 final class RawHttp2 implements AutoCloseable {
   private final NioEventLoopGroup group = new NioEventLoopGroup(1);
   private final Channel connection;
-  private final AtomicReference<CompletableFuture<Void>> pinged =
+  private final AtomicReference<CompletableFuture<Void>> pingAck =
       new AtomicReference<>(new CompletableFuture<>());
   private final CompletableFuture<String> goAway = new CompletableFuture<>();
 
@@ -89,7 +89,7 @@ final class RawHttp2 implements AutoCloseable {
   /** Sends a ping after a delay. The future completes with its acknowledgement. */
   CompletableFuture<Void> pingAfter(Duration delay) {
     CompletableFuture<Void> acknowledged = new CompletableFuture<>();
-    pinged.set(acknowledged);
+    pingAck.set(acknowledged);
     connection
         .eventLoop()
         .schedule(
@@ -130,7 +130,7 @@ final class RawHttp2 implements AutoCloseable {
     @Override
     public void channelRead(ChannelHandlerContext context, Object frame) {
       if (frame instanceof Http2PingFrame ping && ping.ack()) {
-        pinged.get().complete(null);
+        pingAck.get().complete(null);
       }
       if (frame instanceof Http2GoAwayFrame end) {
         goAway.complete(end.content().toString(StandardCharsets.UTF_8));

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Test;
 class ReplicasProcessIT {
   private static final long T = 1_717_200_000_000L;
   private static final int CLIENTS = 10;
-  private static final Duration AGE = Duration.ofSeconds(2);
+  private static final Duration MAX_CONNECTION_AGE = Duration.ofSeconds(2);
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private static final ResolveTimestampRequest REQUEST =
@@ -84,7 +84,7 @@ class ReplicasProcessIT {
   }
 
   @Test
-  void addedServer_getsItsShareAfterConnectionsExpire_andNoCallFails() throws Exception {
+  void addedServer_receivesCallsAfterConnectionsExpireAndNoCallFails() throws Exception {
     begin(2);
 
     int added = start();
@@ -101,7 +101,7 @@ class ReplicasProcessIT {
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void stoppedServer_losesItsShareToTheOthers_andNoCallFails() throws Exception {
+  void stoppedServer_trafficMovesToOtherServersAndNoCallFails() throws Exception {
     begin(3);
     ServerProcess stopped = servers.get(0);
     int port = stopped.grpcPort();
@@ -133,14 +133,18 @@ class ReplicasProcessIT {
     long startNanos = System.nanoTime();
     await()
         .atMost(LIMIT)
-        .until(() -> calls() > 1_000 && System.nanoTime() - startNanos > 3 * AGE.toNanos());
+        .until(
+            () ->
+                calls() > 1_000
+                    && System.nanoTime() - startNanos > 3 * MAX_CONNECTION_AGE.toNanos());
   }
 
   private void assertShares(int serverCount) {
-    // The bound is loose, because connections keep expiring and a new server is not warm.
-    double least = 0.5 * calls() / serverCount;
+    // The bound is loose, because connections keep expiring and a new server is slower until its
+    // JVM has warmed up.
+    double minCalls = 0.5 * calls() / serverCount;
     assertThat(callsByPort).hasSize(serverCount);
-    assertThat(callsByPort.values()).allMatch(count -> count.sum() > least);
+    assertThat(callsByPort.values()).allMatch(count -> count.sum() > minCalls);
   }
 
   /** Starts a server and publishes its address once it is ready. */
@@ -148,7 +152,7 @@ class ReplicasProcessIT {
     ServerProcess server =
         ServerProcess.start(
             data.resolve("server-" + servers.size()),
-            "whence.grpc.max-connection-age=" + AGE.toSeconds() + "s",
+            "whence.grpc.max-connection-age=" + MAX_CONNECTION_AGE.toSeconds() + "s",
             "whence.shutdown.delay=1s");
     servers.add(server);
     try (Client client = server.client()) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Resets over a real channel. */
+/** Tests PlanReset and ApplyReset over gRPC. */
 @QuarkusTest
 @TestProfile(ServerTestProfile.class)
 class ResetServiceTest {
@@ -36,7 +36,7 @@ class ResetServiceTest {
   private GroupClient group;
 
   @BeforeEach
-  void makeTopic() {
+  void createTopic() {
     client = new Client(server.port());
     topic = "resets-" + topics++;
     client.topic(topic, 3, T, T + 1, T + 2);
@@ -65,7 +65,7 @@ class ResetServiceTest {
   }
 
   @Test
-  void plan_isAppliedOnceAndInTheHistory() {
+  void resetPlanAppliedTwice_commitsOnceAndIsRecordedInHistory() {
     PlanResetResponse plan = plan(T + 1);
 
     ApplyResetResponse applied = apply(plan, FallbackChoice.FALLBACK_CHOICE_UNSPECIFIED);
@@ -94,7 +94,7 @@ class ResetServiceTest {
   }
 
   @Test
-  void futureTime_givesAFallbackThatMustBeAccepted() {
+  void resetToFutureTime_plansFallbackOffsetThatMustBeAccepted() {
     group.commit(entry(topic, 0, 2).setAllowRewind(true));
     PlanResetResponse plan = plan(T + 100);
 

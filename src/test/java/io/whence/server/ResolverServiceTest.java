@@ -79,7 +79,7 @@ class ResolverServiceTest {
   }
 
   @Test
-  void atOrBefore_lastRecord() {
+  void atOrBefore_returnsLastMatchingRecord() {
     TimePoint time = epochMs(T + 7);
     TimestampAnswer answer = answer(Position.newBuilder().setAtOrBefore(time).build());
     assertThat(answer.getOffset()).isEqualTo(2);
@@ -87,7 +87,7 @@ class ResolverServiceTest {
   }
 
   @Test
-  void allAfter_hasBoundary() {
+  void allAfter_returnsOffsetAndBoundaryOffset() {
     TimestampAnswer answer = answer(Position.newBuilder().setAllAfter(epochMs(T + 6)).build());
     assertThat(answer.getOffset()).isEqualTo(3);
     assertThat(answer.getBoundaryOffset()).isEqualTo(3);
@@ -102,7 +102,7 @@ class ResolverServiceTest {
   }
 
   @Test
-  void namedPositions_haveNoTimeFields() {
+  void earliestAndLatest_returnOffsetsWithoutTimeDistance() {
     TimestampAnswer earliest =
         answer(Position.newBuilder().setEarliest(EarliestPosition.getDefaultInstance()).build());
     TimestampAnswer latest =
@@ -114,7 +114,7 @@ class ResolverServiceTest {
   }
 
   @Test
-  void futureRecord_flagged() {
+  void recordWithFutureTimestamp_isFlaggedInResult() {
     TimestampAnswer answer =
         answer(
             Position.newBuilder()
@@ -125,7 +125,7 @@ class ResolverServiceTest {
   }
 
   @Test
-  void nothingFound_noOffset() {
+  void timestampAfterLastRecord_returnsAfterEndWithoutOffset() {
     TimestampAnswer answer = answer(atOrAfter(T + 60_001));
     assertThat(answer.getOutcome()).isEqualTo(Outcome.OUTCOME_AFTER_END);
     assertThat(answer.hasOffset()).isFalse();
@@ -134,7 +134,7 @@ class ResolverServiceTest {
   }
 
   @Test
-  void query_echoesTargetKindAndCount() {
+  void queryResult_includesTargetTimestampPositionKindAndPartitionCount() {
     ResolveTimestampResponse response = resolve(query(topic, atOrAfter(T)));
     assertThat(response.getSource()).isEqualTo("embedded");
     assertThat(response.getServerTimeMs()).isEqualTo(ServerTestProfile.NOW_MS);
@@ -166,7 +166,7 @@ class ResolverServiceTest {
   }
 
   @Test
-  void badPartitions_failAlone() {
+  void unknownPartitionOrTopic_failsOnlyItsOwnResults() {
     ResolveTimestampResponse response =
         resolve(query(topic, atOrAfter(T), 7, 0), query("nowhere", atOrAfter(T), 0, 1));
     TimestampAnswer unknown = response.getResults(0).getAnswers(0);
@@ -267,7 +267,7 @@ class ResolverServiceTest {
   }
 
   @Test
-  void invalidRequests_areRejectedWithTheirField() {
+  void invalidRequests_areRejectedWithFieldPath() {
     assertRejected(request(), "queries: ");
     assertRejected(request(query("", atOrAfter(T))), "queries[0].topic: ");
     assertRejected(request(query(topic, atOrAfter(T), 0, -1)), "queries[0].partitions[1]: ");
@@ -313,7 +313,7 @@ class ResolverServiceTest {
   }
 
   @Test
-  void window_rangeAndCounts() {
+  void resolveWindow_returnsOffsetRangeAndRecordCounts() {
     ResolveWindowResponse response = window(T + 6, T + 21);
     WindowAnswer answer = response.getResults(0).getAnswers(0);
     assertThat(response.getResults(0).getFromMs()).isEqualTo(T + 6);
@@ -327,7 +327,7 @@ class ResolverServiceTest {
   }
 
   @Test
-  void emptyWindow_hasNoRange() {
+  void windowWithoutRecords_returnsNoOffsetRange() {
     WindowAnswer answer = window(T + 11, T + 12).getResults(0).getAnswers(0);
     assertThat(answer.getOutcome()).isEqualTo(Outcome.OUTCOME_NONE_IN_WINDOW);
     assertThat(answer.hasRange()).isFalse();

@@ -23,8 +23,8 @@ import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An HTTP/2 client that sends requests but stops reading its socket, while its flow-control windows
- * stay wide open. Not thread-safe.
+ * An HTTP/2 client that sends requests but stops reading from its socket. Its flow-control windows
+ * are large, so only TCP slows the server down. Not thread-safe.
  */
 final class SilentClient implements AutoCloseable {
   private static final int WINDOW = 1 << 30;

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A failed startup exits with code 1 and logs one line that names the setting, the value and the
- * rule.
+ * Tests that a failed startup exits with code 1 and logs one line with the setting, its value and
+ * the violated rule.
  */
 @Tag(Tags.SLOW)
 class StartProcessIT {
@@ -68,7 +68,7 @@ class StartProcessIT {
   }
 
   @Test
-  void badValues_allNamedInOneLine() {
+  void severalInvalidSettings_areAllReportedInOneLine() {
     assertStartupFails(
         "whence.limits.calls-in-flight: 0 is not positive; whence.workers.queue: 0 is"
             + " not positive; whence.grpc.host: 0.0.0.0 is reachable from other machines and"
@@ -96,7 +96,7 @@ class StartProcessIT {
   }
 
   @Test
-  void unknownKeysAndWrongTypes_named() {
+  void unknownMistypedAndMissingSettings_areNamedInStartupError() {
     assertThat(
             ServerProcess.startupFailure(
                 data,
@@ -110,11 +110,15 @@ class StartProcessIT {
 
   @Test
   void portInUse_failsStartup() throws IOException {
-    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+    try (ServerSocket occupiedSocket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String rule =
-          ": cannot listen on 127.0.0.1:" + taken.getLocalPort() + ": Address already in use";
-      assertStartupFails("whence.grpc.port" + rule, "whence.grpc.port=" + taken.getLocalPort());
-      assertStartupFails("whence.http.port" + rule, "whence.http.port=" + taken.getLocalPort());
+          ": cannot listen on 127.0.0.1:"
+              + occupiedSocket.getLocalPort()
+              + ": Address already in use";
+      assertStartupFails(
+          "whence.grpc.port" + rule, "whence.grpc.port=" + occupiedSocket.getLocalPort());
+      assertStartupFails(
+          "whence.http.port" + rule, "whence.http.port=" + occupiedSocket.getLocalPort());
     }
     assertThat(data.resolve("topics")).doesNotExist();
   }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Graceful shutdown with open streams and watches, and an unreachable Kafka cluster. */
+/** Tests graceful shutdown with open streams and watches, and an unreachable Kafka cluster. */
 @Tag(Tags.SLOW)
 class StopBusyProcessIT {
   private static final long T = 1_717_200_000_000L;
@@ -33,7 +33,7 @@ class StopBusyProcessIT {
   private static final int WATCHES = 50;
   private static final Duration DELAY = Duration.ofSeconds(4);
   private static final Duration GRACE = Duration.ofSeconds(5);
-  private static final Duration CLOSING = Duration.ofSeconds(30);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
   private final Path data = Directories.temporary("whence-stop-busy");
 
@@ -42,7 +42,9 @@ class StopBusyProcessIT {
     Directories.delete(data);
   }
 
-  /** Clients with health checking keep such a watch open for their whole lifetime. */
+  /**
+   * gRPC clients with health checking enabled keep a health watch open for their whole lifetime.
+   */
   @Test
   void sigterm_endsHealthWatchesWithoutWaitingForTheGracePeriod() throws Exception {
     try (ServerProcess server =
@@ -75,7 +77,7 @@ class StopBusyProcessIT {
       assertThat(updates.poll(60, TimeUnit.SECONDS)).isEqualTo(ServingStatus.NOT_SERVING);
       assertThat(updates.poll(60, TimeUnit.SECONDS))
           .isInstanceOfSatisfying(StatusRuntimeException.class, StopBusyProcessIT::assertDraining);
-      assertThat(server.exitCode()).as("long before the grace ends").isZero();
+      assertThat(server.exitCode()).as("exit code, without waiting for the grace period").isZero();
       assertThat(updates).isEmpty();
     }
   }
@@ -112,7 +114,7 @@ class StopBusyProcessIT {
       }
       assertThat(server.exitCode()).isZero();
       assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
-          .isBetween(DELAY, DELAY.plus(GRACE).plus(CLOSING));
+          .isBetween(DELAY, DELAY.plus(GRACE).plus(CLOSE_TIMEOUT));
       assertThat(server.log()).contains(" stopped").doesNotContain("\tat ", "ERROR");
     }
   }

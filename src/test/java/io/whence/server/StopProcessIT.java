@@ -37,7 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Graceful shutdown, and the lock on the data directory. */
+/** Tests graceful shutdown and the lock on the data directory. */
 @Tag(Tags.SLOW)
 class StopProcessIT {
   private static final Path CLEAN = Path.of(".kafka_cleanshutdown");
@@ -50,7 +50,7 @@ class StopProcessIT {
   }
 
   @Test
-  void sigterm_notServingThenCallsEndThenExit0() throws Exception {
+  void sigterm_reportsNotServingThenCompletesPendingCallsAndExitsWithZero() throws Exception {
     try (ServerProcess server =
             ServerProcess.start(data, "whence.shutdown.delay=10s", "whence.shutdown.grace=60s");
         Client client = server.client()) {
@@ -158,9 +158,9 @@ class StopProcessIT {
         Client client = first.client()) {
       client.topic("orders", 1, 1_717_200_000_000L);
 
-      String refusal = ServerProcess.startupFailure(data);
+      String startupError = ServerProcess.startupFailure(data);
 
-      assertThat(refusal)
+      assertThat(startupError)
           .containsPattern(
               "FATAL .*not started: whence\\.data: "
                   + data

@@ -33,11 +33,11 @@ class StopUnreadProcessIT {
   private static final long T = 1_717_200_000_000L;
 
   private final Path data = Directories.temporary("whence-stop-unread");
-  private final List<SilentClient> silent = new ArrayList<>();
+  private final List<SilentClient> silentClients = new ArrayList<>();
 
   @AfterEach
   void delete() {
-    silent.forEach(SilentClient::close);
+    silentClients.forEach(SilentClient::close);
     Directories.delete(data);
   }
 
@@ -50,7 +50,7 @@ class StopUnreadProcessIT {
       client.topic("orders", PARTITIONS, T);
       for (int i = 0; i < CONNECTIONS; i++) {
         SilentClient connection = new SilentClient(server.grpcPort());
-        silent.add(connection);
+        silentClients.add(connection);
         connection.callAndStopReading(RESOLVE, request());
         for (int call = 0; call < CALLS; call++) {
           connection.send(RESOLVE, request());

@@ -66,7 +66,7 @@ class StreamServiceTest {
   }
 
   @Test
-  void deadline_isEnforcedByTheServer() throws Exception {
+  void streamDeadline_isEnforcedByTheServer() throws Exception {
     Stream stream = new Stream("2S");
     stream.call.request(2);
     stream.send(message(1, request(TOPIC)));
@@ -78,7 +78,7 @@ class StreamServiceTest {
   }
 
   @Test
-  void manyRequests_getTheUnaryResponsesInOrder() throws Exception {
+  void manyStreamedRequests_getSameResponsesAsUnaryCallsInOrder() throws Exception {
     ResolveTimestampRequest request = request(TOPIC);
     ResolveTimestampResponse single = client.resolver.resolveTimestamp(request);
     Stream stream = new Stream();
@@ -205,7 +205,7 @@ class StreamServiceTest {
 
     /** Sets a deadline that only the server enforces. */
     Stream(String timeout) {
-      this(ClientInterceptors.intercept(client.channel, Client.deadlineOfServer(timeout)));
+      this(ClientInterceptors.intercept(client.channel, Client.serverOnlyDeadline(timeout)));
     }
 
     private Stream(Channel channel) {

@@ -32,46 +32,46 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** TLS and mutual TLS of the packaged server, with trusted and untrusted clients. */
+/** Tests TLS and mutual TLS of the packaged server, with trusted and untrusted clients. */
 @Tag(Tags.SLOW)
 class TlsProcessIT {
-  private static Path made;
-  private static CertificateAuthority ours;
-  private static CertificateAuthority other;
-  private static Issued first;
-  private static Issued second;
+  private static Path certificateDirectory;
+  private static CertificateAuthority primaryCa;
+  private static CertificateAuthority otherCa;
+  private static Issued primaryServerCert;
+  private static Issued otherServerCert;
   private static Issued expired;
-  private static Issued later;
+  private static Issued notYetValid;
   private static Issued client;
-  private static Issued strangers;
+  private static Issued otherCaClient;
 
   private Path data;
-  private Path used;
+  private Path activeDirectory;
 
   @BeforeAll
-  static void makeCertificates() {
-    made = Directories.temporary("whence-certificates");
-    ours = CertificateAuthority.create(made, "ours");
-    other = CertificateAuthority.create(made, "other");
-    first = ours.issue("first");
-    second = other.issue("second");
-    expired = ours.issue("expired", "-startdate", "-3d", "-validity", "1");
-    later = ours.issue("later", "-startdate", "+3d", "-validity", "10");
-    client = ours.issue("client");
-    strangers = other.issue("client");
+  static void createCertificates() {
+    certificateDirectory = Directories.temporary("whence-certificates");
+    primaryCa = CertificateAuthority.create(certificateDirectory, "ours");
+    otherCa = CertificateAuthority.create(certificateDirectory, "other");
+    primaryServerCert = primaryCa.issue("first");
+    otherServerCert = otherCa.issue("second");
+    expired = primaryCa.issue("expired", "-startdate", "-3d", "-validity", "1");
+    notYetValid = primaryCa.issue("later", "-startdate", "+3d", "-validity", "10");
+    client = primaryCa.issue("client");
+    otherCaClient = otherCa.issue("client");
   }
 
   @AfterAll
   static void deleteCertificates() {
-    Directories.delete(made);
+    Directories.delete(certificateDirectory);
   }
 
   @BeforeEach
   void copyFiles() throws IOException {
     data = Directories.temporary("whence-tls");
-    used = Files.createDirectories(data.resolve("certificates"));
-    use(first);
-    replace(ours.file(), "ca.pem");
+    activeDirectory = Files.createDirectories(data.resolve("certificates"));
+    installServerCertificate(primaryServerCert);
+    replace(primaryCa.file(), "ca.pem");
   }
 
   @AfterEach
@@ -83,12 +83,12 @@ class TlsProcessIT {
   void tls_servesClientsThatTrustTheServer() throws Exception {
     try (ServerProcess server = start()) {
       assertThat(server.log()).contains("mode=separate-server security=tls");
-      try (Client trusting = new Client(server.grpcPort(), trusting(ours))) {
+      try (Client trusting = new Client(server.grpcPort(), trusting(primaryCa))) {
         trusting.topic("orders", 1, 1_717_200_000_000L);
         assertThat(topics(trusting.channel)).isEqualTo(1);
       }
       assertRejected(server, InsecureChannelCredentials.create());
-      assertRejected(server, trusting(other));
+      assertRejected(server, trusting(otherCa));
       assertThat(server.log()).doesNotContain("\tat ");
     }
   }
@@ -97,53 +97,54 @@ class TlsProcessIT {
   void mutualTls_acceptsOnlyCertificatesOfTheClientCa() throws Exception {
     try (ServerProcess server = startMutual()) {
       assertThat(server.log()).contains("security=mutual-tls");
-      assertServed(server, presenting(ours, client));
-      assertRejected(server, trusting(ours));
-      assertRejected(server, presenting(ours, strangers));
+      assertServed(server, presenting(primaryCa, client));
+      assertRejected(server, trusting(primaryCa));
+      assertRejected(server, presenting(primaryCa, otherCaClient));
       assertRejected(server, InsecureChannelCredentials.create());
       assertThat(server.log()).doesNotContain("\tat ");
     }
   }
 
   @Test
-  void reload_changesNewConnectionsOnly() throws Exception {
+  void certificateReload_affectsOnlyNewConnections() throws Exception {
     try (ServerProcess server = startMutual();
-        Client open = new Client(server.grpcPort(), presenting(ours, client))) {
+        Client open = new Client(server.grpcPort(), presenting(primaryCa, client))) {
       // The files change, but hold the same certificates.
-      Files.writeString(used.resolve("ca.pem"), Files.readString(ours.file()) + "\n");
+      Files.writeString(
+          activeDirectory.resolve("ca.pem"), Files.readString(primaryCa.file()) + "\n");
       awaitReloads(server, 1);
-      assertServed(server, presenting(ours, client));
-      assertRejected(server, trusting(ours));
+      assertServed(server, presenting(primaryCa, client));
+      assertRejected(server, trusting(primaryCa));
 
-      use(second);
+      installServerCertificate(otherServerCert);
       awaitReloads(server, 2);
       assertThat(topics(open.channel)).isZero();
-      assertServed(server, presenting(other, client));
-      assertRejected(server, presenting(ours, client));
-      assertRejected(server, trusting(other));
+      assertServed(server, presenting(otherCa, client));
+      assertRejected(server, presenting(primaryCa, client));
+      assertRejected(server, trusting(otherCa));
 
-      replace(other.file(), "ca.pem");
+      replace(otherCa.file(), "ca.pem");
       awaitReloads(server, 3);
       assertThat(topics(open.channel)).isZero();
-      assertServed(server, presenting(other, strangers));
-      assertRejected(server, presenting(other, client));
-      assertRejected(server, trusting(other));
+      assertServed(server, presenting(otherCa, otherCaClient));
+      assertRejected(server, presenting(otherCa, client));
+      assertRejected(server, trusting(otherCa));
     }
   }
 
   @Test
-  void brokenReload_keepsOldCertificates() throws Exception {
+  void reloadOfInvalidCertificateFiles_keepsOldCertificates() throws Exception {
     try (ServerProcess server = startMutual()) {
       // The certificate is replaced before its key.
-      replace(second.certificate(), "server.pem");
+      replace(otherServerCert.certificate(), "server.pem");
       await(() -> server.log().contains("does not match the certificate in"));
-      assertServed(server, presenting(ours, client));
-      Files.writeString(used.resolve("server.pem"), "nothing");
+      assertServed(server, presenting(primaryCa, client));
+      Files.writeString(activeDirectory.resolve("server.pem"), "nothing");
       await(() -> server.log().contains("contains no certificate"));
-      Files.delete(used.resolve("server.pem"));
+      Files.delete(activeDirectory.resolve("server.pem"));
       await(() -> server.log().contains("no such file"));
-      assertServed(server, presenting(ours, client));
-      assertRejected(server, trusting(ours));
+      assertServed(server, presenting(primaryCa, client));
+      assertRejected(server, trusting(primaryCa));
       assertThat(server.log())
           .containsOnlyOnce("no such file")
           .doesNotContain("certificates reloaded", "\tat ");
@@ -155,9 +156,9 @@ class TlsProcessIT {
           .as("keytool gives CAs 90 days")
           .isBetween(Duration.ofDays(88).toSeconds() * 1.0, Duration.ofDays(91).toSeconds() * 1.0);
 
-      use(second);
+      installServerCertificate(otherServerCert);
       awaitReloads(server, 1);
-      assertServed(server, presenting(other, client));
+      assertServed(server, presenting(otherCa, client));
     }
   }
 
@@ -177,13 +178,14 @@ class TlsProcessIT {
       })
   void invalidFile_stopsStartupWithTheSettingPathAndCause(
       String certificate, String key, String clientCa, String problem) throws Exception {
-    replace(second.key(), "second.key");
+    replace(otherServerCert.key(), "second.key");
     replace(expired.certificate(), "expired.pem");
     replace(expired.key(), "expired.key");
-    Files.writeString(used.resolve("old-ca.pem"), expired.own());
-    Files.writeString(used.resolve("next-ca.pem"), later.own());
+    Files.writeString(activeDirectory.resolve("old-ca.pem"), expired.own());
+    Files.writeString(activeDirectory.resolve("next-ca.pem"), notYetValid.own());
     String expected =
-        "not started: whence.grpc.tls." + problem.replace("{", used + "/").replace("}", "");
+        "not started: whence.grpc.tls."
+            + problem.replace("{", activeDirectory + "/").replace("}", "");
 
     assertThat(ServerProcess.startupFailure(data, files(certificate, key, clientCa)))
         .containsOnlyOnce("FATAL")
@@ -194,8 +196,8 @@ class TlsProcessIT {
   private ServerProcess start() {
     return ServerProcess.start(
         data,
-        "whence.grpc.tls.certificate=" + used.resolve("server.pem"),
-        "whence.grpc.tls.key=" + used.resolve("server.key"));
+        "whence.grpc.tls.certificate=" + activeDirectory.resolve("server.pem"),
+        "whence.grpc.tls.key=" + activeDirectory.resolve("server.key"));
   }
 
   private ServerProcess startMutual() {
@@ -204,22 +206,22 @@ class TlsProcessIT {
 
   private String[] files(String certificate, String key, String clientCa) {
     return new String[] {
-      "whence.grpc.tls.certificate=" + used.resolve(certificate),
-      "whence.grpc.tls.key=" + used.resolve(key),
-      "whence.grpc.tls.client-ca=" + used.resolve(clientCa),
+      "whence.grpc.tls.certificate=" + activeDirectory.resolve(certificate),
+      "whence.grpc.tls.key=" + activeDirectory.resolve(key),
+      "whence.grpc.tls.client-ca=" + activeDirectory.resolve(clientCa),
       "whence.grpc.tls.reload=100ms",
     };
   }
 
-  private void use(Issued issued) throws IOException {
+  private void installServerCertificate(Issued issued) throws IOException {
     replace(issued.key(), "server.key");
     replace(issued.certificate(), "server.pem");
   }
 
   /** Replaces a file atomically, as certificate renewal tools do. */
   private void replace(Path source, String name) throws IOException {
-    Path next = Files.copy(source, used.resolve(name + ".next"));
-    Files.move(next, used.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+    Path next = Files.copy(source, activeDirectory.resolve(name + ".next"));
+    Files.move(next, activeDirectory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
   }
 
   private static void awaitReloads(ServerProcess server, int count) {
@@ -237,11 +239,11 @@ class TlsProcessIT {
     return TlsChannelCredentials.newBuilder().trustManager(ca.file().toFile()).build();
   }
 
-  private static ChannelCredentials presenting(CertificateAuthority ca, Issued own)
+  private static ChannelCredentials presenting(CertificateAuthority ca, Issued identity)
       throws IOException {
     return TlsChannelCredentials.newBuilder()
         .trustManager(ca.file().toFile())
-        .keyManager(own.certificate().toFile(), own.key().toFile())
+        .keyManager(identity.certificate().toFile(), identity.key().toFile())
         .build();
   }
 

@@ -33,10 +33,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag(Tags.SLOW)
 class TopicChangesIT {
-  private static final long X = 1_709_949_600_000L;
+  private static final long TARGET_MS = 1_709_949_600_000L;
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String WINDOW =
-      "from {epoch_ms: %d} to {epoch_ms: %d}".formatted(X - 10_000, X + 10_000);
+      "from {epoch_ms: %d} to {epoch_ms: %d}".formatted(TARGET_MS - 10_000, TARGET_MS + 10_000);
 
   @TempDir private static Path directory;
   private static KafkaBroker broker;
@@ -71,14 +71,14 @@ class TopicChangesIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"earliest", "ondemand", "never"})
-  void recreatedTopic_isServedWithoutAListing_andNeverFromTheOldLogAgain(String source)
+  void recreatedTopic_isServedWithoutPeriodicRefreshAndOldLogIsNeverUsed(String source)
       throws Exception {
     String topic = "recreated-" + source;
     KafkaTopics.create(admin, topic, 1);
-    produce(topic, 0, 1000, X - 900);
+    produce(topic, 0, 1000, TARGET_MS - 900);
     String lookup =
         "source: '%s' queries {topic: '%s' position {at_or_after {epoch_ms: %d}}}"
-            .formatted(source, topic, X);
+            .formatted(source, topic, TARGET_MS);
     String origin = source.equals("never") ? "ORIGIN_BROKER" : "ORIGIN_MEMORY";
     await()
         .atMost(LIMIT)
@@ -92,7 +92,7 @@ class TopicChangesIT {
         .untilAsserted(
             () -> assertThat(calls.call("ResolveTimestamp", lookup)).contains("UNKNOWN_TOPIC"));
     KafkaTopics.create(admin, topic, 1);
-    produce(topic, 0, 100, X - 10);
+    produce(topic, 0, 100, TARGET_MS - 10);
 
     List<String> results = new ArrayList<>();
     await()
@@ -107,7 +107,7 @@ class TopicChangesIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"earliest", "ondemand", "never"})
-  void addedPartitions_areCoveredImmediatelyByEveryCheckedRequest(String source) {
+  void addedPartitions_areSeenImmediatelyByRequestsThatCheckMetadata(String source) {
     String topic = "grown-" + source;
     String group = "source: '%s' group: 'g-%s' ".formatted(source, source);
     KafkaTopics.create(admin, topic, 1);
@@ -150,7 +150,7 @@ class TopicChangesIT {
   }
 
   @Test
-  void stalenessLimit_findsATopicThatWasJustCreated() {
+  void lookupWithMaxStaleness_findsNewlyCreatedTopic() {
     KafkaTopics.create(admin, "fresh", 2);
     String latest =
         "source: 'never' max_staleness_ms: 5000 queries {topic: 'fresh' position {latest {}}}";
@@ -159,7 +159,7 @@ class TopicChangesIT {
   }
 
   @Test
-  void refreshedListing_hasNewTopicsAndPartitions() {
+  void listTopicsWithRefresh_includesNewTopicsAndPartitions() {
     KafkaTopics.create(admin, "listed", 1);
     calls.ok("DescribeTopic", "source: 'earliest' topic: 'listed'");
     KafkaTopics.grow(admin, "listed", 7);
@@ -172,12 +172,13 @@ class TopicChangesIT {
   }
 
   @Test
-  void localOnly_failsAWholeTopicQueryWhoseListIsTooOld_butNotNamedPartitions() {
+  void localOnlyLookupWithStalePartitionList_failsUnlessPartitionsAreListed() {
     KafkaTopics.create(admin, "idle", 1);
     String query =
         "source: 'earliest' local_only: true max_staleness_ms: 1500 queries {topic: 'idle' position {earliest {}} %s}";
     await().atMost(LIMIT).untilAsserted(() -> calls.ok("ResolveTimestamp", query.formatted("")));
-    // Each query starts a check, so the list ages only between queries.
+    // Each query triggers a metadata refresh, so poll slowly enough for the partition list to
+    // become too old.
     await()
         .atMost(LIMIT)
         .pollInterval(Duration.ofSeconds(2))
@@ -195,7 +196,7 @@ class TopicChangesIT {
     KafkaTopics.create(admin, "watched", 1);
     calls.ok("DescribeTopic", "source: 'earliest' topic: 'watched'");
     String request =
-        "source: 'earliest' queries {topic: 'watched' time {epoch_ms: %d}}".formatted(X);
+        "source: 'earliest' queries {topic: 'watched' time {epoch_ms: %d}}".formatted(TARGET_MS);
     TextCalls.Open watch =
         calls.open("WatchTimestamp", TextCalls.encode("WatchTimestamp", request));
     watch.responded.join();
@@ -206,23 +207,23 @@ class TopicChangesIT {
             () ->
                 assertThat(calls.call("DescribeTopic", "source: 'earliest' topic: 'watched'"))
                     .contains("partition_count: 3"));
-    produce("watched", 0, 1, X);
+    produce("watched", 0, 1, TARGET_MS);
 
     assertThat(watch.finish()).contains("reached_count: 1 unwatched_count: 2");
   }
 
   @Test
-  void compactedPartition_marksEveryResult_andPlainPartitionsDoNot() {
+  void resultsForCompactedTopic_reportCompactionAndOtherResultsDoNot() {
     KafkaTopics.create(
         admin,
         new NewTopic("compacted", 1, (short) 1).configs(Map.of("cleanup.policy", "compact")),
         new NewTopic("plain", 1, (short) 1));
-    produce("compacted", 0, 100, X);
-    produce("plain", 0, 100, X);
+    produce("compacted", 0, 100, TARGET_MS);
+    produce("plain", 0, 100, TARGET_MS);
     Map<String, String> requests =
         Map.of(
             "ResolveTimestamp",
-            "queries {topic: '%s' position {at_or_before {epoch_ms: " + X + "}}}",
+            "queries {topic: '%s' position {at_or_before {epoch_ms: " + TARGET_MS + "}}}",
             "ResolveWindow",
             "queries {topic: '%s' " + WINDOW + "}",
             "ResolveOffset",

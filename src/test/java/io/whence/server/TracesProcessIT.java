@@ -54,11 +54,13 @@ class TracesProcessIT {
                   .log
                   .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers("-01")))
                   .describeTopic(DescribeTopicRequest.newBuilder().setTopic("gone").build()));
-      Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> ofTrace(receiver).size() == 2);
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> spansOfTestTrace(receiver).size() == 2);
 
       assertThat(receiver.services()).containsExactly("whence");
       assertThat(server.log()).doesNotContain("use the whence.grpc.* settings", "does not protect");
-      Span lookup = named(receiver, "whence.v1.ResolverService/ResolveTimestamp");
+      Span lookup = spanNamed(receiver, "whence.v1.ResolverService/ResolveTimestamp");
       assertThat(lookup.getKind()).isEqualTo(Span.SpanKind.SPAN_KIND_SERVER);
       assertThat(hex(lookup.getParentSpanId().toByteArray())).isEqualTo(PARENT);
       assertThat(lookup.getEndTimeUnixNano()).isGreaterThan(lookup.getStartTimeUnixNano());
@@ -72,7 +74,7 @@ class TracesProcessIT {
       assertAttribute(lookup, "whence.outcomes.empty", "2");
       assertAttribute(lookup, "whence.outcomes.failed", "1");
       assertThat(lookup.getStatus().getCode()).isEqualTo(StatusCode.STATUS_CODE_UNSET);
-      Span missing = named(receiver, "whence.v1.LogService/DescribeTopic");
+      Span missing = spanNamed(receiver, "whence.v1.LogService/DescribeTopic");
       assertAttribute(missing, "rpc.grpc.status_code", "5");
       assertThat(receiver.spans())
           .allSatisfy(span -> assertThat(span.toString()).doesNotContain("secret-orders"))
@@ -100,7 +102,8 @@ class TracesProcessIT {
   }
 
   @Test
-  void standardVariables_configureTracing_andQuarkusGrpcSettingsWarn() throws Exception {
+  void otelEnvironmentVariables_configureTracingAndQuarkusGrpcSettingsLogWarnings()
+      throws Exception {
     try (OtlpReceiver receiver = new OtlpReceiver();
         ServerProcess server =
             ServerProcess.start(
@@ -178,14 +181,14 @@ class TracesProcessIT {
     return headers;
   }
 
-  private static List<Span> ofTrace(OtlpReceiver receiver) {
+  private static List<Span> spansOfTestTrace(OtlpReceiver receiver) {
     return receiver.spans().stream()
         .filter(span -> hex(span.getTraceId().toByteArray()).equals(TRACE))
         .toList();
   }
 
-  private static Span named(OtlpReceiver receiver, String name) throws IOException {
-    return ofTrace(receiver).stream()
+  private static Span spanNamed(OtlpReceiver receiver, String name) throws IOException {
+    return spansOfTestTrace(receiver).stream()
         .filter(span -> span.getName().equals(name))
         .findFirst()
         .orElseThrow(() -> new IOException("no span " + name + " in " + receiver.spans()));

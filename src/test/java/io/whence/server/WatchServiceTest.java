@@ -124,9 +124,12 @@ class WatchServiceTest {
   }
 
   @Test
-  void deadline_isEnforcedByTheServer() {
+  void watchDeadline_isEnforcedByTheServer() {
     Iterator<WatchTimestampResponse> events =
-        client.resolver.withInterceptors(Client.deadlineOfServer("2S")).watchTimestamp(request(T));
+        client
+            .resolver
+            .withInterceptors(Client.serverOnlyDeadline("2S"))
+            .watchTimestamp(request(T));
 
     StatusRuntimeException failure =
         Client.failure(() -> events.forEachRemaining(event -> assertThat(event).isNotNull()));
@@ -162,7 +165,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void slowReaderOfTenThousandPartitions_getsEachOnce() throws Exception {
+  void slowReaderOfTenThousandPartitions_receivesEachPartitionOnce() throws Exception {
     String wide = topic + "-wide";
     client.topic(wide, 100);
     WatchTimestampRequest.Builder request = WatchTimestampRequest.newBuilder();
@@ -178,10 +181,10 @@ class WatchServiceTest {
     }
     client.log.append(append.build());
     // Other watches are still served.
-    Iterator<WatchTimestampResponse> neighbour =
+    Iterator<WatchTimestampResponse> otherWatch =
         client.resolver.withDeadlineAfter(10, TimeUnit.SECONDS).watchTimestamp(request(T - 1));
-    assertThat(neighbour.next().hasStarted()).isTrue();
-    assertThat(neighbour.next().getPartition().getAnswer().getOffset()).isZero();
+    assertThat(otherWatch.next().hasStarted()).isTrue();
+    assertThat(otherWatch.next().getPartition().getAnswer().getOffset()).isZero();
 
     reader.requests.request(20_000);
 
@@ -264,24 +267,24 @@ class WatchServiceTest {
   }
 
   /**
-   * Requests only {@code first} events initially. Read {@code events} only after the call has
-   * ended.
+   * A watch client that initially requests only {@code initialDemand} events. Read {@code events}
+   * only after the call has ended.
    */
   private static final class Reader
       implements ClientResponseObserver<WatchTimestampRequest, WatchTimestampResponse> {
-    private final int first;
+    private final int initialDemand;
     private final List<WatchTimestampResponse> events = new ArrayList<>();
     private final CompletableFuture<Status> ended = new CompletableFuture<>();
     private ClientCallStreamObserver<WatchTimestampRequest> requests;
 
-    Reader(int first) {
-      this.first = first;
+    Reader(int initialDemand) {
+      this.initialDemand = initialDemand;
     }
 
     @Override
     public void beforeStart(ClientCallStreamObserver<WatchTimestampRequest> stream) {
       requests = stream;
-      stream.disableAutoRequestWithInitial(first);
+      stream.disableAutoRequestWithInitial(initialDemand);
     }
 
     @Override

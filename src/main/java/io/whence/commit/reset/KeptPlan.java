@@ -12,14 +12,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stored plan and the state of applying it. A plan is applied at most once: concurrent and later
- * callers get the same result, including a {@code PLAN_OUTDATED} failure. Any other failure allows
- * a retry, and one with an unknown outcome is remembered. Thread safety: thread-safe.
+ * A stored reset plan and the state of the attempts to apply it. A plan is applied at most once:
+ * concurrent and later callers get the same result, including a {@code PLAN_OUTDATED} failure. Any
+ * other failure allows a retry. If the outcome of a failed attempt is unknown, {@link
+ * #isMaybeApplied} returns true from then on. Thread-safe.
  */
 final class KeptPlan {
   private final ResetPlan plan;
 
-  /** Null until the first attempt. */
+  /** The result of the latest attempt, or null before the first attempt. */
   private final AtomicReference<@Nullable CompletableFuture<List<AppliedReset>>> application =
       new AtomicReference<>();
 
@@ -49,33 +50,42 @@ final class KeptPlan {
     return maybeApplied;
   }
 
-  /** Returns the running or final attempt, or empty if a new one may start. */
+  /**
+   * Returns the result of the attempt that is in progress or cannot be retried, or empty if a new
+   * attempt may start.
+   */
   Optional<CompletionStage<List<AppliedReset>>> applied() {
-    CompletableFuture<List<AppliedReset>> known = application.get();
-    return known == null || allowsRetry(known) ? Optional.empty() : Optional.of(known.copy());
+    CompletableFuture<List<AppliedReset>> previous = application.get();
+    return previous == null || allowsRetry(previous)
+        ? Optional.empty()
+        : Optional.of(previous.copy());
   }
 
-  /** Starts an attempt, or returns the running or final one. */
+  /**
+   * Starts an attempt and returns its result. If an earlier attempt is in progress or cannot be
+   * retried, returns that attempt's result instead.
+   */
   CompletionStage<List<AppliedReset>> applyOnce(
       Supplier<CompletionStage<List<AppliedReset>>> work) {
-    CompletableFuture<List<AppliedReset>> own = new CompletableFuture<>();
-    CompletableFuture<List<AppliedReset>> known = application.get();
-    while (known == null || allowsRetry(known)) {
-      if (application.compareAndSet(known, own)) {
-        run(work, own);
-        return own.copy();
+    CompletableFuture<List<AppliedReset>> attempt = new CompletableFuture<>();
+    CompletableFuture<List<AppliedReset>> previous = application.get();
+    while (previous == null || allowsRetry(previous)) {
+      if (application.compareAndSet(previous, attempt)) {
+        run(work, attempt);
+        return attempt.copy();
       }
-      known = application.get();
+      previous = application.get();
     }
-    return known.copy();
+    return previous.copy();
   }
 
-  private static boolean allowsRetry(CompletableFuture<List<AppliedReset>> known) {
-    if (!known.isCompletedExceptionally()) {
+  private static boolean allowsRetry(CompletableFuture<List<AppliedReset>> previous) {
+    if (!previous.isCompletedExceptionally()) {
       return false;
     }
-    // An outdated plan stays outdated, and the rejection is stored under its request ID.
-    Throwable failure = known.handle((result, thrown) -> thrown).join();
+    // Retrying PLAN_OUTDATED cannot succeed, because the offset store saved that rejection under
+    // the plan's request ID.
+    Throwable failure = previous.handle((result, thrown) -> thrown).join();
     return !(Failures.unwrap(failure) instanceof WhenceException rejection
         && rejection.reason() == ErrorReason.PLAN_OUTDATED);
   }
@@ -88,20 +98,21 @@ final class KeptPlan {
 
   private void run(
       Supplier<CompletionStage<List<AppliedReset>>> work,
-      CompletableFuture<List<AppliedReset>> own) {
+      CompletableFuture<List<AppliedReset>> attempt) {
     try {
       work.get()
           .whenComplete(
               (result, failure) -> {
                 if (failure == null) {
-                  own.complete(result);
+                  attempt.complete(result);
                 } else {
-                  maybeApplied |= isOutcomeUnknownAfter(failure); // Set before a retry can start.
-                  own.completeExceptionally(failure);
+                  // The flag must be set first, because completing the future allows a retry.
+                  maybeApplied |= isOutcomeUnknownAfter(failure);
+                  attempt.completeExceptionally(failure);
                 }
               });
     } catch (RuntimeException | Error e) {
-      own.completeExceptionally(e);
+      attempt.completeExceptionally(e);
     }
   }
 }

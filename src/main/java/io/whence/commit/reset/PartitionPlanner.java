@@ -74,7 +74,7 @@ final class PartitionPlanner {
       case UNKNOWN_TOPIC, UNKNOWN_PARTITION ->
           request.named() || mayExist(start, failure)
               ? PlannedReset.failed(start, failure)
-              : PlannedReset.skip(start, null, missing(failure.reason()), List.of());
+              : PlannedReset.skip(start, null, missingReason(failure.reason()), List.of());
       default -> PlannedReset.failed(start, failure);
     };
   }
@@ -89,7 +89,10 @@ final class PartitionPlanner {
         || (reads.source().isFollower() && start.stored() != null);
   }
 
-  /** Returns the error if the offset to translate is in a topic that its source excludes. */
+  /**
+   * For a reset from a group in another source, returns an error if that source's settings exclude
+   * the topic of the group's offset.
+   */
   private Optional<WhenceException> excludedAtOrigin(TopicPartition partition) {
     return request.target() instanceof ResetTarget.OfSourceGroup other
             && other.group().offset(partition).isPresent()
@@ -97,16 +100,16 @@ final class PartitionPlanner {
         : Optional.empty();
   }
 
-  private String missing(ErrorReason reason) {
+  private String missingReason(ErrorReason reason) {
     if (request.target() instanceof ResetTarget.OfSourceGroup) {
       return reason == ErrorReason.UNKNOWN_TOPIC
           ? "source '" + reads.source().name() + "' has no such topic"
           : "the topic has no such partition";
     }
-    return deleted(reason);
+    return deletedReason(reason);
   }
 
-  private static String deleted(ErrorReason reason) {
+  private static String deletedReason(ErrorReason reason) {
     return reason == ErrorReason.UNKNOWN_TOPIC
         ? "the topic was deleted"
         : "the partition no longer exists";
@@ -174,7 +177,7 @@ final class PartitionPlanner {
   }
 
   private static PlanOutcome outcome(TargetOffset target, ResetStart start) {
-    // An offset that does not move needs no acceptance, even if it is a fallback.
+    // If the offset does not change, the client need not accept it, even as a fallback offset.
     if (start.committed().filter(found -> found.nextOffset() == target.offset()).isPresent()) {
       return PlanOutcome.UNCHANGED;
     }

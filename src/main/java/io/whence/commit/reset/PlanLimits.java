@@ -3,11 +3,12 @@ package io.whence.commit.reset;
 import java.time.Duration;
 
 /**
- * Limits on the stored plans. Thread safety: immutable.
+ * Limits on stored reset plans. Immutable.
  *
- * @param timeToLive how long a plan can be applied
+ * @param timeToLive how long after its creation a plan can be applied
  * @param plans the maximum number of plans
- * @param partitions the maximum total of their partitions; the newest plan is kept regardless
+ * @param partitions the maximum number of partitions across all plans; the newest plan is kept even
+ *     if it exceeds this limit
  */
 public record PlanLimits(Duration timeToLive, int plans, long partitions) {
   public PlanLimits {

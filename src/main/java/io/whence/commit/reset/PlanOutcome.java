@@ -1,12 +1,15 @@
 package io.whence.commit.reset;
 
-/** What a plan does to a partition. */
+/** The effect of a reset plan on one partition. */
 public enum PlanOutcome {
   /** Commits the planned offset. */
   MOVE,
   /** The planned offset is committed already. */
   UNCHANGED,
-  /** The target does not resolve. The planned offset is the nearest one, and must be accepted. */
+  /**
+   * The requested target does not exist in the partition. The nearest valid offset is planned
+   * instead, and the client must accept it.
+   */
   FALLBACK,
   /** The partition is left out of the reset. */
   SKIP,

@@ -36,12 +36,16 @@ final class PlanRejections {
             + others);
   }
 
-  /** Explains which change outdated the plan. Returns unrelated failures unchanged. */
+  /**
+   * Converts a commit failure into a {@code PLAN_OUTDATED} error that describes what changed since
+   * planning. Unrelated failures are returned unchanged.
+   */
   static WhenceException outdated(
       KeptPlan kept, PlannedReset planned, CommitResult result, WhenceException failure) {
     return switch (failure.reason()) {
       case CONFLICT, FENCED, REGRESSION ->
-          outdated(kept, planned, committed(planned.offsetBefore(), result.offsetBefore()));
+          outdated(
+              kept, planned, describeCommitChange(planned.offsetBefore(), result.offsetBefore()));
       case STALE_TOPIC, UNKNOWN_TOPIC, UNKNOWN_PARTITION ->
           outdated(kept, planned, "the topic was deleted or recreated");
       case OFFSET_OUT_OF_RANGE ->
@@ -51,15 +55,15 @@ final class PlanRejections {
               "the planned offset "
                   + Objects.requireNonNull(planned.planned()).offset()
                   + " is no longer within the log");
-      case PARTITION_COUNT_CHANGED -> extended(failure, " as planned" + remedy(kept));
+      case PARTITION_COUNT_CHANGED -> withMessageSuffix(failure, " as planned" + remedy(kept));
       default -> failure;
     };
   }
 
   /** Reports a reset that a source without transactions applied to only some partitions. */
   static WhenceException partial(long applied, PlannedReset failed, WhenceException failure) {
-    return extended(
-        withFact(failure, "applied_count", applied),
+    return withMessageSuffix(
+        withMetadata(failure, "applied_count", applied),
         "; the reset failed at "
             + failed.partition()
             + " after it changed "
@@ -67,21 +71,21 @@ final class PlanRejections {
             + " other offsets without a transaction; check the committed offsets and create a new plan");
   }
 
-  private static WhenceException withFact(WhenceException failure, String key, Object value) {
+  private static WhenceException withMetadata(WhenceException failure, String key, Object value) {
     return WhenceException.of(
         failure.reason(),
         String.valueOf(failure.getMessage()),
-        Stream.concat(facts(failure), Stream.of(key, value)).toArray());
+        Stream.concat(metadataPairs(failure), Stream.of(key, value)).toArray());
   }
 
-  private static Stream<Object> facts(WhenceException failure) {
+  private static Stream<Object> metadataPairs(WhenceException failure) {
     return failure.metadata().entrySet().stream()
         .flatMap(fact -> Stream.of(fact.getKey(), fact.getValue()));
   }
 
-  private static WhenceException extended(WhenceException failure, String text) {
+  private static WhenceException withMessageSuffix(WhenceException failure, String text) {
     return WhenceException.of(
-        failure.reason(), failure.getMessage() + text, facts(failure).toArray());
+        failure.reason(), failure.getMessage() + text, metadataPairs(failure).toArray());
   }
 
   private static String remedy(KeptPlan kept) {
@@ -90,13 +94,13 @@ final class PlanRejections {
         : "; nothing was changed, create a new plan";
   }
 
-  private static String committed(OptionalLong before, OptionalLong now) {
+  private static String describeCommitChange(OptionalLong before, OptionalLong now) {
     return before.equals(now)
-        ? shown(now) + " was committed again"
-        : shown(before) + " was committed, and now it is " + shown(now);
+        ? describeOffset(now) + " was committed again"
+        : describeOffset(before) + " was committed, and now it is " + describeOffset(now);
   }
 
-  private static String shown(OptionalLong offset) {
+  private static String describeOffset(OptionalLong offset) {
     return offset.isPresent() ? "offset " + offset.getAsLong() : "nothing";
   }
 

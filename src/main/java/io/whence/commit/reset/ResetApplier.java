@@ -22,8 +22,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
 /**
- * Applies a plan at most once, as one atomic commit. The commit succeeds only if every included
- * partition still has the offset and topic ID that the plan saw. Thread safety: thread-safe.
+ * Applies a reset plan at most once, as one atomic commit. The commit succeeds only if every
+ * included partition still has the committed offset and topic ID that it had when the plan was
+ * created. Thread-safe.
  */
 public final class ResetApplier {
   private static final int NO_EPOCH = -1;
@@ -36,9 +37,9 @@ public final class ResetApplier {
   }
 
   /**
-   * Applies a plan without blocking. An applied plan returns its first result, whatever the
-   * decision. After an attempt with an unknown outcome, a retry succeeds if all planned offsets are
-   * committed.
+   * Applies a plan without blocking. If the plan has already been applied, returns the original
+   * result and ignores {@code decision}. After an attempt with an unknown outcome, a retry succeeds
+   * if all planned offsets are committed.
    *
    * @param writer the name to record in the history
    * @param offsets the group offsets of the plan's source
@@ -111,18 +112,22 @@ public final class ResetApplier {
                 ChangeCause.RESET,
                 plan.partitionCounts()),
             cancellation);
-    // Even a rejection must wait, because it can depend on a commit that is not durable yet.
+    // Wait for durability even if the commit was rejected, because the rejection can be caused by
+    // an earlier commit that is not durable yet.
     return reply
         .durable()
         .thenApply(
             durable -> {
               requireCommitted(kept, included, reply.results());
-              return readBack(included, now(plan.group(), offsets));
+              return readBack(included, readGroup(plan.group(), offsets));
             });
   }
 
-  /** Returns empty if the group cannot be read, which must not fail a committed reset. */
-  private static Optional<Group> now(String group, GroupOffsets offsets) {
+  /**
+   * Reads the group's offsets. Returns empty if that fails, because a read failure must not fail a
+   * reset that is already committed.
+   */
+  private static Optional<Group> readGroup(String group, GroupOffsets offsets) {
     try {
       return offsets.group(group);
     } catch (RuntimeException e) {
@@ -135,8 +140,8 @@ public final class ResetApplier {
   }
 
   /**
-   * An unchanged partition gets an entry too, so that it is checked atomically with the others.
-   * Only its commit time changes.
+   * Builds the commit entry for a partition. An unchanged partition also gets an entry, so that it
+   * is checked atomically with the others; only its commit time changes.
    */
   private static CommitEntry entry(PlannedReset planned) {
     ResetStart start = planned.start();
@@ -149,7 +154,8 @@ public final class ResetApplier {
         change ? to.leaderEpoch() : before.map(CommittedOffset::epoch).orElse(NO_EPOCH),
         change ? "" : before.map(CommittedOffset::metadata).orElse(""),
         before.<Expected>map(Expected.Change::new).orElse(Expected.NOTHING),
-        // The epoch of the expected commit, so the reset cannot override a newer writer.
+        // Reuse the writer epoch of the replaced commit, so that the reset cannot override a newer
+        // writer.
         before.map(CommittedOffset::fence).orElse(NO_WRITER_EPOCH),
         start.topicId(),
         true,
@@ -165,7 +171,7 @@ public final class ResetApplier {
       CommitResult result = results.get(i);
       Optional<WhenceException> failure = result.failure();
       if (failure.isPresent()) {
-        long applied = applied(included, results);
+        long applied = countApplied(included, results);
         throw applied == 0
             ? PlanRejections.outdated(kept, included.get(i), result, failure.get())
             : PlanRejections.partial(applied, included.get(i), failure.get());
@@ -173,20 +179,26 @@ public final class ResetApplier {
     }
   }
 
-  /** Only a Kafka source without transactions can apply part of an atomic commit. */
-  private static long applied(List<PlannedReset> included, List<CommitResult> results) {
+  /**
+   * Counts the offsets that the commit changed. Only a Kafka source without transactions can apply
+   * part of an atomic commit.
+   */
+  private static long countApplied(List<PlannedReset> included, List<CommitResult> results) {
     return IntStream.range(0, included.size())
         .filter(i -> isChange(included.get(i)) && results.get(i).isApplied())
         .count();
   }
 
-  /** Returns whether the commit was rejected only because the planned offsets are in place. */
+  /**
+   * Returns whether the commit was rejected only because the planned offsets are already committed.
+   */
   private static boolean isAlreadyApplied(List<PlannedReset> included, List<CommitResult> results) {
     for (int i = 0; i < included.size(); i++) {
       CommitResult result = results.get(i);
-      boolean moved = result.failure().stream().allMatch(f -> f.reason() == ErrorReason.CONFLICT);
+      boolean onlyConflicts =
+          result.failure().stream().allMatch(f -> f.reason() == ErrorReason.CONFLICT);
       PlannedOffset to = Objects.requireNonNull(included.get(i).planned());
-      if (!moved || !result.offsetNow().equals(OptionalLong.of(to.offset()))) {
+      if (!onlyConflicts || !result.offsetNow().equals(OptionalLong.of(to.offset()))) {
         return false;
       }
     }
@@ -198,7 +210,7 @@ public final class ResetApplier {
     for (PlannedReset planned : included) {
       if (isChange(planned)) {
         long committed = Objects.requireNonNull(planned.planned()).offset();
-        // Report the committed offset if it was deleted since or cannot be read.
+        // Report the planned offset if the stored one has since been deleted or cannot be read.
         long after =
             group
                 .flatMap(found -> found.offset(planned.partition()))

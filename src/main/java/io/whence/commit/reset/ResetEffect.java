@@ -6,8 +6,8 @@ import io.whence.resolve.LogView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a reset changes what a group consumes. A count beyond the scan budget is {@link
- * UnreadRecords#UNCOUNTED}. Thread safety: immutable.
+ * The number of records that a reset makes a group skip or replay. A count that would exceed the
+ * scan limit is {@link UnreadRecords#UNCOUNTED}. Immutable.
  *
  * @param nextUnread the record that the group would read next without the reset; null if there is
  *     none

@@ -25,7 +25,7 @@ public record ResetPlan(
     wholeTopics = Set.copyOf(wholeTopics);
   }
 
-  /** Returns the partition count that each whole topic had when it was planned. */
+  /** Returns the partition count of each of the {@link #wholeTopics} when the plan was created. */
   Map<String, Integer> partitionCounts() {
     return partitions.stream()
         .map(reset -> reset.partition().topic())

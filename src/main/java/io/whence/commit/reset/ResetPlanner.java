@@ -25,12 +25,12 @@ public final class ResetPlanner {
 
   private final InstantSource clock;
 
-  /** The clock determines which timestamps are in the future. */
+  /** Creates a planner. The clock is used to warn about records with timestamps in the future. */
   public ResetPlanner(InstantSource clock) {
     this.clock = clock;
   }
 
-  /** Plans without peers. */
+  /** Plans a reset without reading from other Whence nodes. */
   public Uni<List<PlannedReset>> plan(
       ResetRequest request,
       LogSource source,
@@ -40,7 +40,10 @@ public final class ResetPlanner {
     return plan(request, source, limits, wait, faults, PeerViews.NONE);
   }
 
-  /** Emits one result per partition, in request order. The topics must have just been checked. */
+  /**
+   * Plans a reset and emits one result per partition, in request order. The caller must have just
+   * checked the topics' metadata with the brokers.
+   */
   public Uni<List<PlannedReset>> plan(
       ResetRequest request,
       LogSource source,
@@ -52,7 +55,8 @@ public final class ResetPlanner {
     Supplier<Uni<List<PlannedReset>>> attempt =
         () -> attempt(request, PartitionLookups.onCachedMetadata(source, options), faults);
     Uni<List<PlannedReset>> plans = attempt.get();
-    // Continuing on another replica would mix snapshots (I4), so the whole plan starts again.
+    // If a peer fails during planning, start the whole plan again. Continuing on another replica
+    // would mix data from different log snapshots.
     for (int i = 0; i < MAX_RESTARTS; i++) {
       plans =
           plans.chain(
@@ -64,7 +68,8 @@ public final class ResetPlanner {
   private Uni<List<PlannedReset>> attempt(
       ResetRequest request, PartitionLookups lookups, PartitionFaults faults) {
     LogSource source = lookups.reads().source();
-    // A replica that lacks records would place the group before the real log end.
+    // Always confirm the log end with the leader. A lagging replica would reset the group to an
+    // offset before the real log end.
     return lookups
         .run(
             request.partitions(),
@@ -75,14 +80,17 @@ public final class ResetPlanner {
               if (!(request.target() instanceof ResetTarget.OfSourceGroup other)) {
                 return planAll(request, lookups, logs::of, null, faults);
               }
-              // These logs were pinned first, so every record mirrored into them is also in the
-              // other source's view.
+              // Snapshot the other source after these logs, so that its snapshot contains every
+              // record that was mirrored into them.
               return SourceGroupFinder.open(request, source, other, lookups.and(other.source()))
                   .chain(finder -> planAll(request, lookups, logs::of, finder, faults));
             });
   }
 
-  /** Fixes the topic ID and then the log bounds. */
+  /**
+   * Reads the topic ID and then the log bounds, so that the rest of the plan uses those cached
+   * values.
+   */
   private static PartitionAccess pin(
       PartitionLookups lookups, TopicPartition partition, PartitionAccess log) {
     lookups.reads().info(partition.topic());

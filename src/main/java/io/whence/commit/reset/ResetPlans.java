@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Stores plans in memory until they expire. Beyond the limits it evicts the oldest, but always
- * keeps the newest. Thread safety: thread-safe.
+ * Stores reset plans in memory until they expire. When a limit is exceeded, it evicts the oldest
+ * plans, but never the newest one. Thread-safe.
  */
 public final class ResetPlans {
   private static final int ID_BYTES = 16;
@@ -31,7 +31,7 @@ public final class ResetPlans {
   @GuardedBy("lock")
   private long partitionCount;
 
-  /** {@code random} generates the plan IDs, so it must be unpredictable. */
+  /** Creates an empty store. {@code random} generates the plan IDs, so it must be unpredictable. */
   public ResetPlans(PlanLimits limits, InstantSource clock, RandomGenerator random) {
     this.limits = limits;
     this.clock = clock;
@@ -62,7 +62,7 @@ public final class ResetPlans {
     }
   }
 
-  /** Keeps a plan under its own ID, unless it is already known. */
+  /** Stores a plan under its existing ID, unless a plan with that ID is already stored. */
   void adopt(ResetPlan plan) {
     synchronized (lock) {
       if (plans.putIfAbsent(plan.id(), new KeptPlan(plan)) == null) {
@@ -81,7 +81,7 @@ public final class ResetPlans {
     return kept(id).plan();
   }
 
-  /** Returns how many plans are kept, expired ones included. */
+  /** Returns the number of stored plans, including expired plans that have not been evicted yet. */
   public int size() {
     synchronized (lock) {
       return plans.size();

@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The input of a reset plan. Thread safety: immutable.
+ * The input for planning a reset. Immutable.
  *
- * @param group a snapshot that was read before any log
- * @param named whether the request named the partitions. Otherwise they are those with a committed
- *     offset, and a deleted one is skipped instead of failing.
+ * @param group a snapshot of the group's offsets, taken before any log was read
+ * @param named whether the client listed the partitions. If not, {@code partitions} contains every
+ *     partition with a committed offset, and a deleted partition is skipped instead of failing the
+ *     plan.
  */
 public record ResetRequest(
     Group group,
@@ -22,8 +23,9 @@ public record ResetRequest(
     ResetTarget target,
     IsolationLevel isolation) {
   /**
-   * The suffixes of the repartition and foreign-key join topics of Kafka Streams. A classic group
-   * reveals them only by name. Streams commits no offsets for changelog topics.
+   * Matches the suffixes of the repartition and foreign-key join topics of Kafka Streams. With the
+   * classic group protocol, only the name identifies such a topic. Changelog topics are omitted
+   * because Streams commits no offsets for them.
    */
   private static final Pattern STREAMS_TOPIC =
       Pattern.compile(
@@ -48,8 +50,8 @@ public record ResetRequest(
   /**
    * Returns whether the reset would rewind or advance an internal topic of the group's Kafka
    * Streams application. The application writes such a topic again when it replays its input, so
-   * rewinding both would process the records twice. A move between sources keeps the position, so
-   * it is safe.
+   * rewinding both would process the records twice. Copying a group's position from another source
+   * is safe, because it neither rewinds nor advances the group.
    */
   boolean movesStreamsTopic(String topic) {
     return !(target instanceof ResetTarget.Current || target instanceof ResetTarget.OfSourceGroup)
@@ -57,7 +59,10 @@ public record ResetRequest(
         && STREAMS_TOPIC.matcher(topic).find(group.name().length());
   }
 
-  /** Returns whether the plan skips a Streams internal topic, which it does unless it is named. */
+  /**
+   * Returns whether the plan skips the topic as a Kafka Streams internal topic. A topic that the
+   * client listed explicitly is never skipped.
+   */
   public boolean skipsStreamsTopic(String topic) {
     return !named && movesStreamsTopic(topic);
   }

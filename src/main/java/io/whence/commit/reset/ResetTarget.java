@@ -32,10 +32,12 @@ public sealed interface ResetTarget {
   record OfGroup(Group group) implements ResetTarget {}
 
   /**
-   * The position of a group in another source: the first record at or after the smallest timestamp
-   * among its unread records there.
+   * The position of a group in another source, translated by timestamp. The target is the first
+   * record at or after the smallest timestamp among the records that the group has not consumed in
+   * the other source.
    *
-   * @param group a snapshot of the group in that source, with its topics renamed to their mirrors
+   * @param group a snapshot of the group in the other source, with each topic renamed to its mirror
+   *     topic
    * @param originalTopics maps a mirror topic to its name in the other source
    */
   record OfSourceGroup(LogSource source, Group group, Map<String, String> originalTopics)

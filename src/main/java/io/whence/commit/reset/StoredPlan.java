@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A plan as other nodes read it from the shared state. It omits the bounds, effects and warnings,
- * which applying it does not need. See docs/storage-formats.md for the layout.
+ * A reset plan in the form that Whence nodes exchange through the shared state. It omits the log
+ * bounds, effects and warnings, which are not needed to apply the plan. See docs/storage-formats.md
+ * for the layout.
  *
  * @param applied the result, once the plan has been applied
  */
@@ -37,7 +38,7 @@ public record StoredPlan(ResetPlan plan, Optional<List<AppliedReset>> applied) {
     long expiresAtMs = in.readLong();
     List<PlannedReset> partitions = in.readList(StoredPlan::readPlanned);
     List<AppliedReset> applied = in.readNullable(list -> list.readList(StoredPlan::readApplied));
-    // Earlier releases neither write nor read the whole topics.
+    // wholeTopics is a trailing field that earlier releases neither write nor read.
     byte[] rest = in.readRemaining();
     List<String> wholeTopics =
         rest.length == 0

@@ -13,14 +13,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the target of one reset in each partition. A substitute offset is always marked as a
- * fallback. Thread safety: immutable.
+ * Resolves the target of one reset to an offset in each partition. If the target does not exist and
+ * the nearest valid offset is used instead, the result is marked as a fallback offset. Immutable.
  */
 final class TargetFinder {
   private final ResetTarget target;
   private final @Nullable SourceGroupFinder sourceGroup;
 
-  /** {@code sourceGroup} is null unless the target is a group in another source. */
+  /**
+   * Creates a finder. {@code sourceGroup} is null unless the target is a group in another source.
+   */
   TargetFinder(ResetTarget target, @Nullable SourceGroupFinder sourceGroup) {
     this.target = target;
     this.sourceGroup = sourceGroup;
@@ -58,14 +60,14 @@ final class TargetFinder {
     return switch (found.outcome()) {
       case FOUND -> {
         TargetOffset hit = TargetOffset.hit(found.offset(), "the first record at or after " + time);
-        yield found.startCut() ? hit.warning(startCut(found.bounds(), time)) : hit;
+        yield found.startCut() ? hit.warning(deletedRecordsWarning(found.bounds(), time)) : hit;
       }
       case AFTER_END -> end(found.bounds(), "no record at or after " + time + " yet");
       default -> withoutTimestamps(found);
     };
   }
 
-  private static String startCut(LogBounds bounds, Instant time) {
+  private static String deletedRecordsWarning(LogBounds bounds, Instant time) {
     return "the log starts at "
         + bounds.logStartOffset()
         + ": older records were deleted, and some may have been at or after "

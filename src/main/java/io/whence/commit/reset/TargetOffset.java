@@ -10,11 +10,11 @@ import java.util.List;
  */
 record TargetOffset(Kind kind, long offset, String reason, List<String> warnings) {
   enum Kind {
-    /** The target resolves exactly. */
+    /** The requested target exists in the partition. */
     HIT,
-    /** The target does not resolve, and the offset is the nearest one. */
+    /** The requested target does not exist, and the nearest valid offset is used instead. */
     FALLBACK,
-    /** The target does not resolve, and there is no substitute. */
+    /** The requested target does not exist, and no other offset can be used instead. */
     NONE
   }
 

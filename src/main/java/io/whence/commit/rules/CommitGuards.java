@@ -9,7 +9,10 @@ import io.whence.model.WhenceException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The preconditions of a commit. The first one that fails rejects it. Stateless. */
+/**
+ * Checks the preconditions of an offset commit, in order, and reports the first one that fails.
+ * Stateless.
+ */
 final class CommitGuards {
   private CommitGuards() {}
 
@@ -62,7 +65,10 @@ final class CommitGuards {
         fence);
   }
 
-  /** A reset expects the exact commit that it replaces, so it cannot overwrite an unseen one. */
+  /**
+   * Returns whether the entry belongs to an offset reset. A reset is exempt from fencing: it names
+   * the exact commit that it replaces, so it cannot overwrite a newer commit.
+   */
   private static boolean isReset(CommitEntry entry) {
     return entry.expected() instanceof Expected.Change;
   }
@@ -77,12 +83,12 @@ final class CommitGuards {
       return current.isEmpty() ? null : conflict(entry, "nothing", current);
     }
     if (expected instanceof Expected.Offset offset) {
-      boolean met = current.isPresent() && current.get().nextOffset() == offset.offset();
-      return met ? null : conflict(entry, Long.toString(offset.offset()), current);
+      boolean matches = current.isPresent() && current.get().nextOffset() == offset.offset();
+      return matches ? null : conflict(entry, Long.toString(offset.offset()), current);
     }
     CommittedOffset change = ((Expected.Change) expected).committed();
-    boolean met = current.isPresent() && current.get().isSameChange(change);
-    return met ? null : conflict(entry, "the unchanged offset " + change.nextOffset(), current);
+    boolean matches = current.isPresent() && current.get().isSameChange(change);
+    return matches ? null : conflict(entry, "the unchanged offset " + change.nextOffset(), current);
   }
 
   private static WhenceException conflict(

@@ -10,7 +10,10 @@ import io.whence.model.WhenceException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the same commit rules to sources that store their offsets elsewhere. Stateless. */
+/**
+ * Exposes the commit validation rules to offset stores other than the embedded one, such as Kafka.
+ * Stateless.
+ */
 public final class CommitRules {
   private CommitRules() {}
 
@@ -32,7 +35,8 @@ public final class CommitRules {
    * @param facts one per entry
    * @param before the group's current state
    * @param nowMs the current time, in epoch milliseconds
-   * @return one result per entry, in order; the caller writes those that are {@code COMMITTED}
+   * @return one result per entry, in order; the caller writes the entries whose result is {@code
+   *     COMMITTED}
    */
   public static List<CommitResult> validate(
       CommitRequest request, List<EntryFacts> facts, Group before, long nowMs) {

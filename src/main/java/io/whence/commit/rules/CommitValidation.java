@@ -71,7 +71,10 @@ public final class CommitValidation {
     return before.with(writes, Write::partition, Write::committed);
   }
 
-  /** Adds the result of an entry, and its write if it is accepted; returns whether it is. */
+  /**
+   * Validates an entry and records its result. If the entry is accepted, also records its write and
+   * returns true.
+   */
   private boolean evaluate(CommitEntry entry, EntryFacts facts, long basePosition) {
     Optional<CommittedOffset> stored = before.offset(facts.partition());
     long storedOffset = stored.isPresent() ? stored.get().nextOffset() : -1;

@@ -25,7 +25,7 @@ public final class EntryChecks {
 
   private record Topic(TopicInfo info, PartitionLogs logs) {}
 
-  /** Checks one request; the metadata limit counts UTF-16 characters. */
+  /** Creates the checks for one request. The metadata limit is in UTF-16 characters. */
   public EntryChecks(LogSource source, int metadataMaxChars) {
     this.source = source;
     this.metadataMaxChars = metadataMaxChars;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a commit entry's partition, independent of the committed offsets. Immutable.
  *
- * @param partition the partition, with the source's own topic name string
+ * @param partition the partition; it reuses the source's String instance of the topic name
  * @param id the topic ID; null if it has none
  * @param bounds the log bounds
  * @param rejection the error that rejects the entry regardless of the committed offset; null for

@@ -1,5 +1,5 @@
 /**
- * Commit guards, shared by all offset stores.
+ * Validation rules for offset commits, shared by all offset stores.
  *
  * <p>Entry point: {@link io.whence.commit.rules.CommitRules}.
  */

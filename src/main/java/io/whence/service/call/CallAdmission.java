@@ -17,12 +17,15 @@ final class CallAdmission {
     this.limits = limits;
   }
 
-  /** Counts a call and returns the rejection reason, if any. Always call {@link #leave}. */
+  /**
+   * Counts a call and returns the rejection reason, if any. The caller must call {@link #leave}
+   * even after a rejection.
+   */
   Optional<String> enter(WorkerPool pool, Connection connection) {
     int connectionCalls = connection.callsInFlight().incrementAndGet();
     int poolCalls = count(pool).incrementAndGet();
     if (connectionCalls > limits.callsInFlightPerConnection()) {
-      return Optional.of(connectionIsFull());
+      return Optional.of(connectionLimitMessage());
     }
     return poolCalls > limits.callsInFlightPerPool() || callsInFlight() > limits.callsInFlight()
         ? Optional.of(Overload.FULL)
@@ -35,12 +38,13 @@ final class CallAdmission {
   }
 
   /**
-   * Counts a stream against its connection only, because it may be idle for long. Returns the
-   * rejection reason, if any. Always call {@link #leaveStream}.
+   * Counts a stream against the connection limit only, because a stream may be idle for a long
+   * time. Returns the rejection reason, if any. The caller must call {@link #leaveStream} even
+   * after a rejection.
    */
   Optional<String> enterStream(Connection connection) {
     return connection.callsInFlight().incrementAndGet() > limits.callsInFlightPerConnection()
-        ? Optional.of(connectionIsFull())
+        ? Optional.of(connectionLimitMessage())
         : Optional.empty();
   }
 
@@ -48,7 +52,7 @@ final class CallAdmission {
     connection.callsInFlight().decrementAndGet();
   }
 
-  private String connectionIsFull() {
+  private String connectionLimitMessage() {
     return "this connection has reached its limit of "
         + limits.callsInFlightPerConnection()
         + " calls in flight";

@@ -9,16 +9,21 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
-/** Converts failures into what clients may see, independently of the transport. */
+/**
+ * Converts failures into errors that are safe to return to clients, independently of the transport.
+ */
 public final class CallErrors {
   public static final int MAX_MESSAGE_BYTES = 1000;
 
-  /** Operators configure this category, so it does not follow the package name. */
+  /**
+   * The category differs from the package name because operators' logging configurations refer to
+   * it.
+   */
   private static final Logger LOG = Logger.getLogger("io.whence.grpc.Reply");
 
   private CallErrors() {}
 
-  /** Hides an unexpected exception from the client. */
+  /** Returns the generic error that clients receive in place of an unexpected exception. */
   public static WhenceException internal() {
     return WhenceException.of(
         ErrorReason.INTERNAL, "internal server error; see the server log for details");
@@ -50,7 +55,10 @@ public final class CallErrors {
     return io.whence.v1.ErrorReason.valueOf("ERROR_REASON_" + reason.name());
   }
 
-  /** Returns the failure of one partition, query or entry; there may be very many in a response. */
+  /**
+   * Converts the failure of one partition, query or entry. Text is truncated, because a response
+   * can contain many such errors.
+   */
   public static PartitionError partitionError(WhenceException failure) {
     PartitionError.Builder error =
         PartitionError.newBuilder()
@@ -89,8 +97,9 @@ public final class CallErrors {
   }
 
   /**
-   * Sets the process-wide handler for failures of calls that have already ended. It omits a call's
-   * own detection of its deadline or cancellation, which races with the transport's.
+   * Sets the process-wide handler for failures that occur after their call has ended. {@code
+   * DEADLINE_EXCEEDED} failures are ignored, because it is normal for both the operation and the
+   * transport to detect a deadline or cancellation.
    */
   public static void onLateFailure(Consumer<Throwable> handler) {
     Infrastructure.setDroppedExceptionHandler(

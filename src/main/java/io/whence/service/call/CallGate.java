@@ -38,15 +38,18 @@ final class CallGate {
       AccessRequest request, RequestContext context, Function<CallAccess, Uni<R>> work) {
     CompletableFuture<CallAccess> decision = control.authorize(request);
     if (decision.isDone()) {
-      return work.apply(throttled(request, decision.join()));
+      return work.apply(enforceRateLimit(request, decision.join()));
     }
     return Uni.createFrom()
         .completionStage(decision.copy().orTimeout(context.remainingNanos(), TimeUnit.NANOSECONDS))
         .emitOn(threads.currentLoop().get())
-        .chain(access -> work.apply(throttled(request, access)));
+        .chain(access -> work.apply(enforceRateLimit(request, access)));
   }
 
-  /** Like {@link #call}, and fails the stream once its credential or a grant it uses is invalid. */
+  /**
+   * Like {@link #call}, but also fails the stream when its credential expires or a permission that
+   * it uses is revoked.
+   */
   <R> Multi<R> stream(
       AccessRequest request, RequestContext context, Function<CallAccess, Multi<R>> work) {
     if (!control.hasPolicy()) {
@@ -54,16 +57,21 @@ final class CallGate {
     }
     return call(request, context, access -> Uni.createFrom().item(access))
         .onItem()
-        .transformToMulti(access -> supervised(request, access, work.apply(access)));
+        .transformToMulti(access -> withAccessChecks(request, access, work.apply(access)));
   }
 
-  /** Unlike Mutiny's merge, this does not prefetch, so the client's flow control still applies. */
-  private <R> Multi<R> supervised(AccessRequest request, CallAccess access, Multi<R> events) {
+  /**
+   * Adds periodic access checks to a stream. Unlike Mutiny's merge, this does not prefetch, so the
+   * client's flow control still applies.
+   */
+  private <R> Multi<R> withAccessChecks(AccessRequest request, CallAccess access, Multi<R> events) {
     return new AbstractMulti<>() {
       @Override
       public void subscribe(MultiSubscriber<? super R> subscriber) {
         Interruptible<R> stream = new Interruptible<>(subscriber);
-        Lease lease = new Lease(request, now -> now.requireAllOf(access), stream::interrupt);
+        Lease lease =
+            new Lease(
+                request, currentAccess -> currentAccess.requireAllOf(access), stream::interrupt);
         events.onTermination().invoke(lease::close).subscribe().withSubscriber(stream);
         lease.schedule();
       }
@@ -80,7 +88,7 @@ final class CallGate {
     Lease lease =
         new Lease(
             request,
-            now -> {
+            currentAccess -> {
               if (!started.getAndSet(true)) {
                 onAllowed.run();
               }
@@ -90,7 +98,7 @@ final class CallGate {
     return lease::close;
   }
 
-  private CallAccess throttled(AccessRequest request, CallAccess access) {
+  private CallAccess enforceRateLimit(AccessRequest request, CallAccess access) {
     long waitNanos = access.throttle(threads.nanoClock());
     if (waitNanos > 0) {
       listener.onOverload(request.rpc());
@@ -99,7 +107,10 @@ final class CallGate {
     return access;
   }
 
-  /** Authorizes a stream repeatedly on its event loop, until that fails or the lease is closed. */
+  /**
+   * Periodically authorizes a stream on its event loop, until authorization fails or {@link #close}
+   * is called.
+   */
   private final class Lease {
     private final EventLoop loop = threads.currentLoop().get();
     private final AccessRequest request;
@@ -137,7 +148,7 @@ final class CallGate {
     }
   }
 
-  /** Forwards a stream that another thread can fail. */
+  /** Forwards a stream's events, and lets another thread terminate the stream with an error. */
   private static final class Interruptible<R> extends MultiOperatorProcessor<R, R> {
     Interruptible(MultiSubscriber<? super R> subscriber) {
       super(new SerializedSubscriber<>(subscriber));

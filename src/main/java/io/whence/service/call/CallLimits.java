@@ -3,13 +3,13 @@ package io.whence.service.call;
 import java.time.Duration;
 
 /**
- * Limits on request size and concurrency. Thread safety: immutable.
+ * Limits on request size and concurrency. Immutable.
  *
- * @param partitions per call, across all queries
- * @param offsets per ResolveOffset call
- * @param appendRecords per Append call
- * @param callsInFlight queued and running calls, across all connections
- * @param defaultDeadline applies to calls without a deadline
+ * @param partitions the maximum number of partitions per call, across all queries
+ * @param offsets the maximum number of offsets per ResolveOffset call
+ * @param appendRecords the maximum number of records per Append call
+ * @param callsInFlight the maximum number of queued and running calls, across all connections
+ * @param defaultDeadline the timeout of calls that have no deadline
  */
 public record CallLimits(
     int partitions,
@@ -31,7 +31,10 @@ public record CallLimits(
     }
   }
 
-  /** Reserves a quarter of the limit for the other pool. */
+  /**
+   * Returns the limit for one worker pool, which reserves a quarter of the total for the other
+   * pool.
+   */
   int callsInFlightPerPool() {
     return Math.max(1, callsInFlight - callsInFlight / 4);
   }

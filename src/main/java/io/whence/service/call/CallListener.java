@@ -6,7 +6,8 @@ public interface CallListener {
 
   /**
    * Counts results by position kind, such as {@code at_or_after} or {@code none}, and by outcome,
-   * such as {@code found}. Counts of results, lookups, commits and appends are positive.
+   * such as {@code found}. The count is always positive, here and in {@link #onLookups}, {@link
+   * #onCommits} and {@link #onAppends}.
    */
   default void onResults(String rpc, String position, String outcome, long count) {}
 
@@ -16,7 +17,9 @@ public interface CallListener {
   /** Records the number of partitions in a request. */
   default void onPartitions(String rpc, int count) {}
 
-  /** {@code result} is a commit outcome, an error reason or {@code replayed}. */
+  /**
+   * Counts commit entries. {@code result} is a commit outcome, an error reason or {@code replayed}.
+   */
   default void onCommits(String result, int count) {}
 
   /** Counts append entries. {@code result} is {@code appended} or an error reason. */
@@ -31,7 +34,10 @@ public interface CallListener {
   /** A call or partition failed with an internal error. */
   default void onFault(String rpc) {}
 
-  /** Returns a listener for forwarded calls, whose results the entry node counts. */
+  /**
+   * Returns a listener that passes on only internal errors. It is used for forwarded calls, because
+   * the node that received the client's request counts their results.
+   */
   default CallListener faultsOnly() {
     CallListener all = this;
     return new CallListener() {

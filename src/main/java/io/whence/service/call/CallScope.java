@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * What the dispatcher gives an operation's handler. Thread safety: immutable.
+ * The per-call state and services that the dispatcher passes to an operation's handler. Immutable.
  *
  * @param rpc the method name
  * @param serverTimeMs the server's clock when the request arrived, in epoch milliseconds
@@ -44,7 +44,7 @@ public record CallScope(
   }
 
   /**
-   * Counts a unit of work and returns whether the slice is used up. Throws if the call was
+   * Counts a unit of work and returns whether the time slice has elapsed. Throws if the call was
    * cancelled.
    */
   public boolean shouldYield(TimeSlice slice) {
@@ -70,12 +70,12 @@ public record CallScope(
 
   /** Returns a source, or throws {@code NOT_READY} while it loads. */
   public LogSource source(String name) {
-    return ready(catalog(name).source(name));
+    return requireReady(catalog(name).source(name));
   }
 
-  /** Returns a source's write side, or throws {@code READ_ONLY_SOURCE}. */
+  /** Returns the writer of a source, or throws {@code READ_ONLY_SOURCE}. */
   public SourceWriter writer(String name) {
-    return ready(catalog(name).writable(name)).writer().orElseThrow();
+    return requireReady(catalog(name).writable(name)).writer().orElseThrow();
   }
 
   public GroupOffsets groupOffsets(LogSource source) {
@@ -90,7 +90,7 @@ public record CallScope(
     return access.view(source.name(), groups, brokerWait);
   }
 
-  /** Returns nothing if the source has no Schema Registry. */
+  /** Returns the source's record decoder, or empty if the source has no Schema Registry. */
   public Optional<RecordDecoder> decoder(LogSource source) {
     return Optional.ofNullable(sources.decoders().get(source.name()));
   }
@@ -100,7 +100,7 @@ public record CallScope(
     return groups == null ? List.of() : groupOffsets(source).warnings();
   }
 
-  private <S extends LogSource> S ready(S source) {
+  private <S extends LogSource> S requireReady(S source) {
     caller().trace().source(source.name());
     // A Kafka source reports readiness per partition.
     if (!source.isFollower() && !source.isReady()) {

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 public record CallThreads(
     CallWorkers workers, Supplier<EventLoop> currentLoop, LongSupplier nanoClock) {
   /**
-   * Queues a task, or throws {@link Overload.Rejection} if the queue is full or would outlast the
-   * deadline.
+   * Queues a task on a worker pool. Throws {@link Overload.Rejection} if the queue is full or the
+   * estimated queue time exceeds the deadline.
    */
   void submit(WorkerPool pool, RequestContext context, Runnable task) {
     Connection connection = context.caller().connection();
@@ -24,7 +24,10 @@ public record CallThreads(
     resume(pool, context, task);
   }
 
-  /** Queues the next step of a started call, which only a full queue rejects. */
+  /**
+   * Queues the next step of a call that has already started. The step is rejected only if the queue
+   * is full.
+   */
   void resume(WorkerPool pool, RequestContext context, Runnable task) {
     try {
       workers.execute(pool, context.caller().connection(), task);

@@ -1,8 +1,9 @@
 package io.whence.service.call;
 
 /**
- * The worker pools. Owners are scheduled round-robin, so that one owner's backlog cannot starve the
- * others. Thread safety: implementations are thread-safe.
+ * The worker pools. Each task has an owner, normally its client connection. Owners are served
+ * round-robin, so that one owner's backlog cannot starve the others. Implementations are
+ * thread-safe.
  */
 public interface CallWorkers {
   /**

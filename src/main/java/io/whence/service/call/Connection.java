@@ -14,12 +14,12 @@ public final class Connection {
   private final AtomicInteger watches = new AtomicInteger();
   private final AtomicInteger watchedPartitions = new AtomicInteger();
 
-  /** Creates a connection that shares no quota. */
+  /** Creates a connection with its own server-wide counters. */
   public Connection() {
     this(new AtomicLong(), new AtomicLong());
   }
 
-  /** Creates a connection that also charges these server-wide counters. */
+  /** Creates a connection whose memory use is also added to the given server-wide counters. */
   public Connection(AtomicLong serverUnreadBytes, AtomicLong serverHeldBytes) {
     this.serverUnreadBytes = serverUnreadBytes;
     this.serverHeldBytes = serverHeldBytes;
@@ -27,7 +27,7 @@ public final class Connection {
     held = new HeldRequests(serverHeldBytes);
   }
 
-  /** Returns unused quotas that charge the same server-wide counters. */
+  /** Returns a new connection that shares this connection's server-wide counters. */
   Connection sibling() {
     return new Connection(serverUnreadBytes, serverHeldBytes);
   }

@@ -29,17 +29,24 @@ import org.jspecify.annotations.Nullable;
  * a write that has started. Thread safety: thread-safe.
  */
 public final class Dispatcher {
-  /** Serializing a response up to this size costs less than a thread handoff. */
+  /**
+   * A response with up to this many results is serialized on the current thread, which costs less
+   * than a thread handoff.
+   */
   private static final int MAX_INLINE_RESULTS = 64;
 
-  /** Per pool. Keeps an unresponsive cluster from using the whole in-flight call limit. */
+  /**
+   * The maximum number of calls per worker pool that may wait for a broker. It keeps an
+   * unresponsive Kafka cluster from exhausting the limit on in-flight calls.
+   */
   private static final int MAX_BROKER_WAITS = 256;
 
   private final CallThreads threads;
   private final SliceScheduler slices;
 
   /**
-   * Separate, or two nodes could fill their worker slots with requests that wait for each other.
+   * Schedules requests from other Whence nodes. With a shared scheduler, two nodes could deadlock
+   * by filling their worker slots with requests that wait for each other.
    */
   private final SliceScheduler peerSlices;
 
@@ -65,7 +72,7 @@ public final class Dispatcher {
     this(threads, clock, limits, sources, listener, AccessControl.NONE);
   }
 
-  /** Creates a dispatcher that forwards nothing. */
+  /** Creates a dispatcher that does not forward requests to other Whence nodes. */
   public Dispatcher(
       CallThreads threads,
       InstantSource clock,
@@ -100,8 +107,8 @@ public final class Dispatcher {
   }
 
   /**
-   * Returns the caller of a peer method as a member of a cluster, or throws {@code
-   * UNAUTHENTICATED}.
+   * Authenticates a call from another Whence node and returns the caller with its peer identity, or
+   * throws {@code UNAUTHENTICATED}.
    */
   public Caller authenticatePeer(String rpc, Caller caller, String source, String token) {
     AccessRequest request = caller.accessRequest(rpc, Permission.LOOKUP, AccessRequest.Kind.QUERY);
@@ -144,8 +151,8 @@ public final class Dispatcher {
   }
 
   /**
-   * Counts a client stream against its connection until {@link #closeStream}, even if it returns a
-   * rejection.
+   * Counts a client stream against its connection's call limit, and returns the rejection, if any.
+   * The caller must call {@link #closeStream} even after a rejection.
    */
   public Optional<WhenceException> openStream(Operation<?, ?> operation, Caller caller) {
     return admission
@@ -248,7 +255,8 @@ public final class Dispatcher {
     if (result.isDone()) {
       return Uni.createFrom().completionStage(result);
     }
-    // Only the copy times out, so a started write still completes and is counted.
+    // Apply the timeout to a copy of the future, so that a started write still completes and is
+    // counted.
     long remaining = scope.context().remainingNanos();
     return Uni.createFrom()
         .completionStage(result.copy().orTimeout(remaining, TimeUnit.NANOSECONDS))
@@ -260,8 +268,8 @@ public final class Dispatcher {
   }
 
   /**
-   * Stays on the current thread if the pool is full, because a completed write must be
-   * acknowledged.
+   * Continues on a worker. If the pool is full, continues on the current thread instead, because a
+   * completed write must be acknowledged.
    */
   private static Uni<Void> moveToWorker(CallScope scope) {
     return Uni.createFrom()

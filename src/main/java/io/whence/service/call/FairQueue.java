@@ -12,7 +12,10 @@ import java.util.function.Predicate;
  * ended. Thread safety: single-writer.
  */
 final class FairQueue {
-  /** In scheduling order. Connections compare by identity. */
+  /**
+   * The queue of each connection, in the order in which they are served. Connections are compared
+   * by identity.
+   */
   private final Map<Connection, Queue<PendingTask>> waiting = new LinkedHashMap<>();
 
   void add(PendingTask work) {
@@ -20,21 +23,21 @@ final class FairQueue {
   }
 
   /** Claims the first eligible connection's next task, and moves that connection to the back. */
-  Optional<PendingTask> take(Predicate<Connection> mayBegin) {
-    Optional<Connection> owner = first(mayBegin);
+  Optional<PendingTask> take(Predicate<Connection> isEligible) {
+    Optional<Connection> owner = first(isEligible);
     while (owner.isPresent()) {
       PendingTask work = removeFirst(owner.get());
-      // Claiming may end a cancelled task, whose subscriber may add another.
+      // claim() ends a cancelled task, and that task's subscriber may call add().
       if (work.claim()) {
         return Optional.of(work);
       }
-      owner = first(mayBegin);
+      owner = first(isEligible);
     }
     return Optional.empty();
   }
 
-  private Optional<Connection> first(Predicate<Connection> mayBegin) {
-    return waiting.keySet().stream().filter(mayBegin).findFirst();
+  private Optional<Connection> first(Predicate<Connection> isEligible) {
+    return waiting.keySet().stream().filter(isEligible).findFirst();
   }
 
   private PendingTask removeFirst(Connection owner) {

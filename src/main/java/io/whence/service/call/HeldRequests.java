@@ -4,8 +4,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the memory of queued and running requests, per connection and per server. A sole request
- * is admitted regardless of size, or it could never run. Thread safety: thread-safe.
+ * Limits the memory used by queued and running requests, per connection and per server. A request
+ * is admitted regardless of its size if no other request is pending, because it could otherwise
+ * never run. Thread-safe.
  */
 public final class HeldRequests {
   /** The server limit is the maximum heap divided by this. */
@@ -29,7 +30,10 @@ public final class HeldRequests {
     return maxServerBytes() / CONNECTION_SHARE;
   }
 
-  /** Charges a request until {@link #leave}, or returns a rejection reason and charges nothing. */
+  /**
+   * Counts a request's bytes until {@link #leave} is called. If that would exceed a limit, counts
+   * nothing and returns the rejection reason.
+   */
   public Optional<String> enter(long requestBytes) {
     long before = bytes.getAndAdd(requestBytes);
     long serverBefore = serverBytes.getAndAdd(requestBytes);

@@ -5,35 +5,41 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Schedules one event loop's multi-slice tasks, one at a time and round-robin by connection. Other
- * loop work runs between slices.
+ * Schedules the tasks of one event loop that need more than one time slice. They run one at a time,
+ * round-robin by connection, and the event loop does other work between slices.
  *
- * <p>A task that waits for a broker keeps its buffers and queues for the loop again, within {@link
- * #MAX_WAITING_BYTES}. Any other task that needs I/O moves to a worker: at most {@value
- * #MAX_AT_WORKERS} in total and {@value #MAX_AT_WORKERS_PER_CONNECTION} per connection. Beyond
- * that, it releases its buffers and queues to restart on a worker. Thus buffers are bounded, and
- * in-memory lookups never wait for I/O. A queued task holds its request, which {@link HeldRequests}
- * counts, and at most a small partial response. Thread safety: thread-safe.
+ * <p>A task that waits for a broker keeps its buffers, up to a total of {@link #MAX_WAITING_BYTES},
+ * and is queued again when the broker responds. Any other task that needs I/O moves to a worker: at
+ * most {@value #MAX_AT_WORKERS} tasks in total and {@value #MAX_AT_WORKERS_PER_CONNECTION} per
+ * connection. Beyond those limits, a task releases its buffers and is queued to restart on a
+ * worker.
+ *
+ * <p>As a result, buffer memory is bounded and in-memory lookups never wait for I/O. A queued task
+ * retains only its request, which {@link HeldRequests} counts, and at most a small partial
+ * response. Thread-safe.
  */
 public final class LoopQueue {
   public static final int MAX_AT_WORKERS = 4;
 
   static final int MAX_AT_WORKERS_PER_CONNECTION = 2;
 
-  /** About 32 lookups of 1,000 partitions; one more may exceed it. A connection may use half. */
+  /**
+   * The limit on the buffers of tasks that wait for a broker, enough for about 32 lookups of 1,000
+   * partitions. The last admitted task may exceed it. One connection may use half of it.
+   */
   private static final long MAX_WAITING_BYTES = 8 << 20;
 
   private final CallThreads threads;
   private final EventLoop loop;
 
   // Confined to the event loop.
-  private final FairQueue forLoop = new FairQueue();
-  private final FairQueue forWorkers = new FairQueue();
-  private final Map<Connection, Integer> atWorkers = new IdentityHashMap<>();
+  private final FairQueue loopTasks = new FairQueue();
+  private final FairQueue workerBacklog = new FairQueue();
+  private final Map<Connection, Integer> workerTasksByConnection = new IdentityHashMap<>();
   private final Map<Connection, Long> waitingBytes = new IdentityHashMap<>();
-  private int allAtWorkers;
-  private long allWaitingBytes;
-  private boolean loopIsTaken;
+  private int totalWorkerTasks;
+  private long totalWaitingBytes;
+  private boolean taskRunning;
 
   LoopQueue(CallThreads threads, EventLoop loop) {
     this.threads = threads;
@@ -44,19 +50,19 @@ public final class LoopQueue {
     loop.runOrExecute(
         () -> {
           work.expireAtDeadline(loop);
-          forLoop.add(work);
+          loopTasks.add(work);
           beginNext();
         });
   }
 
   private void beginNext() {
-    if (!loopIsTaken) {
+    if (!taskRunning) {
       // take() may end cancelled tasks, whose subscribers may call add().
-      loopIsTaken = true;
-      Optional<PendingTask> next = forLoop.take(owner -> true);
-      loopIsTaken = next.isPresent();
-      // Stay on the loop: waking a worker measured slower, and the worker queue is meant
-      // for tasks that need I/O.
+      taskRunning = true;
+      Optional<PendingTask> next = loopTasks.take(owner -> true);
+      taskRunning = next.isPresent();
+      // Run the task on the event loop. Handing it to a worker was slower in measurements, and the
+      // workers are meant for tasks that need I/O.
       next.ifPresent(work -> loop.execute(() -> advance(work)));
     }
   }
@@ -65,7 +71,7 @@ public final class LoopQueue {
     SlicedTask.Step step;
     work.release();
     boolean allowsWait =
-        allWaitingBytes < MAX_WAITING_BYTES
+        totalWaitingBytes < MAX_WAITING_BYTES
             && waitingBytes.getOrDefault(work.owner(), 0L) < MAX_WAITING_BYTES / 2;
     try {
       step = work.task().advance(new TimeSlice(threads.nanoClock(), allowsWait));
@@ -81,17 +87,20 @@ public final class LoopQueue {
     }
   }
 
-  /** Starts the next task even if {@code end} throws. */
+  /** Runs {@code end} and then starts the next task, even if {@code end} throws. */
   private void leaveLoop(Runnable end) {
     try {
       end.run();
     } finally {
-      loopIsTaken = false;
+      taskRunning = false;
       beginNext();
     }
   }
 
-  /** The buffers count as waiting until the task has the loop again. */
+  /**
+   * Suspends a task until the broker responds. Its buffers count against {@link #MAX_WAITING_BYTES}
+   * until it runs again.
+   */
   private void await(PendingTask work) {
     Connection owner = work.owner();
     long bytes = work.task().bufferBytes();
@@ -100,56 +109,56 @@ public final class LoopQueue {
     work.park(
         loop,
         () -> {
-          forLoop.add(work);
+          loopTasks.add(work);
           beginNext();
         });
   }
 
   private void countWaiting(Connection owner, long bytes) {
-    allWaitingBytes += bytes;
+    totalWaitingBytes += bytes;
     waitingBytes.merge(
         owner, bytes, (before, change) -> before + change == 0 ? null : before + change);
   }
 
   private void needsIo(PendingTask work) {
     if (hasCapacity(work.owner())) {
-      handOver(work);
+      moveToWorker(work);
     } else {
       work.task().reset();
       if (work.unclaim()) {
-        forWorkers.add(work);
+        workerBacklog.add(work);
       }
     }
   }
 
   private boolean hasCapacity(Connection owner) {
-    return allAtWorkers < MAX_AT_WORKERS
-        && atWorkers.getOrDefault(owner, 0) < MAX_AT_WORKERS_PER_CONNECTION;
+    return totalWorkerTasks < MAX_AT_WORKERS
+        && workerTasksByConnection.getOrDefault(owner, 0) < MAX_AT_WORKERS_PER_CONNECTION;
   }
 
-  private void handOver(PendingTask work) {
+  private void moveToWorker(PendingTask work) {
     if (!work.unclaim()) {
       return;
     }
     Connection owner = work.owner();
-    allAtWorkers++;
-    atWorkers.merge(owner, 1, Integer::sum);
-    if (!work.finishOnWorker(threads, () -> loop.runOrExecute(() -> leftWorkers(owner)))) {
+    totalWorkerTasks++;
+    workerTasksByConnection.merge(owner, 1, Integer::sum);
+    if (!work.finishOnWorker(threads, () -> loop.runOrExecute(() -> onWorkerFinished(owner)))) {
       releaseSlot(owner);
     }
   }
 
-  private void leftWorkers(Connection owner) {
+  private void onWorkerFinished(Connection owner) {
     releaseSlot(owner);
-    Optional<PendingTask> next = forWorkers.take(this::hasCapacity);
+    Optional<PendingTask> next = workerBacklog.take(this::hasCapacity);
     while (next.isPresent()) {
-      handOver(next.get());
-      next = forWorkers.take(this::hasCapacity);
+      moveToWorker(next.get());
+      next = workerBacklog.take(this::hasCapacity);
     }
   }
 
   private void releaseSlot(Connection owner) {
-    allAtWorkers--;
-    atWorkers.computeIfPresent(owner, (key, count) -> count == 1 ? null : count - 1);
+    totalWorkerTasks--;
+    workerTasksByConnection.computeIfPresent(owner, (key, count) -> count == 1 ? null : count - 1);
   }
 }

@@ -7,8 +7,8 @@ import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
 
 /**
- * An RPC as the {@link Dispatcher} runs it. A handler fails the whole call by throwing or emitting
- * a {@code WhenceException}.
+ * The definition of an RPC, which the {@link Dispatcher} runs. A handler fails the whole call by
+ * throwing or emitting a {@code WhenceException}.
  *
  * @param <Q> the request message
  * @param <R> the response message
@@ -19,14 +19,14 @@ public sealed interface Operation<Q, R> {
 
   WorkerPool pool();
 
-  /** Returns what the caller needs on each resource that the handler uses. There is no default. */
+  /** Returns the permission that the caller needs on each resource that the handler uses. */
   Permission permission();
 
   /**
-   * Starts on a worker, which is free again once the handler returns.
+   * An operation that starts on a worker, and releases the worker when the handler returns.
    *
-   * @param resultCount sizes a response that an fsync or commit thread completes; large ones are
-   *     serialized by a worker
+   * @param resultCount returns the number of results in a response. A large response that completes
+   *     on an fsync or commit thread is handed to a worker for serialization.
    */
   record Pooled<Q, R>(
       String name,

@@ -11,10 +11,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A task that outlived its first slice. It is either queued or claimed by one thread, and its
- * request counts against the connection's memory quota until it ends. A queued task ends as soon as
- * it is cancelled and drops its references, although a queue may still hold this object. Thread
- * safety: thread-safe.
+ * A task that did not finish in its first time slice. It is either queued or claimed by one thread,
+ * and its request counts against the connection's memory quota until it ends. When a queued task is
+ * cancelled, it ends immediately and releases its payload, because a queue may still reference this
+ * object. Thread-safe.
  */
 final class PendingTask {
   private enum State {
@@ -23,9 +23,9 @@ final class PendingTask {
     ENDED
   }
 
-  private record Payload<R>(SlicedTask<R> task, UniEmitter<? super R> done) {
+  private record Payload<R>(SlicedTask<R> task, UniEmitter<? super R> emitter) {
     void complete() {
-      Uni.createFrom().item(task::result).subscribe().with(done::complete, done::fail);
+      Uni.createFrom().item(task::result).subscribe().with(emitter::complete, emitter::fail);
     }
   }
 
@@ -47,8 +47,8 @@ final class PendingTask {
 
   /** Returns a queued task, or throws {@link Overload.Rejection} if the memory quota is used up. */
   static <R> PendingTask start(
-      SlicedTask<R> task, RequestContext context, UniEmitter<? super R> done, EventLoop loop) {
-    PendingTask pending = new PendingTask(new Payload<>(task, done), context);
+      SlicedTask<R> task, RequestContext context, UniEmitter<? super R> emitter, EventLoop loop) {
+    PendingTask pending = new PendingTask(new Payload<>(task, emitter), context);
     Optional<String> rejection = pending.owner().held().enter(pending.bytes);
     if (rejection.isPresent()) {
       task.reset();
@@ -59,7 +59,8 @@ final class PendingTask {
   }
 
   /**
-   * Fails the task if it is queued at its deadline. Call it on the loop, before the first claim.
+   * Starts a timer that fails the task if it is still queued at its deadline. Must be called on the
+   * event loop, before the first {@link #claim}.
    */
   void expireAtDeadline(EventLoop loop) {
     stopTimer =
@@ -93,11 +94,11 @@ final class PendingTask {
   /**
    * Hands a queued task to a worker, or fails it and returns false.
    *
-   * @param afterwards runs when an accepted task has ended
+   * @param onFinished runs when an accepted task has ended
    */
-  boolean finishOnWorker(CallThreads threads, Runnable afterwards) {
+  boolean finishOnWorker(CallThreads threads, Runnable onFinished) {
     try {
-      threads.submit(WorkerPool.LOOKUPS, context, () -> finish(afterwards));
+      threads.submit(WorkerPool.LOOKUPS, context, () -> finish(onFinished));
       return true;
     } catch (Overload.Rejection e) {
       failIfQueued(e);
@@ -105,7 +106,10 @@ final class PendingTask {
     }
   }
 
-  /** Queues a claimed, waiting task, and runs {@code resume} on the loop when its wait is over. */
+  /**
+   * Unclaims a task that is waiting for a broker, and runs {@code resume} on the event loop when
+   * the wait completes.
+   */
   void park(EventLoop loop, Runnable resume) {
     CompletableFuture<?> awaited = task().awaited();
     if (unclaim()) {
@@ -113,7 +117,7 @@ final class PendingTask {
     }
   }
 
-  /** Sets an action that {@link #release} runs, or else the end of the task. */
+  /** Sets an action that runs once, when {@link #release} is called or the task ends. */
   void onRelease(Runnable action) {
     release.set(action);
   }
@@ -122,16 +126,16 @@ final class PendingTask {
     release.getAndSet(NOTHING).run();
   }
 
-  private void finish(Runnable afterwards) {
+  private void finish(Runnable onFinished) {
     if (claim()) {
       Uni.createFrom()
           .deferred(task()::finish)
           .onItemOrFailure()
           .invoke((ignored, failure) -> end(failure))
           .subscribe()
-          .with(ignored -> afterwards.run(), failure -> afterwards.run());
+          .with(ignored -> onFinished.run(), failure -> onFinished.run());
     } else {
-      afterwards.run();
+      onFinished.run();
     }
   }
 
@@ -162,7 +166,7 @@ final class PendingTask {
       ended.complete();
     } else {
       ended.task().reset();
-      ended.done().fail(failure);
+      ended.emitter().fail(failure);
     }
   }
 }

@@ -39,7 +39,10 @@ final class SliceScheduler {
     }
   }
 
-  /** A small task that has waited for a broker gets another immediate slice. */
+  /**
+   * Runs another slice immediately, without queueing, for a small task whose wait for a broker has
+   * completed.
+   */
   private void resume(PendingTask work, EventLoop loop) {
     if (!work.claim()) {
       return;

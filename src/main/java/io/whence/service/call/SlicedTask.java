@@ -8,24 +8,27 @@ import java.util.concurrent.CompletableFuture;
  * time.
  */
 public interface SlicedTask<R> {
-  /** Why a slice ended. */
+  /** The reason that {@link SlicedTask#advance} returned. */
   enum Step {
     DONE,
     /**
-     * The slice is used up, or the rest needs enough memory that it must queue behind other large
-     * tasks.
+     * The time slice has elapsed, or the remaining work needs so much memory that the task must
+     * queue with other large tasks.
      */
     YIELD,
-    /** The next unit needs a worker. */
+    /** The next unit of work needs I/O, so the task must move to a worker. */
     NEEDS_IO,
     /** The task can advance again once {@link #awaited} has completed. */
     WAITING
   }
 
-  /** Continues without blocking. */
+  /** Continues the work, without blocking, for at most one time slice. */
   Step advance(TimeSlice slice);
 
-  /** Returns what a {@link Step#WAITING} task waits for. It completes by the deadline. */
+  /**
+   * Returns the future that a {@link Step#WAITING} task is waiting for. It completes no later than
+   * the call's deadline.
+   */
   CompletableFuture<?> awaited();
 
   /** Completes the remaining work on a worker. It may block on files, but not on brokers. */

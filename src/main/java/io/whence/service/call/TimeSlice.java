@@ -39,17 +39,20 @@ public final class TimeSlice {
     return true;
   }
 
-  /** Counts units of work that were done without {@link #isCheckDue}. */
+  /** Counts units of work for which {@link #isCheckDue} was not called. */
   public void count(int units) {
     unitsUntilCheck -= units;
   }
 
-  /** Forces a check before the next unit, after an expensive one. */
+  /** Makes the next {@link #isCheckDue} call return true. Used after an expensive unit of work. */
   public void checkNext() {
     unitsUntilCheck = 1;
   }
 
-  /** Returns whether the task may start a request and then wait for it without a worker. */
+  /**
+   * Returns whether the task may send a request and return {@link SlicedTask.Step#WAITING} instead
+   * of moving to a worker.
+   */
   public boolean allowsWait() {
     return allowsWait;
   }

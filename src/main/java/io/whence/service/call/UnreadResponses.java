@@ -4,8 +4,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts unread response bytes per connection and per server. They occupy memory, so large lookups
- * are rejected above a limit. Thread safety: thread-safe.
+ * Counts the bytes of responses that clients have not read yet, per connection and per server.
+ * These responses occupy memory, so large lookups are rejected above a limit. Thread-safe.
  */
 public final class UnreadResponses {
   /** The limit per connection. */
@@ -21,7 +21,9 @@ public final class UnreadResponses {
     this.serverBytes = serverBytes;
   }
 
-  /** Adds sent bytes, or subtracts received bytes if negative. */
+  /**
+   * Adds the size of a sent response. A negative count subtracts bytes that the client has read.
+   */
   public void add(long count) {
     bytes.addAndGet(count);
     serverBytes.addAndGet(count);

@@ -10,7 +10,7 @@ public final class BadRequests {
 
   private BadRequests() {}
 
-  /** The message starts with the field path. */
+  /** Returns an {@code INVALID_ARGUMENT} error whose message starts with the field path. */
   public static WhenceException invalid(FieldPath field, Object value, String problem) {
     return failure(ErrorReason.INVALID_ARGUMENT, field, value, problem);
   }

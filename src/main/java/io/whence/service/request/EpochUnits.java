@@ -16,10 +16,13 @@ final class EpochUnits {
    */
   private static final long MIN_NANOS = 100_000_000_000_000_000L;
 
-  /** 1970 in .NET's ticks of 100 ns since the year 1. */
+  /** The Unix epoch in .NET ticks, which count 100 ns intervals since the year 1. */
   private static final long TICKS_OF_1970 = 621_355_968_000_000_000L;
 
-  /** The year 2219 in ticks; as nanoseconds, 1992. */
+  /**
+   * The upper bound for values that look like ticks. It is the year 2219 as ticks, and 1992 as
+   * nanoseconds.
+   */
   private static final long MAX_TICKS = 700_000_000_000_000_000L;
 
   private EpochUnits() {}

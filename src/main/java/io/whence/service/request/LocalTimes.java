@@ -19,7 +19,10 @@ final class LocalTimes {
 
   private LocalTimes() {}
 
-  /** Rejects malformed times, and ambiguous or skipped times without a choice. */
+  /**
+   * Converts a local time. Rejects a malformed time, and a time that a clock change repeats or
+   * skips unless the request sets {@code choice}.
+   */
   static Instant instant(LocalTime time, FieldPath field) {
     ZoneId zone = zone(time.getZone(), field.child("zone"));
     FieldPath textField = field.child("date_time");
@@ -46,15 +49,16 @@ final class LocalTimes {
     ZoneOffsetTransition change = zone.getRules().getTransition(dateTime);
     return change == null
         ? dateTime.atZone(zone).toInstant()
-        : chosen(dateTime, change, time, field);
+        : resolveClockChange(dateTime, change, time, field);
   }
 
-  private static Instant chosen(
+  private static Instant resolveClockChange(
       LocalDateTime dateTime, ZoneOffsetTransition change, LocalTime time, FieldPath field) {
-    Instant one = dateTime.toInstant(change.getOffsetBefore());
-    Instant other = dateTime.toInstant(change.getOffsetAfter());
-    Instant earlier = one.isBefore(other) ? one : other;
-    Instant later = one.isBefore(other) ? other : one;
+    Instant withOffsetBefore = dateTime.toInstant(change.getOffsetBefore());
+    Instant withOffsetAfter = dateTime.toInstant(change.getOffsetAfter());
+    Instant earlier =
+        withOffsetBefore.isBefore(withOffsetAfter) ? withOffsetBefore : withOffsetAfter;
+    Instant later = withOffsetBefore.isBefore(withOffsetAfter) ? withOffsetAfter : withOffsetBefore;
     if (time.getChoice() == LocalTimeChoice.LOCAL_TIME_CHOICE_EARLIER) {
       return earlier;
     }

@@ -5,19 +5,24 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/** An opaque cursor: a version and the last name on the page, in URL-safe base64. */
+/**
+ * An opaque pagination token: a format version and the last name on the page, in URL-safe base64.
+ */
 public record PageToken(String lastName) {
   private static final String VERSION = "1:";
 
-  /** Parses {@link #text()}. The name must match the listing's {@code prefix}. */
+  /**
+   * Parses a token created by {@link #text()}. Its last name must start with {@code prefix}, the
+   * name filter of the list request.
+   */
   public static PageToken parse(String text, String prefix, FieldPath field) {
-    String content = decoded(text, field);
+    String content = decode(text, field);
     if (!content.startsWith(VERSION)) {
-      throw bad(text, field);
+      throw invalidToken(text, field);
     }
     PageToken token = new PageToken(content.substring(VERSION.length()));
     if (!token.lastName.startsWith(prefix) || !token.text().equals(text)) {
-      throw bad(text, field);
+      throw invalidToken(text, field);
     }
     return token;
   }
@@ -28,18 +33,18 @@ public record PageToken(String lastName) {
         .encodeToString((VERSION + lastName).getBytes(StandardCharsets.UTF_8));
   }
 
-  private static String decoded(String text, FieldPath field) {
+  private static String decode(String text, FieldPath field) {
     try {
       return StandardCharsets.UTF_8
           .newDecoder()
           .decode(ByteBuffer.wrap(Base64.getUrlDecoder().decode(text)))
           .toString();
     } catch (IllegalArgumentException | CharacterCodingException e) {
-      throw bad(text, field);
+      throw invalidToken(text, field);
     }
   }
 
-  private static RuntimeException bad(String text, FieldPath field) {
+  private static RuntimeException invalidToken(String text, FieldPath field) {
     return BadRequests.invalid(
         field,
         text,

@@ -1,6 +1,9 @@
 package io.whence.service.request;
 
-/** Enforces a limit across all queries of a call. Thread safety: single-writer. */
+/**
+ * Enforces a limit, such as the number of partitions, across all queries of a call. Not
+ * thread-safe.
+ */
 public final class PartitionBudget {
   private final long limit;
   private final String unit;
@@ -11,12 +14,18 @@ public final class PartitionBudget {
     this.unit = unit;
   }
 
-  /** Counts, or fails the call with {@code LIMIT_EXCEEDED}. */
+  /**
+   * Adds {@code count} to the total, and throws {@code LIMIT_EXCEEDED} if the total exceeds the
+   * limit.
+   */
   public void take(int count, FieldPath field) {
     take(count, 1, field);
   }
 
-  /** Counts {@code count * weight}, or fails the call with {@code LIMIT_EXCEEDED}. */
+  /**
+   * Adds {@code count * weight} to the total, and throws {@code LIMIT_EXCEEDED} if the total
+   * exceeds the limit.
+   */
   public void take(int count, int weight, FieldPath field) {
     taken += (long) count * weight;
     if (taken > limit) {

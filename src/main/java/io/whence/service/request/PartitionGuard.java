@@ -9,13 +9,16 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
-/** Isolates the failure of one partition or group. Thread safety: immutable. */
+/** Keeps the failure of one partition or group from failing the whole call. Stateless. */
 public final class PartitionGuard {
   private static final Logger LOG = Logger.getLogger("io.whence.grpc.PartitionGuard");
 
   private PartitionGuard() {}
 
-  /** Converts a failure into a result. Only {@code DEADLINE_EXCEEDED} fails the whole call. */
+  /**
+   * Runs {@code work} and converts its failure into a result for the partition. Only {@code
+   * DEADLINE_EXCEEDED} fails the whole call.
+   */
   public static <A> A isolate(
       CallScope scope,
       String topic,

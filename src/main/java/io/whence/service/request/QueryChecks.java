@@ -13,7 +13,10 @@ public final class QueryChecks {
     }
   }
 
-  /** Also rejects overlong names, which the response would repeat for every partition. */
+  /**
+   * Requires a topic name. Overlong names are rejected, because the response would repeat them for
+   * every partition.
+   */
   public static void requireTopic(String topic, FieldPath parent) {
     if (topic.isEmpty()) {
       throw BadRequests.missing(parent.child("topic"), "specify a topic name");

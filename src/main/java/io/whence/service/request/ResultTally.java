@@ -10,11 +10,11 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * Counts a call's results without allocating, so that metrics are updated once. Thread safety:
- * single-writer.
+ * Counts a call's results without allocating, so that metrics are updated only once per call. Not
+ * thread-safe.
  */
 public final class ResultTally {
-  /** Labels are indexed by protobuf enum number. */
+  /** Metric labels, indexed by protobuf enum number. */
   private static final String[] POSITIONS = labels(PositionKind.getDescriptor(), "POSITION_KIND_");
 
   private static final String[] OUTCOMES = labels(Outcome.getDescriptor(), "OUTCOME_");
@@ -24,7 +24,7 @@ public final class ResultTally {
   private final long[] counts = new long[POSITIONS.length * OUTCOMES.length];
   private final long[] lookups = new long[PATHS.length];
 
-  /** Counts a failure, which has no origin. */
+  /** Counts a failed result. It is not counted as a lookup, because it has no {@link Origin}. */
   public void failed(PositionKind position) {
     count(position, Outcome.OUTCOME_FAILED, Origin.ORIGIN_UNSPECIFIED);
   }
@@ -34,7 +34,9 @@ public final class ResultTally {
     counts[position.getNumber() * OUTCOMES.length + outcome.getNumber()]++;
   }
 
-  /** Counts the results {@code [from, to)} of two columns of protobuf enum numbers. */
+  /**
+   * Counts the results at indexes {@code [from, to)}. Both arrays contain protobuf enum numbers.
+   */
   public void count(PositionKind position, byte[] outcomes, byte[] origins, int from, int to) {
     int next = from;
     while (next < to) {

@@ -4,14 +4,14 @@ import java.time.Instant;
 
 /** How to round a fraction of a millisecond without changing a lookup's result. */
 public enum Rounding {
-  /** For "at or after", "all after" and both ends of a window. */
+  /** Used for {@code at_or_after}, {@code all_after} and both ends of a time window. */
   UP,
-  /** For "at or before". */
+  /** Used for {@code at_or_before}. */
   DOWN;
 
   private static final int NANOS_PER_MS = 1_000_000;
 
-  /** Throws {@link ArithmeticException} on overflow. */
+  /** Rounds an instant to epoch milliseconds. Throws {@link ArithmeticException} on overflow. */
   long toEpochMs(Instant instant) {
     long floor =
         Math.addExact(

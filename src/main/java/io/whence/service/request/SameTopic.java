@@ -12,10 +12,11 @@ public final class SameTopic {
   private SameTopic() {}
 
   /**
-   * Verifies the topic id. Call it after reading the log.
+   * Verifies that a topic's ID has not changed. Must be called after reading the log.
    *
-   * @param before the id before the snapshot was taken, if the topic had one
-   * @throws WhenceException {@code STALE_TOPIC} if recreated, {@code UNKNOWN_TOPIC} if deleted
+   * @param before the topic ID before the log was read, if the topic had one
+   * @throws WhenceException {@code STALE_TOPIC} if the topic was recreated, {@code UNKNOWN_TOPIC}
+   *     if it was deleted
    */
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
   public static void require(LogSource source, String topic, Optional<TopicId> before) {
@@ -33,7 +34,10 @@ public final class SameTopic {
     }
   }
 
-  /** Runs a read by topic name. If the topic was recreated, that replaces its result or failure. */
+  /**
+   * Runs a read that identifies the topic by name. If the topic was recreated in the meantime,
+   * throws {@code STALE_TOPIC} regardless of the read's outcome.
+   */
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
   public static <T> T read(
       LogSource source, String topic, Optional<TopicId> before, Supplier<T> read) {

@@ -6,10 +6,10 @@ import io.whence.v1.PositionKind;
 import io.whence.v1.TieredBoundary;
 
 /**
- * A query's position with its timestamp resolved. Thread safety: immutable.
+ * The position that a query requests, with its time converted to epoch milliseconds. Immutable.
  *
- * @param kind echoed in the response
- * @param timestampMs epoch milliseconds if {@code timed}, otherwise 0
+ * @param kind the kind of position, which the response repeats
+ * @param timestampMs the requested timestamp if {@code timed} is true, otherwise 0
  */
 public record Target(PositionKind kind, Position position, long timestampMs, boolean timed) {
 

@@ -11,17 +11,18 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Converts a request's times to epoch milliseconds, once, on entry. Thread safety: immutable.
+ * Converts the times in a request to epoch milliseconds. Immutable.
  *
  * @param serverTimeMs the server's clock when the request arrived
- * @param allowUnusual accepts epoch milliseconds that look like another unit
+ * @param allowUnusual whether to accept epoch milliseconds that appear to be in another unit, such
+ *     as seconds
  */
 public record TimePoints(long serverTimeMs, boolean allowUnusual) {
 
-  /** Rejects an invalid time with {@code INVALID_TIME}. */
+  /** Converts a time, or throws {@code INVALID_TIME} if it is invalid. */
   public long epochMs(TimePoint point, Rounding rounding, FieldPath field) {
     return switch (point.getFormCase()) {
-      case EPOCH_MS -> checked(point.getEpochMs(), field.child("epoch_ms"));
+      case EPOCH_MS -> requireMilliseconds(point.getEpochMs(), field.child("epoch_ms"));
       case TIMESTAMP -> timestamp(point.getTimestamp(), rounding, field.child("timestamp"));
       case RFC3339 -> text(point.getRfc3339(), rounding, field.child("rfc3339"));
       case LOCAL_TIME ->
@@ -33,7 +34,7 @@ public record TimePoints(long serverTimeMs, boolean allowUnusual) {
     };
   }
 
-  private long checked(long value, FieldPath field) {
+  private long requireMilliseconds(long value, FieldPath field) {
     Optional<String> problem = allowUnusual ? Optional.empty() : EpochUnits.problem(value);
     if (problem.isPresent()) {
       throw BadRequests.invalidTime(
@@ -63,22 +64,22 @@ public record TimePoints(long serverTimeMs, boolean allowUnusual) {
 
   private long ago(Duration duration, Rounding rounding, FieldPath field) {
     if (!Durations.isValid(duration)) {
-      throw badAgo(duration, field, " is not a valid duration");
+      throw invalidAgo(duration, field, " is not a valid duration");
     }
     if (duration.getSeconds() < 0 || duration.getNanos() < 0) {
-      throw badAgo(duration, field, " is negative, which would be in the future");
+      throw invalidAgo(duration, field, " is negative, which would be in the future");
     }
     Instant instant =
         Instant.ofEpochMilli(serverTimeMs)
             .minusSeconds(duration.getSeconds())
             .minusNanos(duration.getNanos());
     if (instant.isBefore(Instant.EPOCH)) {
-      throw badAgo(duration, field, " before now is before 1970; use a shorter duration");
+      throw invalidAgo(duration, field, " before now is before 1970; use a shorter duration");
     }
     return rounding.toEpochMs(instant);
   }
 
-  private static WhenceException badAgo(Duration duration, FieldPath field, String problem) {
+  private static WhenceException invalidAgo(Duration duration, FieldPath field, String problem) {
     String shown = duration.getSeconds() + " s and " + duration.getNanos() + " ns";
     return BadRequests.invalidTime(field, shown, shown + problem);
   }

@@ -13,12 +13,12 @@ final class CoalescingTask implements Runnable {
   private final Executor executor;
   private final BooleanSupplier task;
 
-  /** Nonzero while a run is pending or in progress. */
+  /** The number of run requests. It is nonzero while a run is pending or in progress. */
   private final AtomicInteger requests = new AtomicInteger();
 
   private volatile boolean rejected;
 
-  /** {@code task} returns whether it needs another run. */
+  /** Wraps {@code task}, which returns true if it needs to run again. */
   CoalescingTask(Executor executor, BooleanSupplier task) {
     this.executor = executor;
     this.task = task;
@@ -35,7 +35,9 @@ final class CoalescingTask implements Runnable {
     return rejected;
   }
 
-  /** Resubmits a rejected run. One thread calls it periodically. */
+  /**
+   * Resubmits a run that the executor rejected. Must be called periodically, from a single thread.
+   */
   void retry() {
     if (rejected) {
       rejected = false;

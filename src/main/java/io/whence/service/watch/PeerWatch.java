@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The part of a watch that runs on one peer. Thread-safe. */
+/** The part of a WatchTimestamp call that is forwarded to one other Whence node. Thread-safe. */
 final class PeerWatch {
   /** A partition's result, as reported by a peer. */
   record Event(PeerWatch origin, WatchTarget target, TimestampAnswer answer) {}
@@ -46,14 +46,16 @@ final class PeerWatch {
             .setIsolationLevel(original.getIsolationLevel())
             .setAllowUnusualTime(true);
     Set<TopicRef> topics = new HashSet<>();
-    for (List<WatchTarget> ofQuery :
+    for (List<WatchTarget> queryTargets :
         watched.stream().collect(Collectors.groupingBy(WatchTarget::queryIndex)).values()) {
-      WatchTarget first = ofQuery.get(0);
+      WatchTarget first = queryTargets.get(0);
       topics.add(PeerProtos.topic(first.topic().orElseThrow()));
       Map<Integer, List<WatchTarget>> byPartition =
-          ofQuery.stream().collect(Collectors.groupingBy(target -> target.partition().partition()));
+          queryTargets.stream()
+              .collect(Collectors.groupingBy(target -> target.partition().partition()));
       byPartition.forEach(
-          (partition, same) -> targets.put(new Key(request.getQueriesCount(), partition), same));
+          (partition, partitionTargets) ->
+              targets.put(new Key(request.getQueriesCount(), partition), partitionTargets));
       request
           .addQueriesBuilder()
           .setTopic(first.partition().topic())
@@ -64,16 +66,16 @@ final class PeerWatch {
         peer.stream(
             PeerMethod.WATCH,
             ForwardedWatch.newBuilder().addAllTopics(topics).setRequest(request).build(),
-            response -> received(response, events));
-    var unused = stream.whenComplete((ignored, failure) -> ended(failure, events));
+            response -> onResponse(response, events));
+    var unused = stream.whenComplete((ignored, failure) -> onStreamClosed(failure, events));
   }
 
-  private void ended(@Nullable Throwable failure, Consumer<Event> events) {
+  private void onStreamClosed(@Nullable Throwable failure, Consumer<Event> events) {
     if (failure instanceof WhenceException known) {
       PartitionError error = CallErrors.partitionError(known);
       targets.forEach(
-          (key, same) ->
-              same.forEach(
+          (key, partitionTargets) ->
+              partitionTargets.forEach(
                   target ->
                       events.accept(
                           new Event(
@@ -81,7 +83,7 @@ final class PeerWatch {
     }
   }
 
-  private void received(WatchTimestampResponse response, Consumer<Event> events) {
+  private void onResponse(WatchTimestampResponse response, Consumer<Event> events) {
     if (response.hasPartition()) {
       TimestampAnswer answer = response.getPartition().getAnswer();
       Key key = new Key(response.getPartition().getQueryIndex(), answer.getPartition());

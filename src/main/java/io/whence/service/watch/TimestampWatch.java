@@ -27,13 +27,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One WatchTimestamp call. Callbacks only mark partitions and schedule a worker task, which does
- * the lookups and emits events. An ended watch reads no more logs. It releases its resources
- * immediately or, after cancellation, on a worker to keep that cost off the event loop. Thread
- * safety: thread-safe.
+ * One WatchTimestamp call. Callbacks only mark partitions for checking and schedule a worker task,
+ * which runs the lookups and emits the events.
+ *
+ * <p>A watch that has ended reads no more logs and releases its resources immediately. After a
+ * cancellation, it releases them on a worker, to keep that work off the event loop. Thread-safe.
  */
 final class TimestampWatch implements WatchRouter.Owner {
-  /** Partitions checked before yielding the worker to other calls. */
+  /** The number of partitions to check before yielding the worker to other calls. */
   private static final int CHECKS_PER_RUN = 256;
 
   private static final long HEALTH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -51,7 +52,7 @@ final class TimestampWatch implements WatchRouter.Owner {
   private final PositionResult memory = new PositionResult();
   private volatile @Nullable WatchPlan plan;
 
-  /** Null unless the partitions may be on other nodes. */
+  /** Routes partitions to Whence nodes. Null if the source is not shared by a Whence cluster. */
   private volatile @Nullable WatchRouter router;
 
   // Confined to the timer thread.
@@ -76,20 +77,22 @@ final class TimestampWatch implements WatchRouter.Owner {
     return !task.isRejected();
   }
 
-  /** The subscriber requested more events, or the router has work. */
+  /**
+   * Schedules a run, because the subscriber requested more events or the router has pending work.
+   */
   @Override
   public void ready() {
     task.schedule();
   }
 
-  /** The client cancelled, or its deadline passed. */
+  /** Ends the watch because the client cancelled it or its deadline passed. */
   void cancelled() {
     if (ended.compareAndSet(false, true)) {
       scope.listener().onAbandoned(scope.rpc());
       if (plan == null) {
         release();
       } else {
-        task.schedule(); // If rejected, the next tick retries.
+        task.schedule(); // If the executor rejects the run, tick() resubmits it.
       }
     }
   }
@@ -130,7 +133,7 @@ final class TimestampWatch implements WatchRouter.Owner {
     return scope.caller().connection();
   }
 
-  /** Returns whether another run is needed. */
+  /** Checks the marked partitions and emits events. Returns whether another run is needed. */
   private boolean process() {
     if (ended.get()) {
       release();
@@ -142,7 +145,7 @@ final class TimestampWatch implements WatchRouter.Owner {
       router().ifPresent(WatchRouter::run);
       checkMarked(current);
       if (marked.isEmpty() && healthCheckDue.getAndSet(false)) {
-        returnStalledTargets(current);
+        failOutOfSyncTargets(current);
       }
       if (events.send()) {
         end();
@@ -180,7 +183,7 @@ final class TimestampWatch implements WatchRouter.Owner {
     return created;
   }
 
-  /** Also called by threads that append records. */
+  /** Schedules a check of a partition. Threads that append records also call this method. */
   @Override
   public void mark(WatchTarget target) {
     if (target.mark()) {
@@ -217,8 +220,11 @@ final class TimestampWatch implements WatchRouter.Owner {
         .ifPresent(result -> complete(target, result));
   }
 
-  /** Lets the entry node of a forwarded watch try another replica. */
-  private void returnStalledTargets(WatchPlan current) {
+  /**
+   * Fails the partitions whose local replica is out of sync, so that the node that forwarded the
+   * watch can try another replica.
+   */
+  private void failOutOfSyncTargets(WatchPlan current) {
     PartitionError stalled =
         CallErrors.partitionError(
             WhenceException.of(
@@ -244,15 +250,15 @@ final class TimestampWatch implements WatchRouter.Owner {
   }
 
   private Optional<TimestampAnswer> answer(WatchTarget target, LogSnapshot log, WatchPlan current) {
-    boolean known =
+    boolean resolvedInMemory =
         watches
             .resolver()
             .resolveFromMemory(log, target.target().position(), current.isolation(), memory);
-    if (known && memory.outcome() != Outcome.FOUND) {
+    if (resolvedInMemory && memory.outcome() != Outcome.FOUND) {
       return Optional.empty();
     }
     Resolution resolution =
-        known
+        resolvedInMemory
             ? memory.toResolution()
             : watches
                 .resolver()

@@ -17,11 +17,12 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds a watch's pending events as state rather than a queue, so a slow client costs at most one
- * result per partition. Emits only on demand. Thread safety: thread-safe.
+ * The pending events of a watch. It stores the latest state instead of a queue of events, so a slow
+ * client costs at most one stored result per partition. Events are emitted only when the subscriber
+ * has requested them. Thread-safe.
  */
 final class WatchEvents {
-  /** No event is waiting for demand. */
+  /** Returned by {@link #sentUntilBlocked} when no event is waiting for subscriber demand. */
   static final long NOT_BLOCKED = -1;
 
   private final Object lock = new Object();
@@ -101,7 +102,7 @@ final class WatchEvents {
     }
   }
 
-  /** Requests a progress event. Unsent ones coalesce. */
+  /** Requests a progress event. At most one progress event is pending at a time. */
   void addProgress() {
     synchronized (lock) {
       progressDue = true;
@@ -202,7 +203,10 @@ final class WatchEvents {
     }
   }
 
-  /** Returns the number sent if events are waiting for demand, otherwise {@link #NOT_BLOCKED}. */
+  /**
+   * Returns the number of events sent so far if pending events are blocked by a lack of subscriber
+   * demand, and {@link #NOT_BLOCKED} otherwise.
+   */
   long sentUntilBlocked() {
     synchronized (lock) {
       return !isClosed && hasNext() && emitter.requested() == 0 ? sent : NOT_BLOCKED;

@@ -53,7 +53,9 @@ record WatchPlan(
     targets = List.copyOf(targets);
   }
 
-  /** Throws if the request as a whole is invalid. */
+  /**
+   * Validates a request and selects its partitions. Throws if the request as a whole is invalid.
+   */
   static WatchPlan of(WatchTimestampRequest request, CallScope scope) {
     QueryChecks.requireSome(request.getQueriesList(), "queries");
     IsolationLevel isolation =
@@ -63,7 +65,8 @@ record WatchPlan(
     LogSource source = scope.source(request.getSource());
     checkTopics(request, source, scope);
     PartitionReads logs = new PartitionReads(source);
-    // Pin topic ids before partition counts, so that a recreated topic fails as stale.
+    // Read topic IDs before partition counts, so that a topic recreated in between fails with
+    // STALE_TOPIC.
     request.getQueriesList().forEach(query -> topic(query.getTopic(), logs));
     requireWithinLimit(request.getQueriesList(), logs, scope);
     List<WatchTarget> targets = new ArrayList<>();
@@ -79,7 +82,10 @@ record WatchPlan(
     return new WatchPlan(source, isolation, timesMs, targets, wholeTopics, progressNanos);
   }
 
-  /** Blocks the worker only for a topic that has not been queried lately. */
+  /**
+   * Checks the topics' metadata with the brokers. This blocks the worker only for a topic that has
+   * not been queried recently.
+   */
   private static void checkTopics(
       WatchTimestampRequest request, LogSource source, CallScope scope) {
     if (source.isFollower()) {
@@ -92,14 +98,18 @@ record WatchPlan(
     }
   }
 
-  /** Counts the partitions that were added to the topics watched as a whole. */
+  /**
+   * Returns the number of partitions that were added to {@link #wholeTopics} after the watch
+   * started.
+   */
   int unwatchedCount() {
     int added = 0;
-    for (TopicInfo then : wholeTopics) {
+    for (TopicInfo initial : wholeTopics) {
       try {
-        added += Math.max(0, source.topic(then.name()).partitionCount() - then.partitionCount());
+        added +=
+            Math.max(0, source.topic(initial.name()).partitionCount() - initial.partitionCount());
       } catch (WhenceException e) {
-        // The topic was deleted, which each of its partitions reports.
+        // The topic was deleted. Each of its watched partitions reports that error.
       }
     }
     return added;
@@ -134,7 +144,10 @@ record WatchPlan(
     return timesMs;
   }
 
-  /** Runs before any lookup, so that a rejected call is cheap. */
+  /**
+   * Enforces the limit on partitions per call. It runs before any lookup, so that a rejected call
+   * is cheap.
+   */
   private static void requireWithinLimit(
       List<WatchQuery> queries, PartitionReads logs, CallScope scope) {
     PartitionBudget budget = new PartitionBudget(scope.limits().partitions(), "partitions");

@@ -31,19 +31,23 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps each partition of a watch on a node that hosts it. Once a second, it moves those whose node
- * failed or lost its replica. Moving loses nothing, because every replica finds the same first
- * record. Only {@link #tick} and {@link #close} may run outside the watch's serial task.
+ * Assigns each partition of a watch to a Whence node that has a replica of it. Once a second, it
+ * reassigns the partitions whose node has failed or no longer has the replica. Reassignment cannot
+ * change the result, because every replica finds the same first record. Only {@link #tick} and
+ * {@link #close} may be called outside the watch's {@link CoalescingTask}.
  */
 final class WatchRouter {
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Nodes apply a new placement at slightly different times, so an error must persist to count. */
+  /**
+   * The number of failures after which a partition's error is reported. A single failure may be
+   * transient, because nodes apply a new replica placement at slightly different times.
+   */
   private static final int MAX_FAILURES = 5;
 
   private static final int STABLE_ROUNDS = 30;
 
-  /** The watch that is routed. */
+  /** The callbacks of the watch whose partitions are routed. */
   interface Owner {
     /** Schedules a check of the local replica. */
     void mark(WatchTarget target);
@@ -85,7 +89,7 @@ final class WatchRouter {
     plan.targets().forEach(target -> routes.put(target, new Route()));
   }
 
-  /** Extends an on-demand index on all replicas, so that any of them can take over. */
+  /** Requests on-demand indexing on all replicas, so that any replica can take over the watch. */
   void requestIndexes() {
     routes.keySet().stream()
         .filter(target -> target.topic().isPresent())
@@ -128,7 +132,10 @@ final class WatchRouter {
     }
   }
 
-  /** Returns whether a failed partition moves to another replica instead of reporting its error. */
+  /**
+   * Prepares to retry a failed partition on another replica. Returns false if the error must be
+   * reported to the client instead.
+   */
   boolean retry(WatchTarget target, PartitionError error) {
     Route route = routes.get(target);
     if (route == null || currentId(target).isEmpty()) {
@@ -140,7 +147,7 @@ final class WatchRouter {
       // The nodes' topic metadata will converge.
       case ERROR_REASON_UNKNOWN_TOPIC, ERROR_REASON_UNKNOWN_PARTITION, ERROR_REASON_STALE_TOPIC ->
           true;
-      // As on a single node, a watch outlasts an outage.
+      // A watch continues through an outage, as on a single node.
       case ERROR_REASON_LEADER_UNAVAILABLE, ERROR_REASON_NOT_READY, ERROR_REASON_DRAINING -> true;
       default -> ++route.failures < MAX_FAILURES;
     };
@@ -183,17 +190,22 @@ final class WatchRouter {
     }
     route.attempts += remote == null ? 0 : 1;
     detach(target, route);
-    List<Peer> others = peers.others(source, replicas).stream().filter(Peer::isAvailable).toList();
-    int selves = healthy || (others.isEmpty() && replicas.contains(cluster.self())) ? 1 : 0;
-    if (selves + others.size() == 0) {
-      return; // Wait for a replica.
+    List<Peer> remoteCandidates =
+        peers.others(source, replicas).stream().filter(Peer::isAvailable).toList();
+    int localCandidates =
+        healthy || (remoteCandidates.isEmpty() && replicas.contains(cluster.self())) ? 1 : 0;
+    if (localCandidates + remoteCandidates.size() == 0) {
+      return; // No replica is available; retry in the next round.
     }
-    int choice = Math.floorMod(route.attempts, selves + others.size());
-    if (choice < selves) {
+    int choice = Math.floorMod(route.attempts, localCandidates + remoteCandidates.size());
+    if (choice < localCandidates) {
       route.local = true;
       owner.mark(target);
     } else {
-      moves.computeIfAbsent(others.get(choice - selves), peer -> new ArrayList<>()).add(target);
+      moves
+          .computeIfAbsent(
+              remoteCandidates.get(choice - localCandidates), peer -> new ArrayList<>())
+          .add(target);
     }
   }
 
@@ -218,7 +230,10 @@ final class WatchRouter {
     targets.forEach(target -> Objects.requireNonNull(routes.get(target)).remote = stream);
   }
 
-  /** Returns the topic ID if the partition exists and its topic is the one first watched. */
+  /**
+   * Returns the topic ID, or empty if the partition does not exist or the topic was recreated after
+   * the watch started.
+   */
   private Optional<TopicId> currentId(WatchTarget target) {
     try {
       TopicInfo now = source.topic(target.partition().topic());

@@ -22,12 +22,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Admits WatchTimestamp calls, drives their timers and closes them at shutdown. An ended watch
- * leaves no state. Thread safety: thread-safe.
+ * Admits WatchTimestamp calls, drives their timers and closes them at shutdown. No state is
+ * retained for a watch that has ended. Thread-safe.
  */
 public final class Watches {
 
-  /** Watches are long-lived, so an immediate retry would fail again. */
+  /**
+   * The retry delay for a rejected watch. Watches are long-lived, so an immediate retry would fail
+   * again.
+   */
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final Executor workers;
@@ -54,14 +57,17 @@ public final class Watches {
         .emitter(emitter -> begin(request, scope, emitter), BackPressureStrategy.ERROR);
   }
 
-  /** Runs a peer's watch, provided that both nodes mean the same topics. */
+  /**
+   * Runs a watch that another Whence node forwarded. Fails if the two nodes have different IDs for
+   * a topic.
+   */
   public Multi<WatchTimestampResponse> watchForPeer(ForwardedWatch forwarded, CallScope scope) {
     LogSource source = scope.source("");
     PeerProtos.requireSameTopics(source, forwarded.getTopicsList());
     return watch(forwarded.getRequest(), scope)
         .invoke(
             event -> {
-              if (event.hasStarted()) { // The watch has pinned its topic IDs by now.
+              if (event.hasStarted()) { // Check again, now that the watch has read its topic IDs.
                 PeerProtos.requireSameTopics(source, forwarded.getTopicsList());
               }
             });
@@ -74,13 +80,13 @@ public final class Watches {
     TimestampWatch watch =
         new TimestampWatch(request, new WatchEvents(emitter, clock), this, scope);
     open.add(watch);
-    int ofConnection = scope.caller().connection().watches().incrementAndGet();
+    int connectionWatches = scope.caller().connection().watches().incrementAndGet();
     emitter.onCancellation(watch::cancelled).onRequest(count -> watch.ready());
     if (draining) {
       watch.fail(draining());
-    } else if (ofConnection > limits.watchesPerConnection()) {
+    } else if (connectionWatches > limits.watchesPerConnection()) {
       scope.listener().onOverload(scope.rpc());
-      watch.fail(connectionIsFull(limits.watchesPerConnection() + " watches"));
+      watch.fail(connectionLimitError(limits.watchesPerConnection() + " watches"));
     } else if (open.size() > limits.watches() || !watch.begin()) {
       scope.listener().onOverload(scope.rpc());
       watch.fail(Overload.error("server overloaded: too many watches", RETRY_NANOS));
@@ -93,7 +99,7 @@ public final class Watches {
     if (connection.watchedPartitions().addAndGet(count) > limits.partitionsPerConnection()) {
       connection.watchedPartitions().addAndGet(-count);
       scope.listener().onOverload(scope.rpc());
-      throw connectionIsFull(limits.partitionsPerConnection() + " watched partitions");
+      throw connectionLimitError(limits.partitionsPerConnection() + " watched partitions");
     }
     if (partitions.addAndGet(count) > limits.partitions()) {
       partitions.addAndGet(-count);
@@ -108,7 +114,7 @@ public final class Watches {
     connection.watchedPartitions().addAndGet(-count);
   }
 
-  private static WhenceException connectionIsFull(String limit) {
+  private static WhenceException connectionLimitError(String limit) {
     return Overload.error("this connection would exceed its limit of " + limit, RETRY_NANOS);
   }
 

@@ -33,9 +33,9 @@ public class FixedLogs extends GivenSource {
     topics.merge(
         partition.topic(),
         new TopicInfo(partition.topic(), id, partition.partition() + 1, Map.of()),
-        (old, own) ->
+        (old, added) ->
             new TopicInfo(
-                old.name(), id, Math.max(old.partitionCount(), own.partitionCount()), Map.of()));
+                old.name(), id, Math.max(old.partitionCount(), added.partitionCount()), Map.of()));
     return this;
   }
 

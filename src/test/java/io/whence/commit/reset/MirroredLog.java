@@ -28,8 +28,9 @@ import java.util.Random;
 import java.util.UUID;
 
 /**
- * An origin log and a mirror with some of its records and some others, in a different order. Checks
- * reset plans between them against a brute-force scan. Thread safety: single-writer.
+ * A log and a mirror of it. The mirror has some of the original records and some unrelated ones,
+ * possibly in a different order. Verifies reset plans from the original to the mirror against a
+ * brute-force scan. Not thread-safe.
  */
 final class MirroredLog implements AutoCloseable {
   private static final int COMMITS = 12;
@@ -37,8 +38,8 @@ final class MirroredLog implements AutoCloseable {
   private static final TopicId ID = new TopicId(new UUID(0, 1));
 
   private final Path directory = Directories.temporary("whence-mirror");
-  private final FixedLogs here = new FixedLogs();
-  private final FixedLogs there = new FixedLogs();
+  private final FixedLogs mirrorSource = new FixedLogs();
+  private final FixedLogs originSource = new FixedLogs();
   private final ManualClock clock = new ManualClock(0);
   private final ResetPlanner planner = new ResetPlanner(clock);
   private final IsolationLevel isolation;
@@ -59,7 +60,7 @@ final class MirroredLog implements AutoCloseable {
     this.log = log;
     this.isolation = isolation;
     random = new Random(seed ^ isolation.ordinal());
-    there.put(PARTITION, snapshot, ID);
+    originSource.put(PARTITION, snapshot, ID);
     List<String> records = records();
     mirrorStart = random.nextInt(4) == 0 ? random.nextLong(mirrorEnd + 1) : 0;
     mirror =
@@ -68,15 +69,15 @@ final class MirroredLog implements AutoCloseable {
             .indexIntervalBytes(1 + random.nextInt(200))
             .write(String.join("", records))
             .load();
-    here.put(PARTITION, mirror.log(), ID);
+    mirrorSource.put(PARTITION, mirror.log(), ID);
   }
 
   /** Generates the mirror, with offset gaps, in the notation of {@link WrittenLog}. */
   private List<String> records() {
     List<Optional<OracleRecord>> order = new ArrayList<>();
-    double kept = random.nextDouble();
+    double mirroredFraction = random.nextDouble();
     for (OracleRecord record : log.oracle().visible(IsolationLevel.READ_UNCOMMITTED)) {
-      if (random.nextDouble() < kept) {
+      if (random.nextDouble() < mirroredFraction) {
         order.add(Optional.of(record));
       }
       if (random.nextInt(8) == 0) {
@@ -90,8 +91,8 @@ final class MirroredLog implements AutoCloseable {
     long[] known = log.distinctTimestamps();
     for (Optional<OracleRecord> record : order) {
       long offset = mirrorEnd + random.nextInt(3);
-      long any = known.length == 0 ? 5 : known[random.nextInt(known.length)];
-      long time = Math.max(-1, record.map(OracleRecord::timestampMs).orElse(any));
+      long randomTimestamp = known.length == 0 ? 5 : known[random.nextInt(known.length)];
+      long time = Math.max(-1, record.map(OracleRecord::timestampMs).orElse(randomTimestamp));
       boolean newBatch = records.isEmpty() || random.nextInt(4) == 0;
       records.add((records.isEmpty() ? "" : newBatch ? " | " : " ") + offset + ":" + time);
       record.ifPresent(from -> mirrored.put(from, offset));
@@ -101,7 +102,7 @@ final class MirroredLog implements AutoCloseable {
     return records;
   }
 
-  /** Checks random plans and returns their number. */
+  /** Verifies random plans and returns how many were verified. */
   long checkAll() {
     LogBounds bounds = log.oracle().bounds(IsolationLevel.READ_UNCOMMITTED);
     long length = Math.min(bounds.endOffset() - bounds.logStartOffset(), 1 << 20);
@@ -113,14 +114,15 @@ final class MirroredLog implements AutoCloseable {
   }
 
   private void requestPlan(long committed) {
-    MapGroupOffsets offsets = new MapGroupOffsets(there, clock);
+    MapGroupOffsets offsets = new MapGroupOffsets(originSource, clock);
     offsets.put("g", PARTITION, committed, ID);
-    ResetTarget target = new ResetTarget.OfSourceGroup(there, offsets.group("g").orElseThrow());
+    ResetTarget target =
+        new ResetTarget.OfSourceGroup(originSource, offsets.group("g").orElseThrow());
     PlannedReset plan =
         planner
             .plan(
                 new ResetRequest(Group.empty("g"), List.of(PARTITION), true, target, isolation),
-                here,
+                mirrorSource,
                 ScanLimits.DEFAULT,
                 BrokerWaits.inline(Cancellation.NONE),
                 (partition, fault) -> {
@@ -130,21 +132,21 @@ final class MirroredLog implements AutoCloseable {
             .indefinitely()
             .get(0);
     List<OracleRecord> unread = unread(committed);
-    String what = committed + " " + isolation + " " + plan;
+    String description = committed + " " + isolation + " " + plan;
     if (plan.planned() == null) {
-      throw new AssertionError("no offset: " + what);
+      throw new AssertionError("no offset: " + description);
     }
     long planned = plan.planned().offset();
     for (OracleRecord record : unread) {
       Long offset = mirrored.get(record);
       if (offset != null && offset >= mirrorStart && offset < planned) {
-        throw new AssertionError(record + " is skipped at " + offset + ": " + what);
+        throw new AssertionError(record + " is skipped at " + offset + ": " + description);
       }
     }
-    requireNoMoreReplayedThanNeeded(committed, unread, plan, what);
+    requireNoMoreReplayedThanNeeded(committed, unread, plan, description);
   }
 
-  /** Records in open transactions also count as unread. */
+  /** Returns the records that the group has not consumed, including those in open transactions. */
   private List<OracleRecord> unread(long committed) {
     long stable = log.oracle().bounds(isolation).endOffset();
     List<OracleRecord> unread = new ArrayList<>(log.oracle().visible(isolation).stream().toList());
@@ -156,16 +158,16 @@ final class MirroredLog implements AutoCloseable {
   }
 
   private void requireNoMoreReplayedThanNeeded(
-      long committed, List<OracleRecord> unread, PlannedReset plan, String what) {
+      long committed, List<OracleRecord> unread, PlannedReset plan, String description) {
     LogBounds bounds = log.oracle().bounds(IsolationLevel.READ_UNCOMMITTED);
     Optional<OracleRecord> last =
         log.oracle().visible(IsolationLevel.READ_UNCOMMITTED).stream()
             .filter(OracleRecord::isTimed)
             .max(Comparator.comparingLong(OracleRecord::offset));
     boolean inside = committed >= bounds.logStartOffset() && committed <= bounds.endOffset();
-    boolean provable = unread.isEmpty() ? last.isPresent() : untimed(unread) == 0;
+    boolean provable = unread.isEmpty() ? last.isPresent() : countWithoutTimestamp(unread) == 0;
     if (!inside || !provable) {
-      require(plan.outcome() == PlanOutcome.FALLBACK, "needs a yes: " + what);
+      require(plan.outcome() == PlanOutcome.FALLBACK, "expected a fallback offset: " + description);
       return;
     }
     long from =
@@ -177,18 +179,19 @@ final class MirroredLog implements AutoCloseable {
             .filter(offset -> offset >= mirrorStart && times.get(offset) >= from)
             .min(Comparator.naturalOrder());
     if (first.isPresent()) {
-      require(plan.outcome() == PlanOutcome.MOVE, "can be proven: " + what);
-      require(plan.planned().offset() == first.get(), "expected " + first.get() + ": " + what);
+      require(plan.outcome() == PlanOutcome.MOVE, "expected an exact offset: " + description);
+      require(
+          plan.planned().offset() == first.get(), "expected " + first.get() + ": " + description);
     }
   }
 
-  private static long untimed(List<OracleRecord> records) {
+  private static long countWithoutTimestamp(List<OracleRecord> records) {
     return records.stream().filter(record -> !record.isTimed()).count();
   }
 
-  private static void require(boolean condition, String what) {
+  private static void require(boolean condition, String description) {
     if (!condition) {
-      throw new AssertionError(what);
+      throw new AssertionError(description);
     }
   }
 

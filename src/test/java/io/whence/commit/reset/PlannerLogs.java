@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** A source, its group offsets and a planner over them, for tests. Thread safety: thread-safe. */
+/** A test fixture with a source, its group offsets and a {@link ResetPlanner}. Thread-safe. */
 final class PlannerLogs implements AutoCloseable {
   static final long NOW_MS = 1_000_000;
   static final String GROUP = "g";
@@ -39,7 +39,7 @@ final class PlannerLogs implements AutoCloseable {
     return new TopicPartition("orders", number);
   }
 
-  /** Puts a log into a partition, in the notation of {@link WrittenLog}. */
+  /** Sets a partition's log, given in the notation of {@link WrittenLog}. */
   PlannerLogs log(int number, long logStartOffset, String notation) {
     Path directory = Directories.temporary("whence-reset");
     TestLogs.Loaded loaded =

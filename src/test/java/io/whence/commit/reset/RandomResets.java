@@ -56,11 +56,11 @@ final class RandomResets {
     planner = new ResetPlanner(clock);
   }
 
-  /** Checks random plans and returns their number. */
+  /** Verifies random plans and returns how many were verified. */
   long checkAll() {
     long checked = 0;
     for (int i = 0; i < COMMITS; i++) {
-      OptionalLong before = i == 0 ? OptionalLong.empty() : OptionalLong.of(anyOffset());
+      OptionalLong before = i == 0 ? OptionalLong.empty() : OptionalLong.of(randomOffset());
       boolean stale = i == 1;
       for (ResetTarget target : targets()) {
         compare(target, before, stale);
@@ -78,14 +78,14 @@ final class RandomResets {
                 new ResetTarget.Latest(),
                 new ResetTarget.MaxTimestamp(),
                 new ResetTarget.Current(),
-                new ResetTarget.Offset(anyOffset()),
+                new ResetTarget.Offset(randomOffset()),
                 new ResetTarget.Offset(Long.MAX_VALUE),
-                new ResetTarget.Offsets(Map.of(PARTITION, anyOffset())),
+                new ResetTarget.Offsets(Map.of(PARTITION, randomOffset())),
                 new ResetTarget.ShiftBy(random.nextInt(41) - 20),
                 new ResetTarget.ShiftBy(random.nextLong()),
                 new ResetTarget.OfGroup(Group.empty("other")),
-                new ResetTarget.OfGroup(group("other", anyOffset(), ID)),
-                new ResetTarget.OfGroup(group("other", anyOffset(), OLD_ID)),
+                new ResetTarget.OfGroup(group("other", randomOffset(), ID)),
+                new ResetTarget.OfGroup(group("other", randomOffset(), OLD_ID)),
                 new ResetTarget.AtOrAfter(0),
                 new ResetTarget.AtOrAfter(Long.MAX_VALUE)));
     for (int i = 0; i < TIMES && times.length > 0; i++) {
@@ -94,8 +94,8 @@ final class RandomResets {
     return targets;
   }
 
-  /** Mostly inside the log, or next to one of its ends. */
-  private long anyOffset() {
+  /** Returns a random offset that is within the log or just outside its bounds. */
+  private long randomOffset() {
     long length = Math.min(bounds.endOffset() - bounds.logStartOffset(), 1 << 20);
     return switch (random.nextInt(5)) {
       case 0 -> Math.max(0, bounds.logStartOffset() - random.nextInt(3));
@@ -172,16 +172,16 @@ final class RandomResets {
   }
 
   private Expected expected(ResetTarget target, OptionalLong before) {
-    Optional<BigInteger> ideal = ideal(target, before);
-    if (ideal.isEmpty() && isSkipped(target, before)) {
+    Optional<BigInteger> unclamped = unclampedOffset(target, before);
+    if (unclamped.isEmpty() && isSkipped(target, before)) {
       return new Expected(PlanOutcome.SKIP, null, null, null, null, null, false);
     }
     BigInteger start = BigInteger.valueOf(bounds.logStartOffset());
     BigInteger end = BigInteger.valueOf(bounds.endOffset());
-    BigInteger wanted = ideal.orElse(end);
-    boolean free = target instanceof ResetTarget.Current;
-    long planned = (free ? wanted : wanted.max(start).min(end)).longValueExact();
-    boolean fallback = ideal.isEmpty() || !wanted.equals(BigInteger.valueOf(planned));
+    BigInteger wanted = unclamped.orElse(end);
+    boolean ignoresBounds = target instanceof ResetTarget.Current;
+    long planned = (ignoresBounds ? wanted : wanted.max(start).min(end)).longValueExact();
+    boolean fallback = unclamped.isEmpty() || !wanted.equals(BigInteger.valueOf(planned));
     PlanOutcome outcome =
         before.equals(OptionalLong.of(planned))
             ? PlanOutcome.UNCHANGED
@@ -203,7 +203,7 @@ final class RandomResets {
   }
 
   /** Returns the target's offset before clamping to the log bounds, or empty if it has none. */
-  private Optional<BigInteger> ideal(ResetTarget target, OptionalLong before) {
+  private Optional<BigInteger> unclampedOffset(ResetTarget target, OptionalLong before) {
     Optional<BigInteger> committed =
         before.isPresent() ? Optional.of(BigInteger.valueOf(before.getAsLong())) : Optional.empty();
     if (target instanceof ResetTarget.AtOrAfter time) {

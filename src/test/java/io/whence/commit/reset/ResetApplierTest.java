@@ -78,7 +78,8 @@ class ResetApplierTest {
     return found[0];
   }
 
-  private static void assertNames(WhenceException failure, ResetPlan plan, TopicPartition named) {
+  private static void assertErrorIdentifies(
+      WhenceException failure, ResetPlan plan, TopicPartition named) {
     assertThat(failure.metadata())
         .containsEntry("plan_id", plan.id())
         .containsEntry("topic", named.topic())
@@ -93,11 +94,11 @@ class ResetApplierTest {
     List<AppliedReset> applied = apply(plan, NONE);
 
     assertThat(applied).containsExactly(new AppliedReset(P0, 4, 2));
-    CommitRequest made = logs.offsets.made().get(0);
-    assertThat(made.atomic()).isTrue();
-    assertThat(made.requestId()).isEqualTo(plan.id());
-    assertThat(made.writer()).isEqualTo("me");
-    assertThat(made.cause()).isEqualTo(ChangeCause.RESET);
+    CommitRequest request = logs.offsets.made().get(0);
+    assertThat(request.atomic()).isTrue();
+    assertThat(request.requestId()).isEqualTo(plan.id());
+    assertThat(request.writer()).isEqualTo("me");
+    assertThat(request.cause()).isEqualTo(ChangeCause.RESET);
     assertThat(committed(P0).orElseThrow().epoch()).isZero();
     assertThat(committed(P0).orElseThrow().metadata()).isEmpty();
     assertThat(committed(P0).orElseThrow().id()).isEqualTo(NEW_ID);
@@ -123,19 +124,19 @@ class ResetApplierTest {
   }
 
   @Test
-  void failedPartition_isNotApplied() {
+  void planWithFailedPartition_isRejectedAsIncomplete() {
     ResetPlan plan = plan(TO_2, P0, partition(9));
 
     WhenceException failure =
         failure(() -> stage(plan, new FallbackDecision(FallbackChoice.ACCEPT, Set.of())));
 
     assertThat(failure.reason()).isEqualTo(ErrorReason.PLAN_INCOMPLETE);
-    assertNames(failure, plan, partition(9));
+    assertErrorIdentifies(failure, plan, partition(9));
     assertThat(logs.offsets.made()).isEmpty();
   }
 
   @Test
-  void fallbackWithoutDecision_isRejected() {
+  void planWithUnacceptedFallbackOffset_isRejected() {
     logs.log(3, 0, "0:10");
     ResetPlan plan = plan(TO_2, P0, P2, partition(3));
 
@@ -147,30 +148,32 @@ class ResetApplierTest {
         .contains(
             "orders-2 (offset 2 is beyond the log end; falls back to the log end, 1) and"
                 + " 1 more");
-    assertNames(failure, plan, P2);
+    assertErrorIdentifies(failure, plan, P2);
     assertThat(logs.offsets.made()).isEmpty();
   }
 
   @Test
-  void fallback_isCommittedOrLeftOut_asDecided() {
+  void fallbackOffsets_areCommittedIfAcceptedAndSkippedIfLeftOut() {
     logs.log(3, 0, "0:10");
     TopicPartition p3 = partition(3);
-    ResetPlan leaving = plan(TO_2, P0, P2, p3);
+    ResetPlan skippingPlan = plan(TO_2, P0, P2, p3);
     FallbackDecision leaveOut = new FallbackDecision(FallbackChoice.LEAVE_OUT, Set.of(p3));
 
-    assertThat(apply(leaving, leaveOut))
+    assertThat(apply(skippingPlan, leaveOut))
         .containsExactly(new AppliedReset(P0, 4, 2), new AppliedReset(p3, -1, 1));
     assertThat(committed(P2)).isEmpty();
-    ResetPlan naming = plan(TO_2, P2);
-    assertThat(apply(naming, new FallbackDecision(FallbackChoice.REFUSE, Set.of(P2))))
+    ResetPlan individuallyAcceptedPlan = plan(TO_2, P2);
+    assertThat(
+            apply(
+                individuallyAcceptedPlan, new FallbackDecision(FallbackChoice.REFUSE, Set.of(P2))))
         .containsExactly(new AppliedReset(P2, -1, 1));
-    ResetPlan accepting = plan(new ResetTarget.Offset(9), P0);
-    assertThat(apply(accepting, new FallbackDecision(FallbackChoice.ACCEPT, Set.of())))
+    ResetPlan acceptAllPlan = plan(new ResetTarget.Offset(9), P0);
+    assertThat(apply(acceptAllPlan, new FallbackDecision(FallbackChoice.ACCEPT, Set.of())))
         .containsExactly(new AppliedReset(P0, 2, 4));
   }
 
   @Test
-  void skippedPartitions_areNotTouched() {
+  void partitionsSkippedByPlan_keepTheirOffsets() {
     ResetPlan plan = plan(new ResetTarget.ShiftBy(-1), P0, P1);
     logs.offsets.put(GROUP, P1, 1);
 
@@ -189,7 +192,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void commitBetweenPlanAndApply_makesItOutdated() {
+  void commitBetweenPlanAndApply_failsApplyAsOutdated() {
     logs.offsets.put(GROUP, P1, 1);
     ResetPlan plan = plan(TO_2, P0, P1);
     logs.offsets.put(GROUP, P1, 3);
@@ -197,7 +200,7 @@ class ResetApplierTest {
     WhenceException failure = failure(() -> apply(plan, NONE));
 
     assertThat(failure.reason()).isEqualTo(ErrorReason.PLAN_OUTDATED);
-    assertNames(failure, plan, P1);
+    assertErrorIdentifies(failure, plan, P1);
     assertThat(failure.getMessage()).contains("offset 1 was committed, and now it is offset 3");
     assertThat(committed(P0).orElseThrow().nextOffset()).isEqualTo(4);
     assertThat(committed(P1).orElseThrow().nextOffset()).isEqualTo(3);
@@ -205,7 +208,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void outdatedPlan_staysOutdated_whateverIsDecided() {
+  void outdatedPlanRetriedWithOtherFallbackDecision_returnsSameError() {
     ResetPlan plan = plan(TO_2, P0, P2);
     FallbackDecision accept = new FallbackDecision(FallbackChoice.ACCEPT, Set.of());
     FallbackDecision leaveOut = new FallbackDecision(FallbackChoice.LEAVE_OUT, Set.of());
@@ -231,19 +234,19 @@ class ResetApplierTest {
   }
 
   @Test
-  void commitOfAnUnchangedPartition_makesItOutdated() {
+  void commitToPartitionThatPlanLeavesUnchanged_failsApplyAsOutdated() {
     logs.offsets.put(GROUP, P1, 2);
     ResetPlan plan = plan(TO_2, P0, P1);
     logs.offsets.put(GROUP, P1, 3);
 
     WhenceException failure = failure(() -> apply(plan, NONE));
 
-    assertNames(failure, plan, P1);
+    assertErrorIdentifies(failure, plan, P1);
     assertThat(committed(P0).orElseThrow().nextOffset()).isEqualTo(4);
   }
 
   @Test
-  void firstCommitOrDeletion_makesItOutdated() {
+  void offsetCreatedOrDeletedAfterPlanning_failsApplyAsOutdated() {
     ResetPlan plan = plan(TO_2, P0, P1);
     logs.offsets.put(GROUP, P1, 3);
     assertThat(failure(() -> apply(plan, NONE)).getMessage())
@@ -257,22 +260,22 @@ class ResetApplierTest {
 
   @Test
   void recreatedOrDeletedTopic_makesThePlanOutdated() {
-    ResetPlan one = plan(TO_2, P0, P1);
+    ResetPlan first = plan(TO_2, P0, P1);
     ResetPlan other = plan(TO_2, P0, P1);
     logs.source.put(P0, logs.source.snapshot(P0), OLD_ID);
-    WhenceException stale = failure(() -> apply(one, NONE));
+    WhenceException stale = failure(() -> apply(first, NONE));
     logs.source.remove("orders");
-    WhenceException gone = failure(() -> apply(other, NONE));
+    WhenceException deletedTopicFailure = failure(() -> apply(other, NONE));
 
     assertThat(stale.reason()).isEqualTo(ErrorReason.PLAN_OUTDATED);
-    assertNames(stale, one, P0);
-    assertThat(gone.reason()).isEqualTo(ErrorReason.PLAN_OUTDATED);
-    assertNames(gone, other, P0);
+    assertErrorIdentifies(stale, first, P0);
+    assertThat(deletedTopicFailure.reason()).isEqualTo(ErrorReason.PLAN_OUTDATED);
+    assertErrorIdentifies(deletedTopicFailure, other, P0);
     assertThat(committed(P0).orElseThrow().nextOffset()).isEqualTo(4);
   }
 
   @Test
-  void plannedOffsetNoLongerInTheLog_makesItOutdated() {
+  void plannedOffsetNoLongerInTheLog_failsApplyAsOutdated() {
     ResetPlan plan = plan(TO_2, P0, P1);
     logs.log(1, 3, "0:10 1:11 2:12 3:13");
 
@@ -283,12 +286,12 @@ class ResetApplierTest {
             "the planned offset 2 is no longer within the log; nothing was changed");
 
     assertThat(failure.reason()).isEqualTo(ErrorReason.PLAN_OUTDATED);
-    assertNames(failure, plan, P1);
+    assertErrorIdentifies(failure, plan, P1);
     assertThat(committed(P0).orElseThrow().nextOffset()).isEqualTo(4);
   }
 
   @Test
-  void offsetFromBeforeARecreation_isReplaced() {
+  void offsetCommittedBeforeTopicRecreation_isReplacedByReset() {
     logs.offsets.put(GROUP, P1, 30, OLD_ID, 8);
     ResetPlan plan = plan(TO_2, P1);
 
@@ -305,7 +308,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void appliedPlan_givesItsResultAgain_andCommitsNothing() {
+  void planAppliedTwice_returnsFirstResultWithoutSecondCommit() {
     ResetPlan plan = plan(TO_2, P0);
     List<AppliedReset> first = apply(plan, NONE);
     logs.offsets.put(GROUP, P0, 3);
@@ -323,15 +326,15 @@ class ResetApplierTest {
   void concurrentApplies_commitOnce_andCompleteAfterTheFsync() {
     ResetPlan plan = plan(TO_2, P0);
     logs.offsets.holdDisk();
-    CompletableFuture<List<AppliedReset>> one = stage(plan, NONE).toCompletableFuture();
-    CompletableFuture<List<AppliedReset>> two = stage(plan, NONE).toCompletableFuture();
-    assertThat(one).isNotDone();
-    assertThat(two).isNotDone();
+    CompletableFuture<List<AppliedReset>> first = stage(plan, NONE).toCompletableFuture();
+    CompletableFuture<List<AppliedReset>> second = stage(plan, NONE).toCompletableFuture();
+    assertThat(first).isNotDone();
+    assertThat(second).isNotDone();
 
     logs.offsets.releaseDisk();
 
-    assertThat(one).isCompletedWithValue(List.of(new AppliedReset(P0, 4, 2)));
-    assertThat(two).isCompletedWithValue(one.join());
+    assertThat(first).isCompletedWithValue(List.of(new AppliedReset(P0, 4, 2)));
+    assertThat(second).isCompletedWithValue(first.join());
     assertThat(logs.offsets.made()).hasSize(1);
   }
 
@@ -371,7 +374,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void readBack_showsALaterCommit() {
+  void commitBeforeResetIsDurable_isReportedAsOffsetAfterReset() {
     ResetPlan plan = plan(TO_2, P0);
     logs.offsets.holdDisk();
     CompletionStage<List<AppliedReset>> applied = stage(plan, NONE);

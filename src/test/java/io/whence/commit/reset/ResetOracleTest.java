@@ -10,18 +10,18 @@ import org.junit.jupiter.api.Test;
 
 /** Compares plans with a brute-force scan, over random logs and offsets. */
 class ResetOracleTest {
-  private static final int LEAST_PLANS = 100;
+  private static final int MIN_PLANS = 100;
 
   @Test
   @Tag(Tags.SLOW)
-  void randomLogs_everyTarget_equalBruteForce() {
-    RandomLogs.check("ResetOracleTest", 100, LEAST_PLANS, ResetOracleTest::check);
+  void resetPlansOnRandomLogs_matchBruteForceForEveryTarget() {
+    RandomLogs.check("ResetOracleTest", 100, MIN_PLANS, ResetOracleTest::check);
   }
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void manyRandomLogs_everyTarget_equalBruteForce() {
-    RandomLogs.check("ResetOracleTest", 1_000, LEAST_PLANS, ResetOracleTest::check);
+  void resetPlansOnManyRandomLogs_matchBruteForceForEveryTarget() {
+    RandomLogs.check("ResetOracleTest", 1_000, MIN_PLANS, ResetOracleTest::check);
   }
 
   private static long check(RandomLog log, LogSnapshot snapshot, long seed) {

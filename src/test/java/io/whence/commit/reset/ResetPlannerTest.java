@@ -30,8 +30,8 @@ class ResetPlannerTest {
     logs.close();
   }
 
-  /** The log holds offsets 10 to 19, one a second from 10,000 ms on. */
-  private void tenRecords() {
+  /** Creates a log with offsets 10 to 19 and timestamps 10,000 to 19,000 ms, one second apart. */
+  private void createTenRecordLog() {
     logs.log(
         0,
         10,
@@ -45,7 +45,7 @@ class ResetPlannerTest {
 
   @Test
   void laggingReplica_failsThePartition() {
-    tenRecords();
+    createTenRecordLog();
     logs.source.behind(P0, WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "gone"));
 
     PlannedReset reset = plan(LATEST);
@@ -70,9 +70,9 @@ class ResetPlannerTest {
         "20|MOVE|20|offset 20",
         "21|FALLBACK|20|offset 21 is beyond the log end; falls back to the log end, 20",
       })
-  void offset_isClampedOnlyAsFallback(
+  void targetOffsetOutsideLog_fallsBackToNearestLogBound(
       long target, PlanOutcome outcome, long planned, String reason) {
-    tenRecords();
+    createTenRecordLog();
     logs.offsets.put(GROUP, P0, 15);
 
     PlannedReset reset = plan(new ResetTarget.Offset(target));
@@ -99,9 +99,9 @@ class ResetPlannerTest {
         "-9223372036854775808|FALLBACK|10|9223372036854775808 before the committed"
             + " offset 15 is below the log start; falls back to the log start, 10",
       })
-  void shift_isClampedOnlyAsFallback(
+  void shiftBeyondLogBounds_fallsBackToNearestLogBound(
       long distance, PlanOutcome outcome, long planned, String reason) {
-    tenRecords();
+    createTenRecordLog();
     logs.offsets.put(GROUP, P0, 15);
 
     PlannedReset reset = plan(new ResetTarget.ShiftBy(distance));
@@ -112,8 +112,8 @@ class ResetPlannerTest {
   }
 
   @Test
-  void shiftAndCurrent_withoutCommittedOffset_skip() {
-    tenRecords();
+  void shiftOrCurrentTargetWithoutCommittedOffset_skipsPartition() {
+    createTenRecordLog();
 
     PlannedReset shift = plan(new ResetTarget.ShiftBy(1));
     PlannedReset current = plan(new ResetTarget.Current());
@@ -127,8 +127,8 @@ class ResetPlannerTest {
   }
 
   @Test
-  void current_outsideTheLog_isUnchangedWithWarning() {
-    tenRecords();
+  void currentTargetWithOffsetBeyondLogEnd_isUnchangedWithWarning() {
+    createTenRecordLog();
     logs.offsets.put(GROUP, P0, 25);
 
     PlannedReset current = plan(new ResetTarget.Current());
@@ -140,7 +140,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void time_afterTheLastRecord_isFallbackToEnd() {
+  void targetTimeAfterLastRecord_fallsBackToLogEnd() {
     logs.log(0, 0, "0:10 | 811:20");
     logs.offsets.put(GROUP, P0, 700);
     long june = Instant.parse("2024-06-01T00:00:00Z").toEpochMilli();
@@ -155,7 +155,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void fallbackToTheCommittedOffset_isUnchanged() {
+  void fallbackOffsetEqualToCommittedOffset_isPlannedAsUnchanged() {
     logs.log(0, 0, "0:10 | 811:20");
     logs.offsets.put(GROUP, P0, 812);
 
@@ -167,7 +167,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void timeOrMaximum_ofAnEmptyLog_isFallbackToEnd() {
+  void timeOrMaxTimestampTargetOnEmptyLog_fallsBackToLogEnd() {
     logs.log(0, 20, "10:10000 19:19000");
 
     for (PlannedReset reset :
@@ -179,7 +179,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void timeOrMaximum_withoutTimestamps_isFallbackToEnd() {
+  void timeOrMaxTimestampTargetOnLogWithoutTimestamps_fallsBackToLogEnd() {
     logs.log(0, 0, "0:-1 1:-1");
 
     for (PlannedReset reset :
@@ -192,25 +192,26 @@ class ResetPlannerTest {
   }
 
   @Test
-  void timeBeforeDeletedRecords_warns() {
-    tenRecords();
+  void targetTimeBeforeLogStart_warnsAboutDeletedRecords() {
+    createTenRecordLog();
 
-    PlannedReset cut = plan(new ResetTarget.AtOrAfter(9_000));
-    PlannedReset whole = plan(new ResetTarget.AtOrAfter(11_500));
+    PlannedReset beforeLogStart = plan(new ResetTarget.AtOrAfter(9_000));
+    PlannedReset withinLog = plan(new ResetTarget.AtOrAfter(11_500));
 
-    assertThat(offset(cut)).isEqualTo(10);
-    assertThat(cut.outcome()).isEqualTo(PlanOutcome.MOVE);
-    assertThat(cut.warnings())
+    assertThat(offset(beforeLogStart)).isEqualTo(10);
+    assertThat(beforeLogStart.outcome()).isEqualTo(PlanOutcome.MOVE);
+    assertThat(beforeLogStart.warnings())
         .containsExactly(
             "the log starts at 10: older records were deleted, and some may have been at"
                 + " or after 1970-01-01T00:00:09Z");
-    assertThat(offset(whole)).isEqualTo(12);
-    assertThat(whole.reason()).isEqualTo("the first record at or after 1970-01-01T00:00:11.500Z");
-    assertThat(whole.warnings()).isEmpty();
+    assertThat(offset(withinLog)).isEqualTo(12);
+    assertThat(withinLog.reason())
+        .isEqualTo("the first record at or after 1970-01-01T00:00:11.500Z");
+    assertThat(withinLog.warnings()).isEmpty();
   }
 
   @Test
-  void record_fromTheFuture_warns() {
+  void plannedRecordWithFutureTimestamp_addsWarning() {
     logs.log(0, 0, "0:" + NOW_MS + " 1:" + (NOW_MS + 1));
 
     assertThat(plan(new ResetTarget.Earliest()).warnings()).isEmpty();
@@ -220,7 +221,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void effect_countsRecordsAndTimeBothWays() {
+  void forwardAndBackwardResets_reportSkippedOrReplayedRecordsAndTimeDistance() {
     logs.log(0, 0, "0:1000 1:2000 | 4:5000 5:6000 || 9:9000");
     logs.offsets.put(GROUP, P0, 2);
 
@@ -244,8 +245,8 @@ class ResetPlannerTest {
   }
 
   @Test
-  void committedOffsetBelowTheLogStart_isCountedFromTheLogStart() {
-    tenRecords();
+  void committedOffsetBelowLogStart_countsSkippedRecordsFromLogStart() {
+    createTenRecordLog();
     logs.offsets.put(GROUP, P0, 3);
 
     PlannedReset reset = plan(new ResetTarget.Offset(12));
@@ -259,8 +260,8 @@ class ResetPlannerTest {
   }
 
   @Test
-  void committedOffsetBeyondTheEnd_isCountedFromTheEnd() {
-    tenRecords();
+  void committedOffsetBeyondLogEnd_countsReplayedRecordsFromLogEnd() {
+    createTenRecordLog();
     logs.offsets.put(GROUP, P0, 500);
 
     PlannedReset reset = plan(new ResetTarget.Offset(12));
@@ -273,8 +274,8 @@ class ResetPlannerTest {
   }
 
   @Test
-  void offsetFromBeforeARecreation_isIgnored() {
-    tenRecords();
+  void offsetCommittedBeforeTopicRecreation_isIgnoredWithWarning() {
+    createTenRecordLog();
     logs.offsets.put(GROUP, P0, 15, OLD_ID);
 
     PlannedReset move = plan(new ResetTarget.Offset(15));
@@ -294,8 +295,8 @@ class ResetPlannerTest {
   }
 
   @Test
-  void groupTarget_usesOnlyThatGroupsOffsets() {
-    tenRecords();
+  void resetToAnotherGroup_copiesItsOffsetsAndSkipsPartitionsWithoutOne() {
+    createTenRecordLog();
     logs.log(1, 0, "0:1").log(2, 0, "0:1").log(3, 0, "0:1");
     logs.offsets.put("other", P0, 13);
     logs.offsets.put("other", partition(1), 5);
@@ -326,29 +327,29 @@ class ResetPlannerTest {
   }
 
   @Test
-  void deletedPartition_failsOnlyIfNamed() {
-    tenRecords();
-    TopicPartition gone = new TopicPartition("gone", 0);
-    TopicPartition beyond = partition(7);
+  void deletedPartition_failsIfRequestedExplicitlyAndIsOtherwiseSkipped() {
+    createTenRecordLog();
+    TopicPartition deletedTopic = new TopicPartition("gone", 0);
+    TopicPartition missingPartition = partition(7);
 
-    List<PlannedReset> named = logs.plan(true, LATEST, gone, P0, beyond);
-    List<PlannedReset> met = logs.plan(false, LATEST, gone, P0, beyond);
+    List<PlannedReset> named = logs.plan(true, LATEST, deletedTopic, P0, missingPartition);
+    List<PlannedReset> implicit = logs.plan(false, LATEST, deletedTopic, P0, missingPartition);
 
     assertThat(named)
         .extracting(PlannedReset::outcome)
         .containsExactly(PlanOutcome.FAILED, PlanOutcome.MOVE, PlanOutcome.FAILED);
     assertThat(Objects.requireNonNull(named.get(0).error()).reason())
         .isEqualTo(ErrorReason.UNKNOWN_TOPIC);
-    assertThat(met)
+    assertThat(implicit)
         .extracting(PlannedReset::outcome)
         .containsExactly(PlanOutcome.SKIP, PlanOutcome.MOVE, PlanOutcome.SKIP);
-    assertThat(met.get(0).reason()).isEqualTo("the topic was deleted");
-    assertThat(met.get(2).reason()).isEqualTo("the partition no longer exists");
+    assertThat(implicit.get(0).reason()).isEqualTo("the topic was deleted");
+    assertThat(implicit.get(2).reason()).isEqualTo("the partition no longer exists");
   }
 
   @Test
-  void failureOfOnePartition_leavesTheOthers() {
-    tenRecords();
+  void failureOfOnePartition_doesNotAffectPlanForOthers() {
+    createTenRecordLog();
     logs.log(1, 0, "0:1").log(2, 0, "0:1");
     logs.source.fail(partition(1), WhenceException.of(ErrorReason.DAMAGED_LOG, "torn"));
     logs.source.fail(partition(2), new IllegalStateException("a secret"));
@@ -364,8 +365,8 @@ class ResetPlannerTest {
   }
 
   @Test
-  void deadline_endsTheWholePlan() {
-    tenRecords();
+  void deadlineExceededInOnePartition_failsWholePlan() {
+    createTenRecordLog();
     logs.source.fail(P0, WhenceException.of(ErrorReason.DEADLINE_EXCEEDED, "too late"));
 
     assertThatThrownBy(() -> logs.plan(LATEST, P0)).hasMessage("too late");
@@ -373,7 +374,7 @@ class ResetPlannerTest {
 
   @Test
   void duplicatePartition_isRejected() {
-    tenRecords();
+    createTenRecordLog();
 
     assertThatThrownBy(() -> logs.plan(LATEST, P0, P0))
         .isInstanceOf(IllegalArgumentException.class);

@@ -59,7 +59,7 @@ class ResetPlansTest {
   }
 
   @Test
-  void ids_areLongSafeAndDifferent() {
+  void planIds_areUniqueAndHave22UrlSafeCharacters() {
     ResetPlans plans = plans(2_000, 10_000);
     Set<String> ids = new HashSet<>();
 
@@ -71,7 +71,7 @@ class ResetPlansTest {
   }
 
   @Test
-  void tooManyPlans_dropTheOldest() {
+  void planLimitExceeded_evictsOldestPlan() {
     ResetPlans plans = plans(2, 100);
     ResetPlan first = plans.keep("s", "g", skipped(1));
     ResetPlan second = plans.keep("s", "g", skipped(1));
@@ -84,7 +84,7 @@ class ResetPlansTest {
   }
 
   @Test
-  void tooManyPartitions_dropTheOldest_neverTheNewest() {
+  void partitionLimitExceeded_evictsOldestPlansButNeverTheNewest() {
     ResetPlans plans = plans(10, 10);
     ResetPlan four = plans.keep("s", "g", skipped(4));
     ResetPlan six = plans.keep("s", "g", skipped(6));
@@ -102,7 +102,7 @@ class ResetPlansTest {
   }
 
   @Test
-  void expiredPlans_areDroppedByTheNextOne() {
+  void storingNewPlan_evictsExpiredPlans() {
     ResetPlans plans = plans(10, 100);
     plans.keep("s", "g", skipped(1));
     plans.keep("s", "g", skipped(1));
@@ -129,7 +129,7 @@ class ResetPlansTest {
   }
 
   @Test
-  void manyThreads_keepTheLimits() {
+  void plansStoredConcurrently_stayWithinPlanLimit() {
     ResetPlans plans = plans(50, 300);
 
     CompletableFuture<?>[] threads =

@@ -26,7 +26,7 @@ class ResetRacesTest {
   private static final int ROUNDS = 500;
   private static final FallbackDecision NONE =
       new FallbackDecision(FallbackChoice.REFUSE, Set.of());
-  private static final TopicPartition[] EIGHT =
+  private static final TopicPartition[] PARTITIONS =
       IntStream.range(0, 8).mapToObj(PlannerLogs::partition).toArray(TopicPartition[]::new);
 
   private final PlannerLogs logs = new PlannerLogs();
@@ -37,7 +37,7 @@ class ResetRacesTest {
 
   @BeforeEach
   void eightPartitions() {
-    for (TopicPartition partition : EIGHT) {
+    for (TopicPartition partition : PARTITIONS) {
       logs.log(partition.partition(), 0, "0:10 1:11 2:12 3:13");
       logs.offsets.put(GROUP, partition, 0);
     }
@@ -49,7 +49,8 @@ class ResetRacesTest {
   }
 
   private ResetPlan plan(long offset) {
-    return plans.keep(logs.source.name(), GROUP, logs.plan(new ResetTarget.Offset(offset), EIGHT));
+    return plans.keep(
+        logs.source.name(), GROUP, logs.plan(new ResetTarget.Offset(offset), PARTITIONS));
   }
 
   private List<AppliedReset> apply(ResetPlan plan) {
@@ -66,7 +67,7 @@ class ResetRacesTest {
   }
 
   @Test
-  void readerDuringResets_seesAllOldOrAllNew() {
+  void readDuringReset_seesEitherAllOldOrAllNewOffsets() {
     AtomicBoolean done = new AtomicBoolean();
     AtomicInteger reads = new AtomicInteger();
     CyclicBarrier start = new CyclicBarrier(2);
@@ -91,7 +92,7 @@ class ResetRacesTest {
   }
 
   @Test
-  void commitRacingWithApply_exactlyOneSucceeds() {
+  void commitRacingWithApply_isNeverOverwrittenByTheReset() {
     int outdated = 0;
     for (int round = 0; round < ROUNDS; round++) {
       long target = 1 + round % 2;
@@ -101,7 +102,7 @@ class ResetRacesTest {
           CompletableFuture.runAsync(
               () -> {
                 await(start);
-                logs.offsets.put(GROUP, EIGHT[5], 4);
+                logs.offsets.put(GROUP, PARTITIONS[5], 4);
               });
       await(start);
       List<Long> before = List.of(3L - target, 0L);
@@ -126,12 +127,12 @@ class ResetRacesTest {
   }
 
   @Test
-  void twoCallersOfOnePlan_getOneResult() {
+  void planAppliedByTwoThreads_commitsOnceAndReturnsSameResult() {
     for (int round = 1; round <= ROUNDS; round++) {
       ResetPlan plan = plan(round % 5);
       int commits = logs.offsets.made().size();
       CyclicBarrier start = new CyclicBarrier(2);
-      CompletableFuture<List<AppliedReset>> other =
+      CompletableFuture<List<AppliedReset>> secondResult =
           CompletableFuture.supplyAsync(
               () -> {
                 await(start);
@@ -139,9 +140,9 @@ class ResetRacesTest {
               });
       await(start);
 
-      List<AppliedReset> own = apply(plan);
+      List<AppliedReset> firstResult = apply(plan);
 
-      assertThat(other.join()).isEqualTo(own).hasSize(8);
+      assertThat(secondResult.join()).isEqualTo(firstResult).hasSize(8);
       assertThat(logs.offsets.made()).hasSize(commits + 1);
     }
   }

@@ -7,16 +7,16 @@ import io.whence.resolve.RandomLogs;
 import org.junit.jupiter.api.Test;
 
 /**
- * Moves groups from random logs to shuffled mirrors. No unread record may precede the planned
- * offset.
+ * Plans resets from random logs to shuffled mirrors of them. The planned offset must not skip any
+ * record that the group has not consumed.
  */
 class SourceGroupOracleTest {
   private static final int LOGS = 600;
-  private static final int LEAST_PLANS = 10;
+  private static final int MIN_PLANS = 10;
 
   @Test
-  void randomLogs_nothingUnreadIsSkipped() {
-    RandomLogs.check("SourceGroupOracleTest", LOGS, LEAST_PLANS, SourceGroupOracleTest::check);
+  void resetToMirrorOfRandomLog_skipsNoUnreadRecord() {
+    RandomLogs.check("SourceGroupOracleTest", LOGS, MIN_PLANS, SourceGroupOracleTest::check);
   }
 
   private static long check(RandomLog log, LogSnapshot snapshot, long seed) {

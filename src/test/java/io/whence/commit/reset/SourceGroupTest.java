@@ -42,17 +42,20 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Translates a group's offsets from another source by the timestamps of its unread records. */
+/**
+ * Tests resetting a group to the position of a group in another source. The offset is translated by
+ * the timestamps of the unread records.
+ */
 class SourceGroupTest {
   private static final TopicPartition ORDERS = PlannerLogs.partition(0);
 
-  private final PlannerLogs there = new PlannerLogs();
-  private final PlannerLogs here = new PlannerLogs();
+  private final PlannerLogs origin = new PlannerLogs();
+  private final PlannerLogs mirror = new PlannerLogs();
 
   @AfterEach
   void close() {
-    there.close();
-    here.close();
+    origin.close();
+    mirror.close();
   }
 
   private PlannedReset plan() {
@@ -60,18 +63,19 @@ class SourceGroupTest {
   }
 
   private PlannedReset plan(boolean named) {
-    return here.plan(named, new ResetTarget.OfSourceGroup(there.source, there.group("a")), ORDERS)
+    return mirror
+        .plan(named, new ResetTarget.OfSourceGroup(origin.source, origin.group("a")), ORDERS)
         .get(0);
   }
 
   private void commit(long offset) {
-    there.offsets.put("a", ORDERS, offset);
+    origin.offsets.put("a", ORDERS, offset);
   }
 
   @Test
-  void orderedLogs_resumeAtTheNextRecord() {
-    there.log(0, 0, "0:100 1:200 2:300 | 3:400");
-    here.log(0, 0, "10:100 12:200 | 14:300 16:400");
+  void orderedTimestamps_resumeAtFirstUnreadRecordInMirror() {
+    origin.log(0, 0, "0:100 1:200 2:300 | 3:400");
+    mirror.log(0, 0, "10:100 12:200 | 14:300 16:400");
     commit(2);
 
     PlannedReset plan = plan();
@@ -86,17 +90,17 @@ class SourceGroupTest {
 
   @Test
   void outOfOrderRecords_resumeAtTheOldestUnreadOne() {
-    there.log(0, 0, "0:100 1:200 2:300 3:150 4:400");
-    here.log(0, 0, "0:100 1:200 2:300 3:150 4:400");
+    origin.log(0, 0, "0:100 1:200 2:300 3:150 4:400");
+    mirror.log(0, 0, "0:100 1:200 2:300 3:150 4:400");
     commit(2);
 
     assertThat(plan().planned().offset()).as("150 is unread").isEqualTo(1);
   }
 
   @Test
-  void noLag_replaysTheLastRecordAndSkipsNoNewerOne() {
-    there.log(0, 0, "0:100 1:200 2:300");
-    here.log(0, 0, "0:100 1:200 2:300 3:310");
+  void groupWithoutLag_resumesAtLastConsumedRecordInMirror() {
+    origin.log(0, 0, "0:100 1:200 2:300");
+    mirror.log(0, 0, "0:100 1:200 2:300 3:310");
     commit(3);
 
     PlannedReset plan = plan();
@@ -107,9 +111,9 @@ class SourceGroupTest {
   }
 
   @Test
-  void noLagAndAnOlderMirror_resumesAtTheEnd() {
-    there.log(0, 0, "0:100 1:200 2:300");
-    here.log(0, 0, "0:100 1:200");
+  void groupWithoutLagAndLaggingMirror_resumesAtMirrorLogEnd() {
+    origin.log(0, 0, "0:100 1:200 2:300");
+    mirror.log(0, 0, "0:100 1:200");
     commit(3);
 
     PlannedReset plan = plan();
@@ -120,8 +124,8 @@ class SourceGroupTest {
 
   @Test
   void unreadRecordsNotYetMirrored_fallBackToTheEnd() {
-    there.log(0, 0, "0:100 1:200 2:300");
-    here.log(0, 0, "0:100 1:200");
+    origin.log(0, 0, "0:100 1:200 2:300");
+    mirror.log(0, 0, "0:100 1:200");
     commit(2);
 
     PlannedReset plan = plan();
@@ -132,8 +136,8 @@ class SourceGroupTest {
 
   @Test
   void recordsDeletedAtTheOrigin_fallBackToTheOldestRemainingOne() {
-    there.log(0, 1, "0:100 1:200 2:300");
-    here.log(0, 0, "5:100 6:200 7:300");
+    origin.log(0, 1, "0:100 1:200 2:300");
+    mirror.log(0, 0, "5:100 6:200 7:300");
     commit(0);
 
     PlannedReset plan = plan();
@@ -145,8 +149,8 @@ class SourceGroupTest {
 
   @Test
   void unreadRecordWithoutTimestamp_fallsBackToTheLogStart() {
-    there.log(0, 0, "0:100 1:200 2:-1");
-    here.log(0, 1, "0:50 1:100 2:200 3:-1");
+    origin.log(0, 0, "0:100 1:200 2:-1");
+    mirror.log(0, 1, "0:50 1:100 2:200 3:-1");
     commit(1);
 
     PlannedReset plan = plan();
@@ -157,9 +161,9 @@ class SourceGroupTest {
   }
 
   @Test
-  void emptyOrigin_fallsBackToTheLogStart() {
-    there.log(0, 2, "0:100 1:200");
-    here.log(0, 0, "0:100 1:200");
+  void emptyOriginLog_fallsBackToMirrorLogStart() {
+    origin.log(0, 2, "0:100 1:200");
+    mirror.log(0, 0, "0:100 1:200");
     commit(2);
 
     PlannedReset plan = plan();
@@ -169,10 +173,10 @@ class SourceGroupTest {
   }
 
   @Test
-  void nothingCommitted_skipped() {
-    there.log(0, 0, "0:100").log(1, 0, "0:100");
-    here.log(0, 0, "0:100").log(1, 0, "0:100");
-    there.offsets.put("a", PlannerLogs.partition(1), 0);
+  void noCommittedOffsetAtOrigin_skipsPartition() {
+    origin.log(0, 0, "0:100").log(1, 0, "0:100");
+    mirror.log(0, 0, "0:100").log(1, 0, "0:100");
+    origin.offsets.put("a", PlannerLogs.partition(1), 0);
 
     assertThat(plan().outcome()).isEqualTo(PlanOutcome.SKIP);
     assertThat(plan().reason())
@@ -180,10 +184,10 @@ class SourceGroupTest {
   }
 
   @Test
-  void offsetFromBeforeARecreation_isSkippedWithAWarning() {
-    there.log(0, 0, "0:100");
-    here.log(0, 0, "0:100");
-    there.offsets.put("a", ORDERS, 0, PlannerLogs.OLD_ID);
+  void offsetCommittedBeforeTopicRecreation_isSkippedWithWarning() {
+    origin.log(0, 0, "0:100");
+    mirror.log(0, 0, "0:100");
+    origin.offsets.put("a", ORDERS, 0, PlannerLogs.OLD_ID);
 
     assertThat(plan().outcome()).isEqualTo(PlanOutcome.SKIP);
     assertThat(plan().warnings())
@@ -191,9 +195,9 @@ class SourceGroupTest {
   }
 
   @Test
-  void differentPartitionCounts_fail() {
-    there.log(0, 0, "0:100").log(1, 0, "0:100");
-    here.log(0, 0, "0:100");
+  void differentPartitionCountsInOriginAndMirror_failThePartition() {
+    origin.log(0, 0, "0:100").log(1, 0, "0:100");
+    mirror.log(0, 0, "0:100");
     commit(0);
 
     PlannedReset plan = plan();
@@ -204,18 +208,18 @@ class SourceGroupTest {
 
   @Test
   void topicDeletedAtTheOrigin_isSkipped() {
-    there.log(0, 0, "0:100");
-    here.log(0, 0, "0:100");
+    origin.log(0, 0, "0:100");
+    mirror.log(0, 0, "0:100");
     commit(0);
-    there.source.remove("orders");
+    origin.source.remove("orders");
 
     assertThat(plan().outcome()).isEqualTo(PlanOutcome.SKIP);
     assertThat(plan().reason()).isEqualTo("the topic no longer exists in source 'fixed'");
   }
 
   @Test
-  void topicWithoutAMirror_isSkippedUnlessNamed() {
-    there.log(0, 0, "0:100");
+  void topicWithoutMirror_isSkippedUnlessRequestedExplicitly() {
+    origin.log(0, 0, "0:100");
     commit(0);
 
     assertThat(plan(false).outcome()).isEqualTo(PlanOutcome.SKIP);
@@ -225,11 +229,11 @@ class SourceGroupTest {
 
   @Test
   void laggingOriginReplica_failsThePartition() {
-    there.log(0, 0, "0:100");
-    here.log(0, 0, "0:100");
+    origin.log(0, 0, "0:100");
+    mirror.log(0, 0, "0:100");
     commit(0);
-    there.source.behind(
-        ORDERS, WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "the leader is away"));
+    origin.source.behind(
+        ORDERS, WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "the leader is unavailable"));
 
     assertThat(plan().outcome()).isEqualTo(PlanOutcome.FAILED);
     assertThat(plan().error().reason()).isEqualTo(ErrorReason.LEADER_UNAVAILABLE);
@@ -237,13 +241,13 @@ class SourceGroupTest {
 
   @Test
   void logAppendTimeInTheMirror_makesTheOffsetAFallback() {
-    there.log(0, 0, "0:100 1:200");
+    origin.log(0, 0, "0:100 1:200");
     Path directory = Directories.temporary("whence-reset");
     try (TestLogs.Loaded log =
         new WrittenLog(directory)
             .segment(0, BatchBuilder.batch(0).logAppendTime(500).record(100).record(200).build())
             .load()) {
-      here.source.put(ORDERS, log.log(), new TopicId(new UUID(7, 2)));
+      mirror.source.put(ORDERS, log.log(), new TopicId(new UUID(7, 2)));
       commit(1);
 
       assertThat(plan().outcome()).isEqualTo(PlanOutcome.FALLBACK);
@@ -254,27 +258,29 @@ class SourceGroupTest {
   }
 
   /**
-   * In the opposite order, a record that is mirrored between the two snapshots would be skipped.
+   * If the origin were read first, a record that is mirrored between the two snapshots would be
+   * skipped.
    */
   @Test
   void mirrorSnapshots_areTakenBeforeOriginSnapshots() {
-    there.log(0, 0, "0:100 1:200");
-    here.log(0, 0, "0:100 1:200");
+    origin.log(0, 0, "0:100 1:200");
+    mirror.log(0, 0, "0:100 1:200");
     commit(2);
     FixedLogs growing =
         new FixedLogs() {
           @Override
           public Uni<Map<TopicPartition, WhenceException>> catchUp(
               Collection<TopicPartition> partitions, BrokerWait wait) {
-            here.log(0, 0, "0:100 1:200 2:300");
+            mirror.log(0, 0, "0:100 1:200 2:300");
             return Uni.createFrom().item(Map.of());
           }
         };
-    growing.put(ORDERS, there.source.snapshot(ORDERS), PlannerLogs.NEW_ID);
-    Group group = there.group("a");
+    growing.put(ORDERS, origin.source.snapshot(ORDERS), PlannerLogs.NEW_ID);
+    Group group = origin.group("a");
 
     PlannedReset plan =
-        here.planner
+        mirror
+            .planner
             .plan(
                 new ResetRequest(
                     Group.empty("g"),
@@ -282,7 +288,7 @@ class SourceGroupTest {
                     true,
                     new ResetTarget.OfSourceGroup(growing, group),
                     IsolationLevel.READ_UNCOMMITTED),
-                here.source,
+                mirror.source,
                 ScanLimits.DEFAULT,
                 BrokerWaits.inline(Cancellation.NONE),
                 (partition, fault) -> WhenceException.of(ErrorReason.INTERNAL, "failed"))
@@ -304,9 +310,9 @@ class SourceGroupTest {
         .write(List.of(new EpochEntry(0, 0)));
     ArchiveRules rules =
         new ArchiveRules(true, 0L, 3L, 3L, 0, false, null, LogMemory.defaults(), LogEvents.NOOP);
-    here.log(0, 5, "5:100 6:200 7:300");
+    mirror.log(0, 5, "5:100 6:200 7:300");
     try (TestLogs.Loaded tiered = new TestLogs.Loaded(ArchivedLog.load(partition, rules).log())) {
-      there.source.put(ORDERS, tiered.log(), PlannerLogs.NEW_ID);
+      origin.source.put(ORDERS, tiered.log(), PlannerLogs.NEW_ID);
 
       commit(1);
       assertThat(plan().outcome()).isEqualTo(PlanOutcome.FALLBACK);
@@ -321,7 +327,8 @@ class SourceGroupTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  void partitionsMissingFromAnArchive_areNotSkipped(int missing, @TempDir Path directory) {
+  void partitionMissingFromOriginArchive_fallsBackToMirrorLogStart(
+      int missing, @TempDir Path directory) {
     Fixtures.unpack("ordered-plain", directory);
     for (int number = 0; number < missing; number++) {
       Directories.delete(directory.resolve("orders-" + number));
@@ -329,12 +336,14 @@ class SourceGroupTest {
     ArchiveSource archive =
         ArchiveSource.open("old", ArchiveOptions.of(List.of(directory)), InstantSource.system());
     archive.load(Runnable::run, ArchiveProgress.NOOP).toCompletableFuture().join();
-    here.log(0, 5, "5:100 6:200").log(1, 0, "0:100").log(2, 0, "0:100");
-    there.offsets.put(
+    mirror.log(0, 5, "5:100 6:200").log(1, 0, "0:100").log(2, 0, "0:100");
+    origin.offsets.put(
         "a", ORDERS, 1, missing == 1 ? archive.topic("orders").id() : PlannerLogs.NEW_ID);
 
     PlannedReset plan =
-        here.plan(false, new ResetTarget.OfSourceGroup(archive, there.group("a")), ORDERS).get(0);
+        mirror
+            .plan(false, new ResetTarget.OfSourceGroup(archive, origin.group("a")), ORDERS)
+            .get(0);
 
     assertThat(plan.outcome()).isEqualTo(PlanOutcome.FALLBACK);
     assertThat(plan.planned().offset()).isEqualTo(5);

@@ -18,16 +18,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Fairness, cancellation and deadlines of large calls from several connections on one event loop.
+ * Tests the fairness, cancellation and deadlines of large calls from several connections on one
+ * event loop.
  */
 class LoopQueueTest extends TimestampLookupFixture {
-  private final Connection greedy = new Connection();
-  private final Connection modest = new Connection();
+  private final Connection busyConnection = new Connection();
+  private final Connection quietConnection = new Connection();
 
   @AfterEach
   void assertAllResourcesReleased() {
     loop.runAll();
-    assertThat(List.of(greedy.held().bytes(), modest.held().bytes())).containsOnly(0L);
+    assertThat(List.of(busyConnection.held().bytes(), quietConnection.held().bytes()))
+        .containsOnly(0L);
     assertThat(many.callsInFlight()).isZero();
     assertThat(loop.timers).isEmpty();
   }
@@ -40,11 +42,11 @@ class LoopQueueTest extends TimestampLookupFixture {
 
   @Test
   void callsWaitingForDisk_doNotDelayInMemoryCallsOnAnyConnection() {
-    send(greedy, "files", 2 * LoopQueue.MAX_AT_WORKERS);
+    send(busyConnection, "files", 2 * LoopQueue.MAX_AT_WORKERS);
     loop.runLoop();
 
-    List<RecordedResponses> otherConnection = send(modest, "memory", 2);
-    List<RecordedResponses> sameConnection = send(greedy, "memory", 2);
+    List<RecordedResponses> otherConnection = send(quietConnection, "memory", 2);
+    List<RecordedResponses> sameConnection = send(busyConnection, "memory", 2);
     loop.runLoop();
 
     assertThat(otherConnection).extracting(RecordedResponses::status).containsOnly("OK");
@@ -54,11 +56,11 @@ class LoopQueueTest extends TimestampLookupFixture {
 
   @Test
   void oneConnection_cannotTakeAllWorkerSlots() {
-    List<RecordedResponses> first = send(greedy, "files", 10);
+    List<RecordedResponses> first = send(busyConnection, "files", 10);
     loop.runLoop();
     assertThat(loop.work).hasSize(LoopQueue.MAX_AT_WORKERS_PER_CONNECTION);
 
-    List<RecordedResponses> second = send(modest, "files", 10);
+    List<RecordedResponses> second = send(quietConnection, "files", 10);
     send(new Connection(), "files", 1);
     loop.runLoop();
     assertThat(loop.work).hasSize(LoopQueue.MAX_AT_WORKERS);
@@ -71,9 +73,9 @@ class LoopQueueTest extends TimestampLookupFixture {
 
   @Test
   void freedWorkerSlots_areAssignedRoundRobinByConnection() {
-    send(greedy, "files", 10);
+    send(busyConnection, "files", 10);
     loop.runLoop();
-    List<RecordedResponses> second = send(modest, "files", 1);
+    List<RecordedResponses> second = send(quietConnection, "files", 1);
     send(new Connection(), "files", 1);
     List<RecordedResponses> third = send(new Connection(), "files", 1);
     loop.runLoop();
@@ -92,10 +94,10 @@ class LoopQueueTest extends TimestampLookupFixture {
 
   @Test
   void noFreeWorkerSlot_callReleasesItsBuffersAndRestartsLater() {
-    send(greedy, "files", LoopQueue.MAX_AT_WORKERS_PER_CONNECTION);
+    send(busyConnection, "files", LoopQueue.MAX_AT_WORKERS_PER_CONNECTION);
     loop.runLoop();
 
-    List<RecordedResponses> late = send(greedy, "late files", 3);
+    List<RecordedResponses> late = send(busyConnection, "late files", 3);
     loop.runLoop();
     int fromMemory = resolver.fromMemory;
     assertThat(fromMemory).isEqualTo(3 * 299);
@@ -113,11 +115,11 @@ class LoopQueueTest extends TimestampLookupFixture {
   }
 
   @Test
-  void cancelledWhileWaitingForAWorkerSlot_isNoLongerInFlight() {
-    send(modest, "files", LoopQueue.MAX_AT_WORKERS_PER_CONNECTION);
+  void callCancelledWhileWaitingForWorkerSlot_isNoLongerCountedAsInFlight() {
+    send(quietConnection, "files", LoopQueue.MAX_AT_WORKERS_PER_CONNECTION);
     try (Context.CancellableContext client = Context.current().withCancellation()) {
       List<RecordedResponses> cancelled = new ArrayList<>();
-      client.run(() -> cancelled.addAll(send(modest, "files", 5)));
+      client.run(() -> cancelled.addAll(send(quietConnection, "files", 5)));
       loop.runLoop();
       assertThat(many.callsInFlight()).isEqualTo(7);
 
@@ -135,17 +137,17 @@ class LoopQueueTest extends TimestampLookupFixture {
   }
 
   @Test
-  void cancelledWhileWaitingForTheEventLoop_isNoLongerInFlight() {
+  void callCancelledWhileWaitingForEventLoop_isNoLongerCountedAsInFlight() {
     resolver.beforeMemory(() -> loop.nanos += 10_000);
-    send(greedy, "memory", 1);
+    send(busyConnection, "memory", 1);
     List<RecordedResponses> cancelled = new ArrayList<>();
     try (Context.CancellableContext client = Context.current().withCancellation()) {
-      client.run(() -> cancelled.addAll(send(greedy, "memory", 5)));
-      loop.turns.remove().run();
+      client.run(() -> cancelled.addAll(send(busyConnection, "memory", 5)));
+      loop.loopTasks.remove().run();
       client.cancel(null);
-      // The large call runs one more slice in between, and does not finish.
+      // Run the five cancellations and one more slice of the large call, which does not finish.
       for (int i = 0; i < 6; i++) {
-        loop.turns.remove().run();
+        loop.loopTasks.remove().run();
       }
     }
 
@@ -155,9 +157,9 @@ class LoopQueueTest extends TimestampLookupFixture {
   }
 
   @Test
-  void cancelledInTheWorkerQueue_isNoLongerInFlight() {
+  void callCancelledInWorkerQueue_isNoLongerCountedAsInFlight() {
     try (Context.CancellableContext client = Context.current().withCancellation()) {
-      client.run(() -> send(greedy, "mixed", 1));
+      client.run(() -> send(busyConnection, "mixed", 1));
       assertThat(loop.work).hasSize(1);
       client.cancel(null);
       loop.runLoop();
@@ -170,8 +172,8 @@ class LoopQueueTest extends TimestampLookupFixture {
 
   @Test
   void deadlinePassesWhileQueued_failsWithDeadlineExceeded() {
-    send(greedy, "files", LoopQueue.MAX_AT_WORKERS_PER_CONNECTION);
-    List<RecordedResponses> queued = send(greedy, "files", 1);
+    send(busyConnection, "files", LoopQueue.MAX_AT_WORKERS_PER_CONNECTION);
+    List<RecordedResponses> queued = send(busyConnection, "files", 1);
     loop.runLoop();
     assertThat(loop.timers).hasSize(3);
 
@@ -190,19 +192,19 @@ class LoopQueueTest extends TimestampLookupFixture {
   @ValueSource(strings = {"mixed", "files"})
   void estimatedQueueTimeExceedsDeadline_rejectsSmallAndLargeCalls(String topic) {
     loop.expectedWaitNanos = TimeUnit.SECONDS.toNanos(50);
-    List<RecordedResponses> hasTime = send(modest, topic, 1);
+    List<RecordedResponses> admitted = send(quietConnection, topic, 1);
     loop.runLoop();
     assertThat(loop.work).hasSize(1);
     loop.expectedWaitNanos = TimeUnit.SECONDS.toNanos(61);
 
-    List<RecordedResponses> rejected = send(modest, topic, 1);
+    List<RecordedResponses> rejected = send(quietConnection, topic, 1);
     loop.runLoop();
 
     assertThat(loop.work).hasSize(1);
     assertThat(rejected.get(0).status()).isEqualTo("RESOURCE_EXHAUSTED");
     assertThat(rejected.get(0).failure).hasMessageContaining("deadline would pass");
     loop.runAll();
-    assertThat(hasTime.get(0).status()).isEqualTo("OK");
+    assertThat(admitted.get(0).status()).isEqualTo("OK");
     assertThat(many.callsInFlight()).isZero();
   }
 
@@ -210,7 +212,7 @@ class LoopQueueTest extends TimestampLookupFixture {
   void longWorkerQueue_doesNotAffectInMemoryCalls() {
     loop.expectedWaitNanos = TimeUnit.HOURS.toNanos(1);
 
-    List<RecordedResponses> calls = send(modest, "memory", 1);
+    List<RecordedResponses> calls = send(quietConnection, "memory", 1);
     loop.runLoop();
 
     assertThat(calls.get(0).status()).isEqualTo("OK");

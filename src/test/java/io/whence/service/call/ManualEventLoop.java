@@ -12,7 +12,7 @@ import java.util.concurrent.RejectedExecutionException;
  * single-writer.
  */
 public final class ManualEventLoop implements EventLoop, CallWorkers {
-  public final Deque<Runnable> turns = new ArrayDeque<>();
+  public final Deque<Runnable> loopTasks = new ArrayDeque<>();
   public final Deque<Runnable> work = new ArrayDeque<>();
   public final List<Timer> timers = new ArrayList<>();
   public boolean workersAreFull;
@@ -43,7 +43,7 @@ public final class ManualEventLoop implements EventLoop, CallWorkers {
 
   @Override
   public void execute(Runnable task) {
-    turns.add(task);
+    loopTasks.add(task);
   }
 
   @Override
@@ -55,7 +55,7 @@ public final class ManualEventLoop implements EventLoop, CallWorkers {
 
   /** Runs the event loop's queued tasks, including those that they queue. */
   public void runLoop() {
-    run(turns);
+    run(loopTasks);
   }
 
   /** Runs the queued worker tasks. */
@@ -65,7 +65,7 @@ public final class ManualEventLoop implements EventLoop, CallWorkers {
 
   /** Runs event loop and worker tasks until both queues are empty. */
   public void runAll() {
-    while (!turns.isEmpty() || !work.isEmpty()) {
+    while (!loopTasks.isEmpty() || !work.isEmpty()) {
       runLoop();
       runWork();
     }

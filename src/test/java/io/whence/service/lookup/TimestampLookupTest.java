@@ -24,7 +24,7 @@ class TimestampLookupTest extends TimestampLookupFixture {
     send(query("memory", 3, 1, 3));
 
     assertThat(loop.work).isEmpty();
-    assertThat(loop.turns).isEmpty();
+    assertThat(loop.loopTasks).isEmpty();
     assertThat(partitions()).containsExactly(3, 1, 3);
     assertThat(answers.status()).isEqualTo("OK");
     assertThat(runner.callsInFlight()).isZero();
@@ -67,9 +67,9 @@ class TimestampLookupTest extends TimestampLookupFixture {
 
     assertThat(answers.messages).isEmpty();
     int yields = 0;
-    while (!loop.turns.isEmpty()) {
-      assertThat(loop.turns).hasSize(1);
-      loop.turns.remove().run();
+    while (!loop.loopTasks.isEmpty()) {
+      assertThat(loop.loopTasks).hasSize(1);
+      loop.loopTasks.remove().run();
       yields++;
     }
     assertThat(yields).isBetween(25, 50);
@@ -88,8 +88,8 @@ class TimestampLookupTest extends TimestampLookupFixture {
     assertThat(resolver.fromMemory).isZero();
 
     for (int slice = 1; large.get(49).messages.isEmpty(); slice++) {
-      assertThat(loop.turns).hasSize(1);
-      loop.turns.remove().run();
+      assertThat(loop.loopTasks).hasSize(1);
+      loop.loopTasks.remove().run();
       int done = (int) large.stream().filter(answer -> !answer.messages.isEmpty()).count();
       // At most one large call is in progress.
       assertThat(resolver.fromMemory).isBetween(done * 10_000, (done + 1) * 10_000);
@@ -100,7 +100,7 @@ class TimestampLookupTest extends TimestampLookupFixture {
         resolver.fromMemory--;
       }
     }
-    assertThat(loop.turns).isEmpty();
+    assertThat(loop.loopTasks).isEmpty();
     assertThat(large).extracting(RecordedResponses::status).containsOnly("OK");
     assertThat(many.callsInFlight()).isZero();
   }
@@ -157,8 +157,8 @@ class TimestampLookupTest extends TimestampLookupFixture {
           .run(
               () -> GrpcCalls.sliced(many, answer, scope -> call(request(query("memory")), scope)));
     }
-    while (!loop.turns.isEmpty()) {
-      loop.turns.remove().run();
+    while (!loop.loopTasks.isEmpty()) {
+      loop.loopTasks.remove().run();
       for (int i = 0; i < all.size(); i++) {
         if (all.get(i).completed && !ends.contains("call " + i)) {
           ends.add("call " + i);

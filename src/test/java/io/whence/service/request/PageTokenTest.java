@@ -15,7 +15,7 @@ class PageTokenTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "über-漢-😀", "with:colon", " ", "1:"})
-  void token_roundTrips(String name) {
+  void encodeThenParse_returnsOriginalName(String name) {
     String text = new PageToken(name).text();
     assertThat(text).matches("[A-Za-z0-9_-]+");
     assertThat(PageToken.parse(text, "", FIELD).lastName()).isEqualTo(name);
@@ -35,7 +35,7 @@ class PageTokenTest {
   }
 
   @Test
-  void invalidUtf8_isRejected() {
+  void tokenWithInvalidUtf8_isRejected() {
     byte[] utf8 = "1:é".getBytes(StandardCharsets.UTF_8);
     assertRejected(
         Base64.getUrlEncoder()

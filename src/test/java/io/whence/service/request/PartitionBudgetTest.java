@@ -26,7 +26,7 @@ class PartitionBudgetTest {
   }
 
   @Test
-  void upToTheLimit_isCounted() {
+  void countsUpToTheLimit_areAcceptedAndSummed() {
     PartitionBudget budget = new PartitionBudget(100, "changes of offsets");
 
     budget.take(10, 9, FIELD);

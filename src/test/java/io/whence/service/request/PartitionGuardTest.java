@@ -33,7 +33,7 @@ class PartitionGuardTest {
   }
 
   @Test
-  void groupFailure_becomesTheGroupsError() {
+  void failureOfOneGroup_isReturnedAsThatGroupsError() {
     assertThat(group(WhenceException.of(ErrorReason.DAMAGED_LOG, "damaged")))
         .isEqualTo("ERROR_REASON_DAMAGED_LOG");
     assertThat(group(new IllegalStateException("a fault"))).isEqualTo("ERROR_REASON_INTERNAL");

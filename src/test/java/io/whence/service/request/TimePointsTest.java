@@ -48,7 +48,7 @@ class TimePointsTest {
           638450000000000000  | looks like ticks of 100 ns since the year 1: as milliseconds it is +
           9223372036854775807 | looks like nanoseconds
           """)
-  void otherUnits_areRejectedWithTheLikelyUnit(long value, String message) {
+  void epochValueInOtherUnit_isRejectedWithTheLikelyUnit(long value, String message) {
     WhenceException failure = rejection(epochMs(value));
     assertThat(failure).hasMessageStartingWith("t.epoch_ms: ").hasMessageContaining(message);
     assertThat(failure.reason()).isEqualTo(ErrorReason.INVALID_TIME);
@@ -74,7 +74,7 @@ class TimePointsTest {
     "0000-01-01T00:00:00Z,            -62167219200000, -62167219200000",
     "9999-12-31T23:59:59Z,            253402300799000, 253402300799000",
   })
-  void rfc3339_roundedBothWays(String text, long up, long down) {
+  void rfc3339Time_isRoundedUpOrDownToMilliseconds(String text, long up, long down) {
     TimePoint point = TimePoint.newBuilder().setRfc3339(text).build();
     assertThat(ms(point, Rounding.UP)).isEqualTo(up);
     assertThat(ms(point, Rounding.DOWN)).isEqualTo(down);
@@ -190,7 +190,7 @@ class TimePointsTest {
   }
 
   @Test
-  void unknownChoice_isRejected() {
+  void skippedLocalTimeWithUnknownChoice_isRejected() {
     assertThat(rejection(local("2024-03-10T02:30:00", "America/New_York", 9)))
         .hasMessageContaining("set choice");
   }
@@ -203,7 +203,8 @@ class TimePointsTest {
     "-1,           999999999, 0,               -1",
     "253402300799, 0,         253402300799000, 253402300799000",
   })
-  void timestamp_roundedBothWays(long seconds, int nanos, long up, long down) {
+  void protobufTimestamp_isRoundedUpOrDownToMilliseconds(
+      long seconds, int nanos, long up, long down) {
     assertThat(ms(timestamp(seconds, nanos), Rounding.UP)).isEqualTo(up);
     assertThat(ms(timestamp(seconds, nanos), Rounding.DOWN)).isEqualTo(down);
   }
@@ -229,7 +230,7 @@ class TimePointsTest {
     "0,          1500000, 1717199999999, 1717199999998",
     "1717200000, 0,       0,             0",
   })
-  void ago_isRelativeToTheServerClock(long seconds, int nanos, long up, long down) {
+  void agoDuration_isSubtractedFromServerClock(long seconds, int nanos, long up, long down) {
     assertThat(ms(ago(seconds, nanos), Rounding.UP)).isEqualTo(up);
     assertThat(ms(ago(seconds, nanos), Rounding.DOWN)).isEqualTo(down);
   }
@@ -243,7 +244,7 @@ class TimePointsTest {
     "9223372036854775807, 999999999, is not a valid duration",
     "-9223372036854775808, 0, is not a valid duration",
   })
-  void invalidAgo_isRejected(long seconds, int nanos, String message) {
+  void invalidAgoDuration_isRejected(long seconds, int nanos, String message) {
     assertThat(rejection(ago(seconds, nanos)))
         .hasMessageStartingWith("t.ago: ")
         .hasMessageContaining(message);

@@ -33,8 +33,8 @@ public final class WatchHarness implements AutoCloseable {
   private final Path directory = Directories.temporary("whence-watches");
 
   /**
-   * Allows 8 watches and 40,000 partitions in total, 2 watches and 10,000 partitions per
-   * connection, and a stall of 30 s.
+   * Creates a harness that allows 8 watches and 40,000 partitions in total, 2 watches and 10,000
+   * partitions per connection, and 30 s for a client to read an event.
    */
   WatchHarness() throws IOException {
     source = new ProbedSource(directory, NOW);
@@ -63,7 +63,7 @@ public final class WatchHarness implements AutoCloseable {
     workers.work();
   }
 
-  void assertNothingIsLeft() {
+  void assertNoResourcesLeaked() {
     assertThat(watches.watchCount()).isZero();
     assertThat(watches.partitionCount()).isZero();
     assertThat(source.watchCount()).isZero();

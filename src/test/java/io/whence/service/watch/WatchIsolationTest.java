@@ -33,7 +33,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Watches on logs that the embedded source cannot produce: transactional, corrupt and archived. */
+/**
+ * Tests watches on transactional, corrupt and archived logs, which the embedded source cannot
+ * produce.
+ */
 class WatchIsolationTest {
   private static final long NOW = 1_717_200_000_000L;
   private static final long PRODUCER = 7;
@@ -73,7 +76,7 @@ class WatchIsolationTest {
   }
 
   @Test
-  void abortedTransaction_isSkipped() throws IOException {
+  void abortedTransaction_isSkippedByReadCommittedWatch() throws IOException {
     watchBoth();
 
     source.put(log(OPEN, abort(1, PRODUCER, 0, NOW + 1)));
@@ -86,7 +89,7 @@ class WatchIsolationTest {
   }
 
   @Test
-  void corruptLog_failsThePartition() {
+  void watchOnCorruptLog_failsPartitionWithDamagedLog() {
     source.fail(WhenceException.of(ErrorReason.DAMAGED_LOG, "can't be read", "path", "/d/0.log"));
 
     watchBoth();
@@ -97,7 +100,7 @@ class WatchIsolationTest {
   }
 
   @Test
-  void readOnlyLog_returnsAnExistingRecordOrFailsAsUnsupported() throws IOException {
+  void watchOnReadOnlyLog_returnsExistingRecordOrFailsAsUnsupported() throws IOException {
     source = new GivenLog(log(OPEN), false);
     watches = watches(source);
 

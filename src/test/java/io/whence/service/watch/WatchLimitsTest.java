@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Validation, quotas, flow control and cleanup of watches. */
+/** Tests the validation, quotas, flow control and cleanup of watches. */
 class WatchLimitsTest {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
@@ -49,13 +49,13 @@ class WatchLimitsTest {
 
     assertThat(harness.source.watchCount()).isEqualTo(3);
     harness.workers.work();
-    harness.assertNothingIsLeft();
+    harness.assertNoResourcesLeaked();
     harness.append(0, NOW);
     assertThat(harness.call.messages()).hasSize(1);
   }
 
   @Test
-  void cancelledWhileWorkersAreFull_isReleasedOnALaterTick() {
+  void watchCancelledWhileWorkerQueueIsFull_isReleasedOnLaterTimerTick() {
     harness.begin(query(NOW));
     harness.workers.fill(true);
     harness.call.cancel();
@@ -66,17 +66,17 @@ class WatchLimitsTest {
     harness.watches.tick(1);
     harness.workers.work();
 
-    harness.assertNothingIsLeft();
+    harness.assertNoResourcesLeaked();
   }
 
   @Test
-  void cancelledBeforeItsFirstRun_leaksNothing() {
+  void watchCancelledBeforeItsFirstRun_releasesAllResources() {
     GrpcCalls.watch(harness.watches, harness.source, request(query(NOW)), harness.call);
     harness.call.cancel();
     harness.workers.work();
 
     assertThat(harness.call.messages()).isEmpty();
-    harness.assertNothingIsLeft();
+    harness.assertNoResourcesLeaked();
   }
 
   @Test
@@ -99,7 +99,7 @@ class WatchLimitsTest {
         .extracting(event -> event.getPartition().getAnswer().getPartition())
         .doesNotHaveDuplicates();
     assertThat(harness.call.isCompleted()).isTrue();
-    harness.assertNothingIsLeft();
+    harness.assertNoResourcesLeaked();
   }
 
   @Test
@@ -116,7 +116,7 @@ class WatchLimitsTest {
     harness.watches.tick(131 * SECOND);
 
     assertThat(harness.call.failureCode()).contains(Status.Code.RESOURCE_EXHAUSTED);
-    harness.assertNothingIsLeft();
+    harness.assertNoResourcesLeaked();
   }
 
   @Test
@@ -136,7 +136,7 @@ class WatchLimitsTest {
   }
 
   @Test
-  void progress_isSentAtItsIntervalUntilDone() {
+  void progressEvents_areSentAtRequestedIntervalUntilWatchCompletes() {
     harness.begin(
         request(query(NOW)).toBuilder()
             .setProgressInterval(Duration.newBuilder().setSeconds(2))
@@ -170,7 +170,7 @@ class WatchLimitsTest {
 
     assertThat(harness.call.failureCode()).contains(Status.Code.INVALID_ARGUMENT);
     assertThat(harness.call.failure().orElseThrow()).hasMessageContaining("progress_interval: ");
-    harness.assertNothingIsLeft();
+    harness.assertNoResourcesLeaked();
   }
 
   @Test
@@ -178,11 +178,11 @@ class WatchLimitsTest {
     harness.begin(query(NOW, 0).toBuilder().setExpectPartitionCount(4).build());
 
     assertThat(harness.call.failureCode()).contains(Status.Code.FAILED_PRECONDITION);
-    harness.assertNothingIsLeft();
+    harness.assertNoResourcesLeaked();
   }
 
   @Test
-  void unknownTopic_failsTheCallOrEachPartitionThatWasNamed() {
+  void watchOnUnknownTopic_failsWholeCallUnlessPartitionsAreListed() {
     WatchQuery unknown = queryOf("none", NOW);
     harness.begin(unknown);
     assertThat(harness.call.failureCode()).contains(Status.Code.NOT_FOUND);
@@ -198,7 +198,7 @@ class WatchLimitsTest {
     assertThat(other.messages().get(1).getPartition().getAnswer().getError().getReason())
         .isEqualTo(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC);
     assertThat(other.isCompleted()).isTrue();
-    harness.assertNothingIsLeft();
+    harness.assertNoResourcesLeaked();
   }
 
   @Test
@@ -215,17 +215,21 @@ class WatchLimitsTest {
         other);
     harness.workers.work();
     assertThat(other.failure().orElseThrow()).hasMessageContaining("queries[0].time: ");
-    harness.assertNothingIsLeft();
+    harness.assertNoResourcesLeaked();
   }
 
   @Test
   void connectionQuotaExceeded_rejectsOnlyThatConnectionsWatches() throws Exception {
-    Context one = Context.current().withValue(GrpcCalls.CALLER, new Caller(null, new Connection()));
+    Context connectionContext =
+        Context.current().withValue(GrpcCalls.CALLER, new Caller(null, new Connection()));
     harness.source.widen("wide", "t", 9_998);
-    one.call(() -> startWatch(query(NOW)));
-    RecordingCall<WatchTimestampResponse> wide = one.call(() -> startWatch(queryOf("wide", NOW)));
-    RecordingCall<WatchTimestampResponse> second = one.call(() -> startWatch(query(NOW)));
-    RecordingCall<WatchTimestampResponse> third = one.call(() -> startWatch(query(NOW)));
+    connectionContext.call(() -> startWatch(query(NOW)));
+    RecordingCall<WatchTimestampResponse> wide =
+        connectionContext.call(() -> startWatch(queryOf("wide", NOW)));
+    RecordingCall<WatchTimestampResponse> second =
+        connectionContext.call(() -> startWatch(query(NOW)));
+    RecordingCall<WatchTimestampResponse> third =
+        connectionContext.call(() -> startWatch(query(NOW)));
     RecordingCall<WatchTimestampResponse> other = startWatch(queryOf("wide", NOW));
 
     assertThat(wide.failureCode()).contains(Status.Code.RESOURCE_EXHAUSTED);
@@ -236,7 +240,7 @@ class WatchLimitsTest {
     assertThat(other.failure()).isEmpty();
     second.cancel();
     harness.workers.work();
-    assertThat(one.call(() -> startWatch(query(NOW))).failure()).isEmpty();
+    assertThat(connectionContext.call(() -> startWatch(query(NOW))).failure()).isEmpty();
   }
 
   private RecordingCall<WatchTimestampResponse> startWatch(WatchQuery query) {
@@ -275,17 +279,17 @@ class WatchLimitsTest {
   }
 
   @Test
-  void workersFullAtStart_rejectsTheWatch() {
+  void workerQueueFullAtStart_rejectsTheWatch() {
     harness.workers.fill(true);
 
     GrpcCalls.watch(harness.watches, harness.source, request(query(NOW)), harness.call);
 
     assertThat(harness.call.failureCode()).contains(Status.Code.RESOURCE_EXHAUSTED);
-    harness.assertNothingIsLeft();
+    harness.assertNoResourcesLeaked();
   }
 
   @Test
-  void workersFullAfterStart_retriesTheCheckOnALaterTick() {
+  void workerQueueFullAfterStart_retriesPartitionCheckOnLaterTimerTick() {
     harness.begin(query(NOW, 0));
     harness.workers.fill(true);
     harness.source.append("t", 0, NOW);
@@ -311,11 +315,11 @@ class WatchLimitsTest {
     RecordingCall<WatchTimestampResponse> late = new RecordingCall<>();
     GrpcCalls.watch(harness.watches, harness.source, request(query(NOW)), late);
     assertThat(late.failureCode()).contains(Status.Code.UNAVAILABLE);
-    harness.assertNothingIsLeft();
+    harness.assertNoResourcesLeaked();
   }
 
   @Test
-  void tenThousandPartitions_areEachReportedOnce() {
+  void watchOnTenThousandPartitions_reportsEachPartitionOnce() {
     harness.source.widen("wide", "t", 10_000);
     harness.begin(queryOf("wide", NOW));
     assertThat(harness.source.watchCount()).isEqualTo(10_000);
@@ -328,6 +332,6 @@ class WatchLimitsTest {
 
     assertThat(harness.call.messages()).hasSize(10_002);
     assertThat(harness.call.messages().get(10_001).getDone().getReachedCount()).isEqualTo(10_000);
-    harness.assertNothingIsLeft();
+    harness.assertNoResourcesLeaked();
   }
 }

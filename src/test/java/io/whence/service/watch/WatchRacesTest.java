@@ -24,7 +24,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Races appends, deletions and cancellations against starting watches. No wake-up may be lost. */
+/**
+ * Runs appends, topic deletions and cancellations concurrently with the start of a watch. The watch
+ * must not miss any of them.
+ */
 class WatchRacesTest {
   private static final long NOW = 1_717_200_000_000L;
   private static final int ROUNDS = 500;
@@ -83,7 +86,7 @@ class WatchRacesTest {
           .until(call::isCompleted);
       assertThat(call.messages()).as("seed %d", seed).hasSize(4);
     }
-    assertNothingIsLeft();
+    assertNoResourcesLeaked();
   }
 
   @Test
@@ -107,17 +110,17 @@ class WatchRacesTest {
           .atMost(Duration.ofSeconds(20))
           .until(() -> call.isCompleted() || call.failure().isPresent());
     }
-    assertNothingIsLeft();
+    assertNoResourcesLeaked();
   }
 
   @Test
-  void cancelledDuringWatchStart_leaksNothing() {
+  void watchCancelledWhileStarting_releasesAllResources() {
     for (int round = 0; round < ROUNDS; round++) {
       RecordingCall<WatchTimestampResponse> call = begin(NOW + ROUNDS);
       spin(random.nextInt(50_000));
       call.cancel();
     }
-    assertNothingIsLeft();
+    assertNoResourcesLeaked();
   }
 
   private RecordingCall<WatchTimestampResponse> begin(long time) {
@@ -126,7 +129,7 @@ class WatchRacesTest {
     return call;
   }
 
-  private void assertNothingIsLeft() {
+  private void assertNoResourcesLeaked() {
     Awaitility.await("seed " + seed)
         .atMost(Duration.ofSeconds(20))
         .untilAsserted(

@@ -15,7 +15,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The events that a watch sends. */
+/** Tests the events that a watch sends. */
 class WatchesTest {
   private final WatchHarness harness;
 
@@ -51,7 +51,7 @@ class WatchesTest {
     assertThat(harness.call.messages().get(2).getDone())
         .isEqualTo(WatchDone.newBuilder().setReachedCount(1).build());
     assertThat(harness.call.isCompleted()).isTrue();
-    harness.assertNothingIsLeft();
+    harness.assertNoResourcesLeaked();
   }
 
   @Test
@@ -73,7 +73,7 @@ class WatchesTest {
         .containsExactly(2, 0, 1);
     assertThat(harness.call.messages().get(4).getDone().getReachedCount()).isEqualTo(3);
     assertThat(harness.call.isCompleted()).isTrue();
-    harness.assertNothingIsLeft();
+    harness.assertNoResourcesLeaked();
   }
 
   @Test
@@ -88,7 +88,7 @@ class WatchesTest {
   }
 
   @Test
-  void trimmedRecords_areIgnored() {
+  void recordsBelowLogStart_doNotCompleteTheWatch() {
     harness.source.append("t", 0, NOW + 5);
     harness.source.trim("t", 0, 1);
     harness.begin(query(NOW, 0));
@@ -147,7 +147,7 @@ class WatchesTest {
                     .isEqualTo(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC));
     assertThat(harness.call.messages().get(4).getDone())
         .isEqualTo(WatchDone.newBuilder().setReachedCount(1).setFailedCount(2).build());
-    harness.assertNothingIsLeft();
+    harness.assertNoResourcesLeaked();
   }
 
   @Test
@@ -163,11 +163,11 @@ class WatchesTest {
     assertThat(answer.getOutcome()).isEqualTo(Outcome.OUTCOME_FAILED);
     assertThat(answer.getError().getReason()).isEqualTo(ErrorReason.ERROR_REASON_STALE_TOPIC);
     assertThat(harness.call.messages().get(2).getDone().getFailedCount()).isEqualTo(1);
-    harness.assertNothingIsLeft();
+    harness.assertNoResourcesLeaked();
   }
 
   @Test
-  void unknownPartition_failsAlone() {
+  void unknownPartition_failsWithoutAffectingOtherWatchedPartitions() {
     harness.source.append("t", 0, NOW);
 
     harness.begin(query(NOW, 7, 0));
@@ -175,7 +175,7 @@ class WatchesTest {
     assertThat(harness.call.messages().get(1).getPartition().getAnswer().getError().getReason())
         .isEqualTo(ErrorReason.ERROR_REASON_UNKNOWN_PARTITION);
     assertThat(harness.call.messages().get(3).getDone().getReachedCount()).isEqualTo(1);
-    harness.assertNothingIsLeft();
+    harness.assertNoResourcesLeaked();
   }
 
   private void failSnapshots(io.whence.model.ErrorReason reason) {
@@ -201,11 +201,11 @@ class WatchesTest {
     assertThat(answer.getOutcome()).isEqualTo(Outcome.OUTCOME_FOUND);
     assertThat(answer.getOffset()).isZero();
     assertThat(harness.call.isCompleted()).isTrue();
-    harness.assertNothingIsLeft();
+    harness.assertNoResourcesLeaked();
   }
 
   @Test
-  void unindexedHead_isWaitedForUntilItsBackfillIsBlocked() {
+  void partitionNotYetIndexed_watchWaitsAndFailsOnlyIfBackfillIsBlocked() {
     harness.source.dropIndex(false);
     harness.begin(query(NOW, 0));
     assertThat(harness.call.messages()).hasSize(1);
@@ -215,7 +215,7 @@ class WatchesTest {
 
     assertThat(harness.call.messages().get(1).getPartition().getAnswer().getError().getReason())
         .isEqualTo(ErrorReason.ERROR_REASON_NOT_FOLLOWED);
-    harness.assertNothingIsLeft();
+    harness.assertNoResourcesLeaked();
   }
 
   @Test

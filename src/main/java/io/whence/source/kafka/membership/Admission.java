@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The group leader's decision on which candidates form the cluster. In a conflict, a current member
- * wins over a newcomer, and then the older process wins. Not thread-safe.
+ * Selects the candidates that are admitted to the Whence cluster. It runs on the leader of the
+ * membership consumer group. In a conflict, a current member takes precedence over a new node, and
+ * otherwise the older process does. Not thread-safe.
  */
 final class Admission {
   private static final Comparator<Candidate> SENIORITY =
@@ -71,7 +72,10 @@ final class Admission {
                     .formatted(other.id(), other.address()));
   }
 
-  /** Ignores a setting that only one of the two releases knows. */
+  /**
+   * Describes the settings in which the candidate differs from the most senior node. A setting that
+   * only one of them reports is ignored, because they may run different releases.
+   */
   private static Optional<String> conflict(Candidate candidate, Candidate senior) {
     List<String> differences = new ArrayList<>();
     candidate

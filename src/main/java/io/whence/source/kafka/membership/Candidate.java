@@ -5,13 +5,16 @@ import io.whence.model.TopicId;
 import java.util.Map;
 
 /**
- * A Whence node that requests cluster membership, as described by its JoinGroup metadata.
+ * A Whence node that requests membership in a Whence cluster, as described by its JoinGroup
+ * metadata.
  *
- * @param admitted whether the previous rebalance admitted the node; such a node wins a conflict
- *     with a new one
- * @param startedMs when its process started; otherwise the older node wins
- * @param settings the settings that all nodes must share
- * @param demand for each on-demand topic, the timestamp from which the node indexes it
+ * @param admitted whether the previous rebalance admitted the node; an admitted node takes
+ *     precedence over a new node in a conflict
+ * @param startedMs the start time of the node's process; if {@code admitted} is equal, the older
+ *     node takes precedence
+ * @param settings the settings that must be equal on all nodes
+ * @param demand for each topic that is indexed on demand, the timestamp from which the node indexes
+ *     it
  */
 record Candidate(
     Node node,

@@ -72,7 +72,8 @@ final class GroupCodec {
       for (Node node : nodes) {
         out.write(HexFormat.of().parseHex(node.member().tokenHash()));
       }
-      out.flush(); // The names compress better in a block without random bytes.
+      // Start a new deflate block, because the names compress better without the random hashes.
+      out.flush();
       for (Node node : nodes) {
         out.writeUTF(node.member().id());
         out.writeUTF(node.member().address());
@@ -99,7 +100,7 @@ final class GroupCodec {
     boolean admitted = in.readBoolean();
     long startedMs = in.readLong();
     Map<String, String> settings = new TreeMap<>();
-    for (int left = in.readInt(); left > 0; left--) {
+    for (int remaining = in.readInt(); remaining > 0; remaining--) {
       settings.put(in.readUTF(), in.readUTF());
     }
     return new Candidate(node, admitted, startedMs, settings, demand);
@@ -132,7 +133,7 @@ final class GroupCodec {
   private static List<Node> nodes(DataInputStream in) throws IOException {
     List<String> hashes = new ArrayList<>();
     byte[] bytes = new byte[HASH_BYTES];
-    for (int left = in.readInt(); left > 0; left--) {
+    for (int remaining = in.readInt(); remaining > 0; remaining--) {
       in.readFully(bytes);
       hashes.add(HexFormat.of().formatHex(bytes));
     }
@@ -146,7 +147,7 @@ final class GroupCodec {
 
   private static Map<TopicId, Long> demand(DataInputStream in) throws IOException {
     Map<TopicId, Long> demand = new HashMap<>();
-    for (int left = in.readInt(); left > 0; left--) {
+    for (int remaining = in.readInt(); remaining > 0; remaining--) {
       demand.put(new TopicId(new UUID(in.readLong(), in.readLong())), in.readLong());
     }
     return demand;

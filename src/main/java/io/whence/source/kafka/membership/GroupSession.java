@@ -22,8 +22,9 @@ import org.apache.kafka.common.errors.InvalidSessionTimeoutException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * Keeps one consumer in the membership group. Membership is dynamic, because a static member would
- * be fenced by any newcomer with its ID. Thread-safe; one thread runs it and calls the listener.
+ * Runs this node's consumer in the membership group. It does not use static membership, because a
+ * new node with the same {@code group.instance.id} would fence the running one. Thread-safe; a
+ * single thread runs the session and calls the listener.
  */
 final class GroupSession {
   private static final Pattern NO_TOPICS = Pattern.compile("(?!)");
@@ -31,7 +32,10 @@ final class GroupSession {
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(2);
   private static final long RETRY_MS = 2_000;
 
-  /** Frequent logins with a wrong password could lock the account. */
+  /**
+   * The retry delay after an authentication failure. Frequent logins with a wrong password could
+   * lock the account.
+   */
   private static final long LOGIN_RETRY_MS = 30_000;
 
   private static final int MAX_HEARTBEAT_MS = 1_000;
@@ -43,7 +47,7 @@ final class GroupSession {
 
   private final AtomicBoolean rejoin = new AtomicBoolean();
 
-  /** The node's side of the group protocol. */
+  /** Supplies this node's JoinGroup metadata and receives the events of the session. */
   interface Listener {
     Candidate candidate();
 
@@ -80,7 +84,8 @@ final class GroupSession {
     settings.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, sessionMs);
     settings.put(
         ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, Math.min(MAX_HEARTBEAT_MS, sessionMs / 10));
-    // Also the rebalance timeout, which bounds a JoinGroup to a hanging coordinator.
+    // This is also the rebalance timeout, which limits how long JoinGroup waits for an unresponsive
+    // coordinator.
     settings.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, 2 * sessionMs);
     settings.put(RosterAssignor.LISTENER, listener);
     return settings;
@@ -116,20 +121,21 @@ final class GroupSession {
             .filter(metric -> metric.metricName().name().equals("heartbeat-total"))
             .findFirst()
             .orElseThrow();
-    Object seen = heartbeats.metricValue();
-    Duration patience = sessionTimeout.multipliedBy(2); // A rebalance can take a whole session.
-    Deadline silence = Deadline.in(patience);
+    Object lastCount = heartbeats.metricValue();
+    // A rebalance can take a full session timeout.
+    Duration heartbeatTimeout = sessionTimeout.multipliedBy(2);
+    Deadline heartbeatDeadline = Deadline.in(heartbeatTimeout);
     while (!task.isStopped()) {
       if (rejoin.getAndSet(false)) {
         consumer.enforceRebalance("node is warm");
       }
       consumer.poll(POLL);
       Object count = heartbeats.metricValue();
-      if (!count.equals(seen)) {
-        seen = count;
-        silence = Deadline.in(patience);
+      if (!count.equals(lastCount)) {
+        lastCount = count;
+        heartbeatDeadline = Deadline.in(heartbeatTimeout);
         listener.heartbeat();
-      } else if (silence.isOver()) {
+      } else if (heartbeatDeadline.isOver()) {
         listener.failed(
             "the coordinator of group '"
                 + group

@@ -11,21 +11,28 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The last roster, plus the nodes that left it less than the reassign delay ago. Not thread-safe.
+ * The Whence nodes in the latest roster (the member list of the last rebalance), plus the nodes
+ * that left less than the reassign delay ago. Not thread-safe.
  */
 final class KnownNodes {
   private final long delayNanos;
   private final Map<String, Node> nodes = new TreeMap<>();
   private final Map<String, Long> absentSince = new HashMap<>();
 
-  /** Nodes known only from before the restart, which the other members may have forgotten. */
+  /**
+   * The IDs of nodes that were restored but have not appeared in a roster since. The other members
+   * may already have expired them.
+   */
   private final Set<String> unconfirmed = new HashSet<>();
 
   KnownNodes(Duration reassignDelay) {
     this.delayNanos = reassignDelay.toNanos();
   }
 
-  /** Adds a node from before the restart. Its delay starts with the first roster. */
+  /**
+   * Adds a node that was a member before this process restarted. Its reassign delay starts with the
+   * next roster.
+   */
   void restore(Member member) {
     nodes.put(member.id(), new Node(member, Node.State.ABSENT));
     unconfirmed.add(member.id());
@@ -43,7 +50,8 @@ final class KnownNodes {
   }
 
   /**
-   * Marks all nodes absent after this node was rejected. Their delay starts with the next roster.
+   * Marks all nodes absent after the group leader rejected this node. Their reassign delay starts
+   * with the next roster.
    */
   void suspend() {
     list().forEach(node -> restore(node.member()));

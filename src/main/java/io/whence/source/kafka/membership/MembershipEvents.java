@@ -5,9 +5,15 @@ import java.util.List;
 
 /** Receives membership changes. Implementations must not block. */
 public interface MembershipEvents {
-  /** A node joined, became warm, left or lost its partitions, or this node rejoined. */
+  /**
+   * Called when a node joins, finishes indexing its replicas, leaves or has its partitions
+   * reassigned, and when this node rejoins.
+   */
   default void membershipChanged(String group, List<Node> nodes) {}
 
-  /** This node is not an active member, for a new reason. It keeps trying to join. */
+  /**
+   * Called when this node is not an active member and the reason has changed. The node keeps trying
+   * to join.
+   */
   default void membershipFailed(String group, String problem) {}
 }

@@ -16,9 +16,12 @@ import org.jose4j.keys.EllipticCurves;
 import org.jose4j.lang.JoseException;
 
 /**
- * The key pair of one process in one cluster. The membership group publishes its fingerprint. A
- * token is a JWS that carries the public key and signs the recipient's fingerprint, so a process
- * that takes over a dead node's address cannot use the tokens that it receives. Thread-safe.
+ * The key pair that authenticates one process to the other nodes of a Whence cluster. The key's
+ * fingerprint is published through the membership group.
+ *
+ * <p>A token is a JWS that contains the sender's public key and signs the recipient's fingerprint.
+ * It is valid only for that recipient, so a process that takes over a dead node's address cannot
+ * reuse the tokens that it receives. Thread-safe.
  */
 public final class NodeKey {
   private static final String ALGORITHM = AlgorithmIdentifiers.ECDSA_USING_P256_CURVE_AND_SHA256;
@@ -51,7 +54,10 @@ public final class NodeKey {
     return tokensByRecipient.asMap().computeIfAbsent(recipient.tokenHash(), this::sign);
   }
 
-  /** Returns the member that signed a token for this process. */
+  /**
+   * Returns the member that signed the token, or empty if the token is invalid or was issued for
+   * another recipient.
+   */
   public Optional<Member> authenticate(String token, List<Member> members) {
     String signer = signersByToken.getIfPresent(token);
     if (signer != null) {
@@ -66,7 +72,7 @@ public final class NodeKey {
   private String sign(String recipient) {
     JsonWebSignature signature = new JsonWebSignature();
     signature.setAlgorithmHeaderValue(ALGORITHM);
-    signature.setJwkHeader(key); // Writes only the public part.
+    signature.setJwkHeader(key); // jose4j writes only the public key.
     signature.setPayload(recipient);
     signature.setKey(key.getPrivateKey());
     try {

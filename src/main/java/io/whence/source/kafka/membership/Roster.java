@@ -7,14 +7,18 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * A node's SyncGroup assignment.
+ * The list of Whence nodes that the group leader sends to each member as its SyncGroup assignment.
  *
- * @param rejection why the node was not admitted; empty if it was
+ * @param rejection why the receiving node was not admitted; empty if it was admitted
  * @param nodes the admitted nodes
- * @param demand their combined on-demand coverage, which a new owner must index before it is warm
+ * @param demand for each topic that is indexed on demand, the earliest timestamp that any node
+ *     indexes. A node that takes over a partition must index from there before it counts as warm.
  */
 record Roster(String rejection, List<Node> nodes, Map<TopicId, Long> demand) {
-  /** Kafka stores all subscriptions and assignments in one record of at most 1 MiB. */
+  /**
+   * Limits the demand entries of all members together, because Kafka stores a group's subscriptions
+   * and assignments in one record of at most 1 MiB.
+   */
   private static final int DEMAND_ENTRIES_PER_GROUP = 5_000;
 
   private static final int MAX_NODES_WITH_DEMAND = 100;
@@ -23,7 +27,10 @@ record Roster(String rejection, List<Node> nodes, Map<TopicId, Long> demand) {
     return new Roster(reason, List.of(), Map.of());
   }
 
-  /** Keeps the topics with the longest coverage that fit into one node's share of the record. */
+  /**
+   * Truncates the demand to one node's share of {@link #DEMAND_ENTRIES_PER_GROUP}, keeping the
+   * topics with the earliest timestamps.
+   */
   static Map<TopicId, Long> limit(Map<TopicId, Long> demand, int nodeCount) {
     return demand.entrySet().stream()
         .sorted(Map.Entry.comparingByValue())

@@ -15,8 +15,8 @@ import org.apache.kafka.common.Configurable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns no partitions, and sends every member the roster instead. Kafka's consumer instantiates
- * it.
+ * A partition assignor that assigns no partitions and instead sends every member the {@link Roster}
+ * as user data. KafkaConsumer instantiates it by reflection.
  */
 public final class RosterAssignor implements ConsumerPartitionAssignor, Configurable {
   /** The consumer setting that holds the {@link GroupSession.Listener}. */

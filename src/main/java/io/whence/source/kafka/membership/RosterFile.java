@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Stores the known nodes. Without it, the first node up after a full restart would own and download
- * every partition. Thread safety: single-writer.
+ * Stores the members of the Whence cluster on disk. Without this file, the first node to start
+ * after a full restart would own and download every partition. Not thread-safe.
  */
 public final class RosterFile {
   private final AtomicFile file;
@@ -27,7 +27,8 @@ public final class RosterFile {
           .map(Node::member)
           .toList();
     } catch (IOException e) {
-      return List.of(); // Costs only downloads, and the first roster replaces the file.
+      // Losing the file only causes extra downloads, and the next roster replaces it.
+      return List.of();
     }
   }
 

@@ -13,7 +13,10 @@ import org.apache.kafka.common.errors.AuthorizationException;
 final class AdminErrors {
   private AdminErrors() {}
 
-  /** {@code action} is a verb, and {@code acl} the Kafka operation that it needs. */
+  /**
+   * Converts a failure. {@code action} is the verb for the message, such as "create", and {@code
+   * acl} is the ACL operation that the action requires, such as "CREATE".
+   */
   static WhenceException of(
       String source, String topic, String action, String acl, KafkaException failure) {
     String message = "cannot " + action + " topic '" + topic + "': " + KafkaText.of(failure);
@@ -36,7 +39,10 @@ final class AdminErrors {
     return WhenceException.of(reason, message + remedy, "source", source, "topic", topic);
   }
 
-  /** Adds the field of the setting that the broker's message mentions, if any. */
+  /**
+   * If the broker's message mentions one of the topic settings in {@code config}, returns the error
+   * with that setting as its {@code field}.
+   */
   static WhenceException withSetting(WhenceException error, Map<String, String> config) {
     return config.entrySet().stream()
         .filter(

@@ -7,17 +7,24 @@ import io.whence.source.kafka.replica.FollowedPartition;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Brings this node's topics and replicas up to date with an acknowledged change. */
+/**
+ * Updates this node's topics and replicas after Kafka has acknowledged the creation, deletion or
+ * trimming of a topic.
+ */
 public final class ChangeWait {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private ChangeWait() {}
 
-  /** Blocks at most until the deadline, apart from the time needed to open or delete replicas. */
+  /**
+   * Applies a change and waits until lookups reflect it or the deadline passes. Opening or deleting
+   * replicas can exceed the deadline.
+   */
   public static void await(TopicCatalog topics, TopicChange change, Deadline deadline) {
     if (change instanceof TopicChange.Created created) {
       topics.created(created.topic(), created.id(), created.partitionCount());
-      // The first fetches can fail while metadata spreads, and lookups would report that.
+      // The first Fetch requests can fail while the metadata propagates to the brokers. Wait, so
+      // that lookups do not report those failures.
       until(
           deadline,
           () ->

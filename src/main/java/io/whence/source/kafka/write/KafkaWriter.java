@@ -30,14 +30,17 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
 
 /**
- * Writes to the topics of a Kafka source. Only served, non-internal topics can be changed. Thread
- * safety: thread-safe.
+ * Writes to the topics of a Kafka source. Internal topics, and topics that the source's settings
+ * exclude, cannot be changed. Thread-safe.
  */
 public final class KafkaWriter implements SourceWriter, AutoCloseable {
-  /** A write gets this many request timeouts, which by default outlasts a leader election. */
+  /**
+   * The timeout of a write, as a multiple of the request timeout. With the default settings, it is
+   * longer than a leader election.
+   */
   public static final int ATTEMPTS = 3;
 
-  /** Covers Kafka's internal topics and the state topic of every Whence cluster. */
+  /** The prefix of Kafka's internal topics and of the state topic of every Whence cluster. */
   private static final String INTERNAL_PREFIX = "__";
 
   private final String source;
@@ -83,7 +86,8 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
       try {
         return publish(admin.create(topic, partitionCount, config));
       } catch (TopicExistsException e) {
-        // Clients that create a topic if it is absent use it next, so it must be visible too.
+        // A client that creates a topic only if it is absent will use the topic next, so make the
+        // existing topic visible to lookups.
         TopicInfo existing = publish(admin.describe(topic));
         throw WhenceException.of(
             ErrorReason.TOPIC_EXISTS,
@@ -181,7 +185,8 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
   }
 
   /**
-   * DeleteRecords works by name, so offsets of a replaced topic would otherwise trim its successor.
+   * Fails if the topic was recreated. DeleteRecords identifies a topic by name, so it would
+   * otherwise apply offsets of the old topic to the new one.
    */
   private void requireCurrent(FollowedTopic topic) {
     TopicId current;

@@ -38,8 +38,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * The blocking AdminClient calls behind writes. They throw {@link KafkaException}. Thread safety:
- * thread-safe.
+ * The blocking AdminClient calls that {@link KafkaWriter} uses. They throw {@link KafkaException}.
+ * Thread-safe.
  */
 final class TopicAdmin {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -61,7 +61,7 @@ final class TopicAdmin {
     CreateTopicsResult result =
         admin.client().createTopics(List.of(topic), new CreateTopicsOptions().timeoutMs(timeoutMs));
     get(result.all());
-    // The client withholds the ID without the DESCRIBE_CONFIGS ACL.
+    // AdminClient does not return the topic ID without the DESCRIBE_CONFIGS ACL.
     Uuid reported =
         result
             .topicId(name)
@@ -78,7 +78,7 @@ final class TopicAdmin {
 
   TopicInfo describe(String name) {
     TopicDescription topic =
-        whenKnown(() -> admin.client().describeTopics(List.of(name)).allTopicNames())
+        retryWhileTopicUnknown(() -> admin.client().describeTopics(List.of(name)).allTopicNames())
             .values()
             .iterator()
             .next();
@@ -90,7 +90,8 @@ final class TopicAdmin {
     ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, name);
     Map<String, String> settings = new HashMap<>();
     for (Config config :
-        whenKnown(() -> admin.client().describeConfigs(List.of(topic)).all()).values()) {
+        retryWhileTopicUnknown(() -> admin.client().describeConfigs(List.of(topic)).all())
+            .values()) {
       for (ConfigEntry entry : config.entries()) {
         if (entry.value() != null
             && entry.name().matches("(cleanup|retention|message.timestamp|max.message)[.].*")) {
@@ -101,7 +102,9 @@ final class TopicAdmin {
     return settings;
   }
 
-  /** Returns the ID that a name has now; empty if the broker does not know the topic. */
+  /**
+   * Returns the topic's current ID, or empty if the broker reports that the topic does not exist.
+   */
   Optional<TopicId> currentId(String name) {
     try {
       return get(admin.client().describeTopics(List.of(name)).allTopicNames()).values().stream()
@@ -119,14 +122,14 @@ final class TopicAdmin {
       ends.put(new TopicPartition(topic.name(), number), OffsetSpec.latest());
     }
     try {
-      whenKnown(
+      retryWhileTopicUnknown(
           () ->
               admin
                   .client()
                   .listOffsets(ends, new ListOffsetsOptions().timeoutMs(timeoutMs))
                   .all());
     } catch (KafkaException e) {
-      // The topic exists. Partitions without a leader report that when they are used.
+      // The topic was created. A partition without a leader reports the error when it is used.
     }
   }
 
@@ -139,8 +142,8 @@ final class TopicAdmin {
   }
 
   /**
-   * Sends trims of distinct partitions together. The returned function waits for a trim's log start
-   * offset.
+   * Sends one DeleteRecords call for trims of distinct partitions. The returned function waits for
+   * a trim's result and returns the new log start offset.
    */
   ToLongFunction<SourceWriter.Trim> deleteRecords(List<SourceWriter.Trim> trims) {
     Map<TopicPartition, RecordsToDelete> request = new HashMap<>();
@@ -166,8 +169,11 @@ final class TopicAdmin {
     return new TopicPartition(trim.partition().topic(), trim.partition().partition());
   }
 
-  /** Retries while the broker's metadata lags behind the controller's. */
-  private <T> T whenKnown(Supplier<KafkaFuture<T>> request) {
+  /**
+   * Sends a request, and retries on UNKNOWN_TOPIC_OR_PARTITION because a broker's metadata can lag
+   * behind the controller's.
+   */
+  private <T> T retryWhileTopicUnknown(Supplier<KafkaFuture<T>> request) {
     Deadline deadline = Deadline.in(timeout);
     while (true) {
       try {

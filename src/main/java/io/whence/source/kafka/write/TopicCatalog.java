@@ -11,12 +11,15 @@ public interface TopicCatalog {
   /** Returns a topic, or throws the error that a lookup would get. */
   FollowedTopic require(String name);
 
-  /** Returns why the source's settings exclude a name, whether or not the topic exists. */
+  /**
+   * Returns why the source's settings exclude a topic name, or empty if they do not. The topic need
+   * not exist.
+   */
   Optional<String> exclusionCause(String name);
 
-  /** Starts serving a topic ahead of the next metadata refresh. */
+  /** Starts serving a new topic without waiting for the next metadata refresh. */
   void created(String name, TopicId id, int partitionCount);
 
-  /** Stops serving a topic ahead of the next metadata refresh. */
+  /** Stops serving a deleted topic without waiting for the next metadata refresh. */
   void deleted(String name, TopicId id);
 }

@@ -14,8 +14,8 @@ import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 
 /**
- * Groups one call's trims into DeleteRecords requests, each of which waits for the followers.
- * Thread safety: single-writer.
+ * Combines the trims of one call into as few DeleteRecords requests as possible, because each
+ * request waits for the follower replicas. Not thread-safe.
  */
 final class TrimBatch {
   private final String source;
@@ -29,7 +29,9 @@ final class TrimBatch {
     this.admin = admin;
   }
 
-  /** Returns a result that is complete after {@link #flush}. */
+  /**
+   * Adds a trim and returns its new log start offset as a future, which {@link #flush} completes.
+   */
   CompletableFuture<Long> add(SourceWriter.Trim trim) {
     if (pending.containsKey(trim.partition())) {
       flush();

@@ -22,7 +22,7 @@ class RosterTest {
   }
 
   @Test
-  void currentMember_beatsANewcomerWithAnEarlierClock() {
+  void newNodeWithSameIdOrAddressAsMember_isRejectedEvenIfItStartedEarlier() {
     Candidate member = candidate("a", "h:1", true, 9);
     Candidate sameId = candidate("a", "h:2", false, 1);
     Candidate sameAddress = candidate("b", "h:1", false, 1);
@@ -34,7 +34,7 @@ class RosterTest {
   }
 
   @Test
-  void restoredNode_expiresOneDelayAfterTheFirstRoster() {
+  void restoredNodeMissingFromRoster_expiresAfterReassignDelay() {
     Node self = candidate("a", "h:1", true, 1).node();
     KnownNodes known = new KnownNodes(Duration.ofNanos(10));
     known.restore(candidate("b", "h:2", true, 1).node().member());
@@ -50,7 +50,8 @@ class RosterTest {
   }
 
   @Test
-  void corruptFile_neverYieldsOtherMembers(@TempDir Path directory) throws IOException {
+  void corruptRosterFile_neverYieldsMembersThatWereNotStored(@TempDir Path directory)
+      throws IOException {
     Node node = candidate("a", "h:1", true, 1).node();
     RosterFile file = new RosterFile(directory, "c");
     file.write(List.of(node));

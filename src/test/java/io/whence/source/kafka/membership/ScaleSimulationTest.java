@@ -34,7 +34,7 @@ class ScaleSimulationTest {
   private static final int GROUP_FIELD_BYTES = 300;
   private static final int MEMBER_FIELD_BYTES = 40;
 
-  /** Named as in the Kubernetes overlay. */
+  /** Returns nodes with the names that the Kubernetes overlay would give them. */
   private static List<Node> nodes(int count, int zones) {
     return IntStream.range(0, count)
         .mapToObj(
@@ -50,7 +50,8 @@ class ScaleSimulationTest {
 
   @ParameterizedTest
   @CsvSource({"5,1,10", "50,3,1000", "200,3,10000"})
-  void placement_isBalancedAndStable(int count, int zones, int topicCount) {
+  void replicaPlacement_isBalancedAndMovesFewReplicasWhenNodeJoins(
+      int count, int zones, int topicCount) {
     Random random = new Random(1);
     List<TopicId> topics =
         Stream.generate(() -> new TopicId(new UUID(random.nextLong(), random.nextLong())))
@@ -64,9 +65,12 @@ class ScaleSimulationTest {
 
     Map<Member, Integer> loads = new HashMap<>();
     before.forEach(replicas -> replicas.forEach(member -> loads.merge(member, 1, Integer::sum)));
-    double even = 2.0 * before.size() / count;
+    double meanLoad = 2.0 * before.size() / count;
     double skew =
-        loads.values().stream().mapToDouble(load -> Math.abs(load / even - 1)).max().orElseThrow();
+        loads.values().stream()
+            .mapToDouble(load -> Math.abs(load / meanLoad - 1))
+            .max()
+            .orElseThrow();
     long moved =
         IntStream.range(0, before.size())
             .mapToLong(
@@ -89,7 +93,7 @@ class ScaleSimulationTest {
   }
 
   @Test
-  void groupRecord_fitsTwoHundredNodes() {
+  void groupMetadataRecordFor200Nodes_fitsDefaultMaxMessageSize() {
     int limit =
         IntStream.iterate(100, count -> count + 1)
             .filter(count -> recordBytes(count + 1) > MAX_RECORD_BYTES)

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Applies plans when the outcome of the commit is unknown. */
-class SilentApplicationTest {
+/** Tests applying reset plans when the outcome of the commit is unknown. */
+class UnknownCommitOutcomeTest {
   private static final TopicPartition P0 = partition(0);
   private static final TopicPartition P1 = partition(1);
 
@@ -28,7 +28,7 @@ class SilentApplicationTest {
   private final ResetPlans plans =
       new ResetPlans(new PlanLimits(Duration.ofMinutes(1), 10, 100), logs.clock, new Random(3));
   private final ResetApplier applier = new ResetApplier(plans);
-  private final SilentOffsets silent = new SilentOffsets(logs.offsets);
+  private final FaultyGroupOffsets faultyOffsets = new FaultyGroupOffsets(logs.offsets);
 
   @BeforeEach
   void twoPartitions() {
@@ -48,7 +48,7 @@ class SilentApplicationTest {
   private List<AppliedReset> apply(ResetPlan plan) {
     FallbackDecision none = new FallbackDecision(FallbackChoice.REFUSE, Set.of());
     return applier
-        .apply(plan.id(), none, "me", silent, Cancellation.NONE)
+        .apply(plan.id(), none, "me", faultyOffsets, Cancellation.NONE)
         .toCompletableFuture()
         .join();
   }
@@ -67,19 +67,19 @@ class SilentApplicationTest {
   }
 
   @Test
-  void failedReadBack_doesNotFailTheReset() {
+  void failureToReadOffsetsAfterCommit_doesNotFailTheReset() {
     ResetPlan plan = plan(P0);
-    silent.failReads();
+    faultyOffsets.failReads();
 
     assertThat(apply(plan)).containsExactly(new AppliedReset(P0, 4, 2));
     assertThat(apply(plan)).containsExactly(new AppliedReset(P0, 4, 2));
   }
 
   @Test
-  void lostResponse_isResolvedByTheRetry() {
+  void lostCommitResponse_retryOfApplySucceedsWithoutSecondCommit() {
     logs.offsets.put(GROUP, P1, 2);
     ResetPlan plan = plan(P0, P1);
-    silent.loseResponse();
+    faultyOffsets.loseResponse();
 
     assertFails(plan, ErrorReason.LEADER_UNAVAILABLE);
     assertThat(committed(P0)).isEqualTo(2);
@@ -91,7 +91,7 @@ class SilentApplicationTest {
   @Test
   void lostResponseAndALaterCommit_reportsThatThePlanMayHaveApplied() {
     ResetPlan plan = plan(P0, P1);
-    silent.loseResponse();
+    faultyOffsets.loseResponse();
     assertFails(plan, ErrorReason.LEADER_UNAVAILABLE);
     logs.offsets.put(GROUP, P1, 3);
 
@@ -104,7 +104,7 @@ class SilentApplicationTest {
   @Test
   void rejectedCommit_isNotTreatedAsAnUnknownOutcome() {
     ResetPlan plan = plan(P0, P1);
-    silent.reject();
+    faultyOffsets.reject();
     assertFails(plan, ErrorReason.LEADER_UNAVAILABLE);
     logs.offsets.put(GROUP, P0, 2);
     logs.offsets.put(GROUP, P1, 2);
@@ -113,7 +113,7 @@ class SilentApplicationTest {
   }
 
   @Test
-  void sameOffsetsFromAnotherWriter_doNotCountAsApplied() {
+  void plannedOffsetsCommittedByAnotherWriter_failApplyAsOutdated() {
     ResetPlan plan = plan(P0, P1);
     logs.offsets.put(GROUP, P0, 2);
     logs.offsets.put(GROUP, P1, 2);

@@ -18,14 +18,16 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Group offsets that can lose the response to a successful commit. */
-final class SilentOffsets implements GroupOffsets {
+/**
+ * Group offsets that can reject a commit, fail reads, or lose the response to a successful commit.
+ */
+final class FaultyGroupOffsets implements GroupOffsets {
   private final GroupOffsets offsets;
   private boolean losesResponse;
   private boolean failsReads;
   private boolean rejects;
 
-  SilentOffsets(GroupOffsets offsets) {
+  FaultyGroupOffsets(GroupOffsets offsets) {
     this.offsets = offsets;
   }
 
@@ -44,25 +46,28 @@ final class SilentOffsets implements GroupOffsets {
   }
 
   private static WhenceException unavailable() {
-    return WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "the coordinator is away");
+    return WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "the coordinator is unavailable");
   }
 
   private static WhenceException lost() {
     return WhenceException.of(
         ErrorReason.LEADER_UNAVAILABLE,
-        "the coordinator did not say",
+        "the coordinator did not respond",
         WhenceException.OUTCOME,
         WhenceException.UNKNOWN);
   }
 
-  /** Like a Kafka source, this does not cache a request whose response was lost. */
+  /**
+   * Commits without the request ID, because a Kafka source also stores no result for a request
+   * whose response was lost.
+   */
   @Override
   public CommitReply commit(CommitRequest request, Cancellation cancellation) {
     if (rejects) {
       rejects = false;
       return CommitReply.later(CompletableFuture.failedFuture(unavailable()), false);
     }
-    CommitReply made =
+    CommitReply reply =
         offsets.commit(
             new CommitRequest(
                 request.group(),
@@ -77,7 +82,7 @@ final class SilentOffsets implements GroupOffsets {
       losesResponse = false;
       return CommitReply.later(CompletableFuture.failedFuture(lost()), false);
     }
-    return made;
+    return reply;
   }
 
   @Override
