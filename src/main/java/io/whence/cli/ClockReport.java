@@ -14,6 +14,7 @@ import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
+import io.whence.cli.output.TopicWords;
 import io.whence.v1.DescribeTopicResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +32,10 @@ record ClockReport(String spec, List<ClockSample> samples) {
   private static final long MINUTE_MS = Duration.ofMinutes(1).toMillis();
   private static final long HOUR_MS = Duration.ofHours(1).toMillis();
 
-  /** The lower bounds of the ranges. None is near one day, so such a shift stays in one range. */
+  /**
+   * The lower bounds of the ranges, relative to the sample's median. None is near one day, so such
+   * a shift stays in one range.
+   */
   private static final List<Long> BOUNDS_MS =
       List.of(
           Long.MIN_VALUE,
@@ -59,7 +63,8 @@ record ClockReport(String spec, List<ClockSample> samples) {
     int total = samples.stream().mapToInt(ClockSample::recordCount).sum();
     output.line("");
     output.line("record timestamp minus event time " + DisplayText.printable(spec), Ink.BOLD);
-    output.line("a sample of " + total + " records in " + samples.size() + " partitions");
+    output.line(
+        "a sample of " + total + " records in " + TopicWords.count(samples.size(), "partition"));
     if (total > 0) {
       output.table(partitions());
     }
@@ -106,16 +111,24 @@ record ClockReport(String spec, List<ClockSample> samples) {
 
   /** Groups the records by the index of their range, each group in ascending order. */
   private Map<Integer, List<Example>> ranges() {
+    long[] all =
+        samples.stream()
+            .flatMap(sample -> sample.differences().stream())
+            .mapToLong(Difference::ms)
+            .sorted()
+            .toArray();
     Map<Integer, List<Example>> ranges = new TreeMap<>();
     for (ClockSample sample : samples) {
       for (Difference difference : sample.differences()) {
-        int found = Collections.binarySearch(BOUNDS_MS, difference.ms());
+        int found = Collections.binarySearch(BOUNDS_MS, difference.ms() - all[all.length / 2]);
         ranges
             .computeIfAbsent(found >= 0 ? found : -found - 2, key -> new ArrayList<>())
             .add(new Example(sample.partition(), difference));
       }
     }
-    ranges.values().forEach(all -> all.sort(Comparator.comparingLong(e -> e.difference().ms())));
+    ranges
+        .values()
+        .forEach(range -> range.sort(Comparator.comparingLong(e -> e.difference().ms())));
     return ranges;
   }
 

@@ -11,6 +11,7 @@ import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.DescribeTopicResponse;
+import io.whence.v1.ErrorReason;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +72,8 @@ final class DescribeCommand implements Callable<Integer> {
             .build();
     try (Client client = server.connect()) {
       useRegistry(client);
-      DescribeTopicResponse response = client.log(log -> log.describeTopic(request));
+      DescribeTopicResponse response =
+          withAvailableReports(client.log(log -> log.describeTopic(request)));
       Optional<ClockReport> clocks =
           Optional.ofNullable(eventTime).map(spec -> ClockReport.of(client, response, spec));
       if (output.json()) {
@@ -87,6 +89,21 @@ final class DescribeCommand implements Callable<Integer> {
                   partition -> partition.hasError() || partition.getTimestampReport().hasError());
       return failed ? ExitCode.SOME_FAILED : ExitCode.ANSWERED;
     }
+  }
+
+  /** The sample needs no index, so with --event-time a missing one is not a failure. */
+  private DescribeTopicResponse withAvailableReports(DescribeTopicResponse response) {
+    if (eventTime == null) {
+      return response;
+    }
+    DescribeTopicResponse.Builder available = response.toBuilder();
+    available.getPartitionsBuilderList().stream()
+        .filter(
+            partition ->
+                partition.getTimestampReport().getError().getReason()
+                    == ErrorReason.ERROR_REASON_NOT_FOLLOWED)
+        .forEach(partition -> partition.clearTimestampReport());
+    return available.build();
   }
 
   private void useRegistry(Client client) {

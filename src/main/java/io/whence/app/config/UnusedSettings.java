@@ -88,6 +88,7 @@ final class UnusedSettings {
   private void kafka(String name, KafkaConfig kafka) {
     String prefix = "kafka." + name + ".";
     emptyMeans("whence." + prefix + "topics", "all topics are served");
+    emptyMeans("whence." + prefix + "event-time", "record timestamps are indexed");
     unless(
         !kafka.lagInterval().isZero(),
         "with lag-interval=0",

@@ -68,10 +68,10 @@ public final class EventTimeBenchmark {
     int rounds = quick ? 1 : 5;
     try (KafkaBroker broker =
         KafkaBroker.start(Map.of(), List.of("-Xms512m", "-Xmx512m", "-XX:+UseSerialGC"))) {
-      EventTimeBenchmark benchmark = new EventTimeBenchmark(broker, quick ? 100_000 : 2_000_000);
+      EventTimeBenchmark benchmark = new EventTimeBenchmark(broker, quick ? 100_000 : 1_000_000);
       benchmark.fill();
       benchmark.measureIndexing(rounds);
-      EventTimeLookups.measure(broker, benchmark.topic, rounds, quick ? 200 : 3_000);
+      EventTimeLookups.measure(broker, benchmark.topic, rounds, quick ? 200 : 1_000);
     }
   }
 
