@@ -44,7 +44,7 @@ export async function chartTests(t, server, browser, stack) {
   await t.test('the chart of a stopped producer ends now and gives the age of the last record', async () => {
     await open(stopped);
     await sees('240 records');
-    await sees(/Last record 6h( \dm)? ago/);
+    await sees(/Last record 6h( \d+m)? ago/);
     assert.ok((await period())[1] >= now);
     await page.getByRole('application').press('End');
     assert.match(await page.locator('.tooltip').innerText(), /^0 records$/m);
@@ -55,12 +55,9 @@ export async function chartTests(t, server, browser, stack) {
   });
 
   await t.test('the topic list separates quiet topics from busy ones', async () => {
-    await eventually(async () => {
-      await open({ q: `-${now}`, sort: 'Last record' });
-      await click('Refresh');
-      await sees('Last record');
-      await page.getByText(/^6h( \dm)? ago$/).waitFor({ timeout: 3000 });
-    }, 120_000);
+    // The server reuses the activity of an earlier listing for 30 seconds.
+    await open({ q: `-${now}`, sort: 'Last record', refresh: 10 });
+    await page.getByText(/^6h( \d+m)? ago$/).waitFor({ timeout: 120_000 });
     await hasColumn(1, [busy.topic, stopped.topic]);
     const [busyRate, stoppedRate] = await page.locator('td:nth-child(3)').allInnerTexts();
     assert.match(`${busyRate.trim()} ${stoppedRate.trim()}`, /^[\d.]+\/\w+ 0$/);
@@ -81,12 +78,13 @@ export async function chartTests(t, server, browser, stack) {
     const [, end] = await period();
     await eventually(async () => {
       await click('Refresh');
+      await sees('500ms buckets');
       assert.ok((await period())[1] > end);
     });
 
     await click('1h');
     await sees('240 records');
-    await page.getByLabel('Automatic refresh').selectOption('10s');
+    await page.getByLabel('Automatic refresh').selectOption('Every 10s');
     await page.getByLabel('From', { exact: true }).fill('half typed');
     await produce(grpc, busy.topic, 0, [Date.now()]);
     await sees('241 records');
@@ -106,7 +104,7 @@ export async function chartTests(t, server, browser, stack) {
   await t.test('browsing an on-demand topic shows an estimate and starts no download', async () => {
     await awaitTopic('lazy', lazy.topic);
     await open({ ...lazy, last: '6h' });
-    await sees(/Indexing downloads about [\d.]+ k?B \([\d,]+ offsets\)/);
+    await sees(/Indexing downloads about [\d.]+\sk?B \([\d,]+ offsets\)/);
     await sees('The record count is unknown');
     assert.ok((await bandShare('incomplete')) > 0.99);
     assert.equal(await isIndexed(), false);

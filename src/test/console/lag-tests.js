@@ -56,6 +56,18 @@ export async function lagTests(t, server, browser, stack) {
     await eventually(async () => assert.equal(await listedStatus('stuck'), 'Stalled: bad'));
   });
 
+  await t.test('a group that is hours behind and losing ground, or close to retention, is red', async () => {
+    const growing = await createTopic('growing', timesUntil(2000, 1000, id - 3 * HOUR));
+    let offset = 0;
+    await eventually(async () => {
+      await commit('slow', growing, offset++);
+      await produce(grpc, growing, 0, Array(200).fill(id));
+      assert.equal(await listedStatus('slow'), 'Far behind: bad');
+    }, 120_000);
+    await commit('late', await createTopic('expiring', [id - 9.5 * HOUR], { 'retention.ms': `${10 * HOUR}` }), 0);
+    await eventually(async () => assert.equal(await listedStatus('late'), 'Data at risk: bad'), 120_000);
+  });
+
   await t.test("a group's page shows its trend, time to catch up, retention margin and recent lag", async () => {
     let offset = 0;
     await open({ view: 'group', source: 'live', group: `recovering-${id}` });
@@ -66,8 +78,14 @@ export async function lagTests(t, server, browser, stack) {
       assert.deepEqual([await stat('Status'), await stat('Trend')], ['Catching up', 'Catching up']);
       assert.match(await stat('Time to catch up'), /^\d+[smhd]/);
       assert.match(await stat('Retention margin'), /^[23]d/);
-      assert.equal(await page.locator('lag-chart canvas').count(), 2);
     }, 120_000);
+    await page.getByRole('img', { name: 'Recent time lag' }).locator('canvas').waitFor();
+  });
+
+  await t.test('a group whose topics the source excludes is not reported as failed', async () => {
+    await open({ view: 'group', source: 'live', group: 'billing' });
+    await sees("topic 'orders' is not followed");
+    assert.deepEqual([await stat('Status'), await stat('Offset lag')], ['Not followed', '–']);
   });
 
   await t.test('a consumer that has never committed is listed with its backlog, and blocks a reset', async () => {

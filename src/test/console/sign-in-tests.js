@@ -105,14 +105,18 @@ export async function signInTests(t, server, browser, issuer) {
     }
   });
 
-  await inNewTab('a reloaded policy can select the ID token', async (tab) => {
+  await inNewTab('a reloaded policy can select the ID token and an audience parameter', async (tab) => {
     const file = `${server.directory}/team.yaml`;
     const policy = JSON.parse(readFileSync(file, 'utf8'));
-    Object.assign(policy.oidc, { audience: 'console', console: { 'client-id': 'console', token: 'id' } });
+    Object.assign(policy.oidc, {
+      audience: 'console',
+      console: { 'client-id': 'console', token: 'id', audience: 'api' },
+    });
     writeFileSync(`${file}.new`, JSON.stringify(policy));
     renameSync(`${file}.new`, file);
     await eventually(async () => assert.ok((await (await fetch(`${server.http}/console/sign-in`)).json()).usesIdToken));
     await tab.open({});
+    await tab.page.waitForURL(/\/authorize\?.*&audience=api/);
     // By default, only the ID token has the client as its audience.
     await logIn(tab.page, { aud: undefined, groups: ['sre'] });
     await tab.hasColumn(1, ['orders']);

@@ -28,10 +28,10 @@ const VIEWS = [
 ];
 /** In seconds. @type {[string, string][]} */
 const REFRESH_INTERVALS = [
-  ['', 'Off'],
-  ['10', '10s'],
-  ['60', '1m'],
-  ['300', '5m'],
+  ['', 'Manual'],
+  ['10', 'Every 10s'],
+  ['60', 'Every 1m'],
+  ['300', 'Every 5m'],
 ];
 const LOCAL_ZONE = Intl.DateTimeFormat().resolvedOptions().timeZone;
 const ZONES = [...new Set(['UTC', LOCAL_ZONE, ...Intl.supportedValuesOf('timeZone')])];

@@ -10,10 +10,12 @@ const STEPS = [
   ...[1, 2, 3, 6, 12].map((hours) => hours * HOUR),
 ];
 
+/** Rounds a duration up to a round one. @param {number} smallest */
+export const roundStep = (smallest) => STEPS.find((ms) => ms >= smallest) ?? Math.ceil(smallest / DAY) * DAY;
+
 /** Widens a span to round local times, with about `limit` steps at most. @param {Span} span @param {number} limit */
 export function roundSpan({ from, to }, limit) {
-  const smallest = (to - from) / limit;
-  const step = STEPS.find((ms) => ms >= smallest) ?? Math.ceil(smallest / DAY) * DAY;
+  const step = roundStep((to - from) / limit);
   const offset = utcOffsetMs(from);
   return {
     from: Math.max(0, Math.floor((from + offset) / step) * step - offset),

@@ -1,5 +1,6 @@
 // States what a traffic chart does not show.
 import { duration, MINUTE, plural, shortTime } from './format.js';
+import { param } from './route.js';
 import { compactionWarning, warnings } from './widgets.js';
 
 /** @import { Description, Histogram } from 'whence' */
@@ -46,6 +47,8 @@ export function timestampWarnings({ partitions }, { last, hasFirst }, now) {
   return warnings(
     untimed > 0 && `The chart omits ${plural(untimed, 'record')} without a time.`,
     last !== undefined && isFuture(last, now) && `Some records are dated in the future, up to ${shortTime(last)}.`,
-    !hasFirst && 'The time of the oldest record is unknown, so records may exist before this period.',
+    !hasFirst &&
+      param('last') === 'all' &&
+      'The time of the oldest record is unknown, so records may exist before this period.',
   );
 }

@@ -33,7 +33,7 @@ export function duration(value) {
 /** @param {Integer} value */
 export function bytes(value) {
   const power = Math.max(0, Math.min(4, Math.floor(Math.log10(Number(value)) / 3)));
-  return `${rounded.format(Number(value) / 1000 ** power)} ${['B', 'kB', 'MB', 'GB', 'TB'][power]}`;
+  return `${rounded.format(Number(value) / 1000 ** power)}\u00a0${['B', 'kB', 'MB', 'GB', 'TB'][power]}`;
 }
 
 /** Uses the shortest unit in which the rate is at least 1. @param {Integer} amount @param {Integer} spanMs */

@@ -1,7 +1,7 @@
 // Consumer groups ranked by time lag.
 import { ApiError, call } from './api.js';
 import { ABSENT, count, duration, plural } from './format.js';
-import { exclusions, groupStatus, severity, statusBadge, trendText } from './lag-status.js';
+import { exclusions, groupStatus, partitionStatus, severity, statusBadge, trendText } from './lag-status.js';
 import { html } from './lit-html/lit-html.js';
 import { isolationLevel, link, param } from './route.js';
 import { live } from './store.js';
@@ -111,8 +111,11 @@ const statusOf = ({ sum, partitions }) => (sum && partitions ? groupStatus(parti
 
 /** @param {Row} row */
 function statusCell(row) {
-  const detail = row.sum ? exclusions(row.sum) : 'The group has too many partitions for one request.';
-  return statusBadge(statusOf(row), row.error?.message ?? detail);
+  if (!row.sum)
+    return statusBadge('Failed', row.error?.message ?? 'The group has too many partitions for one request.');
+  const status = statusOf(row);
+  const cause = row.partitions?.find((partition) => partitionStatus(partition) === 'Failed')?.error?.message;
+  return statusBadge(status, exclusions(row.sum) || cause);
 }
 
 /** A sum over no partitions is 0, which would look caught up. @param {Row} row */

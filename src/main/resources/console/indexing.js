@@ -21,7 +21,9 @@ export function topicDescription() {
   return live(['description', request], async (signal) => {
     const description = await call('LogService/DescribeTopic', request, signal);
     const { hasFirst, hasLast } = extentOf(description);
-    if ((hasFirst && hasLast) || description.partitions.every((row) => row.error)) return description;
+    // The brokers know only record timestamps.
+    const brokersCanHelp = !description.topic?.eventTime && description.partitions.some((row) => !row.error);
+    if ((hasFirst && hasLast) || !brokersCanHelp) return description;
     return call('LogService/DescribeTopic', { ...request, includeTimeRange: true }, signal);
   });
 }

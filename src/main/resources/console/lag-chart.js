@@ -1,4 +1,5 @@
 // Line charts of a group's recent lag, with one line per topic.
+import { roundStep } from './buckets.js';
 import { color, compact, labelStyle, timeAxis } from './chart-options.js';
 import { count, duration, HOUR, MINUTE, shortTime } from './format.js';
 import { html } from './lit-html/lit-html.js';
@@ -51,6 +52,8 @@ function options({ history, field, now }, width) {
   const oldest = Math.min(now - MINUTE, ...history.map(({ samples }) => Number(samples[0]?.timeMs ?? now)));
   /** @param {number} value */
   const format = (value) => (field === 'offsetLag' ? compact.format(value) : duration(Math.round(value)));
+  const highest = Math.max(1, ...history.flatMap(({ samples }) => samples.map((sample) => Number(sample[field] ?? 0))));
+  const interval = roundStep(highest / 4);
   return {
     animation: false,
     grid: { left: 60, right: 20, top: 10, bottom: 24, outerBoundsMode: 'none' },
@@ -68,6 +71,9 @@ function options({ history, field, now }, width) {
       min: 0,
       minInterval: 1,
       splitNumber: 3,
+      ...(field === 'offsetLag' ? {} : { interval, max: interval * Math.ceil(highest / interval) }),
+      axisLine: { show: false },
+      axisTick: { show: false },
       axisLabel: { ...labelStyle(), formatter: format },
       splitLine: { lineStyle: { color: color('line') } },
     },

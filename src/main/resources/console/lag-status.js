@@ -10,6 +10,7 @@ const STATUSES = {
   'No offset': '',
   'Caught up': 'good',
   Current: 'good',
+  'Not followed': '',
   'Unknown topic': 'warn',
   'Unknown partition': 'warn',
   'Catching up': 'warn',
@@ -28,6 +29,7 @@ const ORDER = Object.keys(STATUSES);
 
 /** @param {Partition} row */
 export function partitionStatus(row) {
+  if (row.error?.metadata.excluded) return 'Not followed';
   if (row.status === 'LAG_STATUS_BELOW_START') return 'Lost records';
   if (row.status === 'LAG_STATUS_NO_OFFSET' && row.memberId && Number(row.backlogOffsets) > 0) return 'Never committed';
   if (row.status !== 'LAG_STATUS_BEHIND') return label(row.status);
@@ -57,7 +59,7 @@ export const statusBadge = (status, detail) => html`
 /** @param {Pick<Partition, 'trend' | 'catchUpMs'> | undefined} lag */
 export function trendText(lag) {
   if (!lag || lag.trend === 'LAG_TREND_UNSPECIFIED') return ABSENT;
-  return label(lag.trend) + (Number(lag.catchUpMs) > 0 ? `, ${duration(lag.catchUpMs)} left` : '');
+  return html`${label(lag.trend)}${Number(lag.catchUpMs) > 0 ? html`<p>${duration(lag.catchUpMs)} left</p>` : ''}`;
 }
 
 /** Names the partitions that the totals omit. @param {GroupLag['sum']} sum */
@@ -66,7 +68,7 @@ export function exclusions(sum) {
   const unknown = sum.partitionsFailed + sum.partitionsStale + sum.partitionsWithoutOffset - sum.partitionsUncommitted;
   const backlog = plural(sum.uncommittedBacklogOffsets, 'offset');
   return [
-    unknown > 0 && `Totals exclude ${plural(unknown, 'partition')} with unknown lag.`,
+    unknown > 0 && unknown < sum.partitionCount && `Totals exclude ${plural(unknown, 'partition')} with unknown lag.`,
     sum.partitionsUncommitted > 0 &&
       `${plural(sum.partitionsUncommitted, 'assigned partition')} without a commit: up to ${backlog} unread.`,
     sum.partitionsUnreadable > 0 && `The time lag of ${plural(sum.partitionsUnreadable, 'partition')} is unknown.`,

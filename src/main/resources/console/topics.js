@@ -89,6 +89,7 @@ function topicTable(rows) {
       numeric('Partitions', (row) => row.partitionCount, count),
       { title: 'Source', cell: origin, key: (row) => row.source },
     ]),
-    spanMs && html`<footer><p>Traffic is estimated from the offsets of the last ${duration(spanMs)}.</p></footer>`,
+    spanMs &&
+      html`<footer><p>Traffic is estimated from the offsets of the last ${duration(spanMs)}. This list uses record timestamps.</p></footer>`,
   ];
 }
