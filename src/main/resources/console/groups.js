@@ -93,11 +93,12 @@ function ranking(sources) {
     (error ? [message(error)] : notes).map((note) => `${source}: ${note}`),
   );
   const hint = param('q') ? 'No group matches the filter.' : 'A group appears here after its first commit.';
+  const failed = results.some(({ error }) => error);
   return html`
-    <header>${filterBox('Filter groups')}<p>${pending ? '' : plural(rows.length, 'group')}</p></header>
+    <header>${filterBox('Filter groups')}<p>${pending ? '' : (failed ? '≥ ' : '') + plural(rows.length, 'group')}</p></header>
     ${warnings(...problems)}${compactionWarning(rows.flatMap((row) => row.partitions ?? []))}
     ${rows.length ? groupTable(rows) : ''}
-    ${loaded(pending ? {} : { value: rows }, () => (rows.length ? '' : empty('No groups', hint)))}`;
+    ${loaded(pending ? {} : { value: rows }, () => (rows.length || failed ? '' : empty('No groups', hint)))}`;
 }
 
 /** @template T @param {T[]} rows @param {(row: T) => string | undefined} lag */

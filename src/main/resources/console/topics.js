@@ -65,6 +65,7 @@ function lastRecord(row) {
 /** @param {TopicSummary[]} rows */
 function topicTable(rows) {
   const busiest = rows.reduce((max, row) => Math.max(max, Number(row.activity?.recentOffsetCount ?? 0)), 0);
+  const asOfMs = rows.reduce((min, row) => Math.min(min, Number(row.activity?.asOfMs ?? min)), Infinity);
   const spanMs = rows.find((row) => row.activity)?.activity?.recentSpanMs;
   /** @param {TopicSummary} row */
   const traffic = ({ activity }) =>
@@ -90,6 +91,6 @@ function topicTable(rows) {
       { title: 'Source', cell: origin, key: (row) => row.source },
     ]),
     spanMs &&
-      html`<footer><p>Traffic is estimated from the offsets of the last ${duration(spanMs)}. This list uses record timestamps.</p></footer>`,
+      html`<footer><p>Traffic is estimated from the offsets of the last ${duration(spanMs)}. Measured by record timestamps at ${shortTime(asOfMs - (asOfMs % 1000))} or later.</p></footer>`,
   ];
 }
