@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.whence.testkit.CertificateAuthority;
 import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.OidcIssuer;
 import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,12 +41,14 @@ class GuidesIT {
   @TempDir private static Path home;
   @AutoClose private static KafkaBroker prod;
   @AutoClose private static KafkaBroker west;
+  @AutoClose private static OidcIssuer issuer;
   @TempDir private Path directory;
 
   @BeforeAll
   static void startBrokersAndInstall() throws Exception {
     prod = KafkaBroker.start(Map.of());
     west = KafkaBroker.start(Map.of());
+    issuer = new OidcIssuer();
     ExampleData.createOrders(prod, 0);
     ExampleData.createOrders(west, 30);
     run(home, steps("deploy.md").subList(0, 1));
@@ -125,15 +128,26 @@ class GuidesIT {
   }
 
   @Test
-  void deploy_servesTheConsoleWithTlsAndAPolicy() throws IOException {
+  void deploy_servesTheConsole_andASignedInUserResetsAGroup() throws Exception {
     CertificateAuthority authority = CertificateAuthority.create(directory, "guide");
     Files.copy(authority.file(), directory.resolve("ca.pem"));
     CertificateAuthority.Issued issued = authority.issue("server");
     Files.copy(issued.certificate(), directory.resolve("server.pem"));
     Files.copy(issued.key(), directory.resolve("server.key"));
     Files.writeString(directory.resolve("client.properties"), "security.protocol=PLAINTEXT\n");
-    List<GuideStep> steps = steps("deploy.md");
+    Map<String, Object> claims = issuer.claims(System.currentTimeMillis() + 3_600_000);
+    claims.put("groups", List.of("oncall"));
+    Files.writeString(directory.resolve("person.token"), issuer.sign(claims));
+    List<GuideStep> steps = new ArrayList<>(steps("deploy.md"));
+    String signIn = "curl -fsS --cacert ca.pem https://localhost:8443/console/sign-in";
+    steps.add(new GuideStep("eventually", signIn, "…whence-console…"));
+    String reset = "whence reset billing --to-earliest --apply --tls-ca ca.pem";
+    steps.add(new GuideStep("", reset + " --token-file person.token", ""));
+
     run(directory, steps.subList(1, steps.size()));
+
+    assertThat(ExampleData.committed(prod, "billing")).containsExactly(0L, 0L, 0L);
+    assertThat(directory.resolve("audit.jsonl")).content().contains("oidc:alice");
   }
 
   @Test
@@ -176,6 +190,8 @@ class GuidesIT {
             prod.bootstrapServers(),
             "kafka-west:9092",
             west.bootstrapServers(),
+            "https://login.example.com/realms/main",
+            issuer.url(),
             "/mnt/kafka-logs",
             "'" + prod.logDir() + "'",
             " target/",
