@@ -212,8 +212,9 @@ class DecodeIT {
     String script =
         "WHENCE_SKIP_BUILD=1 %s export mixed --decode --format raw%s"
             .formatted(Path.of("whence").toAbsolutePath(), direct());
+    CliRun inProcess = run("export mixed --decode --format raw");
     assertThat(Command.run(List.of("bash", "-c", script), directory, Duration.ofMinutes(2)))
-        .isEqualTo(run("export mixed --decode --format raw").out());
+        .isEqualTo(inProcess.out() + inProcess.err());
   }
 
   private static ProducerRecord<byte[], byte[]> record(String topic, byte[] key, byte[] value) {
