@@ -22,14 +22,16 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 
-/** Files, clocks, threads and standard streams are touched in few places. */
+/**
+ * Restricts which packages may access files, system clocks and standard streams, or create threads.
+ */
 class EffectRules {
   private static final String APP = "io.whence.app..";
   private static final String LAUNCH = "io.whence.launch";
   private static final String CLI = "io.whence.cli..";
 
   @ArchTest
-  static final ArchRule files_areTouchedOnlyByLogsSourcesAndCli =
+  static final ArchRule fileApis_areUsedOnlyByStorageConfigurationAndCliPackages =
       noClasses()
           .that()
           .resideOutsideOfPackages(
@@ -100,7 +102,7 @@ class EffectRules {
           .because("threads are named, bounded and stopped in one place");
 
   @ArchTest
-  static final ArchRule standardStreams_belongToTheCommandLine =
+  static final ArchRule standardStreams_areUsedOnlyByAppLauncherAndCli =
       noClasses()
           .that()
           .resideOutsideOfPackages(APP, LAUNCH, CLI)

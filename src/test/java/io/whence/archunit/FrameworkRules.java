@@ -12,7 +12,10 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** Each framework stays where it belongs, so that the core can be tested and read without it. */
+/**
+ * Restricts each framework to specific packages, so that the core can be read and tested without
+ * it.
+ */
 class FrameworkRules {
   private static final String GENERATED = "io.whence.v1..";
   private static final String APP = "io.whence.app..";
@@ -31,7 +34,7 @@ class FrameworkRules {
   private static final String KAFKA = "org.apache.kafka..";
 
   @ArchTest
-  static final ArchRule quarkus_isKnownOnlyToTheServersEdge =
+  static final ArchRule quarkus_isUsedOnlyByStartupTransportAndOpsPackages =
       noClasses()
           .that()
           .resideOutsideOfPackages(GENERATED, APP, GRPC, OPS, LAUNCH)
@@ -47,7 +50,7 @@ class FrameworkRules {
               "io.micrometer..");
 
   @ArchTest
-  static final ArchRule vertx_isKnownOnlyToTheServersEdge =
+  static final ArchRule vertx_isUsedOnlyByStartupTransportAndOpsPackages =
       noClasses()
           .that()
           .resideOutsideOfPackages(GENERATED, APP, GRPC, HTTP, OPS, LAUNCH)
@@ -56,7 +59,7 @@ class FrameworkRules {
           .resideInAPackage("io.vertx..");
 
   @ArchTest
-  static final ArchRule grpc_isKnownOnlyToTheEdges =
+  static final ArchRule grpc_isUsedOnlyByAppTransportsAndCli =
       noClasses()
           .that()
           .resideOutsideOfPackages(GENERATED, APP, GRPC, HTTP, CLI)
@@ -65,7 +68,7 @@ class FrameworkRules {
           .resideInAnyPackage("io.grpc..", "com.google.rpc..");
 
   @ArchTest
-  static final ArchRule protobuf_isKnownOnlyToServiceAndTheEdges =
+  static final ArchRule protobuf_isUsedOnlyByApiAndDecodingPackages =
       noClasses()
           .that()
           .resideOutsideOfPackages(GENERATED, APP, GRPC, HTTP, CLI, DECODE, "io.whence.service..")
@@ -74,7 +77,7 @@ class FrameworkRules {
           .resideInAPackage("com.google.protobuf..");
 
   @ArchTest
-  static final ArchRule mutiny_staysOutOfStorageAndSearch =
+  static final ArchRule mutiny_isNotUsedByStorageOrResolver =
       noClasses()
           .that()
           .resideInAnyPackage(
@@ -88,7 +91,7 @@ class FrameworkRules {
           .resideInAPackage("io.smallrye..");
 
   @ArchTest
-  static final ArchRule openTelemetry_isKnownOnlyToApp =
+  static final ArchRule openTelemetry_isUsedOnlyByAppPackage =
       noClasses()
           .that()
           .resideOutsideOfPackage(APP)
@@ -97,7 +100,7 @@ class FrameworkRules {
           .resideInAPackage("io.opentelemetry..");
 
   @ArchTest
-  static final ArchRule picocli_isKnownOnlyToTheCommandLine =
+  static final ArchRule picocli_isUsedOnlyByCliAndLauncher =
       noClasses()
           .that()
           .resideOutsideOfPackages(CLI, LAUNCH)
@@ -115,7 +118,7 @@ class FrameworkRules {
           .resideInAPackage(KAFKA);
 
   @ArchTest
-  static final ArchRule record_usesNothingOfKafkaButItsCodecs =
+  static final ArchRule recordPackage_usesOnlyKafkasCompressionCodecs =
       noClasses()
           .that()
           .resideInAPackage(RECORD)

@@ -24,7 +24,10 @@ import java.util.stream.Stream;
 
 /** The allowed dependencies between packages; docs/ARCHITECTURE.md has the diagram. */
 class LayerRules {
-  /** Each package may use the packages after it, and whatever those may use. */
+  /**
+   * Each line names a package and then its allowed dependencies. Transitive dependencies are
+   * allowed too.
+   */
   private static final String MAY_USE =
       """
       model:
@@ -167,7 +170,7 @@ class LayerRules {
           .callMethod(LogSource.class, "catchUp", Collection.class, BrokerWait.class);
 
   @ArchTest
-  static final ArchRule confirmations_areStartedOnlyByTheEntryPointAndTheTimestampPath =
+  static final ArchRule logEndConfirmations_areStartedOnlyByPartitionLookupsAndTimestampLookup =
       noClasses()
           .that()
           .doNotBelongToAnyOf(PartitionLookups.class, TimestampLookup.class)
@@ -194,7 +197,7 @@ class LayerRules {
       slices().matching("io.whence.(**)").should().beFreeOfCycles().allowEmptyShould(true);
 
   @ArchTest
-  static final ArchRule sources_doNotKnowEachOther =
+  static final ArchRule sourceImplementations_doNotDependOnEachOther =
       slices()
           .matching("io.whence.source.(*)..")
           .should()
@@ -202,7 +205,7 @@ class LayerRules {
           .allowEmptyShould(true);
 
   @ArchTest
-  static final ArchRule generatedProtos_areUsedOnlyAtTheEdges =
+  static final ArchRule generatedProtos_areUsedOnlyByServiceTransportsAndCli =
       noClasses()
           .that()
           .resideOutsideOfPackages(

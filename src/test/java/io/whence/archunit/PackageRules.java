@@ -26,7 +26,8 @@ import org.jspecify.annotations.NullMarked;
 /** Conventions for all packages and classes. */
 class PackageRules {
   @ArchTest
-  static void packages_stateTheirJobAndEntryPoint(JavaClasses classes) throws IOException {
+  static void everyPackageInfo_documentsPurposeAndEntryPoint(JavaClasses classes)
+      throws IOException {
     for (var entry : classNames(classes).entrySet()) {
       Path file = Path.of("src/main/java", entry.getKey().replace('.', '/'), "package-info.java");
       Matcher link =
@@ -56,11 +57,11 @@ class PackageRules {
           .because("NullAway checks only marked packages");
 
   @ArchTest
-  static final ArchRule packages_areNamedForWhatTheyHold =
+  static final ArchRule packageNames_avoidUtilCommonAndImpl =
       noClasses().should().resideInAnyPackage("..util..", "..utils..", "..common..", "..impl..");
 
   @ArchTest
-  static final ArchRule classes_areNamedForWhatTheyAre =
+  static final ArchRule classNames_avoidImplManagerHelperAndUtilSuffixes =
       noClasses()
           .that()
           .resideOutsideOfPackage("io.whence.v1..")
@@ -76,7 +77,7 @@ class PackageRules {
           .haveSimpleNameEndingWith("Utils");
 
   @ArchTest
-  static final ArchRule classesOfTheCore_areFinal =
+  static final ArchRule coreClasses_areFinal =
       classes()
           .that()
           .resideInAnyPackage(
@@ -111,8 +112,8 @@ class PackageRules {
       @Override
       public void check(JavaClass type, ConditionEvents events) {
         // The body of an enum constant is a class that Java can't make final.
-        boolean fine = type.getModifiers().contains(FINAL) || type.isAssignableTo(Enum.class);
-        events.add(new SimpleConditionEvent(type, fine, type.getName() + " is not final"));
+        boolean satisfied = type.getModifiers().contains(FINAL) || type.isAssignableTo(Enum.class);
+        events.add(new SimpleConditionEvent(type, satisfied, type.getName() + " is not final"));
       }
     };
   }

@@ -1,4 +1,4 @@
-/** Rules about packages, frameworks and effects that the compiler doesn't know. */
+/** ArchUnit rules for package dependencies, framework use and side effects. */
 @NullMarked
 package io.whence.archunit;
 

@@ -20,7 +20,10 @@ import java.util.zip.CRC32C;
  * the released algorithm on purpose: calling production code would hide a change to it.
  */
 final class ArchiveCache {
-  /** Keeps its outdated keys as a control: a server that reads the cache must rebuild it. */
+  /**
+   * This partition's cache keys are left outdated, to prove that the server reads the cache: it
+   * must rebuild these files.
+   */
   static final String STALE_PARTITION = "orders-1";
 
   private static final int BLOCK_INDEX_FINGERPRINT_AT = 8;

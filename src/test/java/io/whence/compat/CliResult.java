@@ -26,7 +26,10 @@ import java.util.Set;
 record CliResult(String command, int exitCode, JsonArray output) {
   private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
 
-  /** Clock readings, memory use and prose. These fields must exist but may have any value. */
+  /**
+   * Clock readings, memory use and free-text messages. These fields must exist but may have any
+   * value.
+   */
   private static final Set<String> VARIABLE =
       Set.of(
           "serverTimeMs",
@@ -55,7 +58,7 @@ record CliResult(String command, int exitCode, JsonArray output) {
     StringWriter out = new StringWriter();
     int exitCode = 0;
     if (name.equals("export")) {
-      // It writes JSON Lines to file descriptor 1, so it needs its own process.
+      // The export command writes JSON Lines to file descriptor 1, so it needs its own process.
       String script = "./whence %s --server 127.0.0.1:%d --timeout 60s 2>/dev/null";
       out.write(PublicNames.shell(script.formatted(command, port)));
     } else {

@@ -11,7 +11,7 @@ class CliResultTest {
   private static final CliResult RELEASED = result(0, "[{offset: '7', ids: [1]}]");
 
   @Test
-  void addedField_isCompatible() {
+  void addedJsonField_isCompatibleWithReleasedOutput() {
     result(0, "[{offset: '7', ids: [1], added: true}]").assertCompatibleWith(RELEASED, "test");
   }
 
@@ -24,13 +24,13 @@ class CliResultTest {
         "[{offset: '7', ids: [1, 2]}]",
         "[{offset: '7', ids: [1]}, {}]"
       })
-  void changedOutput_isRejected(String output) {
+  void removedOrChangedJsonValue_failsCompatibilityCheck(String output) {
     assertThatThrownBy(() -> result(0, output).assertCompatibleWith(RELEASED, "test"))
         .isInstanceOf(AssertionError.class);
   }
 
   @Test
-  void changedExitCode_isRejected() {
+  void changedExitCode_failsCompatibilityCheck() {
     CliResult failed = new CliResult("read", 1, RELEASED.output());
     assertThatThrownBy(() -> failed.assertCompatibleWith(RELEASED, "test"))
         .isInstanceOf(AssertionError.class);

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The packaged server as the only node of a cluster, with a baseline's policy and the on-demand
- * Kafka source {@code live}.
+ * The packaged server as the only node of a Whence cluster, with a baseline's policy and the
+ * on-demand Kafka source {@code live}.
  */
 final class ClusterNode implements AutoCloseable {
   private final OidcIssuer issuer = new OidcIssuer();
@@ -66,7 +66,7 @@ final class ClusterNode implements AutoCloseable {
   }
 
   /**
-   * Waits until the index serves lookups from a second of the workload on. The lookups are {@code
+   * Waits until the index covers the workload from the given second onward. The lookups are {@code
    * local_only}, so they do not extend the index.
    */
   void awaitIndexedFrom(int second) {

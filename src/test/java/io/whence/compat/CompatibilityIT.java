@@ -11,19 +11,22 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the packaged build against the baseline of every release. */
 class CompatibilityIT {
-  /** A chunk's last fetch reads beyond its end. The staged records are more than this. */
-  private static final long OVERSHOOT = 1_000;
+  /**
+   * The allowance for the last Fetch of a backfill chunk, which reads past the chunk's end. It is
+   * smaller than the number of staged records, so fetching those again fails the test.
+   */
+  private static final long MAX_EXTRA_RECORDS = 1_000;
 
   @ParameterizedTest
   @MethodSource("io.whence.compat.Baseline#all")
-  void releasedNames_stillExist(Baseline baseline) throws IOException {
+  void releasedFlagsSettingsMetricsAndFields_stillExist(Baseline baseline) throws IOException {
     baseline.assertContainedIn(PublicNames.ofBuild());
   }
 
   @ParameterizedTest
   @MethodSource("io.whence.compat.Baseline#all")
-  void releasedData_isReusedAndGivesTheSameResults(Baseline baseline, @TempDir Path temp)
-      throws IOException {
+  void dataWrittenByEarlierRelease_isReusedAndGivesTheSameResults(
+      Baseline baseline, @TempDir Path temp) throws IOException {
     Path work = temp.toRealPath();
     try (KafkaBroker broker = Deployment.startBroker(baseline.unpack("broker", work))) {
       for (String snapshot : Baseline.SNAPSHOTS) {
@@ -41,7 +44,7 @@ class CompatibilityIT {
 
   @ParameterizedTest
   @MethodSource("io.whence.compat.Baseline#sinceClusterMode")
-  void releasedNode_resumesItsBackfillAndKeepsItsPlansRequestIdsAndPolicy(
+  void nodeUpgradedFromEarlierRelease_resumesBackfillAndKeepsPlansRequestIdsAndPolicy(
       Baseline baseline, @TempDir Path temp) throws Exception {
     Path work = temp.toRealPath();
     try (KafkaBroker broker = Deployment.startBroker(baseline.unpack("node-broker", work));
@@ -50,7 +53,8 @@ class CompatibilityIT {
       assertThat(node.fetchedRecords())
           .as("records fetched to complete the backfill")
           .isBetween(
-              1L, Long.parseLong(baseline.read("node-fetched-records.txt").get(0)) + OVERSHOOT);
+              1L,
+              Long.parseLong(baseline.read("node-fetched-records.txt").get(0)) + MAX_EXTRA_RECORDS);
       for (String line : baseline.read("node-results.jsonl")) {
         CliResult released = CliResult.fromJson(line);
         node.http().run(released.command()).assertCompatibleWith(released, "HTTP");
@@ -58,7 +62,10 @@ class CompatibilityIT {
     }
   }
 
-  /** A server that discarded its replicas and indexes would return correct results too. */
+  /**
+   * Asserts that the stored replicas and indexes were reused. Correct results alone do not prove
+   * this, because the server could have rebuilt them.
+   */
   private static void assertReused(Baseline baseline, String snapshot, Deployment deployment)
       throws IOException {
     assertThat(deployment.fetchedRecords())

@@ -26,10 +26,10 @@ record HttpCalls(ServerProcess server, Map<String, String> tokens) {
   /** A Connect stream precedes each message with a flags byte and an int32 length. */
   private static final int ENVELOPE_BYTES = 5;
 
-  /** New IDs, addresses and clock readings. */
+  /** Fields that vary between runs: generated IDs, addresses and clock readings. */
   private static final Set<String> VARIABLE = Set.of("planId", "expiresAtMs", "address", "topicId");
 
-  /** Prose, and details of the replica that depend on timing. */
+  /** Fields that vary for one RPC: free text, and replica details that depend on timing. */
   private static final Map<String, Set<String>> VARIABLE_BY_RPC =
       Map.of(
           "PlanReset", Set.of("reason"),
@@ -40,7 +40,8 @@ record HttpCalls(ServerProcess server, Map<String, String> tokens) {
     HttpResponse<String> response = send(request);
     JsonArray messages = messages(response);
     if (response.statusCode() != 200) {
-      // An error detail's "value" is an encoded copy of its "debug" object, including the prose.
+      // An error detail's "value" is an encoded copy of its "debug" object, including the message
+      // text.
       return CliResult.masked(request, response.statusCode(), messages, Set.of("value"));
     }
     return CliResult.masked(

@@ -122,7 +122,10 @@ final class PublicNames {
         .map(flag -> "whence " + command + " " + flag.group(1));
   }
 
-  /** Provokes the exit codes that the recorded commands, which have a healthy server, cannot. */
+  /**
+   * Triggers the exit codes that the recorded commands cannot produce, because they run against a
+   * healthy server.
+   */
   private static List<String> exitCodes() throws IOException {
     Server failing =
         NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))

@@ -29,13 +29,13 @@ class GuideStepTest {
   }
 
   @Test
-  void uncheckedBlock_fails() {
+  void parseWithUnsupportedCodeBlock_throwsAssertionError() {
     assertThatThrownBy(() -> GuideStep.parse("```bash\nwhence topics\n```\n"))
         .isInstanceOf(AssertionError.class);
   }
 
   @Test
-  void verify_ignoresAlignmentButNotValues() {
+  void verifyOutput_ignoresWhitespaceButRejectsDifferentValues() {
     GuideStep step = new GuideStep("", "whence resolve\n", "0 found 60 …\n");
     step.verify("heading\n  0   found   60  02:00\n");
     assertThatThrownBy(() -> step.verify("0 found 600 02:00\n")).isInstanceOf(AssertionError.class);

@@ -10,8 +10,8 @@ public interface FuzzTarget extends AutoCloseable {
   List<byte[]> seeds() throws IOException;
 
   /**
-   * Returns whether the input is valid. Anything but the parser's documented rejection must
-   * propagate.
+   * Returns whether the input is valid. Any exception other than the parser's documented rejection
+   * must propagate.
    */
   boolean accepts(byte[] input) throws IOException;
 

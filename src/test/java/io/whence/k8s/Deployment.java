@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A combination of an overlay and components. */
+/** A combination of a Kustomize overlay and components. */
 enum Deployment {
   EMBEDDED("embedded"),
   EMBEDDED_ALL("embedded", "tls", "monitoring", "tracing", "access"),
@@ -50,18 +50,18 @@ enum Deployment {
   List<String> problems(String yaml) {
     Problems problems = new Problems();
     try {
-      Rendered rendered = Rendered.parse(yaml);
-      ProbeRules.check(rendered, problems);
-      StopRules.check(rendered, problems);
-      PlaceRules.check(rendered, problems);
-      EgressRules.check(rendered, problems);
-      PodRules.check(rendered, problems);
-      MemoryRules.check(rendered, problems);
+      Rendered manifests = Rendered.parse(yaml);
+      ProbeRules.check(manifests, problems);
+      ShutdownRules.check(manifests, problems);
+      ReferenceRules.check(manifests, problems);
+      EgressRules.check(manifests, problems);
+      PodRules.check(manifests, problems);
+      MemoryRules.check(manifests, problems);
       if (isMesh()) {
-        MeshRules.check(rendered, problems);
+        MeshRules.check(manifests, problems);
       }
     } catch (IllegalArgumentException e) {
-      problems.unless(false, "%s", e.getMessage());
+      problems.require(false, "%s", e.getMessage());
     }
     return problems.found();
   }
@@ -73,7 +73,8 @@ enum Deployment {
     StringBuilder text = new StringBuilder("kind: Kustomization\n");
     text.append("apiVersion: kustomize.config.k8s.io/v1beta1\nresources:\n");
     text.append("  - ../../../../k8s/overlays/").append(overlay).append("\ncomponents:\n");
-    components.forEach(one -> text.append("  - ../../../../k8s/components/" + one + "\n"));
+    components.forEach(
+        component -> text.append("  - ../../../../k8s/components/" + component + "\n"));
     try {
       Path directory = Files.createDirectories(SCRATCH.resolve(name()));
       Files.writeString(directory.resolve("kustomization.yaml"), text);

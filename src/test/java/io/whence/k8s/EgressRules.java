@@ -16,54 +16,56 @@ final class EgressRules {
 
   private EgressRules() {}
 
-  static void check(Rendered rendered, Problems problems) {
-    WhenceConfig config = ServerSettings.of(rendered.settings());
+  static void check(Rendered manifests, Problems problems) {
+    WhenceConfig config = ServerSettings.of(manifests.settings());
     config
         .traces()
         .endpoint()
-        .ifPresent(to -> address(rendered, "whence.traces.endpoint", to, problems));
+        .ifPresent(
+            endpoint -> checkAddress(manifests, "whence.traces.endpoint", endpoint, problems));
     config
         .kafka()
         .forEach(
             (name, kafka) -> {
               String setting = "whence.kafka." + name + ".bootstrap";
               for (String broker : kafka.bootstrap()) {
-                address(rendered, setting, URI.create("kafka://" + broker), problems);
+                checkAddress(manifests, setting, URI.create("kafka://" + broker), problems);
               }
             });
   }
 
-  private static void address(Rendered rendered, String setting, URI address, Problems problems) {
-    problems.unless(
-        allowsEgress(rendered, "TCP", address.getPort()),
+  private static void checkAddress(
+      Rendered manifests, String setting, URI address, Problems problems) {
+    problems.require(
+        allowsEgress(manifests, "TCP", address.getPort()),
         "%s: %s:%s can't be reached",
         setting,
         address.getHost(),
         address.getPort());
     boolean isName = !IP.matcher(address.getHost()).matches();
-    problems.unless(
-        !isName || allowsEgress(rendered, "UDP", DNS) && allowsEgress(rendered, "TCP", DNS),
+    problems.require(
+        !isName || allowsEgress(manifests, "UDP", DNS) && allowsEgress(manifests, "TCP", DNS),
         "%s: DNS is blocked, so the pod cannot resolve names such as %s",
         setting,
         address.getHost());
   }
 
-  private static boolean allowsEgress(Rendered rendered, String protocol, int port) {
-    return rendered
+  private static boolean allowsEgress(Rendered manifests, String protocol, int port) {
+    return manifests
         .all(NetworkPolicy.class)
         .filter(policy -> policy.getSpec().getPolicyTypes().contains("Egress"))
-        .flatMap(policy -> orNone(policy.getSpec().getEgress()))
-        .flatMap((NetworkPolicyEgressRule rule) -> orNone(rule.getPorts()))
-        .anyMatch(allowed -> is(allowed, protocol, port));
+        .flatMap(policy -> streamOrEmpty(policy.getSpec().getEgress()))
+        .flatMap((NetworkPolicyEgressRule rule) -> streamOrEmpty(rule.getPorts()))
+        .anyMatch(allowed -> matchesPort(allowed, protocol, port));
   }
 
-  private static boolean is(NetworkPolicyPort allowed, String protocol, int port) {
+  private static boolean matchesPort(NetworkPolicyPort allowed, String protocol, int port) {
     return protocol.equals(allowed.getProtocol())
         && allowed.getPort() != null
         && Integer.valueOf(port).equals(allowed.getPort().getIntVal());
   }
 
-  private static <T> Stream<T> orNone(List<T> list) {
+  private static <T> Stream<T> streamOrEmpty(List<T> list) {
     return list == null ? Stream.empty() : list.stream();
   }
 }

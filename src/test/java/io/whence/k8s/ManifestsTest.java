@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag(Tags.EXTERNAL_TOOLS)
 class ManifestsTest {
   /** Maps with arbitrary keys. */
-  private static final Set<String> FREE =
+  private static final Set<String> FREE_FORM_MAPS =
       Set.of(
           "annotations",
           "data",
@@ -45,7 +45,7 @@ class ManifestsTest {
 
   @ParameterizedTest
   @EnumSource
-  void deployment_violatesNoRule(Deployment deployment) {
+  void renderedDeployment_passesAllManifestChecks(Deployment deployment) {
     assertThat(deployment.problems(deployment.yaml())).isEmpty();
     assertThat(Rendered.parse(deployment.yaml()).documents())
         .extracting(HasMetadata::getKind)
@@ -54,8 +54,8 @@ class ManifestsTest {
 
   @ParameterizedTest
   @EnumSource(names = {"EMBEDDED_ALL", "MESH_MONITORING"})
-  void unknownFieldAnywhere_isRejected(Deployment deployment) {
-    int tried = 0;
+  void unknownFieldAnywhereInManifest_isRejected(Deployment deployment) {
+    int mutationCount = 0;
     for (JsonNode document : StrictYaml.trees(deployment.yaml())) {
       List<ObjectNode> objects = new ArrayList<>();
       collect("", document, objects);
@@ -66,11 +66,11 @@ class ManifestsTest {
             .isInstanceOf(IllegalArgumentException.class)
             .hasMessageContaining("surprise");
         object.remove("surprise");
-        tried++;
+        mutationCount++;
       }
       assertThat(StrictYaml.object(document)).isNotNull();
     }
-    assertThat(tried).isGreaterThan(60);
+    assertThat(mutationCount).isGreaterThan(60);
   }
 
   @ParameterizedTest
@@ -149,28 +149,29 @@ class ManifestsTest {
         "MESH | number: 9000 | number: 9001 | is not a service",
         "MESH | retryOn: connect-failure | retryOn: cancelled,connect-failure | retryOn",
       })
-  void mutatedManifest_violatesItsRule(
-      Deployment deployment, String is, String other, String problem) {
+  void misconfiguredManifest_reportsExpectedProblem(
+      Deployment deployment, String original, String replacement, String problem) {
     String yaml = deployment.yaml();
-    String from = is.replace("\\n", "\n");
+    String from = original.replace("\\n", "\n");
     assertThat(yaml).contains(from);
-    List<String> problems = deployment.problems(yaml.replace(from, other.replace("\\n", "\n")));
-    assertThat(problems).anySatisfy(one -> assertThat(one).contains(problem));
+    List<String> problems =
+        deployment.problems(yaml.replace(from, replacement.replace("\\n", "\n")));
+    assertThat(problems).anySatisfy(message -> assertThat(message).contains(problem));
   }
 
   @Test
   void prometheusStack_addsSelectorLabelsAndRunbookUrls() {
-    Rendered rendered = Rendered.parse(Deployment.KAFKA_STACK.yaml());
-    List<HasMetadata> watching = new ArrayList<>();
-    watching.add(rendered.only(ServiceMonitor.class));
-    watching.add(rendered.only(PrometheusRule.class));
-    assertThat(watching)
+    Rendered manifests = Rendered.parse(Deployment.KAFKA_STACK.yaml());
+    List<HasMetadata> monitoringResources = new ArrayList<>();
+    monitoringResources.add(manifests.only(ServiceMonitor.class));
+    monitoringResources.add(manifests.only(PrometheusRule.class));
+    assertThat(monitoringResources)
         .allSatisfy(
-            one ->
-                assertThat(one.getMetadata().getLabels())
+            resource ->
+                assertThat(resource.getMetadata().getLabels())
                     .containsEntry("release", "kube-prometheus-stack")
                     .containsEntry("app.kubernetes.io/name", "whence"));
-    assertThat(rendered.only(PrometheusRule.class).getSpec().getGroups().get(0).getRules())
+    assertThat(manifests.only(PrometheusRule.class).getSpec().getGroups().get(0).getRules())
         .hasSizeGreaterThan(20)
         .allSatisfy(
             rule ->
@@ -181,11 +182,11 @@ class ManifestsTest {
   }
 
   @Test
-  void duplicateField_isRejected() {
+  void duplicateManifestField_isRejected() {
     String yaml = Deployment.EMBEDDED.yaml();
     assertThat(
             Deployment.EMBEDDED.problems(yaml.replace("replicas: 1", "replicas: 1\n  replicas: 1")))
-        .anySatisfy(one -> assertThat(one).containsIgnoringCase("duplicate"));
+        .anySatisfy(message -> assertThat(message).containsIgnoringCase("duplicate"));
   }
 
   @Test
@@ -200,7 +201,7 @@ class ManifestsTest {
   }
 
   @Test
-  void imageMemoryOptions_matchThePods() throws IOException {
+  void imageMemoryOptions_matchPodJvmOptions() throws IOException {
     String pom = Files.readString(Path.of("pom.xml"));
     String options = between(pom, "<JDK_JAVA_OPTIONS>", "</JDK_JAVA_OPTIONS>");
     assertThat(options.split(" ", -1))
@@ -220,7 +221,7 @@ class ManifestsTest {
   }
 
   @Test
-  void image_hasTheVersionOfTheProject() throws IOException {
+  void imageTag_equalsProjectVersion() throws IOException {
     String pom = Files.readString(Path.of("pom.xml"));
     String version = between(pom, "<version>", "</version>");
     assertThat(Rendered.parse(Deployment.KAFKA.yaml()).container().getImage())
@@ -243,11 +244,11 @@ class ManifestsTest {
         used.add(name);
         String text = Files.readString(Path.of("k8s", name));
         files.stream()
-            .filter(other -> Path.of(other).getParent().equals(Path.of(name).getParent()))
+            .filter(candidate -> Path.of(candidate).getParent().equals(Path.of(name).getParent()))
             .filter(
-                other ->
-                    text.contains("- " + Path.of(other).getFileName())
-                        || text.contains("path: " + Path.of(other).getFileName()))
+                candidate ->
+                    text.contains("- " + Path.of(candidate).getFileName())
+                        || text.contains("path: " + Path.of(candidate).getFileName()))
             .forEach(used::add);
       }
     }
@@ -275,10 +276,10 @@ class ManifestsTest {
   }
 
   private static void collect(String name, JsonNode node, List<ObjectNode> objects) {
-    if (node instanceof ObjectNode object && !isFree(name, object)) {
+    if (node instanceof ObjectNode object && !isFreeFormMap(name, object)) {
       objects.add(object);
     }
-    if (!FREE.contains(name)) {
+    if (!FREE_FORM_MAPS.contains(name)) {
       node.properties().forEach(field -> collect(field.getKey(), field.getValue(), objects));
       if (node.isArray()) {
         node.forEach(element -> collect("", element, objects));
@@ -286,9 +287,12 @@ class ManifestsTest {
     }
   }
 
-  /** A service's selector has no matchLabels around its labels. */
-  private static boolean isFree(String name, ObjectNode object) {
-    return FREE.contains(name)
+  /**
+   * Returns whether an object may have arbitrary keys. This includes a Service's selector, which
+   * lists its labels without matchLabels.
+   */
+  private static boolean isFreeFormMap(String name, ObjectNode object) {
+    return FREE_FORM_MAPS.contains(name)
         || name.equals("selector") && !object.isEmpty() && !object.has("matchLabels");
   }
 }

@@ -16,37 +16,37 @@ final class MemoryRules {
 
   private MemoryRules() {}
 
-  static void check(Rendered rendered, Problems problems) {
-    ResourceRequirements resources = rendered.container().getResources();
+  static void check(Rendered manifests, Problems problems) {
+    ResourceRequirements resources = manifests.container().getResources();
     Quantity limit = resources.getLimits().get("memory");
-    problems.unless(
+    problems.require(
         limit != null && limit.equals(resources.getRequests().get("memory")),
         "resources: the memory request must equal the limit");
-    problems.unless(
+    problems.require(
         !resources.getLimits().containsKey("cpu"), "resources: a CPU limit causes throttling");
     if (limit == null) {
       return;
     }
-    String options = rendered.variable("JDK_JAVA_OPTIONS");
+    String options = manifests.variable("JDK_JAVA_OPTIONS");
     long memory = Quantity.getAmountInBytes(limit).longValueExact();
     long heap = memory * Long.parseLong(option(options, "-XX:MaxRAMPercentage=(\\d+)")) / 100;
     String direct = option(options, "-XX:MaxDirectMemorySize=(\\d+[kmgKMG]?)");
-    long java = heap + new MemorySizeConverter().convert(direct).asLongValue() + JVM_OVERHEAD;
-    problems.unless(
-        java <= memory * 9 / 10,
+    long jvmBytes = heap + new MemorySizeConverter().convert(direct).asLongValue() + JVM_OVERHEAD;
+    problems.require(
+        jvmBytes <= memory * 9 / 10,
         "resources: of %s MiB Java may take %s, which leaves too little for the page cache",
         memory / MIB,
-        java / MIB);
+        jvmBytes / MIB);
     String processors = resources.getRequests().get("cpu").getAmount();
-    problems.unless(
+    problems.require(
         processors.equals(option(options, "-XX:ActiveProcessorCount=(\\d+)")),
         "resources: %s CPUs differ from ActiveProcessorCount",
         processors);
   }
 
-  /** Returns the options of the container as words. */
-  static List<String> options(Rendered rendered) {
-    return List.of(rendered.variable("JDK_JAVA_OPTIONS").trim().split("\\s+", -1));
+  /** Returns the container's JVM options as a list. */
+  static List<String> options(Rendered manifests) {
+    return List.of(manifests.variable("JDK_JAVA_OPTIONS").trim().split("\\s+", -1));
   }
 
   private static String option(String options, String pattern) {

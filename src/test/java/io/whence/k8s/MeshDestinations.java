@@ -15,44 +15,46 @@ import java.util.stream.Stream;
  * The destinations of Istio routes and their traffic policies. A subset inherits what it does not
  * set from the DestinationRule. Thread safety: immutable.
  */
-record MeshDestinations(Rendered rendered, DestinationRule rule) {
+record MeshDestinations(Rendered manifests, DestinationRule rule) {
   /** Checks that the route's service, port and subset exist. */
   void check(HTTPRoute route, Problems problems) {
-    Destination to = destination(route);
-    problems.unless(
-        rendered
+    Destination target = destination(route);
+    problems.require(
+        manifests
             .services()
-            .filter(one -> one.getMetadata().getName().equals(to.getHost()))
-            .flatMap(one -> one.getSpec().getPorts().stream())
-            .anyMatch(port -> port.getPort().longValue() == to.getPort().getNumber()),
+            .filter(service -> service.getMetadata().getName().equals(target.getHost()))
+            .flatMap(service -> service.getSpec().getPorts().stream())
+            .anyMatch(port -> port.getPort().longValue() == target.getPort().getNumber()),
         "route %s: %s:%s is not a service",
         route.getName(),
-        to.getHost(),
-        to.getPort().getNumber());
-    problems.unless(
-        to.getSubset() == null
-            || subset(route).filter(one -> rendered.selectsPods(one.getLabels())).isPresent(),
+        target.getHost(),
+        target.getPort().getNumber());
+    problems.require(
+        target.getSubset() == null
+            || subset(route)
+                .filter(subset -> manifests.selectsPods(subset.getLabels()))
+                .isPresent(),
         "route %s: there is no subset %s",
         route.getName(),
-        to.getSubset());
+        target.getSubset());
   }
 
   /** Checks that the DestinationRule applies to the route's host. */
   void checkRule(HTTPRoute route, Problems problems) {
-    problems.unless(
+    problems.require(
         rule.getSpec().getHost().equals(destination(route).getHost()),
         "DestinationRule: applies to another host");
   }
 
   /** Whether the route uses the headless service, so that a call reaches the pod that it names. */
-  boolean leadsToNamedNode(HTTPRoute route) {
-    return destination(route).getHost().equals(rendered.nodes().getSpec().getServiceName());
+  boolean routesToNamedPod(HTTPRoute route) {
+    return destination(route).getHost().equals(manifests.nodes().getSpec().getServiceName());
   }
 
   /** Whether the route pins each client to one pod. */
-  boolean keepsToOneNode(HTTPRoute route) {
+  boolean isSticky(HTTPRoute route) {
     return subset(route).map(Subset::getTrafficPolicy).map(TrafficPolicy::getLoadBalancer).stream()
-        .anyMatch(one -> one.getLbPolicy() instanceof LoadBalancerSettingsConsistentHash);
+        .anyMatch(balancer -> balancer.getLbPolicy() instanceof LoadBalancerSettingsConsistentHash);
   }
 
   /** Whether outlier detection ejects pods on this route. */
@@ -70,7 +72,7 @@ record MeshDestinations(Rendered rendered, DestinationRule rule) {
         || Objects.requireNonNullElse(detection.getConsecutive5xxErrors(), 5) > 0;
   }
 
-  /** Returns the port of a service that a route leads to. */
+  /** Returns the service port that a route targets. */
   static long port(HTTPRoute route) {
     return destination(route).getPort().getNumber();
   }
@@ -81,6 +83,8 @@ record MeshDestinations(Rendered rendered, DestinationRule rule) {
 
   private Optional<Subset> subset(HTTPRoute route) {
     Stream<Subset> subsets = rule.getSpec().getSubsets().stream();
-    return subsets.filter(one -> one.getName().equals(destination(route).getSubset())).findFirst();
+    return subsets
+        .filter(subset -> subset.getName().equals(destination(route).getSubset()))
+        .findFirst();
   }
 }

@@ -57,53 +57,55 @@ final class MeshRules {
           "whence.v1.ResolverService/ResolveWindow",
           "whence.v1.ResolverService/ResolveOffset");
 
-  private static final Set<String> RETRIED =
+  private static final Set<String> RETRY_CONDITIONS =
       Set.of("connect-failure", "refused-stream", "reset", "unavailable");
 
   private MeshRules() {}
 
-  static void check(Rendered rendered, Problems problems) {
-    VirtualService routes = rendered.only(VirtualService.class);
-    var destinations = new MeshDestinations(rendered, rendered.only(DestinationRule.class));
+  static void check(Rendered manifests, Problems problems) {
+    VirtualService routes = manifests.only(VirtualService.class);
+    var destinations = new MeshDestinations(manifests, manifests.only(DestinationRule.class));
     List<HTTPRoute> all = routes.getSpec().getHttp();
     for (HTTPRoute route : all) {
-      retries(route, problems);
+      checkRetries(route, problems);
       destinations.check(route, problems);
     }
-    named(rendered, all.get(0), destinations, problems);
-    List<HTTPRoute> toAny = all.subList(1, all.size());
-    toAny.forEach(route -> destinations.checkRule(route, problems));
-    same("retried", LOOKUPS, paths(toAny, MeshRules::isRetried), problems);
-    same("sticky", STICKY, paths(toAny, destinations::keepsToOneNode), problems);
-    same("ejecting", EJECTING, paths(toAny, destinations::ejects), problems);
-    problems.unless(
+    checkNamedPodRoute(manifests, all.get(0), destinations, problems);
+    List<HTTPRoute> loadBalancedRoutes = all.subList(1, all.size());
+    loadBalancedRoutes.forEach(route -> destinations.checkRule(route, problems));
+    checkSameRpcs("retried", LOOKUPS, paths(loadBalancedRoutes, MeshRules::isRetried), problems);
+    checkSameRpcs("sticky", STICKY, paths(loadBalancedRoutes, destinations::isSticky), problems);
+    checkSameRpcs("ejecting", EJECTING, paths(loadBalancedRoutes, destinations::ejects), problems);
+    problems.require(
         methods().containsAll(LOOKUPS) && methods().containsAll(STICKY),
         "there is no such rpc: %s",
         routes);
-    rendered.services().forEach(service -> service(service, routes, problems));
+    manifests.services().forEach(service -> checkService(service, routes, problems));
   }
 
   /** The first route must match every form of a pod's DNS name, and no other authority. */
-  private static void named(
-      Rendered rendered, HTTPRoute route, MeshDestinations destinations, Problems problems) {
-    String headless = rendered.nodes().getSpec().getServiceName();
-    String pod = rendered.nodes().getMetadata().getName() + "-12." + headless;
+  private static void checkNamedPodRoute(
+      Rendered manifests, HTTPRoute route, MeshDestinations destinations, Problems problems) {
+    String headless = manifests.nodes().getSpec().getServiceName();
+    String pod = manifests.nodes().getMetadata().getName() + "-12." + headless;
     List<String> domains = List.of("", ".whence", ".whence.svc", ".whence.svc.cluster.local");
     for (String domain : domains) {
       for (String port : List.of("", ":9000")) {
-        problems.unless(
-            isFor(route, pod + domain + port) && destinations.leadsToNamedNode(route),
+        problems.require(
+            matchesAuthority(route, pod + domain + port) && destinations.routesToNamedPod(route),
             "%s leads to any node",
             pod + domain + port);
-        problems.unless(
-            !isFor(route, headless + domain + port), "%s leads to one node", headless + domain);
+        problems.require(
+            !matchesAuthority(route, headless + domain + port),
+            "%s leads to one node",
+            headless + domain);
       }
     }
-    problems.unless(
+    problems.require(
         !isRetried(route), "route %s: must not retry calls to a named pod", route.getName());
   }
 
-  private static boolean isFor(HTTPRoute route, String authority) {
+  private static boolean matchesAuthority(HTTPRoute route, String authority) {
     return route.getMatch().stream()
         .map(HTTPMatchRequest::getAuthority)
         .filter(Objects::nonNull)
@@ -113,17 +115,17 @@ final class MeshRules {
                     && authority.matches(regex.getRegex()));
   }
 
-  private static void retries(HTTPRoute route, Problems problems) {
+  private static void checkRetries(HTTPRoute route, Problems problems) {
     if (route.getRetries() == null || route.getRetries().getAttempts() == null) {
-      problems.unless(false, "route %s: Istio would retry twice by default", route.getName());
+      problems.require(false, "route %s: Istio would retry twice by default", route.getName());
     } else if (isRetried(route)) {
-      problems.unless(
+      problems.require(
           route.getRetries().getPerTryTimeout() != null,
           "route %s: a hanging pod is never retried",
           route.getName());
       String conditions = Objects.requireNonNullElse(route.getRetries().getRetryOn(), "");
-      problems.unless(
-          RETRIED.equals(new TreeSet<>(List.of(conditions.split(",", -1)))),
+      problems.require(
+          RETRY_CONDITIONS.equals(new TreeSet<>(List.of(conditions.split(",", -1)))),
           "route %s: retryOn %s",
           route.getName(),
           conditions);
@@ -136,17 +138,18 @@ final class MeshRules {
   }
 
   /** Each port of a service needs a catch-all route. */
-  private static void service(Service service, VirtualService routes, Problems problems) {
+  private static void checkService(Service service, VirtualService routes, Problems problems) {
     String name = service.getMetadata().getName();
-    problems.unless(
+    problems.require(
         routes.getSpec().getHosts().contains(name),
         "service %s: Istio would retry its calls twice by default",
         name);
     for (var port : service.getSpec().getPorts()) {
       long number = port.getPort();
-      problems.unless(
+      problems.require(
           routes.getSpec().getHttp().stream()
-              .filter(route -> route.getMatch().stream().anyMatch(match -> isAll(match, number)))
+              .filter(
+                  route -> route.getMatch().stream().anyMatch(match -> isCatchAll(match, number)))
               .anyMatch(route -> MeshDestinations.port(route) == number),
           "service %s: some calls to port %s have no route",
           name,
@@ -154,19 +157,20 @@ final class MeshRules {
     }
   }
 
-  private static boolean isAll(HTTPMatchRequest match, long port) {
+  private static boolean isCatchAll(HTTPMatchRequest match, long port) {
     return match.getUri() == null
         && match.getAuthority() == null
         && Long.valueOf(port).equals(match.getPort());
   }
 
-  private static void same(String what, Set<String> wanted, Set<String> is, Problems problems) {
-    problems.unless(wanted.equals(is), "%s are %s, not %s", what, is, wanted);
+  private static void checkSameRpcs(
+      String description, Set<String> expected, Set<String> actual, Problems problems) {
+    problems.require(expected.equals(actual), "%s are %s, not %s", description, actual, expected);
   }
 
-  private static Set<String> paths(List<HTTPRoute> routes, Predicate<HTTPRoute> which) {
+  private static Set<String> paths(List<HTTPRoute> routes, Predicate<HTTPRoute> filter) {
     return routes.stream()
-        .filter(which)
+        .filter(filter)
         .flatMap(route -> route.getMatch().stream())
         .map(MeshRules::path)
         .collect(Collectors.toCollection(TreeSet::new));

@@ -25,7 +25,7 @@ class PackagingIT {
   @TempDir private Path directory;
 
   @Test
-  void tarball_hasEveryFileThatItsDocumentsLinkTo() throws IOException {
+  void tarballDocuments_haveNoBrokenRelativeLinks() throws IOException {
     try (DirectoryStream<Path> found =
         Files.newDirectoryStream(Path.of("target"), "whence-*.tar.gz")) {
       String tarball = found.iterator().next().toAbsolutePath().toString();

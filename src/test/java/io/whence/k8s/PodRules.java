@@ -20,71 +20,71 @@ final class PodRules {
 
   private PodRules() {}
 
-  static void check(Rendered rendered, Problems problems) {
-    PodSpec pod = rendered.pod();
-    problems.unless(
+  static void check(Rendered manifests, Problems problems) {
+    PodSpec pod = manifests.pod();
+    problems.require(
         Boolean.FALSE.equals(pod.getEnableServiceLinks()),
         "enableServiceLinks: injected WHENCE_* variables would collide with settings");
-    problems.unless(
+    problems.require(
         Boolean.FALSE.equals(pod.getAutomountServiceAccountToken()),
         "automountServiceAccountToken: the server does not use the Kubernetes API");
-    restricted(pod.getSecurityContext(), problems);
-    restricted(rendered.container().getSecurityContext(), problems);
-    volumes(rendered, problems);
-    files(rendered, problems);
+    checkSecurityContext(pod.getSecurityContext(), problems);
+    checkSecurityContext(manifests.container().getSecurityContext(), problems);
+    checkVolumes(manifests, problems);
+    checkConfiguredPaths(manifests, problems);
   }
 
-  private static void restricted(PodSecurityContext context, Problems problems) {
-    problems.unless(Boolean.TRUE.equals(context.getRunAsNonRoot()), "runAsNonRoot: is not set");
-    problems.unless(context.getRunAsUser() >= 10_000, "runAsUser: may collide with a host user");
-    problems.unless(
+  private static void checkSecurityContext(PodSecurityContext context, Problems problems) {
+    problems.require(Boolean.TRUE.equals(context.getRunAsNonRoot()), "runAsNonRoot: is not set");
+    problems.require(context.getRunAsUser() >= 10_000, "runAsUser: may collide with a host user");
+    problems.require(
         context.getRunAsGroup().equals(context.getFsGroup()), "fsGroup: can't write to volumes");
-    problems.unless(
+    problems.require(
         "RuntimeDefault".equals(context.getSeccompProfile().getType()), "seccompProfile: is off");
   }
 
-  private static void restricted(SecurityContext context, Problems problems) {
-    problems.unless(
+  private static void checkSecurityContext(SecurityContext context, Problems problems) {
+    problems.require(
         Boolean.FALSE.equals(context.getAllowPrivilegeEscalation()),
         "allowPrivilegeEscalation: is not off");
-    problems.unless(
+    problems.require(
         Boolean.TRUE.equals(context.getReadOnlyRootFilesystem()),
         "readOnlyRootFilesystem: is not set");
-    problems.unless(
+    problems.require(
         context.getCapabilities().getDrop().equals(List.of("ALL"))
             && context.getCapabilities().getAdd().isEmpty(),
         "capabilities: some are left");
   }
 
-  private static void volumes(Rendered rendered, Problems problems) {
-    Container container = rendered.container();
+  private static void checkVolumes(Rendered manifests, Problems problems) {
+    Container container = manifests.container();
     Set<Path> writable =
         container.getVolumeMounts().stream()
             .filter(mount -> !Boolean.TRUE.equals(mount.getReadOnly()))
             .map(mount -> Path.of(mount.getMountPath()))
             .collect(Collectors.toSet());
-    problems.unless(
+    problems.require(
         writable.equals(WRITABLE), "volumeMounts: %s are writable, not %s", writable, WRITABLE);
     Set<String> volumes =
-        rendered.pod().getVolumes().stream()
+        manifests.pod().getVolumes().stream()
             .map(volume -> volume.getName())
             .collect(Collectors.toSet());
-    rendered
+    manifests
         .nodes()
         .getSpec()
         .getVolumeClaimTemplates()
         .forEach(claim -> volumes.add(claim.getMetadata().getName()));
     for (VolumeMount mount : container.getVolumeMounts()) {
-      problems.unless(
+      problems.require(
           volumes.contains(mount.getName()), "volumeMounts: no volume %s", mount.getName());
     }
   }
 
   /** Data must be on a writable volume, and credentials on a read-only one. */
-  private static void files(Rendered rendered, Problems problems) {
-    WhenceConfig config = ServerSettings.of(rendered.settings());
+  private static void checkConfiguredPaths(Rendered manifests, Problems problems) {
+    WhenceConfig config = ServerSettings.of(manifests.settings());
     if (config.embedded().enabled()) {
-      requireVolume(rendered, "whence.data", config.data(), true, problems);
+      requireVolume(manifests, "whence.data", config.data(), true, problems);
     }
     config
         .kafka()
@@ -93,35 +93,35 @@ final class PodRules {
               String key = "whence.kafka." + name;
               kafka
                   .dir()
-                  .ifPresent(dir -> requireVolume(rendered, key + ".dir", dir, true, problems));
+                  .ifPresent(dir -> requireVolume(manifests, key + ".dir", dir, true, problems));
               kafka
                   .clientProperties()
                   .ifPresent(
                       file ->
                           requireVolume(
-                              rendered, key + ".client-properties", file, false, problems));
+                              manifests, key + ".client-properties", file, false, problems));
             });
     for (String variable : List.of("WHENCE_GRPC_TLS_CERTIFICATE", "WHENCE_GRPC_TLS_KEY")) {
-      Optional.ofNullable(rendered.settings().get(variable))
-          .ifPresent(file -> requireVolume(rendered, variable, Path.of(file), false, problems));
+      Optional.ofNullable(manifests.settings().get(variable))
+          .ifPresent(file -> requireVolume(manifests, variable, Path.of(file), false, problems));
     }
-    Map<String, String> settings = rendered.settings();
-    problems.unless(
+    Map<String, String> settings = manifests.settings();
+    problems.require(
         "true".equals(settings.get("WHENCE_GRPC_ALLOW_PLAINTEXT"))
             != settings.containsKey("WHENCE_GRPC_TLS_CERTIFICATE"),
         "whence.grpc.allow-plaintext: must be true without TLS, and only then");
   }
 
   private static void requireVolume(
-      Rendered rendered, String key, Path path, boolean writable, Problems problems) {
+      Rendered manifests, String key, Path path, boolean writable, Problems problems) {
     Optional<VolumeMount> mount =
-        rendered.container().getVolumeMounts().stream()
-            .filter(one -> path.startsWith(one.getMountPath()))
-            .max(Comparator.comparingInt(one -> one.getMountPath().length()));
-    problems.unless(
+        manifests.container().getVolumeMounts().stream()
+            .filter(candidate -> path.startsWith(candidate.getMountPath()))
+            .max(Comparator.comparingInt(candidate -> candidate.getMountPath().length()));
+    problems.require(
         mount
-            .filter(one -> writable != Boolean.TRUE.equals(one.getReadOnly()))
-            .filter(one -> !path.equals(Path.of(one.getMountPath())))
+            .filter(candidate -> writable != Boolean.TRUE.equals(candidate.getReadOnly()))
+            .filter(candidate -> !path.equals(Path.of(candidate.getMountPath())))
             .isPresent(),
         "%s: %s is not on a suitable volume",
         key,

@@ -28,65 +28,66 @@ final class ProbeRules {
 
   private ProbeRules() {}
 
-  static void check(Rendered rendered, Problems problems) {
-    WhenceConfig config = ServerSettings.of(rendered.settings());
-    boolean tls = rendered.settings().containsKey("WHENCE_GRPC_TLS_CERTIFICATE");
-    Container container = rendered.container();
+  static void check(Rendered manifests, Problems problems) {
+    WhenceConfig config = ServerSettings.of(manifests.settings());
+    boolean tls = manifests.settings().containsKey("WHENCE_GRPC_TLS_CERTIFICATE");
+    Container container = manifests.container();
     Map<String, Probe> readiness =
         Map.of("startup", container.getStartupProbe(), "readiness", container.getReadinessProbe());
     readiness.forEach(
         (name, probe) -> {
-          problems.unless(
+          problems.require(
               tls == (probe.getGrpc() == null),
               "%s probe: use gRPC without TLS and HTTP with it, because gRPC probes do not support TLS",
               name);
           if (probe.getGrpc() == null) {
-            http(rendered, name, probe, READY, config, problems);
+            checkHttpProbe(manifests, name, probe, READY, config, problems);
           } else {
-            grpc(name, probe, config, problems);
+            checkGrpcProbe(name, probe, config, problems);
           }
         });
     Probe liveness = container.getLivenessProbe();
-    problems.unless(
+    problems.require(
         liveness.getGrpc() == null, "liveness probe: gRPC health is NOT_SERVING during a drain");
     if (liveness.getHttpGet() != null) {
-      http(rendered, "liveness", liveness, LIVE, config, problems);
+      checkHttpProbe(manifests, "liveness", liveness, LIVE, config, problems);
     }
     Duration allowance =
         Duration.ofSeconds(
             (long) container.getStartupProbe().getPeriodSeconds()
                 * container.getStartupProbe().getFailureThreshold());
-    problems.unless(
+    problems.require(
         allowance.compareTo(LONGEST_PRELOAD) >= 0, "startup probe: only waits for %s", allowance);
   }
 
-  private static void grpc(String name, Probe probe, WhenceConfig config, Problems problems) {
-    problems.unless(
+  private static void checkGrpcProbe(
+      String name, Probe probe, WhenceConfig config, Problems problems) {
+    problems.require(
         probe.getGrpc().getPort() == config.grpc().port(),
         "%s probe: port %s, but gRPC listens at %s",
         name,
         probe.getGrpc().getPort(),
         config.grpc().port());
     String service = Objects.requireNonNullElse(probe.getGrpc().getService(), "");
-    problems.unless(
+    problems.require(
         HEALTH_NAMES.contains(service), "%s probe: unknown health service %s", name, service);
   }
 
-  private static void http(
-      Rendered rendered,
+  private static void checkHttpProbe(
+      Rendered manifests,
       String name,
       Probe probe,
       String path,
       WhenceConfig config,
       Problems problems) {
-    int port = rendered.port(probe.getHttpGet().getPort());
-    problems.unless(
+    int port = manifests.port(probe.getHttpGet().getPort());
+    problems.require(
         port == config.http().port(),
         "%s probe: port %s, but HTTP listens at %s",
         name,
         port,
         config.http().port());
-    problems.unless(
+    problems.require(
         path.equals(probe.getHttpGet().getPath()),
         "%s probe: path %s instead of %s",
         name,

@@ -9,9 +9,9 @@ final class Problems {
   private final List<String> found = new ArrayList<>();
 
   /** Records a problem unless the condition holds. */
-  void unless(boolean good, String problem, Object... facts) {
-    if (!good) {
-      found.add(String.format(Locale.ROOT, problem, facts));
+  void require(boolean condition, String problem, Object... arguments) {
+    if (!condition) {
+      found.add(String.format(Locale.ROOT, problem, arguments));
     }
   }
 

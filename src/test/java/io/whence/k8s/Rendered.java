@@ -15,13 +15,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The objects that an overlay renders to. Thread safety: immutable. */
+/** The Kubernetes resources rendered from a Kustomize overlay. Thread safety: immutable. */
 record Rendered(List<HasMetadata> documents) {
   Rendered {
     documents = List.copyOf(documents);
   }
 
-  /** Reads rendered documents, strictly. */
+  /** Parses rendered YAML, rejecting unknown and duplicate fields. */
   static Rendered parse(String yaml) {
     return new Rendered(StrictYaml.trees(yaml).stream().map(StrictYaml::object).toList());
   }
@@ -39,7 +39,9 @@ record Rendered(List<HasMetadata> documents) {
   }
 
   <T extends HasMetadata> Optional<T> named(Class<T> type, String name) {
-    return all(type).filter(one -> name.equals(one.getMetadata().getName())).findFirst();
+    return all(type)
+        .filter(candidate -> name.equals(candidate.getMetadata().getName()))
+        .findFirst();
   }
 
   StatefulSet nodes() {
@@ -88,14 +90,14 @@ record Rendered(List<HasMetadata> documents) {
         .orElse("");
   }
 
-  /** Returns the number of a port of the container, given as number or name; 0 if there is none. */
+  /** Resolves a container port's name or number to its number. Returns 0 for an unknown name. */
   int port(IntOrString port) {
     if (port.getStrVal() == null) {
       return port.getIntVal();
     }
     return container().getPorts().stream()
-        .filter(one -> port.getStrVal().equals(one.getName()))
-        .mapToInt(one -> one.getContainerPort())
+        .filter(candidate -> port.getStrVal().equals(candidate.getName()))
+        .mapToInt(candidate -> candidate.getContainerPort())
         .findFirst()
         .orElse(0);
   }
@@ -104,7 +106,7 @@ record Rendered(List<HasMetadata> documents) {
     return all(Service.class);
   }
 
-  /** Whether a selector finds the pods. */
+  /** Returns whether a label selector matches the server's pods. */
   boolean selectsPods(Map<String, String> selector) {
     return selects(selector, podLabels());
   }

@@ -54,7 +54,7 @@ final class StrictYaml {
       new ObjectMapper(
               YAMLFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build())
           .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .setAnnotationIntrospector(new NoSpareFields());
+          .setAnnotationIntrospector(new NoCatchAllIntrospector());
 
   private StrictYaml() {}
 
@@ -76,7 +76,7 @@ final class StrictYaml {
     }
     try {
       HasMetadata object = MAPPER.treeToValue(tree, type);
-      requireAll(kind, tree, MAPPER.valueToTree(object));
+      requireAllFieldsKept(kind, tree, MAPPER.valueToTree(object));
       return object;
     } catch (IOException e) {
       throw new IllegalArgumentException(kind + ": " + e.getMessage(), e);
@@ -84,23 +84,23 @@ final class StrictYaml {
   }
 
   /** Some model types silently skip unknown fields, so compare with the serialized result. */
-  private static void requireAll(String path, JsonNode given, JsonNode understood) {
-    for (Map.Entry<String, JsonNode> field : given.properties()) {
+  private static void requireAllFieldsKept(String path, JsonNode input, JsonNode roundTripped) {
+    for (Map.Entry<String, JsonNode> field : input.properties()) {
       String name = path + "." + field.getKey();
-      JsonNode kept = understood.path(field.getKey());
-      if (kept.isMissingNode()
+      JsonNode roundTrippedField = roundTripped.path(field.getKey());
+      if (roundTrippedField.isMissingNode()
           && !(field.getValue().isContainerNode() && field.getValue().isEmpty())) {
         throw new IllegalArgumentException(name + ": there is no such field");
       }
-      requireAll(name, field.getValue(), kept);
+      requireAllFieldsKept(name, field.getValue(), roundTrippedField);
     }
-    for (int i = 0; given.isArray() && i < given.size(); i++) {
-      requireAll(path + "[" + i + "]", given.get(i), understood.path(i));
+    for (int i = 0; input.isArray() && i < input.size(); i++) {
+      requireAllFieldsKept(path + "[" + i + "]", input.get(i), roundTripped.path(i));
     }
   }
 
   /** Disables the model's catch-all map for unknown fields. */
-  private static final class NoSpareFields extends JacksonAnnotationIntrospector {
+  private static final class NoCatchAllIntrospector extends JacksonAnnotationIntrospector {
     private static final long serialVersionUID = 1;
 
     @Override

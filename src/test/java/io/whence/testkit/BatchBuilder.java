@@ -24,7 +24,7 @@ import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds any batch that a log of Kafka may hold, with Kafka's own encoders. Thread safety:
+ * Builds any record batch that a Kafka log can contain, with Kafka's own encoders. Thread safety:
  * single-writer.
  *
  * <pre>

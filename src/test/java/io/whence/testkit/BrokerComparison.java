@@ -46,20 +46,22 @@ public final class BrokerComparison {
 
   /** Why the broker's result differs. */
   public enum Cause {
-    /** It returns a transaction marker, which consumers never see. */
+    /** The broker returns a transaction marker, which consumers never see. */
     CONTROL_MARKER,
-    /** It returns an aborted record under read committed isolation. */
+    /** The broker returns an aborted record under read committed isolation. */
     ABORTED_RECORD,
     /**
-     * It finds nothing, because it searches only one segment. It chose that segment for a deleted
-     * or compacted record, or for the file's modification time.
+     * The broker finds nothing, because it searches only one segment and selected that segment by a
+     * deleted or compacted record, or by the file's modification time.
      */
     FIRST_SEGMENT_ONLY,
-    /** Its record with the largest timestamp is below the log start offset. */
+    /** The broker's record with the largest timestamp is below the log start offset. */
     MAX_BELOW_LOG_START,
-    /** It returns no maximum, because that record is not visible yet. */
+    /**
+     * The broker returns nothing, because the record with the largest timestamp is not visible yet.
+     */
     MAX_NOT_VISIBLE,
-    /** Its record for the maximum has no timestamp. */
+    /** The record that the broker returns for the max-timestamp query has no timestamp. */
     MAX_WITHOUT_TIMESTAMP,
     /** One of the two results is wrong. */
     UNEXPLAINED
@@ -169,10 +171,13 @@ public final class BrokerComparison {
     if (broker.offset() < 0) {
       return Cause.FIRST_SEGMENT_ONLY;
     }
-    return is(broker, first.get()) ? causeInvisible(first.get()) : Cause.UNEXPLAINED;
+    return isSameRecord(broker, first.get()) ? causeInvisible(first.get()) : Cause.UNEXPLAINED;
   }
 
-  /** The broker takes the first record with the largest timestamp, trimmed ones included. */
+  /**
+   * The broker takes the first record with the largest timestamp, even if it is below the log start
+   * offset.
+   */
   private Cause causeMax(BrokerAnswer broker) {
     long largest = oracle.records().stream().mapToLong(OracleRecord::timestampMs).max().orElse(-1);
     Optional<OracleRecord> max =
@@ -185,7 +190,7 @@ public final class BrokerComparison {
           ? Cause.MAX_NOT_VISIBLE
           : Cause.FIRST_SEGMENT_ONLY;
     }
-    if (!is(broker, max.get())) {
+    if (!isSameRecord(broker, max.get())) {
       return Cause.UNEXPLAINED;
     }
     if (max.get().offset() < oracle.bounds(isolation).logStartOffset()) {
@@ -194,7 +199,7 @@ public final class BrokerComparison {
     return max.get().isTimed() ? causeInvisible(max.get()) : Cause.MAX_WITHOUT_TIMESTAMP;
   }
 
-  private static boolean is(BrokerAnswer broker, OracleRecord record) {
+  private static boolean isSameRecord(BrokerAnswer broker, OracleRecord record) {
     return broker.offset() == record.offset() && broker.timestampMs() == record.timestampMs();
   }
 

@@ -29,7 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 class BrokerComparisonIT {
 
   @Test
-  void oracle_brokerOnFixture_differsForDocumentedCausesOnly(@TempDir Path directory) {
+  void brokerListOffsetsOnFixtures_differsFromOracleOnlyForDocumentedCauses(
+      @TempDir Path directory) {
     assertThat(causes("transactions", directory))
         .contains(CONTROL_MARKER, ABORTED_RECORD)
         .doesNotContain(UNEXPLAINED);
@@ -40,7 +41,7 @@ class BrokerComparisonIT {
   }
 
   @Test
-  void wrongResults_areUnexplained(@TempDir Path directory) {
+  void wrongResolverResult_isClassifiedAsUnexplained(@TempDir Path directory) {
     Path logDir = Fixtures.unpack("disordered", directory);
     TopicPartition partition = new TopicPartition("jitter", 0);
     try (KafkaBroker broker = KafkaAdoption.start(logDir, Map.of());

@@ -4,11 +4,11 @@ import io.whence.model.Cancellation;
 import io.whence.source.BrokerWait;
 import java.util.concurrent.Semaphore;
 
-/** Broker waits for tests. */
+/** Creates {@link BrokerWait} instances for tests. */
 public final class BrokerWaits {
   private BrokerWaits() {}
 
-  /** Resumes on the thread that completes a response. */
+  /** Returns a wait that resumes the call on the thread that completes the broker's response. */
   public static BrokerWait inline(Cancellation cancellation) {
     return new BrokerWait(cancellation, Runnable::run, new Semaphore(256));
   }

@@ -24,10 +24,10 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The oracle. It resolves each query by scanning every record, following the definitions literally,
- * and shares no code with the resolvers. Its results have the origin {@link Origin#LOG_SCAN} and
- * use 0 for unset offsets; {@link #comparable(Resolution)} converts other results to that form.
- * Immutable.
+ * The reference implementation (test oracle) for lookups. It resolves each query by scanning every
+ * record, following the definitions literally, and shares no code with the resolvers. Its results
+ * have the origin {@link Origin#LOG_SCAN} and use 0 for unset offsets; {@link
+ * #comparable(Resolution)} converts other results to that form. Immutable.
  */
 public final class BruteForce {
   private final List<OracleRecord> records;
@@ -108,7 +108,7 @@ public final class BruteForce {
         logStart, isolation == IsolationLevel.READ_COMMITTED ? lastStableOffset : highWatermark);
   }
 
-  /** Counts the visible records from an offset per bucket. */
+  /** Counts the visible records in each time bucket, starting at an offset. */
   public long[] histogram(TimeBuckets buckets, long fromOffset, IsolationLevel isolation) {
     LongStream.Builder counts = LongStream.builder();
     List<OracleRecord> timed =
@@ -137,7 +137,7 @@ public final class BruteForce {
       return found(bounds(isolation).endOffset(), Optional.empty(), 0, isolation, false);
     }
     if (timed(isolation).findAny().isEmpty()) {
-      return nothingTimed(position, isolation);
+      return resolveWithoutTimestamps(position, isolation);
     }
     if (position instanceof Position.AtOrAfter p) {
       return atOrAfter(p.targetTimestampMs(), isolation);
@@ -151,7 +151,7 @@ public final class BruteForce {
     return maxTimestamp(isolation);
   }
 
-  private Resolution nothingTimed(Position position, IsolationLevel isolation) {
+  private Resolution resolveWithoutTimestamps(Position position, IsolationLevel isolation) {
     long boundary = position instanceof Position.AllAfter ? logStart : 0;
     boolean startCut = !(position instanceof Position.MaxTimestamp);
     return notFound(emptyOrNoTimestamp(isolation), boundary, isolation, startCut);
@@ -288,9 +288,10 @@ public final class BruteForce {
     return all(isolation).filter(OracleRecord::isTimed);
   }
 
-  private Optional<OracleRecord> first(IsolationLevel isolation, Predicate<OracleRecord> wanted) {
+  private Optional<OracleRecord> first(
+      IsolationLevel isolation, Predicate<OracleRecord> predicate) {
     for (OracleRecord record : visible(isolation)) {
-      if (wanted.test(record)) {
+      if (predicate.test(record)) {
         return Optional.of(record);
       }
     }

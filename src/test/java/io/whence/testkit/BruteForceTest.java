@@ -56,7 +56,8 @@ class BruteForceTest {
         // Compaction gaps.
         "7:50 8:60; 0; 7",
       })
-  void atOrAfter_recordQualifies_isItsOffset(String log, long target, long offset) {
+  void atOrAfterWithMatchingRecord_returnsFirstMatchingOffset(
+      String log, long target, long offset) {
     Resolution result = log(log).resolve(new AtOrAfter(target), READ_UNCOMMITTED);
 
     assertThat(result.outcome()).isEqualTo(Outcome.FOUND);
@@ -67,7 +68,7 @@ class BruteForceTest {
   }
 
   @Test
-  void atOrAfter_allBefore_isAfterEndWithEndAndNoOffset() {
+  void atOrAfterBeyondAllRecords_returnsAfterEndWithoutRecord() {
     Resolution result = log("0:2 1:4 2:6 3:8").resolve(new AtOrAfter(9), READ_UNCOMMITTED);
 
     assertThat(result.outcome()).isEqualTo(Outcome.AFTER_END);
@@ -76,7 +77,7 @@ class BruteForceTest {
   }
 
   @Test
-  void atOrAfter_startTrimmedIntoBatch_isFirstVisibleAndStartCut() {
+  void atOrAfterInTrimmedRange_returnsLogStartAndSetsStartCut() {
     BruteForce log = log("0:100 1:101 2:102 3:103 4:104 5:105 6:106 7:107 8:108 9:109", 5, 10, 10);
 
     Resolution result = log.resolve(new AtOrAfter(102), READ_UNCOMMITTED);
@@ -88,7 +89,7 @@ class BruteForceTest {
   }
 
   @Test
-  void atOrAfter_openTransaction_isVisibleToUncommittedOnly() {
+  void atOrAfterInOpenTransaction_findsRecordOnlyUnderReadUncommitted() {
     BruteForce log =
         new BruteForce(
             List.of(
@@ -107,7 +108,7 @@ class BruteForceTest {
   }
 
   @Test
-  void atOrAfter_abortedAndMarkers_hideByIsolation() {
+  void lookups_alwaysSkipMarkersAndSkipAbortedRecordsUnderReadCommitted() {
     BruteForce log =
         new BruteForce(
             List.of(
@@ -126,14 +127,14 @@ class BruteForceTest {
   }
 
   @Test
-  void atOrBefore_between_isTheEarlierOne() {
+  void atOrBefore_returnsLastRecordNotLaterThanTarget() {
     assertThat(log("0:10 1:20").resolve(new AtOrBefore(15), READ_UNCOMMITTED).offset()).isZero();
     assertThat(log("0:5 1:9 2:5").resolve(new AtOrBefore(5), READ_UNCOMMITTED).offset())
         .isEqualTo(2);
   }
 
   @Test
-  void atOrBefore_allRecordsLater_isBeforeStartWithStartCut() {
+  void atOrBeforeEarlierThanTrimmedLog_returnsBeforeStartAndSetsStartCut() {
     BruteForce log = log("4:10 5:20", 4, 6, 6);
 
     Resolution result = log.resolve(new AtOrBefore(9), READ_UNCOMMITTED);
@@ -144,7 +145,7 @@ class BruteForceTest {
   }
 
   @Test
-  void allAfter_disorder_startsAfterTheLastEarlierRecord() {
+  void allAfterWithOutOfOrderTimestamps_startsAfterLastEarlierRecord() {
     Resolution result = log("0:500 1:100 2:600").resolve(new AllAfter(300), READ_UNCOMMITTED);
 
     assertThat(result.outcome()).isEqualTo(Outcome.FOUND);
@@ -170,7 +171,7 @@ class BruteForceTest {
   }
 
   @Test
-  void allAfter_nothingEarlier_startsAtLogStartAndIsCut() {
+  void allAfterWithNoEarlierRecord_returnsLogStartAndSetsStartCut() {
     Resolution result = log("6:10 7:20", 5, 8, 8).resolve(new AllAfter(10), READ_UNCOMMITTED);
 
     assertThat(result.offset()).isEqualTo(5);
@@ -179,7 +180,7 @@ class BruteForceTest {
   }
 
   @Test
-  void earliestLatestAndMax_compactedStart_returnBoundsAndRecords() {
+  void earliestLatestAndMaxTimestampInCompactedLog_returnLogBoundsAndSurvivingRecords() {
     BruteForce log = log("7:60 8:60 9:50", 0, 12, 12);
 
     assertThat(log.resolve(new Earliest(), READ_UNCOMMITTED).offset()).isZero();
@@ -190,7 +191,7 @@ class BruteForceTest {
   }
 
   @Test
-  void emptyLog_everyTimePosition_isEmpty() {
+  void timestampLookupsInEmptyLog_returnEmptyOutcome() {
     BruteForce log = log("0:1 1:2", 7, 7, 7);
 
     assertThat(log.resolve(new Earliest(), READ_UNCOMMITTED).offset()).isEqualTo(7);
@@ -205,7 +206,7 @@ class BruteForceTest {
   }
 
   @Test
-  void untimed_everyTimePosition_isNoTimestamp() {
+  void timestampLookupsInLogWithoutTimestamps_returnNoTimestampOutcome() {
     BruteForce log = log("0:-1 1:-1");
 
     for (Position position : timePositions(5)) {
@@ -217,7 +218,7 @@ class BruteForceTest {
   }
 
   @Test
-  void window_disorder_countsRecordsOutsideTheTimeRange() {
+  void windowWithOutOfOrderTimestamps_countsRecordsOutsideTheTimeRange() {
     WindowResolution result =
         log("0:5 1:10 2:99 3:-1 4:11 5:30").resolveWindow(new TimeWindow(10, 12), READ_UNCOMMITTED);
 
@@ -257,7 +258,7 @@ class BruteForceTest {
     "8, NO_TIMESTAMP, 8, true, false",
     "9, AFTER_END, -1, false, false",
   })
-  void offset_gapAndUntimed_isNextRecord(
+  void resolveOffset_returnsRecordAtOrAfterOffsetWithMatchingOutcome(
       long offset, Outcome outcome, long record, boolean exact, boolean startCut) {
     OffsetResolution result = log("7:50 8:-1", 5, 9, 9).resolveOffset(offset, READ_UNCOMMITTED);
 
@@ -268,7 +269,7 @@ class BruteForceTest {
   }
 
   @Test
-  void offset_noRecords_isEmpty() {
+  void resolveOffsetInEmptyLog_returnsEmptyOutcome() {
     assertThat(log("", 5, 5, 5).resolveOffset(5, READ_UNCOMMITTED).outcome())
         .isEqualTo(Outcome.EMPTY);
   }

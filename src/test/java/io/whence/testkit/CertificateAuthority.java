@@ -36,7 +36,7 @@ public final class CertificateAuthority {
     return authority;
   }
 
-  /** Returns the file of its certificate. */
+  /** Returns the PEM file with the CA's certificate. */
   public Path file() {
     return directory.resolve(name + "-ca.pem");
   }

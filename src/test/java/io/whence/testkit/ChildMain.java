@@ -17,7 +17,7 @@ final class ChildMain {
    * @param args its name, then its arguments
    */
   public static void main(String[] args) throws ReflectiveOperationException {
-    Thread watch = new Thread(ChildMain::haltWhenParentIsGone, "parent-watch");
+    Thread watch = new Thread(ChildMain::haltWhenParentExits, "parent-watch");
     watch.setDaemon(true);
     watch.start();
     var main = Class.forName(args[0]).getDeclaredMethod("main", String[].class);
@@ -32,7 +32,7 @@ final class ChildMain {
     }
   }
 
-  private static void haltWhenParentIsGone() {
+  private static void haltWhenParentExits() {
     try {
       while (System.in.read() >= 0) {
         // The parent writes nothing; this only waits for EOF.

@@ -56,7 +56,8 @@ public final class ClassArchive {
   }
 
   /**
-   * The broker's archive does not depend on this build, so it is kept where it survives a clean.
+   * The broker's archive does not depend on this build, so it is kept outside {@code target/},
+   * where it survives {@code mvn clean}.
    */
   private static Path directory(String name) {
     Path home = Path.of(System.getProperty("user.home"));

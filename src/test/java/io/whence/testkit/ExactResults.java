@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * windows and offsets. Thread-safe.
  */
 public final class ExactResults {
-  private static final int MOST_TIMES = 40;
+  private static final int MAX_TIMESTAMPS = 40;
   private static final IsolationLevel ISOLATION = IsolationLevel.READ_UNCOMMITTED;
   private static final LogResolver RESOLVER = new LogResolver();
 
@@ -67,11 +67,11 @@ public final class ExactResults {
         times.add(record.timestampMs() + 1);
       }
     }
-    List<Long> chosen = new ArrayList<>(times);
-    while (chosen.size() > MOST_TIMES) {
-      chosen.remove(random.nextInt(chosen.size()));
+    List<Long> sampled = new ArrayList<>(times);
+    while (sampled.size() > MAX_TIMESTAMPS) {
+      sampled.remove(random.nextInt(sampled.size()));
     }
-    return chosen;
+    return sampled;
   }
 
   private static List<Position> positions(List<Long> times) {

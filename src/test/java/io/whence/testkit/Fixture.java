@@ -59,11 +59,12 @@ public record Fixture(
   }
 
   /**
-   * The lines of the checkpoint files; null where a file has no line for the partition.
+   * A partition's entries in the checkpoint files; null where a file has no line for the partition.
    *
-   * @param logStart of {@code log-start-offset-checkpoint}
-   * @param high of {@code replication-offset-checkpoint}; may lag behind the high watermark
-   * @param recovery of {@code recovery-point-offset-checkpoint}
+   * @param logStart the offset in {@code log-start-offset-checkpoint}
+   * @param high the offset in {@code replication-offset-checkpoint}; may lag behind the high
+   *     watermark
+   * @param recovery the offset in {@code recovery-point-offset-checkpoint}
    */
   public record Checkpoints(@Nullable Long logStart, @Nullable Long high, @Nullable Long recovery) {
     /** Returns the log start offset, if the file has it. */
@@ -100,7 +101,7 @@ public record Fixture(
   /**
    * The results for one timestamp.
    *
-   * @param why why this timestamp is interesting
+   * @param why the edge case that this timestamp covers
    * @param numeric the brute-force result if negative timestamps count as ordinary numbers
    * @param answers the brute-force result without records that have negative timestamps, which
    *     Whence must return

@@ -28,7 +28,10 @@ public final class FixtureArchive {
     }
   }
 
-  /** Unpacks the log directory of a fixture into an existing directory, with file times. */
+  /**
+   * Unpacks the log directory of a fixture into an existing directory, preserving modification
+   * times.
+   */
   public static void unpack(String name, Path into) throws IOException, InterruptedException {
     Process tar =
         new ProcessBuilder(
@@ -42,10 +45,10 @@ public final class FixtureArchive {
             .start();
     if (!tar.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       tar.destroyForcibly();
-      throw new IOException("tar of fixture " + name + " did not end");
+      throw new IOException("tar of fixture " + name + " timed out");
     }
     if (tar.exitValue() != 0) {
-      throw new IOException("tar of fixture " + name + " ended with " + tar.exitValue());
+      throw new IOException("tar of fixture " + name + " exited with " + tar.exitValue());
     }
   }
 }

@@ -48,7 +48,7 @@ public final class Fixtures {
   }
 
   /**
-   * Unpacks the log directory of a fixture, with sparse files and modification times as they were.
+   * Unpacks the log directory of a fixture, preserving sparse files and modification times.
    *
    * @param into an empty or absent directory
    * @return {@code into}
@@ -57,7 +57,9 @@ public final class Fixtures {
     return Archive.unpack(ROOT.resolve(name).resolve("data.tar.gz"), into);
   }
 
-  /** Reads all records of a partition by offset, also those below the log start offset. */
+  /**
+   * Reads all records of a partition in offset order, including those below the log start offset.
+   */
   public static List<OracleRecord> records(String name, String dir) {
     Path file = ROOT.resolve(name).resolve("records").resolve(dir + ".csv.gz");
     try (var reader =

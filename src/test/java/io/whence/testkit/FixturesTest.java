@@ -38,13 +38,13 @@ class FixturesTest {
   }
 
   @Test
-  void names_listAllSeventeenFixtures() {
+  void fixtureNames_listAllSeventeenFixtures() {
     assertThat(Fixtures.names()).hasSize(17).contains("codecs", "transactions");
   }
 
   @ParameterizedTest
   @MethodSource("names")
-  void oracle_everyQuery_agreesWithFixture(String name) {
+  void oracleTimestampLookups_matchRecordedFixtureResults(String name) {
     int compared = 0;
     for (Partition partition : Fixtures.load(name).partitions()) {
       BruteForce oracle = Fixtures.oracle(name, partition);
@@ -60,30 +60,32 @@ class FixturesTest {
 
   @ParameterizedTest
   @MethodSource("names")
-  void oracle_namedPositions_agreeWithFixture(String name) {
+  void oracleEarliestLatestAndMaxTimestamp_matchRecordedFixtureResults(String name) {
     for (Partition partition : Fixtures.load(name).partitions()) {
       BruteForce oracle = Fixtures.oracle(name, partition);
       for (IsolationLevel isolation : IsolationLevel.values()) {
-        String what = name + " " + partition.dir() + " " + isolation;
+        String description = name + " " + partition.dir() + " " + isolation;
         Stamp max = partition.sentinels().maxTimestamp().get(isolation);
         // The recorded maximum includes negative timestamps, which Whence treats as missing.
         Stamp timedMax = max == null || max.timestampMs() < 0 ? null : max;
         Resolution earliest = oracle.resolve(new Earliest(), isolation);
         Resolution latest = oracle.resolve(new Latest(), isolation);
         assertThat(stamp(oracle.resolve(new MaxTimestamp(), isolation)))
-            .as(what)
+            .as(description)
             .isEqualTo(timedMax);
         assertThat(earliest.offset())
-            .as(what)
+            .as(description)
             .isEqualTo(kafkaOffset(partition, "earliest", isolation));
-        assertThat(latest.offset()).as(what).isEqualTo(kafkaOffset(partition, "latest", isolation));
+        assertThat(latest.offset())
+            .as(description)
+            .isEqualTo(kafkaOffset(partition, "latest", isolation));
       }
     }
   }
 
   @ParameterizedTest
   @MethodSource("names")
-  void brokerResult_withoutRecordedDifference_isExact(String name) {
+  void brokerResultWithoutRecordedDifference_equalsBruteForceResult(String name) {
     for (Partition partition : Fixtures.load(name).partitions()) {
       for (Query query : partition.queries()) {
         for (IsolationLevel isolation : IsolationLevel.values()) {
@@ -98,7 +100,8 @@ class FixturesTest {
   }
 
   @Test
-  void unpack_killedBroker_keepsSparseFilesAndTimes(@TempDir Path directory) throws IOException {
+  void unpackFixture_preservesSparseFilesAndModificationTimes(@TempDir Path directory)
+      throws IOException {
     Path logDir = Fixtures.unpack("no-timestamp-mtime", directory.resolve("a"));
     Path killed = Fixtures.unpack("kill9-intact", directory.resolve("b"));
 
@@ -115,20 +118,20 @@ class FixturesTest {
   }
 
   private static void assertAgrees(
-      BruteForce oracle, Query query, IsolationLevel isolation, String what) {
+      BruteForce oracle, Query query, IsolationLevel isolation, String description) {
     Answer expected = query.answer(isolation);
     long target = query.timestampMs();
     Resolution allAfter = oracle.resolve(new AllAfter(target), isolation);
 
     assertThat(stamp(oracle.resolve(new AtOrAfter(target), isolation)))
-        .as(what)
+        .as(description)
         .isEqualTo(expected.firstAtOrAfter());
     assertThat(stamp(oracle.resolve(new AtOrBefore(target), isolation)))
-        .as(what)
+        .as(description)
         .isEqualTo(expected.lastAtOrBefore());
-    assertThat(allAfter.boundaryOffset()).as(what).isEqualTo(expected.suffixSafeOffset());
+    assertThat(allAfter.boundaryOffset()).as(description).isEqualTo(expected.suffixSafeOffset());
     if (allAfter.outcome() == Outcome.FOUND) {
-      assertThat(allAfter.offset()).as(what).isEqualTo(expected.suffixSafeOffset());
+      assertThat(allAfter.offset()).as(description).isEqualTo(expected.suffixSafeOffset());
     }
   }
 
@@ -136,10 +139,10 @@ class FixturesTest {
     return partition.sentinels().kafka(name, isolation).offset();
   }
 
-  private static @Nullable Stamp stamp(Resolution answer) {
-    return answer.record() == null
+  private static @Nullable Stamp stamp(Resolution result) {
+    return result.record() == null
         ? null
         : new Stamp(
-            answer.offset(), answer.record().timestampMs(), answer.record().partitionLeaderEpoch());
+            result.offset(), result.record().timestampMs(), result.record().partitionLeaderEpoch());
   }
 }

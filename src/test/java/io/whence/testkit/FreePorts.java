@@ -15,12 +15,15 @@ public final class FreePorts {
   private static final int RANGES = 4;
   private static final int COUNT = 5_000;
 
-  /** Each test fork has its own range, or it could take the port of a server that is restarting. */
+  /**
+   * Each test fork has its own range, so that it cannot take the port of a server that is
+   * restarting.
+   */
   private static final int FIRST = 10_000 + (Integer.getInteger("test.fork", 0) % RANGES) * COUNT;
 
   private static final int MAX_TRIES = 1_000;
   private static final Random RANDOM = new Random();
-  private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
+  private static final Set<Integer> ALLOCATED = ConcurrentHashMap.newKeySet();
 
   private FreePorts() {}
 
@@ -32,7 +35,7 @@ public final class FreePorts {
   public static int next() {
     for (int i = 0; i < MAX_TRIES; i++) {
       int port = FIRST + RANDOM.nextInt(COUNT);
-      if (isFree(port) && GIVEN.add(port)) {
+      if (isFree(port) && ALLOCATED.add(port)) {
         return port;
       }
     }

@@ -87,7 +87,7 @@ public final class HttpProxy implements AutoCloseable {
         .replaceAll("(?<=listen |bind ):?9000", "127.0.0.1:" + port);
   }
 
-  /** Starts a proxy; returns when it listens. */
+  /** Starts a proxy and waits until it accepts connections. */
   public static HttpProxy start(Kind kind, int serverPort) {
     Path program = installed(kind);
     Path directory = Directories.temporary("whence-proxy");

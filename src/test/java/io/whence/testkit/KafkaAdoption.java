@@ -123,7 +123,7 @@ public final class KafkaAdoption {
   }
 
   private static void createTopics(KafkaBroker broker, Map<String, Integer> topics) {
-    List<NewTopic> wanted =
+    List<NewTopic> newTopics =
         topics.entrySet().stream()
             .map(
                 topic ->
@@ -137,7 +137,7 @@ public final class KafkaAdoption {
                                 : Map.of()))
             .toList();
     try (Admin admin = broker.admin()) {
-      KafkaTopics.create(admin, wanted);
+      KafkaTopics.create(admin, newTopics);
       topics.forEach(
           (topic, count) -> {
             for (int size = MAX_NEW_PARTITIONS; size < count; size += MAX_NEW_PARTITIONS) {

@@ -136,7 +136,7 @@ public final class KafkaBroker implements AutoCloseable {
     return settings.directories().metadataDir();
   }
 
-  /** Returns what the process has logged since its last start. */
+  /** Returns the process's log output since its last start. */
   public String processLog() {
     Path file = logFile(home);
     try {

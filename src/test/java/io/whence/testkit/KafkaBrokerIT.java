@@ -26,10 +26,10 @@ class KafkaBrokerIT {
   private static final TopicPartition T0 = new TopicPartition("t", 0);
 
   @Test
-  void broker_killedStoppedAndReopened_keepsRecords(@TempDir Path given)
+  void brokerKilledStoppedAndRestarted_keepsItsRecords(@TempDir Path directory)
       throws InterruptedException, ExecutionException, TimeoutException {
-    Path data = given.resolve("data");
-    Path metadata = given.resolve("metadata");
+    Path data = directory.resolve("data");
+    Path metadata = directory.resolve("metadata");
     try (KafkaBroker broker = KafkaBroker.startOn(data, metadata, Map.of())) {
       createTopic(broker);
       produce(broker, List.of(100L, 50L, 200L));
@@ -51,7 +51,7 @@ class KafkaBrokerIT {
   }
 
   @Test
-  void broker_badSetting_failsWithItsLog() {
+  void startWithInvalidSetting_throwsWithBrokerLog() {
     assertThatThrownBy(() -> KafkaBroker.start(Map.of("num.io.threads", "none")))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("instead of starting")
@@ -59,7 +59,7 @@ class KafkaBrokerIT {
   }
 
   @Test
-  void adoption_logWithoutMetadata_isServed(@TempDir Path directory)
+  void brokerStartedOnLogsWithoutMetadata_servesTheirEndOffsets(@TempDir Path directory)
       throws InterruptedException, ExecutionException, TimeoutException {
     Path logDir = Fixtures.unpack("disordered", directory);
     Fixture fixture = Fixtures.load("disordered");
@@ -69,15 +69,16 @@ class KafkaBrokerIT {
         TopicPartition kafkaPartition =
             new TopicPartition(
                 partition.topicPartition().topic(), partition.topicPartition().partition());
-        var answer = admin.listOffsets(Map.of(kafkaPartition, OffsetSpec.latest()));
-        assertThat(answer.partitionResult(kafkaPartition).get(60, SECONDS).offset())
+        var result = admin.listOffsets(Map.of(kafkaPartition, OffsetSpec.latest()));
+        assertThat(result.partitionResult(kafkaPartition).get(60, SECONDS).offset())
             .isEqualTo(partition.logEndOffset());
       }
     }
   }
 
   @Test
-  void dumpLog_segments_namesTheirRecords(@TempDir Path directory) throws IOException {
+  void dumpLogOfSegments_printsRecordsAndTransactionMarkers(@TempDir Path directory)
+      throws IOException {
     Path partition = Fixtures.unpack("transactions", directory).resolve("tx-1");
 
     String dump;
@@ -92,7 +93,7 @@ class KafkaBrokerIT {
   }
 
   @Test
-  void kafkaRecords_equalTheFixtureRecords(@TempDir Path directory) {
+  void recordsReadWithKafkaClasses_equalRecordedFixtureRecords(@TempDir Path directory) {
     Path logDir = Fixtures.unpack("transactions", directory);
 
     for (String dir : List.of("tx-0", "tx-1", "tx-2", "tx-old-0")) {

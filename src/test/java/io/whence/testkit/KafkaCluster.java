@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * A real cluster on loopback, with the controller (node 1) and two brokers (nodes 2 and 3) in
+ * A real Kafka cluster on loopback, with the controller (node 1) and two brokers (nodes 2 and 3) in
  * separate processes. Each broker can be stopped, killed, paused and restarted. Not thread-safe.
  */
 public final class KafkaCluster implements AutoCloseable {

@@ -18,11 +18,11 @@ record KafkaDirectories(Path logDir, Path metadataDir) {
    * IDs. Formatting needs nothing else for a static quorum.
    */
   void format() {
-    Properties known = load(logDir);
-    if (known.isEmpty()) {
-      known = load(metadataDir);
+    Properties existing = load(logDir);
+    if (existing.isEmpty()) {
+      existing = load(metadataDir);
     }
-    format(known.getProperty("cluster.id", randomId()), known.getProperty("node.id", "1"));
+    format(existing.getProperty("cluster.id", randomId()), existing.getProperty("node.id", "1"));
   }
 
   /** Formats the directories for a node of an existing cluster. */
@@ -31,7 +31,7 @@ record KafkaDirectories(Path logDir, Path metadataDir) {
     write(metadataDir, clusterId, nodeId);
   }
 
-  /** Returns the node that the directories belong to. */
+  /** Returns the ID of the node that the directories belong to. */
   String nodeId() {
     return load(logDir).getProperty("node.id");
   }

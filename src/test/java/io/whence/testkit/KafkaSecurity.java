@@ -63,7 +63,10 @@ public final class KafkaSecurity {
         Map.entry("super.users", "User:admin;User:ANONYMOUS"));
   }
 
-  /** Writes settings for a client, as Kafka's tools take them with {@code --command-config}. */
+  /**
+   * Writes a client properties file, in the format that Kafka's tools accept for {@code
+   * --command-config}.
+   */
   public void writeClientFile(Path file, KafkaBroker broker, String user) {
     Properties settings = new Properties();
     settings.putAll(clientSettings(broker, user));

@@ -15,7 +15,7 @@ public final class KafkaTools {
   private KafkaTools() {}
 
   /**
-   * Runs {@code kafka-dump-log} and returns what it printed.
+   * Runs {@code kafka-dump-log} and returns its output.
    *
    * @param options such as {@code --deep-iteration} or {@code --index-sanity-check}
    * @param files segment, index, time index or snapshot files
@@ -28,7 +28,7 @@ public final class KafkaTools {
     return run("org.apache.kafka.tools.DumpLogSegments", args);
   }
 
-  /** Runs the main class of a tool and returns what it printed, errors included. */
+  /** Runs the main class of a tool and returns its standard output and error. */
   public static String run(String mainClass, List<String> args) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

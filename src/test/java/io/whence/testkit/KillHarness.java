@@ -65,39 +65,39 @@ public final class KillHarness {
   }
 
   /**
-   * Starts the child, and kills it {@code more} after its first line.
+   * Starts the child, and kills it {@code delay} after its first line.
    *
    * @throws IllegalStateException with its standard error, if it fails
    */
-  public Round killAfterFirstLine(Duration more) {
-    return killAfterLines(1, more);
+  public Round killAfterFirstLine(Duration delay) {
+    return killAfterLines(1, delay);
   }
 
   /**
-   * Starts the child, and kills it {@code more} after it has printed {@code lineCount} lines.
+   * Starts the child, and kills it {@code delay} after it has printed {@code lineCount} lines.
    *
    * @throws IllegalStateException with its standard error, if it fails or is silent for a minute
    */
-  public Round killAfterLines(int lineCount, Duration more) {
+  public Round killAfterLines(int lineCount, Duration delay) {
     try (ChildJvm child = start()) {
-      Listener listener = Listener.to(child.process().getInputStream());
+      LineReader reader = LineReader.to(child.process().getInputStream());
       List<String> lines = new ArrayList<>();
       boolean atEof = false;
       while (!atEof && lines.size() < lineCount) {
-        Optional<String> line = listener.next(FIRST_LINE_LIMIT);
+        Optional<String> line = reader.next(FIRST_LINE_LIMIT);
         line.ifPresent(lines::add);
         atEof = line.isEmpty();
       }
-      boolean ended = child.waitFor(atEof ? FIRST_LINE_LIMIT : more);
+      boolean exited = child.waitFor(atEof ? FIRST_LINE_LIMIT : delay);
       child.kill();
-      boolean hasFailed = ended ? child.process().exitValue() != 0 : atEof;
+      boolean hasFailed = exited ? child.process().exitValue() != 0 : atEof;
       if (hasFailed) {
         throw new IllegalStateException(mainClass.getName() + " failed:\n" + errors());
       }
       if (!atEof) {
-        listener.drainTo(lines);
+        reader.drainTo(lines);
       }
-      return new Round(lines, !ended);
+      return new Round(lines, !exited);
     }
   }
 
@@ -123,13 +123,13 @@ public final class KillHarness {
    * Reads complete lines on its own thread, so that a full pipe never blocks the child. An empty
    * value marks EOF.
    */
-  private record Listener(BlockingQueue<Optional<String>> lines) {
-    static Listener to(InputStream output) {
-      Listener listener = new Listener(new LinkedBlockingQueue<>());
-      Thread thread = new Thread(() -> listener.readAll(output), "child-listener");
+  private record LineReader(BlockingQueue<Optional<String>> lines) {
+    static LineReader to(InputStream output) {
+      LineReader reader = new LineReader(new LinkedBlockingQueue<>());
+      Thread thread = new Thread(() -> reader.readAll(output), "child-listener");
       thread.setDaemon(true);
       thread.start();
-      return listener;
+      return reader;
     }
 
     private void readAll(InputStream output) {

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 class KillHarnessTest {
 
   @Test
-  void childKilledAtRandomTimes_wroteEveryPrintedLine(@TempDir Path directory) throws IOException {
+  void childKilledAtRandomTime_hasWrittenEveryLineItReported(@TempDir Path directory)
+      throws IOException {
     long seed = System.nanoTime();
     System.out.println("seed " + seed);
     Random random = new Random(seed);
@@ -36,7 +37,7 @@ class KillHarnessTest {
   }
 
   @Test
-  void child_endsByItself_isNotKilled(@TempDir Path directory) {
+  void childThatExitsNormally_isNotReportedAsKilled(@TempDir Path directory) {
     KillHarness.Round round =
         harness(Printer.class, directory, "one", "two").killAfterLines(3, Duration.ofSeconds(60));
 
@@ -45,7 +46,7 @@ class KillHarnessTest {
   }
 
   @Test
-  void child_fails_isReportedWithItsError(@TempDir Path directory) {
+  void childThatFails_throwsWithItsStandardError(@TempDir Path directory) {
     KillHarness harness = harness(Printer.class, directory);
 
     assertThatThrownBy(() -> harness.killAfterFirstLine(Duration.ZERO))

@@ -10,7 +10,7 @@ import java.util.List;
  * Thread-safe.
  */
 public final class Kustomize {
-  /** The newest that Go 1.26 builds. */
+  /** The newest version that builds with Go 1.26. */
   private static final String VERSION = "v5.8.1";
 
   private static final Duration BUILD_LIMIT = Duration.ofMinutes(5);

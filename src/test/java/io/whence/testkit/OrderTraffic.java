@@ -27,7 +27,9 @@ final class OrderTraffic {
     5, 2, 1, 1, 1, 2, 6, 14, 26, 38, 46, 58, 72, 56, 40, 38, 40, 46, 58, 84, 120, 104, 60, 22
   };
 
-  /** Regions are partitions; the last one has not opened yet. */
+  /**
+   * The percentage of orders per region. Each region is a partition, and the last one stays empty.
+   */
   private static final int[] ORDERS_BY_REGION = {34, 24, 18, 14, 10, 0};
 
   private static final String[] REGIONS = {

@@ -33,13 +33,13 @@ public final class ProbedSource implements LogSource, AutoCloseable {
   private volatile boolean unindexed;
   private volatile boolean backfillBlocked;
   private final ScheduledExecutorService scheduler = Executors.newScheduledThreadPool(1);
-  private final EmbeddedSource real;
-  private final Map<String, TopicInfo> narrowByWide = new ConcurrentHashMap<>();
+  private final EmbeddedSource delegate;
+  private final Map<String, TopicInfo> backingTopics = new ConcurrentHashMap<>();
   private volatile Consumer<TopicPartition> probe = partition -> {};
   private volatile boolean follower;
 
   public ProbedSource(Path directory, long nowMs) throws IOException {
-    real =
+    delegate =
         EmbeddedSource.open(
             "local",
             new EmbeddedOptions(
@@ -54,7 +54,7 @@ public final class ProbedSource implements LogSource, AutoCloseable {
                 LogMemory.defaults()));
   }
 
-  /** Calls back before each snapshot. */
+  /** Sets the callback that runs before each snapshot. */
   public void probe(Consumer<TopicPartition> beforeSnapshot) {
     probe = beforeSnapshot;
   }
@@ -69,29 +69,30 @@ public final class ProbedSource implements LogSource, AutoCloseable {
     return follower;
   }
 
-  /** Adds a virtual topic whose partitions map round-robin to those of {@code narrow}. */
-  public void widen(String topic, String narrow, int partitionCount) {
-    narrowByWide.put(topic, new TopicInfo(narrow, null, partitionCount, Map.of()));
+  /** Adds a virtual topic whose partitions map round-robin to those of {@code backingTopic}. */
+  public void widen(String topic, String backingTopic, int partitionCount) {
+    backingTopics.put(topic, new TopicInfo(backingTopic, null, partitionCount, Map.of()));
   }
 
-  private TopicPartition real(TopicPartition partition) {
-    TopicInfo narrow = narrowByWide.get(partition.topic());
-    return narrow == null
+  private TopicPartition backingPartition(TopicPartition partition) {
+    TopicInfo backingTopic = backingTopics.get(partition.topic());
+    return backingTopic == null
         ? partition
         : new TopicPartition(
-            narrow.name(), partition.partition() % real.topic(narrow.name()).partitionCount());
+            backingTopic.name(),
+            partition.partition() % delegate.topic(backingTopic.name()).partitionCount());
   }
 
   public void createTopic(String topic, int partitionCount) {
-    real.createTopic(topic, partitionCount, Map.of());
+    delegate.createTopic(topic, partitionCount, Map.of());
   }
 
   public void deleteTopic(String topic) {
-    real.deleteTopic(topic, Optional.empty());
+    delegate.deleteTopic(topic, Optional.empty());
   }
 
   public void trim(String topic, int partition, long beforeOffset) {
-    real.trim(new TopicPartition(topic, partition), beforeOffset);
+    delegate.trim(new TopicPartition(topic, partition), beforeOffset);
   }
 
   public OffsetRange append(String topic, int partition, long... timestampsMs) {
@@ -99,7 +100,8 @@ public final class ProbedSource implements LogSource, AutoCloseable {
         Arrays.stream(timestampsMs)
             .mapToObj(ms -> new SourceRecord(ms, null, new byte[20], List.of()))
             .toList();
-    return real.append(
+    return delegate
+        .append(
             new TopicPartition(topic, partition), new AppendBatch(records, CompressionCodec.NONE))
         .toCompletableFuture()
         .join();
@@ -107,40 +109,40 @@ public final class ProbedSource implements LogSource, AutoCloseable {
 
   @Override
   public String name() {
-    return real.name();
+    return delegate.name();
   }
 
   @Override
   public SourceKind kind() {
-    return real.kind();
+    return delegate.kind();
   }
 
   @Override
   public boolean isReady() {
-    return real.isReady();
+    return delegate.isReady();
   }
 
   @Override
   public List<String> warnings() {
-    return real.warnings();
+    return delegate.warnings();
   }
 
   @Override
   public List<TopicInfo> topics() {
-    return real.topics();
+    return delegate.topics();
   }
 
   @Override
   public TopicInfo topic(String topic) {
-    TopicInfo narrow = narrowByWide.get(topic);
-    return narrow == null
-        ? real.topic(topic)
-        : new TopicInfo(topic, null, narrow.partitionCount(), Map.of());
+    TopicInfo backingTopic = backingTopics.get(topic);
+    return backingTopic == null
+        ? delegate.topic(topic)
+        : new TopicInfo(topic, null, backingTopic.partitionCount(), Map.of());
   }
 
   @Override
   public PartitionLogs logs(String topic) {
-    PartitionLogs logs = real.logs(real(new TopicPartition(topic, 0)).topic());
+    PartitionLogs logs = delegate.logs(backingPartition(new TopicPartition(topic, 0)).topic());
     return new PartitionLogs() {
       @Override
       public int count() {
@@ -153,29 +155,29 @@ public final class ProbedSource implements LogSource, AutoCloseable {
         probe.accept(requested);
         return unindexed
             ? LogSnapshot.unindexed("local", 0, 1, 1)
-            : logs.snapshot(real(requested).partition());
+            : logs.snapshot(backingPartition(requested).partition());
       }
     };
   }
 
   @Override
   public LogWatch watch(TopicPartition partition, long targetMs, Runnable onRecords) {
-    return real.watch(real(partition), targetMs, onRecords);
+    return delegate.watch(backingPartition(partition), targetMs, onRecords);
   }
 
   /** Returns the number of open log watches. */
   public int watchCount() {
-    return real.watchCount();
+    return delegate.watchCount();
   }
 
   @Override
   public long stalenessMs() {
-    return real.stalenessMs();
+    return delegate.stalenessMs();
   }
 
   @Override
   public void close() throws IOException {
-    real.close();
+    delegate.close();
     scheduler.shutdownNow();
   }
 

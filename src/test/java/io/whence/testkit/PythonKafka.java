@@ -21,7 +21,7 @@ public final class PythonKafka {
   private PythonKafka() {}
 
   /**
-   * Runs a script of {@code src/test/python} and returns what it printed.
+   * Runs a script of {@code src/test/python} and returns its output.
    *
    * @throws IllegalStateException if the client can't be installed, or the script fails
    */

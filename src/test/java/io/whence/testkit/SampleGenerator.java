@@ -48,7 +48,7 @@ final class SampleGenerator {
   private final Random random = new Random(SEED);
 
   @Test
-  void generate_sample_isSmall()
+  void generatedSampleArchive_staysBelowSizeLimit()
       throws IOException, InterruptedException, ExecutionException, TimeoutException {
     try (KafkaBroker broker = KafkaBroker.start(Map.of())) {
       createTopic(broker);
@@ -74,17 +74,17 @@ final class SampleGenerator {
       throws InterruptedException, ExecutionException, TimeoutException {
     try (var plain = producer(broker, Map.of());
         var lz4 = producer(broker, Map.of("compression.type", "lz4"))) {
-      Map<Integer, List<Event>> waiting = new HashMap<>();
+      Map<Integer, List<Event>> pendingBatches = new HashMap<>();
       Map<Integer, Integer> batchSizes = new HashMap<>();
       boolean isAborted = false;
       for (Event event : events) {
         int partition = event.partition();
-        List<Event> batch = waiting.computeIfAbsent(partition, p -> new ArrayList<>());
+        List<Event> batch = pendingBatches.computeIfAbsent(partition, p -> new ArrayList<>());
         batch.add(event);
         int size = batchSizes.computeIfAbsent(partition, p -> 5 + random.nextInt(60));
         if (batch.size() == size) {
           send(random.nextInt(3) == 0 ? lz4 : plain, batch);
-          waiting.remove(partition);
+          pendingBatches.remove(partition);
           batchSizes.remove(partition);
           if (!isAborted && partition == ABORTED_PARTITION && isThirdDayAfternoon(event)) {
             abort(broker, event);
@@ -92,7 +92,7 @@ final class SampleGenerator {
           }
         }
       }
-      for (List<Event> rest : waiting.values()) {
+      for (List<Event> rest : pendingBatches.values()) {
         send(plain, rest);
       }
     }
@@ -143,8 +143,8 @@ final class SampleGenerator {
   }
 
   private static KafkaProducer<String, String> producer(
-      KafkaBroker broker, Map<String, Object> more) {
-    Map<String, Object> settings = new HashMap<>(more);
+      KafkaBroker broker, Map<String, Object> overrides) {
+    Map<String, Object> settings = new HashMap<>(overrides);
     settings.put("bootstrap.servers", broker.bootstrapServers());
     // Each flush then produces one batch.
     settings.put("linger.ms", "60000");
@@ -157,7 +157,7 @@ final class SampleGenerator {
     try (Stream<Path> all = Files.list(logDir)) {
       entries =
           all.map(path -> path.getFileName().toString())
-              .filter(SampleGenerator::isWanted)
+              .filter(SampleGenerator::belongsInSample)
               .sorted()
               .toList();
     }
@@ -170,7 +170,7 @@ final class SampleGenerator {
     Archive.pack(logDir, entries, SAMPLE);
   }
 
-  private static boolean isWanted(String name) {
+  private static boolean belongsInSample(String name) {
     return name.startsWith(TOPIC + "-")
         || CHECKPOINTS.contains(name)
         || name.equals("meta.properties")

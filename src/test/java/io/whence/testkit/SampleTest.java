@@ -20,7 +20,8 @@ class SampleTest {
   private static final Instant IN_FLASH_SALE = Instant.parse("2024-03-08T12:01:00Z");
 
   @Test
-  void sample_unpacked_isACleanLogDirectoryOfOneTopic(@TempDir Path directory) throws IOException {
+  void unpackedSample_isCleanlyShutDownLogDirectoryWithOneTopic(@TempDir Path directory)
+      throws IOException {
     Archive.unpack(SampleGenerator.SAMPLE, directory);
 
     assertThat(Files.size(SampleGenerator.SAMPLE)).isLessThan(SampleGenerator.MAX_BYTES);
@@ -42,7 +43,7 @@ class SampleTest {
   }
 
   @Test
-  void records_allPartitions_areThreeDaysOfTraffic(@TempDir Path directory) {
+  void sampleRecords_fallWithinThreeDays(@TempDir Path directory) {
     List<List<OracleRecord>> partitions = read(directory);
     List<OracleRecord> visible =
         partitions.stream().flatMap(List::stream).filter(r -> r.kind() == Kind.DATA).toList();
@@ -58,7 +59,7 @@ class SampleTest {
   }
 
   @Test
-  void records_partition3_holdAnAbortedTransaction(@TempDir Path directory) {
+  void samplePartition3_containsAbortedTransaction(@TempDir Path directory) {
     List<OracleRecord> records = read(directory).get(3);
 
     assertThat(records).filteredOn(r -> r.kind() == Kind.ABORTED).hasSize(12);
@@ -67,7 +68,7 @@ class SampleTest {
   }
 
   @Test
-  void records_flashSale_areDisorderedBySeconds(@TempDir Path directory) {
+  void sampleRecordsDuringFlashSale_haveOutOfOrderTimestamps(@TempDir Path directory) {
     List<OracleRecord> records = read(directory).get(0);
     long end = records.get(records.size() - 1).offset() + 1;
     BruteForce oracle = new BruteForce(records, 0, end, end);

@@ -5,13 +5,16 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 
-/** A small in-memory file system that tests can fill. Tag them {@link Tags#ROOT}. */
+/**
+ * A small in-memory file system that tests can fill. Tests that use it must have the tag {@link
+ * Tags#ROOT}.
+ */
 public record Tmpfs(Path directory) implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /**
-   * Mounts it on an existing directory. Without permission to mount, the test is skipped, unless
-   * the environment variable {@code CI} is set: then it fails.
+   * Mounts a tmpfs on an existing directory. Without permission to mount, the test is skipped,
+   * unless the environment variable {@code CI} is set: then it fails.
    */
   public static Tmpfs mount(Path directory, int mebibytes) {
     try {

@@ -9,30 +9,31 @@ import java.util.stream.IntStream;
 /**
  * gRPC channels to the server, shared evenly by the callers. Thread safety: immutable.
  *
- * @param callersEach the number of callers per channel
+ * @param callersPerChannel the number of callers per channel
  */
-public record Channels(List<ManagedChannel> all, int callersEach) implements AutoCloseable {
+public record Channels(List<ManagedChannel> channels, int callersPerChannel)
+    implements AutoCloseable {
   /** The default number of callers per channel. */
-  public static final int CALLERS_EACH = 4;
+  public static final int CALLERS_PER_CHANNEL = 4;
 
   private static final int MAX_RESPONSE_BYTES = 64 << 20;
 
   public Channels {
-    all = List.copyOf(all);
+    channels = List.copyOf(channels);
   }
 
-  /** Opens one channel per {@link #CALLERS_EACH} callers. */
+  /** Opens one channel per {@link #CALLERS_PER_CHANNEL} callers. */
   public static Channels open(int port, int callers) {
-    return open(port, callers, CALLERS_EACH);
+    return open(port, callers, CALLERS_PER_CHANNEL);
   }
 
-  /** Opens one channel per {@code callersEach} callers. */
-  public static Channels open(int port, int callers, int callersEach) {
+  /** Opens one channel per {@code callersPerChannel} callers. */
+  public static Channels open(int port, int callers, int callersPerChannel) {
     return new Channels(
-        IntStream.range(0, (callers + callersEach - 1) / callersEach)
+        IntStream.range(0, (callers + callersPerChannel - 1) / callersPerChannel)
             .mapToObj(i -> open(port))
             .toList(),
-        callersEach);
+        callersPerChannel);
   }
 
   private static ManagedChannel open(int port) {
@@ -44,14 +45,14 @@ public record Channels(List<ManagedChannel> all, int callersEach) implements Aut
 
   /** Returns the channel for a caller's index. */
   public ManagedChannel of(int caller) {
-    return all.get(caller / callersEach);
+    return channels.get(caller / callersPerChannel);
   }
 
   @Override
   public void close() {
-    all.forEach(ManagedChannel::shutdownNow);
+    channels.forEach(ManagedChannel::shutdownNow);
     try {
-      for (ManagedChannel channel : all) {
+      for (ManagedChannel channel : channels) {
         if (!channel.awaitTermination(10, TimeUnit.SECONDS)) {
           throw new IllegalStateException("timed out closing a connection");
         }

@@ -24,8 +24,8 @@ public final class FileReads {
   /** Pseudo-files, which the JVM reads to check the available memory. */
   private static final List<String> IGNORED_PREFIXES = List.of("/proc/", "/sys/", "/dev/");
 
-  private static final long ATTACH_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(20);
-  private static final int END_LIMIT_SECONDS = 20;
+  private static final long ATTACH_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
+  private static final int EXIT_TIMEOUT_SECONDS = 20;
 
   private FileReads() {}
 
@@ -39,14 +39,14 @@ public final class FileReads {
     try {
       Process strace = start(pid, output);
       try {
-        if (!isAttached(pid, strace)) {
+        if (!awaitAttached(pid, strace)) {
           return Optional.empty();
         }
         action.call();
       } finally {
-        // SIGTERM lets it detach.
+        // SIGTERM lets strace detach from the process.
         strace.destroy();
-        strace.waitFor(END_LIMIT_SECONDS, TimeUnit.SECONDS);
+        strace.waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       }
       return Optional.of(files(Files.readAllLines(output)));
     } catch (IOException e) {
@@ -78,9 +78,9 @@ public final class FileReads {
   }
 
   /** Waits until strace has attached to every thread. Returns false if it exits or times out. */
-  private static boolean isAttached(long pid, Process strace)
+  private static boolean awaitAttached(long pid, Process strace)
       throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + ATTACH_LIMIT_NANOS;
+    long deadline = System.nanoTime() + ATTACH_TIMEOUT_NANOS;
     while (strace.isAlive() && System.nanoTime() < deadline) {
       if (areTraced(Path.of("/proc", String.valueOf(pid), "task"))) {
         return true;

@@ -72,7 +72,7 @@ public final class FollowedAppends {
         log.close();
         print(
             "%s: %.2f million records/s, %.0f ns of CPU per record%s",
-            label, 1e3 * RECORDS / nanos, cpuNanos / RECORDS, warm(round));
+            label, 1e3 * RECORDS / nanos, cpuNanos / RECORDS, warmUpLabel(round));
         if (round == rounds - 1) {
           double perMillion = 1e6 / RECORDS;
           print(
@@ -91,7 +91,7 @@ public final class FollowedAppends {
     }
   }
 
-  private static String warm(int round) {
+  private static String warmUpLabel(int round) {
     return round == 0 ? " (not warm)" : "";
   }
 

@@ -16,7 +16,7 @@ import java.util.stream.LongStream;
  * benchmark. Thread safety: thread-safe.
  */
 public final class Load {
-  /** Longer than any call's deadline. */
+  /** The extra time to wait for callers to finish. It exceeds every call's deadline. */
   private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(120);
 
   private Load() {}
@@ -47,21 +47,21 @@ public final class Load {
   }
 
   private static Run repeat(Caller caller, long deadlineNanos) throws Exception {
-    long[] taken = new long[1024];
+    long[] latencies = new long[1024];
     int count = 0;
     long now;
     do {
       caller.prepare();
-      long began = System.nanoTime();
+      long callStartNanos = System.nanoTime();
       caller.call();
       now = System.nanoTime();
-      if (count == taken.length) {
-        taken = Arrays.copyOf(taken, count * 2);
+      if (count == latencies.length) {
+        latencies = Arrays.copyOf(latencies, count * 2);
       }
-      taken[count++] = now - began;
+      latencies[count++] = now - callStartNanos;
       caller.check();
     } while (now < deadlineNanos);
-    return new Run(Arrays.copyOf(taken, count), now);
+    return new Run(Arrays.copyOf(latencies, count), now);
   }
 
   private static Sample sum(List<Future<Run>> runs, long limitNanos, long[] startNanos)
@@ -70,9 +70,9 @@ public final class Load {
     long endNanos = Long.MIN_VALUE;
     for (Future<Run> run : runs) {
       try {
-        Run done = run.get(limitNanos, TimeUnit.NANOSECONDS);
-        all = LongStream.concat(all, Arrays.stream(done.nanos()));
-        endNanos = Math.max(endNanos, done.endNanos());
+        Run completedRun = run.get(limitNanos, TimeUnit.NANOSECONDS);
+        all = LongStream.concat(all, Arrays.stream(completedRun.nanos()));
+        endNanos = Math.max(endNanos, completedRun.endNanos());
       } catch (ExecutionException e) {
         throw new IllegalStateException("a call failed: " + e.getCause(), e.getCause());
       }

@@ -40,8 +40,8 @@ public final class Machine {
   }
 
   /** Prints a progress message with the elapsed time to standard error. */
-  public static void progress(String what) {
+  public static void progress(String message) {
     long ms = ManagementFactory.getRuntimeMXBean().getUptime();
-    System.err.printf(Locale.ROOT, "-- %5.1f s: %s%n", ms / 1000.0, what);
+    System.err.printf(Locale.ROOT, "-- %5.1f s: %s%n", ms / 1000.0, message);
   }
 }

@@ -53,12 +53,12 @@ public enum PageCache {
 
   /** Returns the most thorough method that works on this machine. */
   public static PageCache find(Path directory) {
-    for (PageCache way : List.of(ALL, FILES)) {
+    for (PageCache method : List.of(ALL, FILES)) {
       try {
-        way.drop(directory);
-        return way;
+        method.drop(directory);
+        return method;
       } catch (IOException e) {
-        Machine.progress("page cache, " + way + ": " + e.getMessage());
+        Machine.progress("page cache, " + method + ": " + e.getMessage());
       }
     }
     return NONE;

@@ -17,7 +17,7 @@ public record Rounds(int count, long warmUpNanos) {
   /**
    * Runs all rounds, and then verifies each session.
    *
-   * @param sessions by system, in the order to run them
+   * @param sessions the session of each system, in execution order
    * @param nanos the duration of one round for a system
    * @return the medians over the rounds, in the same order
    */

@@ -15,13 +15,13 @@ class SampleTest {
   }
 
   @Test
-  void singleCall_isEveryPercentile() {
+  void singleCall_givesItsLatencyForEveryPercentile() {
     assertThat(Sample.of(new long[] {3_000_000}, 3_000_000))
         .isEqualTo(new Sample(3, 3, 1e9 / 3_000_000));
   }
 
   @Test
-  void noCalls_isRejected() {
+  void sampleOfNoCalls_throwsIllegalArgumentException() {
     assertThatThrownBy(() -> Sample.of(new long[0], 1))
         .isInstanceOf(IllegalArgumentException.class);
   }
@@ -35,7 +35,7 @@ class SampleTest {
   }
 
   @Test
-  void twoRounds_medianIsTheirMean() {
+  void medianOfTwoRounds_isTheirMean() {
     assertThat(Sample.median(List.of(new Sample(1, 2, 10), new Sample(2, 4, 20))))
         .isEqualTo(new Sample(1.5, 3, 15));
   }

@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The packaged server in a process of its own, on free loopback ports, with the memory that a Kafka
- * broker has by default. Ends when closed, and with this JVM. Thread safety: thread-safe.
+ * Runs the packaged server in a child process on free loopback ports, with a Kafka broker's default
+ * heap size. The process is killed on close and when this JVM exits. Thread safety: thread-safe.
  */
 public final class WhenceServer implements AutoCloseable {
   private static final Pattern PORT =
@@ -26,21 +26,21 @@ public final class WhenceServer implements AutoCloseable {
 
   private final Process process;
   private final Path log;
-  private final Thread hook;
-  private long startedNanos;
+  private final Thread shutdownHook;
+  private long startupNanos;
 
   private WhenceServer(Process process, Path log) {
     this.process = process;
     this.log = log;
-    hook = new Thread(process::destroyForcibly);
-    Runtime.getRuntime().addShutdownHook(hook);
+    shutdownHook = new Thread(process::destroyForcibly);
+    Runtime.getRuntime().addShutdownHook(shutdownHook);
   }
 
   /**
    * Starts a server and waits until it is ready.
    *
    * @param data the data directory
-   * @param settings further settings, such as {@code whence.limits.calls-in-flight=10}
+   * @param settings additional settings, such as {@code whence.limits.calls-in-flight=10}
    */
   public static WhenceServer start(Path data, String... settings) {
     return startJar(Path.of(System.getProperty("whence.jar")), data, settings);
@@ -75,25 +75,25 @@ public final class WhenceServer implements AutoCloseable {
             .redirectOutput(log.toFile());
     builder.environment().keySet().removeIf(name -> name.startsWith("WHENCE_"));
     try {
-      long began = System.nanoTime();
+      long launchNanos = System.nanoTime();
       WhenceServer server = new WhenceServer(builder.start(), log);
-      server.awaitStart(began);
+      server.awaitStart(launchNanos);
       return server;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private void awaitStart(long began) {
+  private void awaitStart(long launchNanos) {
     try {
-      while (startedNanos == 0 || !HTTP_PORT.matcher(log()).find()) {
-        if (startedNanos == 0 && READY.matcher(log()).find()) {
-          startedNanos = System.nanoTime() - began;
+      while (startupNanos == 0 || !HTTP_PORT.matcher(log()).find()) {
+        if (startupNanos == 0 && READY.matcher(log()).find()) {
+          startupNanos = System.nanoTime() - launchNanos;
         }
         if (!process.isAlive()) {
           throw new IllegalStateException("the server exited:\n" + log());
         }
-        if (System.nanoTime() - began > START_LIMIT_NANOS) {
+        if (System.nanoTime() - launchNanos > START_LIMIT_NANOS) {
           throw new IllegalStateException("the server is not ready yet:\n" + log());
         }
         process.waitFor(POLL_MS, TimeUnit.MILLISECONDS);
@@ -108,32 +108,31 @@ public final class WhenceServer implements AutoCloseable {
     }
   }
 
-  /** Returns where gRPC listens. */
+  /** Returns the gRPC port. */
   public int port() {
-    return Integer.parseInt(found(PORT));
+    return Integer.parseInt(findInLog(PORT));
   }
 
-  /** Returns where HTTP listens: health and metrics. */
+  /** Returns the HTTP port, which serves health checks and metrics. */
   public int httpPort() {
-    return Integer.parseInt(found(HTTP_PORT));
+    return Integer.parseInt(findInLog(HTTP_PORT));
   }
 
-  /** Returns how long it took to open the sources, by the server's own log. */
+  /** Returns the time taken to open the sources, as reported in the server log. */
   public long openMs() {
-    return Long.parseLong(found(READY));
+    return Long.parseLong(findInLog(READY));
   }
 
-  /** Returns how long it took from the start of the process until it was ready. */
+  /** Returns the time from process start to readiness. */
   public long startMs() {
-    return TimeUnit.NANOSECONDS.toMillis(startedNanos);
+    return TimeUnit.NANOSECONDS.toMillis(startupNanos);
   }
 
-  /** Returns the process. */
   public long pid() {
     return process.pid();
   }
 
-  private String found(Pattern pattern) {
+  private String findInLog(Pattern pattern) {
     Matcher matcher = pattern.matcher(log());
     if (!matcher.find()) {
       throw new IllegalStateException("the server log does not match " + pattern + ":\n" + log());
@@ -149,29 +148,30 @@ public final class WhenceServer implements AutoCloseable {
     }
   }
 
-  /** Stops it in order, so that everything is on disk. */
+  /** Shuts the server down gracefully, so that all data is flushed to disk. */
   public void stop() {
     process.destroy();
-    awaitEnd();
+    awaitExit();
   }
 
-  /** Kills it, if it still runs. */
+  /** Kills the server if it is still running. */
   @Override
   public void close() {
     process.destroyForcibly();
-    awaitEnd();
+    awaitExit();
   }
 
-  private void awaitEnd() {
+  private void awaitExit() {
     try {
       if (!process.waitFor(STOP_LIMIT_SECONDS, TimeUnit.SECONDS)) {
         throw new IllegalStateException("the server did not stop:\n" + log());
       }
-      Runtime.getRuntime().removeShutdownHook(hook);
+      Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IllegalStateException e) {
-      // This JVM ends, and the hook with it.
+      // removeShutdownHook throws during JVM shutdown, which is harmless once the server has
+      // exited.
       if (process.isAlive()) {
         throw e;
       }

@@ -66,8 +66,9 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * Measures what a policy adds to a 1,000-partition lookup over gRPC. The servers share one JVM,
- * event loop and set of logs, and calls alternate, because two JVMs differ by more than the effect.
+ * Measures the latency that an access policy adds to a 1,000-partition lookup over gRPC. The
+ * servers share one JVM, event loop and set of logs, and calls alternate, because the variation
+ * between two JVMs exceeds the overhead being measured.
  */
 public final class AccessBenchmark {
   private static final int PARTITIONS = 1_000;
@@ -125,7 +126,10 @@ public final class AccessBenchmark {
     System.exit(worst <= MAX_OVERHEAD_PERCENT ? 0 : 1);
   }
 
-  /** Has 1,000 grants. Five are the caller's, and the last of those matches. */
+  /**
+   * Returns a policy with 1,000 grants. Five apply to the caller, and only the last of them matches
+   * the topics.
+   */
   private static Policy policy(OidcIssuer issuer) {
     StringBuilder yaml = new StringBuilder(TextCalls.tokens("app") + issuer.policy());
     yaml.append(
@@ -230,7 +234,7 @@ public final class AccessBenchmark {
               ResolveTimestampResponse.parseFrom(call(client, request)).getResultsList().stream()
                   .flatMap(result -> result.getAnswersList().stream()))
           .hasSize(PARTITIONS)
-          .allMatch(answer -> answer.getOffset() == RECORDS / 2);
+          .allMatch(partitionResult -> partitionResult.getOffset() == RECORDS / 2);
     }
     medians(request, nanos);
     Map<String, Double> medians = medians(request, nanos);

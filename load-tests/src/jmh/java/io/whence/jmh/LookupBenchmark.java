@@ -49,21 +49,21 @@ public class LookupBenchmark {
 
   /** Searches the timeline of one segment directly. */
   @Benchmark
-  public long timelineAlone(Alone alone) {
-    alone.timeline.firstAtOrAfter(alone.nextMs(), alone.hit);
-    return alone.hit.offset();
+  public long timelineAlone(TimelineState state) {
+    state.timeline.firstAtOrAfter(state.nextMs(), state.hit);
+    return state.hit.offset();
   }
 
-  /** The baseline. */
+  /** Runs a binary search in an array of the timestamps, as the baseline. */
   @Benchmark
-  public int plainBinarySearch(Plain plain) {
+  public int plainBinarySearch(ArrayState plain) {
     return Arrays.binarySearch(plain.timestamps, plain.nextMs());
   }
 
   /** An open single-partition log. */
   @State(Scope.Thread)
   public abstract static class Partition {
-    /** How many records the partition has. */
+    /** The number of records in the partition. */
     @Param("10000000")
     public int records;
 
@@ -105,8 +105,8 @@ public class LookupBenchmark {
 
   /** Target timestamps for the benchmarks that use no log. */
   @State(Scope.Thread)
-  public abstract static class Times {
-    /** How many records there are. */
+  public abstract static class TargetTimestamps {
+    /** The number of records to search. */
     @Param("10000000")
     public int records;
 
@@ -115,7 +115,7 @@ public class LookupBenchmark {
 
     /** Generates the records and the target timestamps. */
     @Setup(Level.Trial)
-    public void make() {
+    public void generate() {
       Random random = new Random(SEED);
       for (int i = 0; i < TARGETS; i++) {
         targetMs[i] = ms(random.nextInt(records));
@@ -135,7 +135,7 @@ public class LookupBenchmark {
   }
 
   /** The timeline of one segment. */
-  public static class Alone extends Times {
+  public static class TimelineState extends TargetTimestamps {
     private SegmentTimeline timeline = SegmentTimeline.EMPTY;
     private final TimelineHit hit = new TimelineHit();
 
@@ -151,12 +151,12 @@ public class LookupBenchmark {
   }
 
   /** An array of timestamps. */
-  public static class Plain extends Times {
+  public static class ArrayState extends TargetTimestamps {
     private long[] timestamps = {};
 
     @Override
     void addRecords() {
-      timestamps = IntStream.range(0, records).mapToLong(Times::ms).toArray();
+      timestamps = IntStream.range(0, records).mapToLong(TargetTimestamps::ms).toArray();
     }
   }
 }

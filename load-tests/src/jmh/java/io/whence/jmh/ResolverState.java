@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 
-/** Logs that are open, and times to look up in them, of any kind. Thread safety: single-writer. */
+/** Open logs and the random target timestamps to look up in them. Thread safety: single-writer. */
 final class ResolverState implements AutoCloseable {
   private static final int TARGETS = 1 << 16;
   private static final long SEED = 5;
@@ -27,7 +27,7 @@ final class ResolverState implements AutoCloseable {
   private final Position[] targets = new Position[TARGETS];
   private final long[] targetMs = new long[TARGETS];
   private final LogResolver resolver = new LogResolver();
-  private final PositionResult answer = new PositionResult();
+  private final PositionResult result = new PositionResult();
   private int next;
 
   ResolverState(LogPlan plan) throws Exception {
@@ -43,7 +43,7 @@ final class ResolverState implements AutoCloseable {
       targets[i] = new Position.AtOrAfter(targetMs[i]);
       int partition = i % plan.partitions();
       if (i % 64 == 0 && resolve(partition, i) != expected(plan, partition, targetMs[i])) {
-        throw new IllegalStateException("wrong: " + answer.offset() + " for " + targetMs[i]);
+        throw new IllegalStateException("wrong: " + result.offset() + " for " + targetMs[i]);
       }
     }
   }
@@ -52,23 +52,26 @@ final class ResolverState implements AutoCloseable {
     return plan.expectedOffset(partition, ms).orElseThrow();
   }
 
-  /** Returns the number of another target. */
+  /** Returns the index of the next target. */
   int nextTarget() {
     return next++ & (TARGETS - 1);
   }
 
-  /** Returns the time of a target. */
+  /** Returns the timestamp of a target. */
   long targetMs(int target) {
     return targetMs[target];
   }
 
-  /** Looks up a target, which must not take a file. Returns the offset. */
+  /**
+   * Resolves a target from memory and returns the offset. Throws if the lookup would need to read a
+   * file.
+   */
   long resolve(int partition, int target) {
     if (!resolver.resolveFromMemory(
-        logs[partition], targets[target], IsolationLevel.READ_UNCOMMITTED, answer)) {
+        logs[partition], targets[target], IsolationLevel.READ_UNCOMMITTED, result)) {
       throw new IllegalStateException("not preloaded: partition " + partition);
     }
-    return answer.offset();
+    return result.offset();
   }
 
   @Override

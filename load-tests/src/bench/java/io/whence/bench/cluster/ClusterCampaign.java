@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The command behind {@code load-tests/cluster}. */
+/** Runs the checks and measurements of {@code load-tests/cluster} on a cluster of Whence nodes. */
 @Command(
     name = "load-tests/cluster",
     mixinStandardHelpOptions = true,

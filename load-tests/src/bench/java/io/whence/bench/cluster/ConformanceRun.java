@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Runs the embedded source's conformance cases with the Python client against each node of a
- * writable cluster.
+ * Runs the embedded source's conformance cases with the Python client against each node of a Whence
+ * cluster that has a writable Kafka source.
  */
 final class ConformanceRun {
   private static final Path CLIENTS =

@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Times an all-partition lookup on a single node and on a three-node cluster, alternating between
- * them.
+ * Times an all-partition lookup on a single node and on a three-node Whence cluster, alternating
+ * between them.
  */
 final class FanOutMeasurement {
   private static final List<String> JVM =
@@ -47,22 +47,22 @@ final class FanOutMeasurement {
                 List.of("whence.kafka.kafka.refresh=5s"))) {
       nodes.start(3, broker.bootstrapServers());
       topic.load(nodes, single, random);
-      FanOutMeasurement one = new FanOutMeasurement(topic, single);
-      FanOutMeasurement three = new FanOutMeasurement(topic, nodes.get(1));
+      FanOutMeasurement singleNode = new FanOutMeasurement(topic, single);
+      FanOutMeasurement threeNodes = new FanOutMeasurement(topic, nodes.get(1));
       Deadline warmUp = Deadline.in(duration.multipliedBy(3).dividedBy(4));
       Deadline end = Deadline.in(duration);
-      while (!end.isOver() || one.nanos.isEmpty()) {
+      while (!end.isOver() || singleNode.nanos.isEmpty()) {
         boolean measured = warmUp.isOver();
         int offset = random.nextInt(topic.records());
-        one.call(offset, measured);
-        three.call(offset, measured);
+        singleNode.call(offset, measured);
+        threeNodes.call(offset, measured);
       }
-      one.print("one node");
-      three.print("three nodes");
+      singleNode.print("one node");
+      threeNodes.print("three nodes");
       System.out.printf(
           "ratio of medians for %d partitions: %.2fx (goal: 3x)%n",
-          topic.partitions(), three.millis(0.5) / one.millis(0.5));
-      assertThat(three.origins).containsKey(Origin.ORIGIN_PEER);
+          topic.partitions(), threeNodes.millis(0.5) / singleNode.millis(0.5));
+      assertThat(threeNodes.origins).containsKey(Origin.ORIGIN_PEER);
     }
   }
 

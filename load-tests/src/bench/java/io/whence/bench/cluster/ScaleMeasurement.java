@@ -18,10 +18,13 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
-/** Compares five nodes with a single one, and counts the replicas that move when a sixth joins. */
+/**
+ * Compares the per-node download volume and index memory of a five-node Whence cluster with those
+ * of a single node, and counts the replicas that move when a sixth node joins.
+ */
 final class ScaleMeasurement {
   private static final int NODES = 5;
-  private static final int COPIES = 2;
+  private static final int REPLICATION_FACTOR = 2;
   private static final List<String> JVM = List.of("-Xmx384m");
 
   private ScaleMeasurement() {}
@@ -37,7 +40,7 @@ final class ScaleMeasurement {
         compare("broker bytes", "whence_kafka_bytes_total", nodes, single);
         compare("index memory", "whence_preload_bytes", nodes, single);
       }
-      int total = COPIES * topic.partitions();
+      int total = REPLICATION_FACTOR * topic.partitions();
       Set<Path> before = settledReplicas(nodes, total);
       List<Long> counts =
           nodes.all().stream()

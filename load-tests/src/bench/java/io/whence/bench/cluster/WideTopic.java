@@ -22,7 +22,8 @@ record WideTopic(int partitions, int records) {
   private static final ByteString VALUE = ByteString.copyFrom(new byte[100]);
 
   /**
-   * Creates and fills the topic, and waits until the cluster and the single node have indexed it.
+   * Creates and fills the topic, and waits until the Whence cluster and the single node have
+   * indexed it.
    */
   void load(Nodes nodes, Node single, Random random) {
     nodes.get(0).calls().ok("CreateTopic", "topic: '" + NAME + "' partition_count: " + partitions);
@@ -50,7 +51,7 @@ record WideTopic(int partitions, int records) {
     single.awaitServing(1);
   }
 
-  private void awaitFetched(List<Node> nodes, int copies) {
+  private void awaitFetched(List<Node> nodes, int replicationFactor) {
     Nodes.await("the topic is indexed")
         .pollInterval(Duration.ofSeconds(1))
         .untilAsserted(
@@ -60,7 +61,7 @@ record WideTopic(int partitions, int records) {
                             .mapToDouble(
                                 node -> node.process().metric("whence_kafka_records_total"))
                             .sum())
-                    .isGreaterThanOrEqualTo((double) copies * partitions * records));
+                    .isGreaterThanOrEqualTo((double) replicationFactor * partitions * records));
   }
 
   /** Returns a lookup that finds this offset in every partition. */

@@ -21,8 +21,8 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Sends the Kafka requests of a commit straight to the broker, without a server or gRPC. That is a
- * lower bound for a commit with the same guarantees. Not thread-safe.
+ * Sends the Kafka requests of a commit straight to the broker, without a server or gRPC. Their
+ * latency is a lower bound for a commit with the same guarantees. Not thread-safe.
  */
 final class BrokerRequests implements Session, Caller {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
 @Command(name = "load-tests/commits")
 final class CommitBenchmark implements Callable<Integer> {
   /** Enough for several callers to commit disjoint partitions for one group. */
-  private static final int PARTITIONS_OF_ONE_GROUP = 2000;
+  private static final int SHARED_GROUP_PARTITIONS = 2000;
 
   /** Restores the broker default; the test kit uses one partition. */
   private static final Map<String, String> KAFKA_SETTINGS =
@@ -98,14 +98,16 @@ final class CommitBenchmark implements Callable<Integer> {
 
   private Report measure(Plan plan, Map<String, String> conditions) throws Exception {
     Path directory = Directories.temporary("whence-load");
-    int most = Math.max(plan.maxPartitions(), Headlines.BULK.partitions());
-    int ofOneGroup = quick || headlinesOnly ? most : Math.max(most, PARTITIONS_OF_ONE_GROUP);
+    int maxPartitions = Math.max(plan.maxPartitions(), Headlines.BULK.partitions());
+    int embeddedPartitions =
+        quick || headlinesOnly ? maxPartitions : Math.max(maxPartitions, SHARED_GROUP_PARTITIONS);
     Machine.progress("starting Kafka and Whence, creating topics");
     try (KafkaBroker broker = KafkaBroker.start(KAFKA_SETTINGS, Machine.SERVER_OPTIONS)) {
-      KafkaPeer kafka = KafkaPeer.on(broker, most);
+      KafkaPeer kafka = KafkaPeer.on(broker, maxPartitions);
       Headlines headlines = new Headlines(kafka, plan, quick);
       headlines.measureKafkaSource(directory.resolve("whence-source"));
-      try (CommitServer server = CommitServer.start(directory.resolve("whence-data"), ofOneGroup)) {
+      try (CommitServer server =
+          CommitServer.start(directory.resolve("whence-data"), embeddedPartitions)) {
         headlines.measureEmbedded(server);
         return new Report(
             conditions,

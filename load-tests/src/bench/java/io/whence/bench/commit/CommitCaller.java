@@ -42,8 +42,8 @@ final class CommitCaller implements Caller {
   }
 
   /**
-   * Enables the range check. At the log end it repeats the last offset, which is written like any
-   * other.
+   * Enables the server's offset range check. Once the caller reaches the log end offset, it keeps
+   * committing that offset, which costs the same write as a new one.
    */
   void stayWithin(long endOffset, boolean guarded) {
     this.endOffset = endOffset;
@@ -102,14 +102,14 @@ final class CommitCaller implements Caller {
   void verify() {
     GroupQuery.Builder query = GroupQuery.newBuilder().setGroup(group);
     byTopic().values().forEach(query::addTopics);
-    List<OffsetResult> found =
+    List<OffsetResult> actual =
         stub()
             .fetchOffset(FetchOffsetRequest.newBuilder().addQueries(query).build())
             .getResults(0)
             .getOffsetsList();
-    require(found.size() == partitions.size(), found);
-    for (int i = 0; i < found.size(); i++) {
-      OffsetResult result = found.get(i);
+    require(actual.size() == partitions.size(), actual);
+    for (int i = 0; i < actual.size(); i++) {
+      OffsetResult result = actual.get(i);
       TopicPartition partition = new TopicPartition(result.getTopic(), result.getPartition());
       require(partition.equals(partitions.get(i)), result);
       require(result.hasCommitted() && result.getCommitted().getNextOffset() == offset, result);
@@ -126,10 +126,10 @@ final class CommitCaller implements Caller {
     return topics;
   }
 
-  private void require(boolean holds, Object found) {
-    if (!holds) {
+  private void require(boolean condition, Object actual) {
+    if (!condition) {
       throw new IllegalStateException(
-          "group " + group + ", offset " + offset + " was sent; response: " + found);
+          "group " + group + ", offset " + offset + " was sent; response: " + actual);
     }
   }
 }

@@ -68,13 +68,14 @@ record CommitServer(WhenceServer server, Path data, int topicCount) implements A
               channels.of(0),
               "load-size-" + partitions,
               IntStream.range(0, partitions).mapToObj(this::partition).toList());
-      List<Long> sizes = Stream.generate(() -> grownBy(caller)).limit(5).sorted().toList();
+      List<Long> sizes =
+          Stream.generate(() -> bytesAppendedByCommit(caller)).limit(5).sorted().toList();
       // Use the median, because compaction may shrink the log between two measurements.
       return Math.toIntExact(sizes.get(sizes.size() / 2));
     }
   }
 
-  private long grownBy(CommitCaller caller) {
+  private long bytesAppendedByCommit(CommitCaller caller) {
     final long before = logBytes();
     caller.prepare();
     caller.call();

@@ -11,7 +11,7 @@ import org.apache.kafka.common.utils.internals.AppInfoParser;
 final class Conditions {
   private Conditions() {}
 
-  /** Call it before applying load. */
+  /** Returns the machine, server and client details. Must be called before applying load. */
   static Map<String, String> of(Plan plan) throws IOException {
     Map<String, String> conditions = Machine.conditions();
     conditions.put(
@@ -21,7 +21,7 @@ final class Conditions {
     conditions.put(
         "client",
         "one JVM for all callers, Java %d; gRPC: a connection for every %d callers; Kafka: a consumer for each"
-            .formatted(Runtime.version().feature(), Channels.CALLERS_EACH));
+            .formatted(Runtime.version().feature(), Channels.CALLERS_PER_CHANNEL));
     conditions.put(
         "rounds",
         String.format(

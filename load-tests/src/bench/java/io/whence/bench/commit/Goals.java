@@ -13,7 +13,7 @@ record Goals(Results results) {
   private static final List<Cell> LATENCY = List.of(new Cell(1, 1), new Cell(1000, 1));
   private static final Cell THROUGHPUT = new Cell(1000, 16);
 
-  /** Returns a line for each goal whose cell was measured. */
+  /** Returns a line for each goal whose load configuration was measured. */
   List<String> lines() {
     List<String> lines = new ArrayList<>();
     for (Cell cell : LATENCY) {
@@ -32,33 +32,33 @@ record Goals(Results results) {
   }
 
   private String latency(Cell cell) {
-    double reached = results.timesFloor(cell, Result.Role.NO_OP);
+    double ratioToFloor = results.timesFloor(cell, Result.Role.NO_OP);
     return String.format(
         Locale.ROOT,
         "%s: 1 caller, %,d partitions: p50 <= %.1f x (fsync + no-op); reached %.2f x"
             + " (%.3f ms against %.3f ms); with ListGroups as the no-op %.2f x",
-        reached <= MAX_RATIO_TO_FLOOR ? "met" : "NOT MET",
+        ratioToFloor <= MAX_RATIO_TO_FLOOR ? "met" : "NOT MET",
         cell.partitions(),
         MAX_RATIO_TO_FLOOR,
-        reached,
+        ratioToFloor,
         results.whence(cell).sample().p50Ms(),
         results.floorMs(cell, Result.Role.NO_OP),
         results.timesFloor(cell, Result.Role.SMALLEST_CALL));
   }
 
   private String throughput() {
-    double ours = results.whence(THROUGHPUT).entriesPerSecond();
-    double theirs = results.find(THROUGHPUT, Result.Role.KAFKA).orElseThrow().entriesPerSecond();
+    double whenceRate = results.whence(THROUGHPUT).entriesPerSecond();
+    double kafkaRate = results.find(THROUGHPUT, Result.Role.KAFKA).orElseThrow().entriesPerSecond();
     return String.format(
         Locale.ROOT,
         "%s: %d callers, %,d partitions: entries/s >= %.0f x Kafka's; reached %.2f x"
             + " (%,.0f against %,.0f)",
-        ours >= MIN_RATIO_TO_KAFKA * theirs ? "met" : "NOT MET",
+        whenceRate >= MIN_RATIO_TO_KAFKA * kafkaRate ? "met" : "NOT MET",
         THROUGHPUT.callers(),
         THROUGHPUT.partitions(),
         MIN_RATIO_TO_KAFKA,
-        ours / theirs,
-        ours,
-        theirs);
+        whenceRate / kafkaRate,
+        whenceRate,
+        kafkaRate);
   }
 }

@@ -22,8 +22,8 @@ import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 
 /**
- * Measures the main table: commits through the Kafka source, and embedded throughput. Not
- * thread-safe.
+ * Measures the rows of the report's summary table: commits through the Kafka source, and the commit
+ * throughput of the embedded source. Not thread-safe.
  */
 final class Headlines {
   static final Cell BULK = new Cell(1000, 16);
@@ -58,12 +58,14 @@ final class Headlines {
                 "whence.kafka.prod.request-timeout=25s",
                 "whence.kafka.prod.bootstrap=" + kafka.broker().bootstrapServers())) {
       int port = server.port();
-      int many = quick ? 20 : 1000;
+      int rotatingGroupCount = quick ? 20 : 1000;
       Map<String, Session> concurrent = new LinkedHashMap<>();
       concurrent.put("guarded, 16 callers, one group each", session(port, 16, false, 1, true));
       concurrent.put("guarded, 16 callers, one shared group", session(port, 16, true, 1, true));
       Map<String, Session> single = singleCaller(port, "");
-      single.put("guarded, rotating over " + many + " groups", session(port, 1, false, many, true));
+      single.put(
+          "guarded, rotating over " + rotatingGroupCount + " groups",
+          session(port, 1, false, rotatingGroupCount, true));
       single.put(
           "guarded: its broker requests alone",
           new BrokerRequests(kafka.broker(), "direct-guarded", 1, true));
@@ -84,11 +86,14 @@ final class Headlines {
         Map.of(
             "embedded with fsync, 16 callers of 1,000 entries",
             new WhencePeer(server, WhencePeer.Kind.BULK).open(BULK)),
-        // The callers leave the JIT compiler little CPU time.
+        // The warm-up is long because the callers leave little CPU time for JIT compilation.
         60);
   }
 
-  /** Enables what kafka-storage.sh enables on a new cluster; the test kit formats without it. */
+  /**
+   * Enables transaction version 2, as kafka-storage.sh does on a new Kafka cluster. The test kit
+   * formats its brokers without it.
+   */
   private void prepareTransactions() throws Exception {
     try (Admin admin = kafka.broker().admin()) {
       var version2 = new FeatureUpdate((short) 2, FeatureUpdate.UpgradeType.UPGRADE);
@@ -167,7 +172,7 @@ final class Headlines {
     return new SourceSession(channels, rotations);
   }
 
-  /** Commits for each of its groups in turn. */
+  /** Commits for each of its groups in round-robin order. */
   private record Rotation(Deque<CommitCaller> groups) implements Caller {
     @Override
     public void prepare() {

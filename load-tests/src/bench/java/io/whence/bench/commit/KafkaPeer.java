@@ -63,7 +63,7 @@ record KafkaPeer(KafkaBroker broker) implements Peer {
         new ByteArrayDeserializer());
   }
 
-  /** Consumers of one cell. Thread safety: immutable. */
+  /** The consumers of one load configuration. Thread safety: immutable. */
   private record KafkaSession(KafkaBroker broker, List<Committer> callers) implements Session {
     @Override
     public void verify() throws Exception {

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Formats the results as Markdown, with one row per cell and peer. Thread safety: immutable. */
+/**
+ * Formats the results as Markdown, with one row per load configuration and measured system. Thread
+ * safety: immutable.
+ */
 record MarkdownTable(Results results) {
   private static final List<String> HEAD =
       List.of(
@@ -17,15 +20,18 @@ record MarkdownTable(Results results) {
     List<String> lines = new ArrayList<>(HEAD);
     for (Result result : results.all()) {
       if (result.role() == Result.Role.KAFKA) {
-        lines.add(floor(result.cell()));
+        lines.add(lowerBoundRow(result.cell()));
       }
       lines.add(line(result));
     }
     return lines;
   }
 
-  /** This row has no p99 or throughput, because they are not additive. */
-  private String floor(Cell cell) {
+  /**
+   * Formats the lower-bound row: fsync plus no-op latency. It omits p99 and throughput, which are
+   * not additive.
+   */
+  private String lowerBoundRow(Cell cell) {
     return String.format(
         Locale.ROOT,
         "| %,d | %d | sum: fsync of the same bytes + no-op with the same entries | %.3f |  |  |  "
@@ -60,12 +66,12 @@ record MarkdownTable(Results results) {
 
   private String ratios(Result result) {
     Sample whence = results.whence(result.cell()).sample();
-    Sample other = result.sample();
+    Sample baseline = result.sample();
     return String.format(
         Locale.ROOT,
         "%.2f | %.2f | %.2f",
-        whence.p50Ms() / other.p50Ms(),
-        whence.p99Ms() / other.p99Ms(),
-        whence.callsPerSecond() / other.callsPerSecond());
+        whence.p50Ms() / baseline.p50Ms(),
+        whence.p99Ms() / baseline.p99Ms(),
+        whence.callsPerSecond() / baseline.callsPerSecond());
   }
 }

@@ -4,7 +4,7 @@ import io.whence.bench.Session;
 
 /** A system under test: Whence's commits, or a baseline for them. */
 interface Peer {
-  /** Returns whether it supports this load configuration. */
+  /** Returns whether the system supports this load configuration. */
   default boolean fits(Cell cell) {
     return true;
   }

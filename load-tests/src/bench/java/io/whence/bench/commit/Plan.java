@@ -6,15 +6,16 @@ import java.util.List;
 /**
  * The load configurations and durations of a run. Thread safety: immutable.
  *
- * @param cells in table order
- * @param rounds how often each peer is measured in each cell
+ * @param cells the load configurations, in table order
+ * @param rounds how often each system is measured in each load configuration
  * @param seconds the duration of one measurement of commits
- * @param warmUpSeconds each peer's initial warm-up; a fifth of it is repeated before each cell
+ * @param warmUpSeconds the duration of each system's initial warm-up; the warm-up before each load
+ *     configuration takes a fifth of that
  */
 record Plan(List<Cell> cells, int rounds, double seconds, double warmUpSeconds) {
   private static final double NANOS_PER_SECOND = 1e9;
   private static final int WARM_UP_PARTITIONS = 100;
-  private static final int BRIEF = 5;
+  private static final int SHORT_RUN_DIVISOR = 5;
   private static final double MIN_SECONDS = 0.2;
 
   Plan {
@@ -44,7 +45,8 @@ record Plan(List<Cell> cells, int rounds, double seconds, double warmUpSeconds) 
   }
 
   /**
-   * Returns a warm-up cell that differs from all measured ones, so that its groups are not reused.
+   * Returns a warm-up load configuration that differs from all measured ones, so that its groups
+   * are not reused.
    */
   Cell warmUp() {
     Cell cell = new Cell(WARM_UP_PARTITIONS, 4);
@@ -56,18 +58,18 @@ record Plan(List<Cell> cells, int rounds, double seconds, double warmUpSeconds) 
 
   /** Returns the duration of one measurement. */
   long nanos(Peer peer) {
-    double brief = Math.min(seconds, Math.max(seconds / BRIEF, MIN_SECONDS));
+    double brief = Math.min(seconds, Math.max(seconds / SHORT_RUN_DIVISOR, MIN_SECONDS));
     return (long) (NANOS_PER_SECOND * (peer.isBrief() ? brief : seconds));
   }
 
-  /** Returns the duration of a peer's initial warm-up. */
+  /** Returns the duration of a system's initial warm-up. */
   long warmUpNanos() {
     return (long) (NANOS_PER_SECOND * warmUpSeconds);
   }
 
-  /** Returns the duration of a peer's warm-up before each cell. */
-  long warmUpNanosOfCell() {
-    return warmUpNanos() / BRIEF;
+  /** Returns the duration of a system's warm-up before each load configuration. */
+  long cellWarmUpNanos() {
+    return warmUpNanos() / SHORT_RUN_DIVISOR;
   }
 
   /** Returns the largest number of partitions that one call commits. */

@@ -10,7 +10,7 @@ import io.whence.bench.Sample;
  * @param sample the medians over the rounds
  */
 record Result(Cell cell, Role role, String peer, Sample sample) {
-  /** A peer's role in the comparison. */
+  /** A measured system's role in the comparison. */
   enum Role {
     /** An fsync of a few bytes. */
     SMALL_FSYNC,

@@ -15,7 +15,7 @@ record Results(List<Result> all) {
         .findFirst();
   }
 
-  /** Returns the Whence row that the cell's other rows are compared with. */
+  /** Returns the Whence row that the other rows of the load configuration are compared with. */
   Result whence(Cell cell) {
     return find(cell, Result.Role.WHENCE).orElseThrow();
   }

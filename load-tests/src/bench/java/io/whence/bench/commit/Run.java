@@ -10,9 +10,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Measures all peers in all cells, in interleaved {@link Rounds}. Thread safety: immutable.
+ * Measures every system in every load configuration, in interleaved {@link Rounds}. Thread safety:
+ * immutable.
  *
- * @param peers by role, in table order
+ * @param peers the systems to measure by role, in table order
  * @param progress receives progress messages
  */
 record Run(Plan plan, Map<Result.Role, Peer> peers, Consumer<String> progress) {
@@ -43,7 +44,7 @@ record Run(Plan plan, Map<Result.Role, Peer> peers, Consumer<String> progress) {
           sessions.put(peer.getKey(), peer.getValue().open(cell));
         }
       }
-      Rounds rounds = new Rounds(plan.rounds(), plan.warmUpNanosOfCell());
+      Rounds rounds = new Rounds(plan.rounds(), plan.cellWarmUpNanos());
       List<Result> results = new ArrayList<>();
       rounds
           .measure(sessions, role -> plan.nanos(peers.get(role)))

@@ -11,7 +11,10 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Gives a topic records to commit offsets for, and optionally keeps producing. Not thread-safe. */
+/**
+ * Fills a topic with records so that commits are in range, and optionally keeps producing. Not
+ * thread-safe.
+ */
 final class TopicTraffic implements AutoCloseable {
   static final int PARTITIONS = 16;
   static final int RECORDS = 10_000;

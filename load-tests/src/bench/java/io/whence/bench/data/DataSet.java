@@ -24,8 +24,8 @@ public final class DataSet {
 
   /** An action on an open source. */
   @FunctionalInterface
-  public interface Use<R> {
-    R with(EmbeddedSource source) throws Exception;
+  public interface SourceAction<R> {
+    R apply(EmbeddedSource source) throws Exception;
   }
 
   /** Writes these logs and leaves the directory cleanly shut down. */
@@ -58,9 +58,9 @@ public final class DataSet {
   }
 
   /** Opens a directory, runs an action, and shuts the source down cleanly. */
-  public static <R> R use(Path data, Use<R> use) throws Exception {
+  public static <R> R use(Path data, SourceAction<R> action) throws Exception {
     try (OpenData open = OpenData.open(data)) {
-      return use.with(open.source());
+      return action.apply(open.source());
     }
   }
 }

@@ -4,19 +4,18 @@ import io.whence.record.CompressionCodec;
 import java.util.OptionalLong;
 
 /**
- * The records of a topic. Partitions differ in when their first record was made, or a machine could
- * learn the way through all of them from one. Thread safety: immutable.
+ * Describes the records of a generated topic. Each partition's timestamps are shifted by a
+ * different amount, so that lookups take different search paths and do not benefit from branch
+ * prediction. Thread safety: immutable.
  *
- * @param topic the name of the topic
- * @param partitions how many partitions it has
- * @param records how many records each has
- * @param shape when they were made
- * @param batches how they are packed
+ * @param partitions the partition count
+ * @param records the number of records per partition
+ * @param shape the timestamp pattern
+ * @param batches the batch and segment layout
  */
 public record LogPlan(String topic, int partitions, long records, Shape shape, Batches batches) {
   private static final int SHIFT_MS = 37;
 
-  /** Validates. */
   public LogPlan {
     if (partitions < 1 || records < 1) {
       throw new IllegalArgumentException("at least one record in one partition is needed");
@@ -24,15 +23,14 @@ public record LogPlan(String topic, int partitions, long records, Shape shape, B
   }
 
   /**
-   * How records are packed.
+   * The batch and segment layout of a partition.
    *
-   * @param codec how batches are compressed
-   * @param records how many records a batch has
-   * @param perSegment how many batches a segment has
-   * @param valueBytes how long the value of a record is
+   * @param codec the compression codec
+   * @param records the number of records per batch
+   * @param perSegment the number of batches per segment
+   * @param valueBytes the size of each record's value
    */
   public record Batches(CompressionCodec codec, int records, int perSegment, int valueBytes) {
-    /** Validates. */
     public Batches {
       if (records < 1 || perSegment < 1 || valueBytes < 0) {
         throw new IllegalArgumentException("segment and batch sizes must be positive");
@@ -40,13 +38,13 @@ public record LogPlan(String topic, int partitions, long records, Shape shape, B
     }
   }
 
-  /** Returns how many segments each partition has. */
+  /** Returns the number of segments per partition. */
   public long segments() {
-    long ofSegment = (long) batches.records() * batches.perSegment();
-    return (records + ofSegment - 1) / ofSegment;
+    long recordsPerSegment = (long) batches.records() * batches.perSegment();
+    return (records + recordsPerSegment - 1) / recordsPerSegment;
   }
 
-  /** Returns how much later the records of a partition were made than those of the first one. */
+  /** Returns the shift of a partition's timestamps relative to partition 0. */
   public long shiftMs(int partition) {
     return (long) SHIFT_MS * partition % (1 + spanMs() / 2);
   }
@@ -56,9 +54,9 @@ public record LogPlan(String topic, int partitions, long records, Shape shape, B
   }
 
   /**
-   * Returns a time that lies within the log of each partition.
+   * Returns a timestamp that falls within every partition's log.
    *
-   * @param fraction where, from 0 to 1
+   * @param fraction the relative position in the time range that all partitions share, from 0 to 1
    */
   public long timestampMs(double fraction) {
     long firstMs = partitions == 1 ? 0 : spanMs() / 2;

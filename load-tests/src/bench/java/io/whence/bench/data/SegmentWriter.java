@@ -49,9 +49,9 @@ final class SegmentWriter {
    * @param directories one per partition, without segments
    */
   void write(List<Path> directories) throws IOException {
-    long ofSegment = (long) plan.batches().records() * plan.batches().perSegment();
-    for (long base = 0; base < plan.records(); base += ofSegment) {
-      writeSegment(directories, base, Math.min(plan.records(), base + ofSegment));
+    long recordsPerSegment = (long) plan.batches().records() * plan.batches().perSegment();
+    for (long base = 0; base < plan.records(); base += recordsPerSegment) {
+      writeSegment(directories, base, Math.min(plan.records(), base + recordsPerSegment));
     }
   }
 
@@ -61,15 +61,15 @@ final class SegmentWriter {
     for (long offset = base; offset < end; offset += plan.batches().records()) {
       batches.add(batch(offset, Math.min(end, offset + plan.batches().records())));
     }
-    long movedMs = 0;
+    long appliedShiftMs = 0;
     for (int partition = 0; partition < directories.size(); partition++) {
-      long byMs = plan.shiftMs(partition) - movedMs;
-      movedMs += byMs;
+      long deltaMs = plan.shiftMs(partition) - appliedShiftMs;
+      appliedShiftMs += deltaMs;
       Path path = directories.get(partition).resolve(name);
       try (FileChannel file =
           FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
         for (ByteBuffer batch : batches) {
-          shiftTimestamps(batch, byMs);
+          shiftTimestamps(batch, deltaMs);
           ByteBuffer bytes = batch.duplicate();
           while (bytes.hasRemaining()) {
             file.write(bytes);
@@ -90,10 +90,10 @@ final class SegmentWriter {
     return batch;
   }
 
-  private static void shiftTimestamps(ByteBuffer batch, long byMs) {
-    if (byMs != 0) {
+  private static void shiftTimestamps(ByteBuffer batch, long deltaMs) {
+    if (deltaMs != 0) {
       for (int field : List.of(BatchFormat.BASE_TIMESTAMP, BatchFormat.MAX_TIMESTAMP)) {
-        batch.putLong(field, batch.getLong(field) + byMs);
+        batch.putLong(field, batch.getLong(field) + deltaMs);
       }
       batch.putInt(BatchFormat.CRC, new RecordBatch().wrap(batch, 0).computeCrc());
     }

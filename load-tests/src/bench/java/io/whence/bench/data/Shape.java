@@ -93,11 +93,11 @@ public enum Shape {
     this.title = title;
   }
 
-  private static long[] gapSums(int leastMs, int mostMs) {
+  private static long[] gapSums(int minGapMs, int maxGapMs) {
     Random random = new Random(20);
     long[] sums = new long[PERIOD + 1];
     for (int i = 0; i < PERIOD; i++) {
-      sums[i + 1] = sums[i] + leastMs + random.nextInt(mostMs - leastMs + 1);
+      sums[i + 1] = sums[i] + minGapMs + random.nextInt(maxGapMs - minGapMs + 1);
     }
     return sums;
   }
@@ -120,7 +120,7 @@ public enum Shape {
     return OptionalLong.empty();
   }
 
-  /** Mixes the bits of a number, so that numbers in a row look like random ones. */
+  /** Hashes a number with SplitMix64, so that consecutive inputs give pseudo-random outputs. */
   private static long mix(long number) {
     long z = (number + 1) * 0x9E3779B97F4A7C15L;
     z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
@@ -128,10 +128,10 @@ public enum Shape {
     return z ^ (z >>> 31);
   }
 
-  /** Returns the time of a record after {@link #BASE_MS}. */
+  /** Returns a record's timestamp relative to {@link #BASE_MS}. */
   abstract long ms(long record);
 
-  /** Finds the first record at or after a time, in the order of the log. */
+  /** Finds the first record at or after a time, in offset order. */
   OptionalLong first(long ms, long count) {
     long low = 0;
     long high = count;
@@ -155,13 +155,13 @@ public enum Shape {
    * Finds the first record at or after a time.
    *
    * @param timestampMs the time, in epoch milliseconds
-   * @param count how many records there are
+   * @param count the number of records in the log
    */
   public OptionalLong firstAtOrAfter(long timestampMs, long count) {
     return first(timestampMs - BASE_MS, count);
   }
 
-  /** Returns what it is, for tables. */
+  /** Returns the label for result tables. */
   public String title() {
     return title;
   }

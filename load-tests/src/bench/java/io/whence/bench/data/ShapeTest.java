@@ -26,7 +26,7 @@ class ShapeTest {
 
   @ParameterizedTest
   @EnumSource
-  void firstAtOrAfter_equalsAScan(Shape shape) {
+  void firstAtOrAfter_forEveryShape_matchesLinearScan(Shape shape) {
     Random random = new Random(SEED);
     long lastMs = shape.timestampMs(COUNT - 1) - Shape.BASE_MS;
     for (int i = 0; i < 200; i++) {
@@ -39,7 +39,7 @@ class ShapeTest {
 
   @ParameterizedTest
   @EnumSource
-  void log_hasTheRecordsOfItsPlan(Shape shape) throws Exception {
+  void generatedLog_resolvesTimestampsToThePlannedOffsets(Shape shape) throws Exception {
     LogPlan.Batches batches = new LogPlan.Batches(CompressionCodec.LZ4, 70, 100, 20);
     LogPlan plan = new LogPlan("orders", 3, COUNT, shape, batches);
     Path data = directory.resolve("data");

@@ -10,24 +10,32 @@ import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
 import java.nio.ByteBuffer;
 
-/** Reads what it gets and throws it away. Thread safety: single-writer. */
+/**
+ * A partition feed that discards fetched batches, optionally after decoding them, and runs a
+ * callback when it reaches the end offset. Thread safety: single-writer.
+ */
 final class CountingFeed implements PartitionFeed {
   private final TopicPartition partition;
   private final TopicId topicId;
   private final boolean decode;
-  private final long end;
+  private final long endOffsetToReach;
   private final Runnable onEnd;
   private final RecordBatch batch = new RecordBatch();
   private final RecordCursor cursor = new RecordCursor(64 << 20);
   private FetchPosition position = new FetchPosition(0, -1);
-  private long sum;
+  private long checksum;
 
   CountingFeed(
-      String topic, int partition, TopicId topicId, boolean decode, long end, Runnable onEnd) {
+      String topic,
+      int partition,
+      TopicId topicId,
+      boolean decode,
+      long endOffsetToReach,
+      Runnable onEnd) {
     this.partition = new TopicPartition(topic, partition);
     this.topicId = topicId;
     this.decode = decode;
-    this.end = end;
+    this.endOffsetToReach = endOffsetToReach;
     this.onEnd = onEnd;
   }
 
@@ -48,15 +56,17 @@ final class CountingFeed implements PartitionFeed {
 
   @Override
   public void fetched(ByteBuffer batches, FetchedBounds bounds) {
-    long before = position.nextOffset();
-    for (int at = 0; at < batches.limit(); at += (int) batch.sizeInBytes()) {
-      batch.wrap(batches, at);
+    long previousOffset = position.nextOffset();
+    for (int batchPosition = 0;
+        batchPosition < batches.limit();
+        batchPosition += (int) batch.sizeInBytes()) {
+      batch.wrap(batches, batchPosition);
       if (decode) {
         decode();
       }
       position = new FetchPosition(batch.nextOffset(), batch.partitionLeaderEpoch());
     }
-    if (before < end && position.nextOffset() >= end) {
+    if (previousOffset < endOffsetToReach && position.nextOffset() >= endOffsetToReach) {
       onEnd.run();
     }
   }
@@ -67,7 +77,7 @@ final class CountingFeed implements PartitionFeed {
     }
     cursor.reset(batch);
     while (cursor.next()) {
-      sum += cursor.offset() ^ cursor.timestampMs();
+      checksum += cursor.offset() ^ cursor.timestampMs();
     }
   }
 
@@ -76,7 +86,7 @@ final class CountingFeed implements PartitionFeed {
 
   @Override
   public void diverged(int leaderEpoch, long endOffset) {
-    throw new IllegalStateException("diverged at " + endOffset + " after " + sum);
+    throw new IllegalStateException("diverged at " + endOffset + " after " + checksum);
   }
 
   @Override

@@ -14,15 +14,18 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Uuid;
 
-/** A lane whose feeds throw the records away. Thread safety: single-writer. */
+/**
+ * Reads a topic with a {@link ReplicaFetcher} and discards the records. Thread safety:
+ * single-writer.
+ */
 final class FetcherReader implements Reader {
   private final KafkaBroker broker;
   private final boolean decode;
 
   /**
-   * Makes a reader.
+   * Creates a reader.
    *
-   * @param decode whether each record is decoded, to its offset and timestamp, and the CRC checked
+   * @param decode whether to verify each batch's CRC and decode each record's offset and timestamp
    */
   FetcherReader(KafkaBroker broker, boolean decode) {
     this.broker = broker;
@@ -33,9 +36,9 @@ final class FetcherReader implements Reader {
   public long read(BenchTopic topic) throws Exception {
     TopicId id = topicId(topic.name());
     long start = System.nanoTime();
-    CountDownLatch left = new CountDownLatch(topic.partitions());
+    CountDownLatch unfinishedPartitions = new CountDownLatch(topic.partitions());
     Map<String, Object> settings = Map.of("bootstrap.servers", broker.bootstrapServers());
-    try (ReplicaFetcher lane =
+    try (ReplicaFetcher fetcher =
         ReplicaFetcher.start(
             "bench",
             new ClientFactory(settings),
@@ -44,10 +47,13 @@ final class FetcherReader implements Reader {
             FetchEvents.NOOP)) {
       for (int partition = 0; partition < topic.partitions(); partition++) {
         long end = topic.records() / topic.partitions();
-        lane.follow(new CountingFeed(topic.name(), partition, id, decode, end, left::countDown));
+        fetcher.follow(
+            new CountingFeed(
+                topic.name(), partition, id, decode, end, unfinishedPartitions::countDown));
       }
-      if (!left.await(5, TimeUnit.MINUTES)) {
-        throw new IllegalStateException(left.getCount() + " partitions were not read to their end");
+      if (!unfinishedPartitions.await(5, TimeUnit.MINUTES)) {
+        throw new IllegalStateException(
+            unfinishedPartitions.getCount() + " partitions were not read to their end");
       }
       return System.nanoTime() - start;
     }

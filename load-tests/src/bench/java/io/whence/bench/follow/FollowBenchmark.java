@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads topics by a source that follows them, by lanes alone and by a consumer, in turn, and prints
- * the medians. Thread safety: single-writer.
+ * Compares the read throughput of a Kafka source, a replica fetcher alone and a Kafka consumer in
+ * interleaved rounds, and prints the medians. Thread safety: single-writer.
  */
 public final class FollowBenchmark {
   private static final int ROUNDS = 5;
@@ -23,22 +23,23 @@ public final class FollowBenchmark {
   private FollowBenchmark() {}
 
   /**
-   * Runs it.
+   * Runs the benchmark.
    *
-   * @param args names of topics to read, "lookups" for lookups meanwhile; none for all
+   * @param args the topics to read, and "lookups" to measure lookups during replication; without
+   *     arguments, everything is measured
    */
   public static void main(String[] args) throws Exception {
     try (KafkaBroker broker =
         KafkaBroker.start(Map.of(), List.of("-Xms512m", "-Xmx512m", "-XX:+UseSerialGC"))) {
-      List<String> chosen = Arrays.asList(args);
-      boolean lookups = args.length == 0 || chosen.contains("lookups");
-      for (BenchTopic one : CASES) {
-        boolean measured = args.length == 0 || chosen.contains(one.name());
-        if (measured || (lookups && CASES.indexOf(one) < 2)) {
-          one.fill(broker);
+      List<String> selected = Arrays.asList(args);
+      boolean lookups = args.length == 0 || selected.contains("lookups");
+      for (BenchTopic topic : CASES) {
+        boolean measured = args.length == 0 || selected.contains(topic.name());
+        if (measured || (lookups && CASES.indexOf(topic) < 2)) {
+          topic.fill(broker);
         }
         if (measured) {
-          measure(broker, one);
+          measure(broker, topic);
         }
       }
       if (lookups) {
@@ -64,11 +65,11 @@ public final class FollowBenchmark {
         }
       }
     }
-    times.forEach((reader, found) -> print(topic, reader, found));
+    times.forEach((reader, roundNanos) -> print(topic, reader, roundNanos));
   }
 
-  private static void print(BenchTopic topic, String reader, List<Long> found) {
-    long[] nanos = found.stream().mapToLong(Long::longValue).sorted().toArray();
+  private static void print(BenchTopic topic, String reader, List<Long> roundNanos) {
+    long[] nanos = roundNanos.stream().mapToLong(Long::longValue).sorted().toArray();
     System.out.printf(
         "%-10s %-22s %6.2f million records/s (%.2f to %.2f), all in %.0f ms%n",
         topic.name(),

@@ -17,39 +17,44 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Lookups in one topic, alone and while the same process follows another one at full speed. */
+/**
+ * Measures lookup latency in one topic, both in an idle process and while the process replicates
+ * another topic at full speed.
+ */
 final class LookupsWhileFollowing {
   private static final int LOOKUPS = 2_000_000;
   private static final int ROUNDS = 3;
 
   private LookupsWhileFollowing() {}
 
-  static void measure(KafkaBroker broker, BenchTopic asked, BenchTopic followed) throws Exception {
+  static void measure(KafkaBroker broker, BenchTopic queriedTopic, BenchTopic replicatedTopic)
+      throws Exception {
     Path directory = Directories.temporary("whence-bench");
-    try (KafkaSourceRig cluster =
-        KafkaSourceRig.open(directory, broker.bootstrapServers(), asked.name())) {
-      SourceReader.awaitReady(cluster.source(), asked);
-      PartitionLogs logs = cluster.source().logs(asked.name());
+    try (KafkaSourceRig rig =
+        KafkaSourceRig.open(directory, broker.bootstrapServers(), queriedTopic.name())) {
+      SourceReader.awaitReady(rig.source(), queriedTopic);
+      PartitionLogs logs = rig.source().logs(queriedTopic.name());
       print("warm-up", lookUp(logs));
       for (int round = 0; round < ROUNDS; round++) {
         print("alone", lookUp(logs));
-        AtomicBoolean enough = new AtomicBoolean();
-        CompletableFuture<Void> following =
-            CompletableFuture.runAsync(() -> followAgainAndAgain(broker, followed, enough));
+        AtomicBoolean stopRequested = new AtomicBoolean();
+        CompletableFuture<Void> replication =
+            CompletableFuture.runAsync(
+                () -> replicateUntilStopped(broker, replicatedTopic, stopRequested));
         print("while another topic is followed", lookUp(logs));
-        enough.set(true);
-        following.get(1, TimeUnit.MINUTES);
+        stopRequested.set(true);
+        replication.get(1, TimeUnit.MINUTES);
       }
     } finally {
       Directories.delete(directory);
     }
   }
 
-  private static void followAgainAndAgain(
-      KafkaBroker broker, BenchTopic topic, AtomicBoolean enough) {
+  private static void replicateUntilStopped(
+      KafkaBroker broker, BenchTopic topic, AtomicBoolean stopRequested) {
     SourceReader reader = new SourceReader(broker, false);
     try {
-      while (!enough.get()) {
+      while (!stopRequested.get()) {
         reader.read(topic);
       }
     } catch (IOException e) {
@@ -59,24 +64,24 @@ final class LookupsWhileFollowing {
 
   private static long[] lookUp(PartitionLogs logs) {
     LogResolver resolver = new LogResolver();
-    PositionResult answer = new PositionResult();
+    PositionResult result = new PositionResult();
     SplittableRandom random = new SplittableRandom(1);
-    LogSnapshot some = logs.snapshot(0);
+    LogSnapshot firstLog = logs.snapshot(0);
     resolver.resolveFromMemory(
-        some, new Position.MaxTimestamp(), IsolationLevel.READ_UNCOMMITTED, answer);
-    long lastMs = answer.recordMs();
+        firstLog, new Position.MaxTimestamp(), IsolationLevel.READ_UNCOMMITTED, result);
+    long lastMs = result.recordMs();
     resolver.resolveFromMemory(
-        some, new Position.Earliest(), IsolationLevel.READ_UNCOMMITTED, answer);
-    long firstMs = answer.recordMs();
+        firstLog, new Position.Earliest(), IsolationLevel.READ_UNCOMMITTED, result);
+    long firstMs = result.recordMs();
     long[] nanos = new long[LOOKUPS];
     for (int i = 0; i < LOOKUPS; i++) {
       Position position = new Position.AtOrAfter(random.nextLong(firstMs, lastMs + 1));
       long start = System.nanoTime();
       LogSnapshot log = logs.snapshot(i % logs.count());
-      boolean known =
-          resolver.resolveFromMemory(log, position, IsolationLevel.READ_UNCOMMITTED, answer);
+      boolean resolved =
+          resolver.resolveFromMemory(log, position, IsolationLevel.READ_UNCOMMITTED, result);
       nanos[i] = System.nanoTime() - start;
-      if (!known) {
+      if (!resolved) {
         throw new IllegalStateException("not in memory: " + position);
       }
     }
@@ -84,9 +89,9 @@ final class LookupsWhileFollowing {
     return nanos;
   }
 
-  private static void print(String when, long[] nanos) {
+  private static void print(String label, long[] nanos) {
     System.out.printf(
         "lookups   %-32s p50 %5d ns, p99 %6d ns, p99.9 %7d ns%n",
-        when, nanos[LOOKUPS / 2], nanos[(int) (LOOKUPS * 0.99)], nanos[(int) (LOOKUPS * 0.999)]);
+        label, nanos[LOOKUPS / 2], nanos[(int) (LOOKUPS * 0.99)], nanos[(int) (LOOKUPS * 0.999)]);
   }
 }

@@ -10,46 +10,49 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A source that follows the topic into its own logs and indexes, until it answers for all of it.
- * Thread safety: single-writer.
+ * Measures how long a Kafka source takes to replicate and index a whole topic. Thread safety:
+ * single-writer.
  */
 final class SourceReader implements Reader {
   private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private final KafkaBroker broker;
-  private final boolean again;
+  private final boolean afterRestart;
 
   /**
-   * Makes a reader.
+   * Creates a reader.
    *
-   * @param again whether the time is that of a second start, on what the first has left
+   * @param afterRestart whether to time a second startup, which reuses the replicas written by the
+   *     first
    */
-  SourceReader(KafkaBroker broker, boolean again) {
+  SourceReader(KafkaBroker broker, boolean afterRestart) {
     this.broker = broker;
-    this.again = again;
+    this.afterRestart = afterRestart;
   }
 
   @Override
   public long read(BenchTopic topic) throws IOException {
     Path directory = Directories.temporary("whence-bench");
     try {
-      long nanos = follow(topic, directory);
-      return again ? follow(topic, directory) : nanos;
+      long nanos = timeStartup(topic, directory);
+      return afterRestart ? timeStartup(topic, directory) : nanos;
     } finally {
       Directories.delete(directory);
     }
   }
 
-  private long follow(BenchTopic topic, Path directory) throws IOException {
+  private long timeStartup(BenchTopic topic, Path directory) throws IOException {
     long start = System.nanoTime();
-    try (KafkaSourceRig cluster =
+    try (KafkaSourceRig rig =
         KafkaSourceRig.open(directory, broker.bootstrapServers(), topic.name())) {
-      awaitReady(cluster.source(), topic);
+      awaitReady(rig.source(), topic);
       return System.nanoTime() - start;
     }
   }
 
-  /** Waits until a source answers for all partitions of a topic, as they are. */
+  /**
+   * Waits until the source is ready, and verifies that it has replicated every record of the topic.
+   */
   static void awaitReady(KafkaSource source, BenchTopic topic) {
     long deadline = System.nanoTime() + LIMIT_NANOS;
     while (!source.isReady()) {

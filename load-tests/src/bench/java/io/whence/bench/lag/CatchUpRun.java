@@ -17,8 +17,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Scripts groups that consume a backlog at steady rates while records keep arriving, and compares
- * the estimated catch-up time with the time that they then take. Not thread-safe.
+ * Simulates consumer groups that work through a backlog at steady rates while records keep
+ * arriving, and compares the estimated catch-up time with the actual one. Not thread-safe.
  */
 final class CatchUpRun {
   private static final String TOPIC = "live";
@@ -34,14 +34,19 @@ final class CatchUpRun {
   private final Map<Integer, Long> caughtUpAtMs = new TreeMap<>();
   private long produced;
 
-  /** The estimate is negative if Whence gave none. */
+  /**
+   * One group's estimated and actual catch-up time. The estimate is negative if Whence gave none.
+   */
   record Result(int rate, double estimatedSeconds, double actualSeconds) {
     double error() {
       return Math.abs(estimatedSeconds - actualSeconds) / actualSeconds;
     }
   }
 
-  /** The slowest group needs {@code seconds}. The estimate is taken after a third of that. */
+  /**
+   * Creates a run in which the slowest group catches up after {@code seconds}. The estimate is
+   * taken after a third of that time.
+   */
   CatchUpRun(Admin admin, GroupOffsetsServiceBlockingStub whence, int seconds) {
     this.admin = admin;
     this.whence = whence;

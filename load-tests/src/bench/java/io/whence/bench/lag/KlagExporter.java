@@ -6,7 +6,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A klag-exporter process on a loopback port. It ends when closed, and with this JVM. */
+/** A klag-exporter process on a loopback port. It is killed on close and when this JVM exits. */
 final class KlagExporter implements AutoCloseable {
   private static final String CONFIG =
       """

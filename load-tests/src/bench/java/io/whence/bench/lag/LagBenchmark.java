@@ -27,8 +27,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Runs Whence and klag-exporter in turn against one broker. A relay counts the bytes that they
- * download, and the workload uses another listener. Not thread-safe.
+ * Runs Whence and klag-exporter one after the other against one broker. A relay counts the bytes
+ * that they download, and the workload uses another listener. Not thread-safe.
  */
 @Command(name = "load-tests/lag")
 public final class LagBenchmark implements Callable<Integer> {
@@ -50,7 +50,7 @@ public final class LagBenchmark implements Callable<Integer> {
   @Option(names = "--seed")
   private long seed = System.nanoTime();
 
-  /** Empty without a peer. */
+  /** The path of the klag-exporter binary, or empty to skip the comparison. */
   @Option(names = "--klag")
   private String klag = "";
 
@@ -58,10 +58,13 @@ public final class LagBenchmark implements Callable<Integer> {
   private final List<String> verdicts = new ArrayList<>();
   private boolean failed;
 
-  /** The median poll time and mean download of some polls, and the last one's wrong groups. */
+  /**
+   * The median duration and mean download size of a series of polls, and the number of groups with
+   * a wrong offset lag or time lag in the last poll.
+   */
   private record Cost(double seconds, double megabytes, long wrongOffsets, long wrongTimes) {}
 
-  private record Cluster(Admin admin, String direct, SlowLink link, Workload workload) {
+  private record KafkaSetup(Admin admin, String direct, SlowLink link, Workload workload) {
     String relayed() {
       return "127.0.0.1:" + link.port();
     }
@@ -89,9 +92,10 @@ public final class LagBenchmark implements Callable<Integer> {
       Machine.progress("writing the workload");
       workload.create();
       CatchUpRun.createTopic(admin);
-      Cluster cluster = new Cluster(admin, direct, link, workload);
-      Optional<Cost> peer = klag.isEmpty() ? Optional.empty() : Optional.of(measurePeer(cluster));
-      measureWhence(cluster, peer);
+      KafkaSetup kafka = new KafkaSetup(admin, direct, link, workload);
+      Optional<Cost> peer =
+          klag.isEmpty() ? Optional.empty() : Optional.of(measureKlagExporter(kafka));
+      measureWhence(kafka, peer);
     } finally {
       print(topics);
     }
@@ -115,66 +119,69 @@ public final class LagBenchmark implements Callable<Integer> {
   }
 
   /** Returns the cost on idle topics in the default mode. */
-  private Cost measurePeer(Cluster cluster) throws Exception {
+  private Cost measureKlagExporter(KafkaSetup kafka) throws Exception {
     Machine.progress("klag-exporter");
-    try (KlagExporter exact = KlagExporter.start(klag, cluster.relayed(), "message")) {
+    try (KlagExporter exact = KlagExporter.start(klag, kafka.relayed(), "message")) {
       Monitor monitor =
-          new Monitor(Monitor.Kind.KLAG, exact.metrics(), cluster.link()::downloadedBytes);
+          new Monitor(Monitor.Kind.KLAG, exact.metrics(), kafka.link()::downloadedBytes);
       Optional<Poll> poll = monitor.next(EXACT_MODE_LIMIT);
       String name = "klag-exporter, exact mode, first poll";
       if (poll.isPresent()) {
-        addRow(name, cost(List.of(poll.get()), monitor, cluster), exact.pid());
+        addRow(name, cost(List.of(poll.get()), monitor, kafka), exact.pid());
       } else {
         rows.add("| %s | over %d | | | | |".formatted(name, EXACT_MODE_LIMIT.toSeconds()));
       }
     }
-    try (KlagExporter peer = KlagExporter.start(klag, cluster.relayed(), "rate")) {
+    try (KlagExporter peer = KlagExporter.start(klag, kafka.relayed(), "rate")) {
       Monitor monitor =
-          new Monitor(Monitor.Kind.KLAG, peer.metrics(), cluster.link()::downloadedBytes);
-      var unused = polls(monitor, 2); // It has no JIT compiler to warm up.
-      Cost idle = cost(polls(monitor, quick ? 2 : 5), monitor, cluster);
+          new Monitor(Monitor.Kind.KLAG, peer.metrics(), kafka.link()::downloadedBytes);
+      var unused = polls(monitor, 2); // Native code needs only a short warm-up.
+      Cost idle = cost(polls(monitor, quick ? 2 : 5), monitor, kafka);
       addRow("klag-exporter, idle", idle, peer.pid());
-      addRow("klag-exporter, moving, per round", moving(monitor, cluster), peer.pid());
+      addRow(
+          "klag-exporter, moving, per round",
+          measureWhileOffsetsAdvance(monitor, kafka),
+          peer.pid());
       return idle;
     }
   }
 
-  private void measureWhence(Cluster cluster, Optional<Cost> peer) throws Exception {
+  private void measureWhence(KafkaSetup kafka, Optional<Cost> peer) throws Exception {
     Machine.progress("Whence, idle");
-    long before = cluster.link().downloadedBytes();
-    try (WhenceServer server = start(cluster);
+    long before = kafka.link().downloadedBytes();
+    try (WhenceServer server = start(kafka);
         Channels channels = Channels.open(server.port(), 1)) {
       URI metrics = URI.create("http://127.0.0.1:" + server.httpPort() + "/q/metrics");
-      Monitor monitor = new Monitor(Monitor.Kind.WHENCE, metrics, cluster.link()::downloadedBytes);
+      Monitor monitor = new Monitor(Monitor.Kind.WHENCE, metrics, kafka.link()::downloadedBytes);
       warmUp(monitor);
       verdicts.add(
           format(
               "In these first polls, Whence downloaded %.1f MB.",
-              (cluster.link().downloadedBytes() - before) / 1e6));
-      Cost idle = cost(polls(monitor, quick ? 2 : 9), monitor, cluster);
+              (kafka.link().downloadedBytes() - before) / 1e6));
+      Cost idle = cost(polls(monitor, quick ? 2 : 9), monitor, kafka);
       addRow("Whence, idle", idle, server.pid());
       checkIdle(idle, peer);
       Machine.progress("Whence, moving");
-      Cost moving = moving(monitor, cluster);
+      Cost moving = measureWhileOffsetsAdvance(monitor, kafka);
       addRow("Whence, moving, per round", moving, server.pid());
       checkValues("moving", moving);
       var whence = GroupOffsetsServiceGrpc.newBlockingStub(channels.of(0));
       Machine.progress("checking every partition");
-      long wrong = PartitionCheck.countWrong(whence, cluster.workload());
+      long wrong = PartitionCheck.countWrong(whence, kafka.workload());
       check(wrong == 0, "GetGroupLag equals brute force in every partition: " + wrong + " differ");
       Machine.progress("catch-up time");
-      new CatchUpRun(cluster.admin(), whence, quick ? 12 : 24)
-          .run(cluster.direct())
+      new CatchUpRun(kafka.admin(), whence, quick ? 12 : 24)
+          .run(kafka.direct())
           .forEach(this::checkCatchUp);
     }
   }
 
-  private WhenceServer start(Cluster cluster) throws IOException {
+  private WhenceServer start(KafkaSetup kafka) throws IOException {
     return WhenceServer.startWith(
         List.of("-Xmx" + heap),
         Files.createTempDirectory("data"),
         "whence.embedded.enabled=false",
-        "whence.kafka.prod.bootstrap=" + cluster.relayed(),
+        "whence.kafka.prod.bootstrap=" + kafka.relayed(),
         "whence.kafka.prod.start=on-demand",
         "whence.kafka.prod.lag-interval=" + Monitor.INTERVAL.toSeconds() + "s",
         "whence.kafka.prod.lag-max-series=" + (groups + 100));
@@ -205,38 +212,38 @@ public final class LagBenchmark implements Callable<Integer> {
   }
 
   /**
-   * Each round moves every offset while the monitor keeps polling, and waits until it has caught
-   * up. A round counts as one poll, with its slowest poll time and all of its downloads.
+   * Each round advances every committed offset while the monitor keeps polling, and waits until the
+   * monitor reports the new offsets. A round counts as one poll, with its slowest poll time and all
+   * of its downloads.
    */
-  private Cost moving(Monitor monitor, Cluster cluster) throws Exception {
+  private Cost measureWhileOffsetsAdvance(Monitor monitor, KafkaSetup kafka) throws Exception {
     List<Poll> rounds = new ArrayList<>();
     long wrongOffsets = 0;
     long wrongTimes = 0;
     for (int round = 0; round < (quick ? 1 : 3); round++) {
-      long before = cluster.link().downloadedBytes();
-      cluster.workload().advance();
+      long before = kafka.link().downloadedBytes();
+      kafka.workload().advance();
       List<Poll> polls = monitor.untilCurrent();
       Poll last = polls.get(polls.size() - 1);
-      wrongOffsets = Math.max(wrongOffsets, monitor.wrongOffsetLags(last, cluster.workload()));
-      wrongTimes = Math.max(wrongTimes, monitor.wrongTimeLags(last, cluster.workload()));
+      wrongOffsets = Math.max(wrongOffsets, monitor.wrongOffsetLags(last, kafka.workload()));
+      wrongTimes = Math.max(wrongTimes, monitor.wrongTimeLags(last, kafka.workload()));
       double slowest = polls.stream().mapToDouble(Poll::seconds).max().orElseThrow();
-      rounds.add(
-          new Poll(round, slowest, cluster.link().downloadedBytes() - before, last.scrape()));
+      rounds.add(new Poll(round, slowest, kafka.link().downloadedBytes() - before, last.scrape()));
     }
-    Cost cost = cost(rounds, monitor, cluster);
+    Cost cost = cost(rounds, monitor, kafka);
     // An estimate from production rates cannot match the scripted timestamps.
     return new Cost(
         cost.seconds(), cost.megabytes(), wrongOffsets, monitor.isExact() ? wrongTimes : -1);
   }
 
-  private static Cost cost(List<Poll> polls, Monitor monitor, Cluster cluster) {
+  private static Cost cost(List<Poll> polls, Monitor monitor, KafkaSetup kafka) {
     double[] seconds = polls.stream().mapToDouble(Poll::seconds).sorted().toArray();
     Poll last = polls.get(polls.size() - 1);
     return new Cost(
         seconds[seconds.length / 2],
         polls.stream().mapToLong(Poll::bytes).average().orElseThrow() / 1e6,
-        monitor.wrongOffsetLags(last, cluster.workload()),
-        monitor.wrongTimeLags(last, cluster.workload()));
+        monitor.wrongOffsetLags(last, kafka.workload()),
+        monitor.wrongTimeLags(last, kafka.workload()));
   }
 
   private void checkIdle(Cost idle, Optional<Cost> peer) {

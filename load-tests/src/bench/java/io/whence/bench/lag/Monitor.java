@@ -73,7 +73,10 @@ final class Monitor {
         .orElseThrow(() -> new IllegalStateException(kind + " completed no poll in two minutes"));
   }
 
-  /** If several polls completed since the last call, this returns their mean. */
+  /**
+   * Waits for the next poll, and returns empty on timeout. If several polls completed since the
+   * last call, returns their mean.
+   */
   Optional<Poll> next(Duration limit) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();
     while (Scrape.of(metrics).value(kind.progress) == previous.value(kind.progress)) {
@@ -83,7 +86,7 @@ final class Monitor {
       Thread.sleep(SCRAPE_PAUSE_MS);
     }
     long bytes = downloaded.getAsLong();
-    // A scrape that first shows a poll can still have gauges of the one before.
+    // The first scrape after a poll may still contain the previous poll's gauges.
     Thread.sleep(SCRAPE_PAUSE_MS);
     Scrape scrape = Scrape.of(metrics);
     int count = kind == Kind.WHENCE ? (int) increase(scrape, kind.progress) : 1;
@@ -98,13 +101,13 @@ final class Monitor {
     return Optional.of(poll);
   }
 
-  /** Returns the polls up to the first that began after this call and left nothing unknown. */
+  /** Collects polls until one has started after this call and reports no unknown partitions. */
   List<Poll> untilCurrent() throws IOException, InterruptedException {
     List<Poll> polls = new ArrayList<>();
     if (Scrape.of(metrics).value(kind.progress) != previous.value(kind.progress)) {
       polls.add(next());
     }
-    polls.add(next()); // This one may already be running.
+    polls.add(next()); // This poll may have started before the call.
     do {
       polls.add(next());
     } while (polls.get(polls.size() - 1).unknownPartitions() > 0 && polls.size() < MAX_POLLS);

@@ -22,7 +22,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Topics of 50 partitions, and groups that are each behind in all partitions of one topic. The
+ * Topics of 50 partitions, and consumer groups that each lag in all partitions of one topic. The
  * expected lag comes from consuming every record. Not thread-safe.
  */
 final class Workload implements AutoCloseable {

@@ -11,22 +11,22 @@ import org.apache.kafka.common.TopicPartition;
 /** Sends lookups with {@code Admin.listOffsets}. Thread safety: single-writer. */
 final class AdminClient implements LookupClient {
   private final Admin admin;
-  private final List<LookupRequest> questions;
+  private final List<LookupRequest> lookups;
   private final List<Map<TopicPartition, OffsetSpec>> requests;
   private LookupRequest current;
   private Map<TopicPartition, ListOffsetsResultInfo> response = Map.of();
 
-  AdminClient(Admin admin, List<LookupRequest> questions) {
+  AdminClient(Admin admin, List<LookupRequest> lookups) {
     this.admin = admin;
-    this.questions = List.copyOf(questions);
-    this.requests = questions.stream().map(LookupRequest::kafkaRequest).toList();
-    this.current = questions.get(0);
+    this.lookups = List.copyOf(lookups);
+    this.requests = lookups.stream().map(LookupRequest::kafkaRequest).toList();
+    this.current = lookups.get(0);
   }
 
   @Override
-  public void ask(int question) throws Exception {
-    current = questions.get(question);
-    response = admin.listOffsets(requests.get(question)).all().get(60, TimeUnit.SECONDS);
+  public void send(int index) throws Exception {
+    current = lookups.get(index);
+    response = admin.listOffsets(requests.get(index)).all().get(60, TimeUnit.SECONDS);
   }
 
   @Override

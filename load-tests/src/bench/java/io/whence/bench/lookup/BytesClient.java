@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  */
 final class BytesClient implements LookupClient {
   private static final String NO_OP_SERVICE = "whence.bench.NoOpService";
-  private static final String ANSWER = "Answer";
+  private static final String RESPONSE_METHOD_PREFIX = "Answer";
 
   private final Channel channel;
   private final List<byte[]> requests;
@@ -29,46 +29,46 @@ final class BytesClient implements LookupClient {
 
   private BytesClient(
       Channel channel,
-      List<LookupRequest> questions,
+      List<LookupRequest> lookups,
       IntFunction<MethodDescriptor<byte[], byte[]>> methods) {
     this.channel = channel;
-    this.requests = questions.stream().map(question -> question.request().toByteArray()).toList();
+    this.requests = lookups.stream().map(lookup -> lookup.request().toByteArray()).toList();
     this.methods = methods;
   }
 
   /** Creates a client of ResolveTimestamp. */
-  static BytesClient ofWhence(Channel channel, List<LookupRequest> questions) {
+  static BytesClient ofWhence(Channel channel, List<LookupRequest> lookups) {
     MethodDescriptor<byte[], byte[]> method =
         BytesMarshaller.method(ResolverServiceGrpc.SERVICE_NAME, "ResolveTimestamp");
-    return new BytesClient(channel, questions, question -> method);
+    return new BytesClient(channel, lookups, index -> method);
   }
 
   /** Creates a client of the no-op methods. */
-  static BytesClient ofNoOp(Channel channel, List<LookupRequest> questions) {
+  static BytesClient ofNoOp(Channel channel, List<LookupRequest> lookups) {
     List<MethodDescriptor<byte[], byte[]>> methods =
-        IntStream.range(0, questions.size())
-            .mapToObj(i -> BytesMarshaller.method(NO_OP_SERVICE, ANSWER + i))
+        IntStream.range(0, lookups.size())
+            .mapToObj(i -> BytesMarshaller.method(NO_OP_SERVICE, RESPONSE_METHOD_PREFIX + i))
             .toList();
-    return new BytesClient(channel, questions, methods::get);
+    return new BytesClient(channel, lookups, methods::get);
   }
 
   /** Returns the full name of the no-op method for a request index. */
-  static String noOpMethod(int question) {
-    return MethodDescriptor.generateFullMethodName(NO_OP_SERVICE, ANSWER + question);
+  static String noOpMethod(int index) {
+    return MethodDescriptor.generateFullMethodName(NO_OP_SERVICE, RESPONSE_METHOD_PREFIX + index);
   }
 
   /** Stores the response of the no-op method with this index, and returns that method. */
   static MethodDescriptor<byte[], byte[]> storeNoOp(Channel channel, int number, byte[] response) {
     call(channel, BytesMarshaller.method(NO_OP_SERVICE, "Store" + number), response);
-    return BytesMarshaller.method(NO_OP_SERVICE, ANSWER + number);
+    return BytesMarshaller.method(NO_OP_SERVICE, RESPONSE_METHOD_PREFIX + number);
   }
 
   /** Stores ResolveTimestamp's current responses as those of the no-op methods. */
-  static void primeNoOp(Channel channel, List<LookupRequest> questions) throws Exception {
-    BytesClient whence = ofWhence(channel, questions);
-    for (int i = 0; i < questions.size(); i++) {
-      whence.ask(i);
-      questions.get(i).check(whence.offsets(), "Whence");
+  static void primeNoOp(Channel channel, List<LookupRequest> lookups) throws Exception {
+    BytesClient whence = ofWhence(channel, lookups);
+    for (int i = 0; i < lookups.size(); i++) {
+      whence.send(i);
+      lookups.get(i).check(whence.offsets(), "Whence");
       storeNoOp(channel, i, whence.response);
     }
   }
@@ -80,8 +80,8 @@ final class BytesClient implements LookupClient {
   }
 
   @Override
-  public void ask(int question) {
-    response = call(channel, methods.apply(question), requests.get(question));
+  public void send(int index) {
+    response = call(channel, methods.apply(index), requests.get(index));
   }
 
   @Override

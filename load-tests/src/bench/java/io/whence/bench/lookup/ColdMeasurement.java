@@ -57,9 +57,9 @@ record ColdMeasurement() implements Measurement {
     Map<PeerKind, long[]> nanos = new EnumMap<>(PeerKind.class);
     int repeats = REPEATS_PER_ROUND * lab.settings().rounds();
     try {
-      List<LookupRequest> questions = lab.questions(plan, partitions);
+      List<LookupRequest> lookups = lab.lookups(plan, partitions);
       for (PeerKind kind : PEERS) {
-        sessions.put(kind, lab.session(kind, questions, 1));
+        sessions.put(kind, lab.session(kind, lookups, 1));
         nanos.put(kind, new long[repeats]);
         Load.run(sessions.get(kind).callers(), lab.settings().warmUpNanos());
       }
@@ -72,7 +72,7 @@ record ColdMeasurement() implements Measurement {
     } finally {
       sessions.values().forEach(LookupSession::close);
     }
-    double ours = Sample.of(nanos.get(PeerKind.WHENCE), 1).p50Ms();
+    double whenceP50Ms = Sample.of(nanos.get(PeerKind.WHENCE), 1).p50Ms();
     for (PeerKind kind : PEERS) {
       Sample sample = Sample.of(nanos.get(kind), 1);
       rows.add(
@@ -82,16 +82,16 @@ record ColdMeasurement() implements Measurement {
               kind.title(),
               sample.p50Ms(),
               sample.p99Ms(),
-              sample.p50Ms() / ours));
+              sample.p50Ms() / whenceP50Ms));
     }
   }
 
   private static long timeOneCall(LookupCaller caller) throws Exception {
     caller.prepare();
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     caller.call();
-    long taken = System.nanoTime() - began;
+    long elapsedNanos = System.nanoTime() - startNanos;
     caller.check();
-    return taken;
+    return elapsedNanos;
   }
 }

@@ -20,13 +20,12 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * The comparison of lookups; {@code load-tests/compare} builds and starts it, and says what the
- * options mean. Exit code 1 when a call failed or an answer was wrong. Thread safety:
- * single-writer.
+ * The lookup benchmark. {@code load-tests/compare} builds and runs it, and documents the options.
+ * It exits with 1 if a call fails or a result is wrong. Thread safety: single-writer.
  */
 @Command(name = "load-tests/compare")
 final class CompareBenchmark implements Callable<Integer> {
-  /** In the order of the report; those that share servers follow each other. */
+  /** All measurements in report order. Measurements that share servers are adjacent. */
   private static final List<Measurement> ALL =
       List.of(
           new KafkaSourceMeasurement(),
@@ -41,7 +40,7 @@ final class CompareBenchmark implements Callable<Integer> {
           new StartMeasurement(),
           new GrowthMeasurement());
 
-  /** Held, or its level would be forgotten. */
+  /** A strong reference keeps the logger, and so its level, from being garbage collected. */
   private static final Logger ROOT_LOG = Logger.getLogger("");
 
   @Option(names = "--only", split = ",")
@@ -81,7 +80,6 @@ final class CompareBenchmark implements Callable<Integer> {
 
   private CompareBenchmark() {}
 
-  /** Runs the benchmark. */
   public static void main(String[] args) {
     // Otherwise the clients format debug messages for every request.
     ROOT_LOG.setLevel(Level.WARNING);
@@ -90,9 +88,9 @@ final class CompareBenchmark implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    List<Measurement> wanted = wanted();
+    List<Measurement> selectedMeasurements = selectedMeasurements();
     requireDirectory();
-    Report report = from.isEmpty() ? measure(wanted) : readRuns();
+    Report report = from.isEmpty() ? measure(selectedMeasurements) : readRuns();
     Machine.progress("finished; all checked results are correct");
     report.lines().forEach(System.out::println);
     if (!json.toString().isEmpty()) {
@@ -115,7 +113,7 @@ final class CompareBenchmark implements Callable<Integer> {
     return Medians.of(runs);
   }
 
-  private List<Measurement> wanted() {
+  private List<Measurement> selectedMeasurements() {
     List<String> names = ALL.stream().map(Measurement::name).toList();
     for (String name : only) {
       if (!names.contains(name)) {
@@ -123,10 +121,12 @@ final class CompareBenchmark implements Callable<Integer> {
             spec.commandLine(), "--only: unknown benchmark '" + name + "'; choose from " + names);
       }
     }
-    return ALL.stream().filter(part -> only.isEmpty() || only.contains(part.name())).toList();
+    return ALL.stream()
+        .filter(measurement -> only.isEmpty() || only.contains(measurement.name()))
+        .toList();
   }
 
-  /** Refuses now what would fail at the end. */
+  /** Validates the output directory early, so that a long run does not fail at its end. */
   private void requireDirectory() {
     Path parent = json.toAbsolutePath().getParent();
     if (parent == null || !Files.isDirectory(parent)) {
@@ -150,11 +150,11 @@ final class CompareBenchmark implements Callable<Integer> {
     }
   }
 
-  private Report measure(List<Measurement> wanted) throws Exception {
+  private Report measure(List<Measurement> selectedMeasurements) throws Exception {
     List<Section> sections = new ArrayList<>();
     try (Lab lab = new Lab(settings())) {
-      for (Measurement part : wanted) {
-        sections.add(part.measure(lab));
+      for (Measurement measurement : selectedMeasurements) {
+        sections.add(measurement.measure(lab));
       }
     }
     return new Report(sections);

@@ -49,11 +49,11 @@ import org.apache.kafka.clients.admin.Admin;
  * The calls that are measured against a {@link FollowingLab}. Each caller checks its first response
  * to each request.
  */
-record FollowingCalls(FollowingLab lab, List<LookupRequest> questions) {
+record FollowingCalls(FollowingLab lab, List<LookupRequest> lookups) {
   private static final long WINDOW_MS = 4_000;
   private static final int BUCKETS = 100;
 
-  /** Responses that can fail as too stale are sampled throughout the run. */
+  /** Calls with a staleness limit have every Nth response checked throughout the run. */
   private static final int SAMPLE_INTERVAL = 101;
 
   private static final MethodDescriptor<ResolveTimestampRequest, ResolveTimestampResponse> RESOLVE =
@@ -73,25 +73,29 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> questions) {
 
   Session atOrAfter(boolean columnar) {
     return timestamps(
-        q -> q.request().toBuilder().setColumnar(columnar),
-        (q, response) -> q.check(offsets(response), "Whence"));
+        query -> query.request().toBuilder().setColumnar(columnar),
+        (query, response) -> query.check(offsets(response), "Whence"));
   }
 
-  /** Adds the idle partition. Without a limit, the request has the default options. */
+  /**
+   * Runs {@code at_or_after} lookups that also include the idle partition. Without a staleness
+   * limit, the request uses the default options.
+   */
   Session atOrAfterWithIdle(Optional<Staleness> limit) {
     return withIdle(
-        q -> q.request().toBuilder(),
+        query -> query.request().toBuilder(),
         limit,
-        (q, partition) -> q.plan().expectedOffset(partition, q.timestampMs()).orElseThrow(),
+        (query, partition) ->
+            query.plan().expectedOffset(partition, query.timestampMs()).orElseThrow(),
         Outcome.OUTCOME_AFTER_END);
   }
 
   Session atOrBeforeWithIdle(Optional<Staleness> limit) {
     ScanOracle oracle = oracle();
     return withIdle(
-        q -> at(q, Position.newBuilder().setAtOrBefore(time(q.timestampMs()))),
+        query -> at(query, Position.newBuilder().setAtOrBefore(time(query.timestampMs()))),
         limit,
-        (q, partition) -> oracle.lastAtOrBefore(partition, q.timestampMs()),
+        (query, partition) -> oracle.lastAtOrBefore(partition, query.timestampMs()),
         Outcome.OUTCOME_FOUND);
   }
 
@@ -102,24 +106,24 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> questions) {
       Outcome idleOutcome) {
     return bytes(
         RESOLVE,
-        q -> {
-          ResolveTimestampRequest.Builder builder = withIdle(request.apply(q));
+        query -> {
+          ResolveTimestampRequest.Builder builder = withIdle(request.apply(query));
           if (limit.isPresent()) {
             builder.setLocalOnly(true).setMaxStalenessMs(Staleness.LIMIT_MS);
           }
           return builder.build();
         },
         limit.isPresent(),
-        (q, response) -> {
+        (query, response) -> {
           List<TimestampAnswer> results = response.getResults(0).getAnswersList();
-          require(results.size() == q.partitions(), "number of partitions");
+          require(results.size() == query.partitions(), "number of partitions");
           requireAll(
               results,
               TimestampAnswer::getError,
               limit,
               result ->
                   (result.hasOffset() ? result.getOffset() : -1)
-                      == expectedOffset.applyAsLong(q, result.getPartition()));
+                      == expectedOffset.applyAsLong(query, result.getPartition()));
           requireAll(
               List.of(response.getResults(1).getAnswers(0)),
               TimestampAnswer::getError,
@@ -150,13 +154,13 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> questions) {
   }
 
   private ScanOracle oracle() {
-    return new ScanOracle(questions.get(0).plan());
+    return new ScanOracle(lookups.get(0).plan());
   }
 
   Session latest() {
     return timestamps(
-        q -> at(q, Position.newBuilder().setLatest(LatestPosition.getDefaultInstance())),
-        (q, response) -> checkEnds(offsets(response)));
+        query -> at(query, Position.newBuilder().setLatest(LatestPosition.getDefaultInstance())),
+        (query, response) -> checkEnds(offsets(response)));
   }
 
   /**
@@ -164,11 +168,11 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> questions) {
    */
   Session withoutSearch() {
     return timestamps(
-        q ->
-            at(q, Position.newBuilder().setLatest(LatestPosition.getDefaultInstance()))
+        query ->
+            at(query, Position.newBuilder().setLatest(LatestPosition.getDefaultInstance()))
                 .setColumnar(true)
                 .setLocalOnly(true),
-        (q, response) -> checkEnds(offsets(response)));
+        (query, response) -> checkEnds(offsets(response)));
   }
 
   Session window() {
@@ -183,16 +187,17 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> questions) {
     ScanOracle oracle = oracle();
     return bytes(
         ResolverServiceGrpc.getResolveWindowMethod(),
-        q -> windowRequest(q, withIdle, limit.isPresent()),
+        query -> windowRequest(query, withIdle, limit.isPresent()),
         limit.isPresent(),
-        (q, response) -> {
+        (query, response) -> {
           List<WindowAnswer> results = response.getResults(0).getAnswersList();
-          require(results.size() == q.partitions(), "number of partitions");
+          require(results.size() == query.partitions(), "number of partitions");
           requireAll(
               results,
               WindowAnswer::getError,
               limit,
-              result -> oracle.matches(result, q.timestampMs() - WINDOW_MS, q.timestampMs()));
+              result ->
+                  oracle.matches(result, query.timestampMs() - WINDOW_MS, query.timestampMs()));
           if (withIdle) {
             requireAll(
                 List.of(response.getResults(1).getAnswers(0)),
@@ -204,17 +209,18 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> questions) {
   }
 
   private static ResolveWindowRequest windowRequest(
-      LookupRequest q, boolean withIdle, boolean local) {
-    WindowQuery.Builder query =
+      LookupRequest query, boolean withIdle, boolean local) {
+    WindowQuery.Builder windowQuery =
         WindowQuery.newBuilder()
-            .setTopic(q.plan().topic())
-            .addAllPartitions(q.request().getQueries(0).getPartitionsList())
-            .setFrom(time(q.timestampMs() - WINDOW_MS))
-            .setTo(time(q.timestampMs()));
-    ResolveWindowRequest.Builder request = ResolveWindowRequest.newBuilder().addQueries(query);
+            .setTopic(query.plan().topic())
+            .addAllPartitions(query.request().getQueries(0).getPartitionsList())
+            .setFrom(time(query.timestampMs() - WINDOW_MS))
+            .setTo(time(query.timestampMs()));
+    ResolveWindowRequest.Builder request =
+        ResolveWindowRequest.newBuilder().addQueries(windowQuery);
     if (withIdle) {
       request.addQueries(
-          query.setTopic(FollowingLab.IDLE_TOPIC).clearPartitions().addPartitions(0));
+          windowQuery.setTopic(FollowingLab.IDLE_TOPIC).clearPartitions().addPartitions(0));
     }
     if (local) {
       request.setLocalOnly(true).setMaxStalenessMs(Staleness.LIMIT_MS);
@@ -227,48 +233,49 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> questions) {
     ScanOracle oracle = oracle();
     return bytes(
         ResolverServiceGrpc.getResolveOffsetMethod(),
-        q -> {
+        query -> {
           ResolveOffsetRequest.Builder request = ResolveOffsetRequest.newBuilder();
-          for (int partition : q.request().getQueries(0).getPartitionsList()) {
+          for (int partition : query.request().getQueries(0).getPartitionsList()) {
             request.addQueries(
                 OffsetQuery.newBuilder()
-                    .setTopic(q.plan().topic())
+                    .setTopic(query.plan().topic())
                     .setPartition(partition)
-                    .addOffsets(offsetOf(q, partition)));
+                    .addOffsets(offsetOf(query, partition)));
           }
           return request.build();
         },
-        (q, response) ->
+        (query, response) ->
             require(
-                response.getResultsCount() == q.partitions()
+                response.getResultsCount() == query.partitions()
                     && response.getResultsList().stream()
                         .allMatch(
                             result ->
                                 result.getAnswers(0).getRecord().getTimestampMs()
                                     == oracle.timestampMs(
-                                        result.getPartition(), offsetOf(q, result.getPartition()))),
+                                        result.getPartition(),
+                                        offsetOf(query, result.getPartition()))),
                 "offsets"));
   }
 
-  private static long offsetOf(LookupRequest question, int partition) {
-    return question.plan().expectedOffset(partition, question.timestampMs()).orElseThrow();
+  private static long offsetOf(LookupRequest lookup, int partition) {
+    return lookup.plan().expectedOffset(partition, lookup.timestampMs()).orElseThrow();
   }
 
-  /** Covers about the whole log of every partition. */
+  /** Requests a histogram that covers approximately the whole log of every partition. */
   Session histogram() {
     ScanOracle oracle = oracle();
-    LogPlan plan = questions.get(0).plan();
+    LogPlan plan = lookups.get(0).plan();
     long bucketMs = (plan.timestampMs(1) - Shape.BASE_MS) * 3 / 2 / BUCKETS;
     return bytes(
         HistogramServiceGrpc.getGetHistogramMethod(),
-        q ->
+        query ->
             GetHistogramRequest.newBuilder()
                 .setTopic(plan.topic())
                 .setFrom(time(Shape.BASE_MS))
                 .setTo(time(Shape.BASE_MS + BUCKETS * bucketMs))
                 .setBucketMs(bucketMs)
                 .build(),
-        (q, response) ->
+        (query, response) ->
             require(
                 response.getPartitionsCount() == plan.partitions()
                     && response.getPartitionsList().stream()
@@ -279,15 +286,15 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> questions) {
 
   Session lag() {
     ScanOracle oracle = oracle();
-    LogPlan plan = questions.get(0).plan();
+    LogPlan plan = lookups.get(0).plan();
     long committed = plan.records() / 2;
     return bytes(
         GroupOffsetsServiceGrpc.getGetGroupLagMethod(),
-        q ->
+        query ->
             GetGroupLagRequest.newBuilder()
                 .addQueries(GroupQuery.newBuilder().setGroup(FollowingLab.groupOf(plan)))
                 .build(),
-        (q, response) ->
+        (query, response) ->
             require(
                 response.getResults(0).getSum().getRecordLag()
                         == plan.partitions() * (plan.records() - committed)
@@ -305,11 +312,11 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> questions) {
     var methods = noOpMethods(columnar);
     return new Callers(
         List.of(
-            new Checked<>(
-                questions,
+            new CheckingCaller<>(
+                lookups,
                 n -> call(0, methods.get(n), requests.get(n)),
-                (q, response) ->
-                    q.check(
+                (query, response) ->
+                    query.check(
                         offsets(RESOLVE.parseResponse(new ByteArrayInputStream(response))),
                         "no-op"))),
         () -> {});
@@ -320,7 +327,7 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> questions) {
     return concurrent(requests(columnar), n -> RESOLVE);
   }
 
-  /** Like {@link #generated} with columns, but the server returns stored responses. */
+  /** Like {@link #generated} with columnar responses, but the server returns stored responses. */
   Session generatedNoOp() {
     var methods =
         noOpMethods(true).stream()
@@ -332,11 +339,11 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> questions) {
     return concurrent(requests(true), methods::get);
   }
 
-  /** Like {@link #generated} with columns, with one idle partition in each request. */
+  /** Like {@link #generated} with columnar responses, with one idle partition in each request. */
   Session generatedWithIdlePartition() {
     return concurrent(
-        questions.stream()
-            .map(q -> withIdle(q.request().toBuilder()).setColumnar(true).build())
+        lookups.stream()
+            .map(query -> withIdle(query.request().toBuilder()).setColumnar(true).build())
             .toList(),
         n -> RESOLVE);
   }
@@ -348,17 +355,17 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> questions) {
         IntStream.range(0, FollowingLab.CALLERS)
             .mapToObj(
                 caller ->
-                    new Checked<>(
-                        questions,
+                    new CheckingCaller<>(
+                        lookups,
                         n -> call(caller, methods.apply(n), requests.get(n)),
-                        (q, response) -> q.check(offsets(response), "Whence")))
+                        (query, response) -> query.check(offsets(response), "Whence")))
             .toList(),
         () -> {});
   }
 
   private List<ResolveTimestampRequest> requests(boolean columnar) {
-    return questions.stream()
-        .map(q -> q.request().toBuilder().setColumnar(columnar).build())
+    return lookups.stream()
+        .map(query -> query.request().toBuilder().setColumnar(columnar).build())
         .toList();
   }
 
@@ -386,47 +393,47 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> questions) {
     List<Admin> admins = Stream.generate(lab.broker::admin).limit(FollowingLab.CALLERS).toList();
     return new Callers(
         admins.stream()
-            .map(
-                admin -> new LookupCaller(new AdminClient(admin, questions), questions, "Kafka", 0))
+            .map(admin -> new LookupCaller(new AdminClient(admin, lookups), lookups, "Kafka", 0))
             .toList(),
         () -> admins.forEach(Admin::close));
   }
 
   Session kafkaByTime() {
-    KafkaSocket socket = new KafkaSocket(lab.brokerPort(), questions);
-    return new Callers(List.of(new LookupCaller(socket, questions, "Kafka", 0)), socket::close);
+    KafkaSocket socket = new KafkaSocket(lab.brokerPort(), lookups);
+    return new Callers(List.of(new LookupCaller(socket, lookups, "Kafka", 0)), socket::close);
   }
 
   Session kafkaLatest() {
     KafkaSocket socket =
         new KafkaSocket(
             lab.brokerPort(),
-            List.of(new LookupRequest(lab.plan, 0, questions.get(0).partitions(), -1)));
+            List.of(new LookupRequest(lab.plan, 0, lookups.get(0).partitions(), -1)));
     IntFunction<KafkaSocket> call =
         n -> {
           try {
-            socket.ask(0);
+            socket.send(0);
             return socket;
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           }
         };
     return new Callers(
-        List.of(new Checked<>(questions, call, (q, asked) -> checkEnds(asked.offsets()))),
+        List.of(
+            new CheckingCaller<>(lookups, call, (query, client) -> checkEnds(client.offsets()))),
         socket::close);
   }
 
   private void checkEnds(long[] ends) {
     require(
         LongStream.of(ends).filter(end -> end >= lab.plan.records()).count()
-            == questions.get(0).partitions(),
+            == lookups.get(0).partitions(),
         "latest");
   }
 
   private Session timestamps(
       Function<LookupRequest, ResolveTimestampRequest.Builder> request,
       BiConsumer<LookupRequest, ResolveTimestampResponse> check) {
-    return bytes(RESOLVE, q -> request.apply(q).build(), check);
+    return bytes(RESOLVE, query -> request.apply(query).build(), check);
   }
 
   private <Q extends MessageLite, R> Session bytes(
@@ -442,22 +449,23 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> questions) {
       boolean sampled,
       BiConsumer<LookupRequest, R> check) {
     var raw = BytesMarshaller.method(method.getServiceName(), method.getBareMethodName());
-    List<byte[]> requests = questions.stream().map(q -> request.apply(q).toByteArray()).toList();
+    List<byte[]> requests =
+        lookups.stream().map(query -> request.apply(query).toByteArray()).toList();
     return new Callers(
         List.of(
-            new Checked<>(
-                questions,
+            new CheckingCaller<>(
+                lookups,
                 sampled,
                 n -> call(0, raw, requests.get(n)),
-                (q, response) ->
-                    check.accept(q, method.parseResponse(new ByteArrayInputStream(response))))),
+                (query, response) ->
+                    check.accept(query, method.parseResponse(new ByteArrayInputStream(response))))),
         () -> {});
   }
 
   private static ResolveTimestampRequest.Builder at(
-      LookupRequest question, Position.Builder position) {
+      LookupRequest lookup, Position.Builder position) {
     return ResolveTimestampRequest.newBuilder()
-        .addQueries(question.request().getQueries(0).toBuilder().setPosition(position));
+        .addQueries(lookup.request().getQueries(0).toBuilder().setPosition(position));
   }
 
   private static TimePoint.Builder time(long ms) {
@@ -469,35 +477,35 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> questions) {
     return result.hasColumns()
         ? result.getColumns().getOffsetList().stream().mapToLong(Long::longValue).toArray()
         : result.getAnswersList().stream()
-            .mapToLong(answer -> answer.hasOffset() ? answer.getOffset() : -1)
+            .mapToLong(row -> row.hasOffset() ? row.getOffset() : -1)
             .toArray();
   }
 
-  private static void require(boolean correct, String what) {
+  private static void require(boolean correct, String description) {
     if (!correct) {
-      throw new WrongResultException("wrong result: " + what);
+      throw new WrongResultException("wrong result: " + description);
     }
   }
 
-  private static final class Checked<R> implements Caller {
-    private final List<LookupRequest> questions;
+  private static final class CheckingCaller<R> implements Caller {
+    private final List<LookupRequest> lookups;
     private final boolean sampled;
     private final IntFunction<R> send;
     private final BiConsumer<LookupRequest, R> check;
     private int calls = -1;
     private R response;
 
-    Checked(
-        List<LookupRequest> questions, IntFunction<R> send, BiConsumer<LookupRequest, R> check) {
-      this(questions, false, send, check);
+    CheckingCaller(
+        List<LookupRequest> lookups, IntFunction<R> send, BiConsumer<LookupRequest, R> check) {
+      this(lookups, false, send, check);
     }
 
-    Checked(
-        List<LookupRequest> questions,
+    CheckingCaller(
+        List<LookupRequest> lookups,
         boolean sampled,
         IntFunction<R> send,
         BiConsumer<LookupRequest, R> check) {
-      this.questions = questions;
+      this.lookups = lookups;
       this.sampled = sampled;
       this.send = send;
       this.check = check;
@@ -510,13 +518,13 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> questions) {
 
     @Override
     public void call() {
-      response = send.apply(calls % questions.size());
+      response = send.apply(calls % lookups.size());
     }
 
     @Override
     public void check() {
-      if (calls < questions.size() || (sampled && calls % SAMPLE_INTERVAL == 0)) {
-        check.accept(questions.get(calls % questions.size()), response);
+      if (calls < lookups.size() || (sampled && calls % SAMPLE_INTERVAL == 0)) {
+        check.accept(lookups.get(calls % lookups.size()), response);
       }
     }
   }

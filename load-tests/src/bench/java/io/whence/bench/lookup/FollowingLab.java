@@ -32,8 +32,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * A broker with generated topics, a server that follows it, and clients of both. Thread safety:
- * single-writer.
+ * A broker with generated topics, a Whence server that replicates them, and clients of both. Thread
+ * safety: single-writer.
  */
 final class FollowingLab implements AutoCloseable {
   static final int RECORDS = 2_000;
@@ -96,7 +96,7 @@ final class FollowingLab implements AutoCloseable {
     channels = Channels.open(server.port(), CALLERS);
   }
 
-  /** Returns as soon as the new server is ready. */
+  /** Restarts the Whence server and waits until it is ready. */
   void restart() {
     channels.close();
     server.stop();

@@ -67,7 +67,7 @@ record GrowthMeasurement() implements Measurement {
 
   private Table records(Lab lab, List<Goal> goals) throws Exception {
     List<List<Object>> rows = new ArrayList<>();
-    double tenthNanos = 0;
+    double previousSizeNanos = 0;
     for (long records : lab.settings().growth().records()) {
       Machine.progress(name() + ": " + records + " records");
       LogPlan plan = new LogPlan("long", 1, records, Shape.ABOUT_EVERY_MS, DENSE);
@@ -76,15 +76,15 @@ record GrowthMeasurement() implements Measurement {
       List<Object> row = new ArrayList<>(List.of(records, nanos));
       row.addAll(measureServer(lab, data, plan));
       rows.add(row);
-      if (tenthNanos > 0) {
+      if (previousSizeNanos > 0) {
         goals.add(
             Goal.atMost(
                 MAX_SLOWDOWN_PER_TENFOLD,
                 "lookup in %,d records, in process".formatted(records),
                 "a tenth of the records",
-                nanos / tenthNanos));
+                nanos / previousSizeNanos));
       }
-      tenthNanos = nanos;
+      previousSizeNanos = nanos;
       lab.remove(data);
     }
     return new Table(
@@ -147,9 +147,9 @@ record GrowthMeasurement() implements Measurement {
       Lab lab, WhenceServer server, LogPlan plan, int partitions, int connections)
       throws Exception {
     Settings settings = lab.settings();
-    List<LookupRequest> questions = lab.questions(plan, partitions);
+    List<LookupRequest> lookups = lab.lookups(plan, partitions);
     try (LookupSession session =
-        Lab.session(PeerKind.WHENCE_BYTES, server, questions, connections, 1)) {
+        Lab.session(PeerKind.WHENCE_BYTES, server, lookups, connections, 1)) {
       return new Rounds(settings.rounds(), settings.nanos())
           .measure(Map.of(PeerKind.WHENCE_BYTES, session), kind -> settings.nanos())
           .get(PeerKind.WHENCE_BYTES);

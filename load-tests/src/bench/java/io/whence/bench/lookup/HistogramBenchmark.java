@@ -82,12 +82,12 @@ public final class HistogramBenchmark {
   private double inProcess(LogSource source) {
     List<LogSnapshot> logs =
         IntStream.range(0, PARTITIONS).mapToObj(source.logs(plan.topic())::snapshot).toList();
-    PositionResult answer = new PositionResult();
+    PositionResult result = new PositionResult();
     double[] ms =
         medians(
             List.of(
                 buckets -> logs.forEach(log -> histogram(log, buckets)),
-                buckets -> logs.forEach(log -> lookups(log, buckets, answer)),
+                buckets -> logs.forEach(log -> lookups(log, buckets, result)),
                 buckets -> logs.forEach(log -> window(log, buckets))));
     System.out.printf(Locale.ROOT, "Window: %.2f us per partition%n", ms[2] * 1e3 / PARTITIONS);
     return report("In process", ms);
@@ -107,11 +107,11 @@ public final class HistogramBenchmark {
     require(found.origin() == Origin.MEMORY, "a window read the log");
   }
 
-  private void lookups(LogSnapshot log, TimeBuckets buckets, PositionResult answer) {
+  private void lookups(LogSnapshot log, TimeBuckets buckets, PositionResult result) {
     for (int bucket = 0; bucket < BUCKETS; bucket++) {
       var position = new io.whence.model.Position.AtOrAfter(buckets.endMs(bucket));
       require(
-          resolver.resolveFromMemory(log, position, IsolationLevel.READ_UNCOMMITTED, answer),
+          resolver.resolveFromMemory(log, position, IsolationLevel.READ_UNCOMMITTED, result),
           "a lookup needed the log");
     }
   }

@@ -12,15 +12,18 @@ import io.whence.resolve.PositionResult;
 import java.nio.file.Path;
 import java.util.Random;
 
-/** Lookups in this very JVM, without a call. Thread safety: thread-safe. */
+/** Measures lookups in this JVM, without RPC overhead. Thread safety: thread-safe. */
 final class InProcess {
   private static final int TARGETS = 1 << 16;
-  private static final int BURST = 1 << 12;
+  private static final int LOOKUPS_PER_CLOCK_READ = 1 << 12;
   private static final long SEED = 5;
 
   private InProcess() {}
 
-  /** Opens logs, and returns how many nanoseconds a lookup in its only partition takes. */
+  /**
+   * Opens a data directory, and returns the mean nanoseconds per lookup in the topic's only
+   * partition.
+   */
   static double nanos(Path data, LogPlan plan, Settings settings) throws Exception {
     return DataSet.use(
         data,
@@ -43,42 +46,42 @@ final class InProcess {
   }
 
   private static void check(LogPlan plan, LogSnapshot log, Position[] targets) {
-    PositionResult answer = new PositionResult();
+    PositionResult result = new PositionResult();
     for (int i = 0; i < TARGETS; i += 64) {
-      resolve(new LogResolver(), log, targets[i], answer);
+      resolve(new LogResolver(), log, targets[i], result);
       long ms = ((Position.AtOrAfter) targets[i]).targetTimestampMs();
       long expected = plan.expectedOffset(0, ms).orElseThrow();
-      if (answer.offset() != expected) {
+      if (result.offset() != expected) {
         throw new WrongResultException(
-            "in process: %d instead of %d for %d".formatted(answer.offset(), expected, ms));
+            "in process: %d instead of %d for %d".formatted(result.offset(), expected, ms));
       }
     }
   }
 
   private static double measure(LogSnapshot log, Position[] targets, long nanos) {
     LogResolver resolver = new LogResolver();
-    PositionResult answer = new PositionResult();
-    long began = System.nanoTime();
+    PositionResult result = new PositionResult();
+    long startNanos = System.nanoTime();
     long count = 0;
     long sum = 0;
     long now;
     do {
-      for (int i = 0; i < BURST; i++) {
-        resolve(resolver, log, targets[(int) (count++ & (TARGETS - 1))], answer);
-        sum += answer.offset();
+      for (int i = 0; i < LOOKUPS_PER_CLOCK_READ; i++) {
+        resolve(resolver, log, targets[(int) (count++ & (TARGETS - 1))], result);
+        sum += result.offset();
       }
       now = System.nanoTime();
-    } while (now - began < nanos);
+    } while (now - startNanos < nanos);
     if (sum == 0) {
       throw new IllegalStateException("nothing was found");
     }
-    return (double) (now - began) / count;
+    return (double) (now - startNanos) / count;
   }
 
   private static void resolve(
-      LogResolver resolver, LogSnapshot log, Position position, PositionResult answer) {
-    if (!resolver.resolveFromMemory(log, position, IsolationLevel.READ_UNCOMMITTED, answer)) {
-      answer.set(
+      LogResolver resolver, LogSnapshot log, Position position, PositionResult result) {
+    if (!resolver.resolveFromMemory(log, position, IsolationLevel.READ_UNCOMMITTED, result)) {
+      result.set(
           resolver.resolve(log, position, IsolationLevel.READ_UNCOMMITTED, Cancellation.NONE));
     }
   }

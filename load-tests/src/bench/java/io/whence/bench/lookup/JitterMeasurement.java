@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Every query of the Kafka source on a jittered topic, against the same topic without jitter. */
+/**
+ * Compares each query type of the Kafka source on a topic with jittered timestamps and on an
+ * ordered one.
+ */
 record JitterMeasurement() implements Measurement {
   private static final int MAX_PARTITIONS = 500;
   private static final int WARM_UP_PASSES = 10;

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** The Kafka source with ten times the partitions: time per partition, heap and idle CPU. */
+/**
+ * Measures the Kafka source's lookup time per partition, heap use and idle CPU at ten times the
+ * usual partition count.
+ */
 record KafkaScaleMeasurement() implements Measurement {
   private static final int FACTOR = 10;
 
@@ -26,12 +29,13 @@ record KafkaScaleMeasurement() implements Measurement {
   public Section measure(Lab lab) throws Exception {
     lab.closeServers();
     Map<String, String> conditions = lab.conditions();
-    int few = lab.settings().maxPartitions();
-    int many = FACTOR * few;
-    try (FollowingLab following = new FollowingLab(many, FollowingLab.RECORDS / FACTOR)) {
+    int basePartitions = lab.settings().maxPartitions();
+    int scaledPartitions = FACTOR * basePartitions;
+    try (FollowingLab following =
+        new FollowingLab(scaledPartitions, FollowingLab.RECORDS / FACTOR)) {
       Map<String, Session> sessions = new LinkedHashMap<>();
-      sessions.put("few", firstPartitions(following, few).atOrAfter(false));
-      sessions.put("many", new FollowingCalls(following, many).atOrAfter(false));
+      sessions.put("few", firstPartitions(following, basePartitions).atOrAfter(false));
+      sessions.put("many", new FollowingCalls(following, scaledPartitions).atOrAfter(false));
       Map<String, Sample> samples = KafkaSourceMeasurement.run(sessions, lab.settings(), 5);
       double ratio = samples.get("many").p50Ms() / FACTOR / samples.get("few").p50Ms();
       double heapMb = ServerMemory.afterCollection(following.server).heapBytes() / 1e6;
@@ -46,19 +50,22 @@ record KafkaScaleMeasurement() implements Measurement {
           conditions,
           List.of(
               new Table(
-                  "%,d partitions".formatted(many),
+                  "%,d partitions".formatted(scaledPartitions),
                   List.of(
                       "`at_or_after` p50 ms",
-                      "time per partition against %,d".formatted(few),
+                      "time per partition against %,d".formatted(basePartitions),
                       "heap MB",
                       "idle CPU, % of a core"),
                   List.of(row))),
-          List.of(Goal.atMost(1.3, "time per partition", few + " partitions", ratio)),
+          List.of(Goal.atMost(1.3, "time per partition", basePartitions + " partitions", ratio)),
           List.of());
     }
   }
 
-  /** Always uses the same partitions, as on a server that has no others. */
+  /**
+   * Returns calls that always query the first {@code count} partitions, as if the server had no
+   * others.
+   */
   private static FollowingCalls firstPartitions(FollowingLab lab, int count) {
     return new FollowingCalls(
         lab,

@@ -31,15 +31,15 @@ final class KafkaSocket implements LookupClient, AutoCloseable {
 
   private final Socket socket;
   private final DataInputStream in;
-  private final List<LookupRequest> questions;
+  private final List<LookupRequest> lookups;
   private final List<byte[]> requests;
   private LookupRequest current;
   private byte[] response = {};
 
-  KafkaSocket(int port, List<LookupRequest> questions) {
-    this.questions = List.copyOf(questions);
-    this.requests = questions.stream().map(KafkaSocket::request).toList();
-    this.current = questions.get(0);
+  KafkaSocket(int port, List<LookupRequest> lookups) {
+    this.lookups = List.copyOf(lookups);
+    this.requests = lookups.stream().map(KafkaSocket::request).toList();
+    this.current = lookups.get(0);
     try {
       socket = new Socket(InetAddress.getLoopbackAddress(), port);
       socket.setTcpNoDelay(true);
@@ -50,15 +50,15 @@ final class KafkaSocket implements LookupClient, AutoCloseable {
     }
   }
 
-  private static byte[] request(LookupRequest question) {
+  private static byte[] request(LookupRequest lookup) {
     Map<TopicPartition, ListOffsetsPartition> partitions = new HashMap<>();
-    for (int i = 0; i < question.partitions(); i++) {
-      TopicPartition partition = question.partition(i);
+    for (int i = 0; i < lookup.partitions(); i++) {
+      TopicPartition partition = lookup.partition(i);
       partitions.put(
           partition,
           new ListOffsetsPartition()
               .setPartitionIndex(partition.partition())
-              .setTimestamp(question.timestampMs()));
+              .setTimestamp(lookup.timestampMs()));
     }
     ListOffsetsRequest message =
         ListOffsetsRequest.Builder.forConsumer(true, IsolationLevel.READ_UNCOMMITTED)
@@ -70,9 +70,9 @@ final class KafkaSocket implements LookupClient, AutoCloseable {
   }
 
   @Override
-  public void ask(int question) throws IOException {
-    current = questions.get(question);
-    socket.getOutputStream().write(requests.get(question));
+  public void send(int index) throws IOException {
+    current = lookups.get(index);
+    socket.getOutputStream().write(requests.get(index));
     response = in.readNBytes(in.readInt());
   }
 

@@ -22,8 +22,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The Kafka source against the broker that it follows, on an ordinary topic: jittered timestamps,
- * one idle partition and live traffic. Thread safety: single-writer.
+ * Compares the Kafka source with the broker that it replicates, on a realistic topic with jittered
+ * timestamps, one idle partition and live traffic. Thread safety: single-writer.
  */
 final class KafkaSourceMeasurement implements Measurement {
   private static final String BY_TIME = "Kafka by time";
@@ -94,7 +94,10 @@ final class KafkaSourceMeasurement implements Measurement {
     }
   }
 
-  /** Without traffic, a Fetch waits on the broker for longer than the staleness limit. */
+  /**
+   * Returns the rows measured under live traffic. Only these include staleness limits, because on
+   * an idle topic a Fetch waits on the broker for longer than the limit.
+   */
   private List<Row> liveRows() {
     Optional<Staleness> limit = Optional.of(staleness);
     List<Row> rows = new ArrayList<>(ROWS);
@@ -134,17 +137,17 @@ final class KafkaSourceMeasurement implements Measurement {
       Settings settings, Map<String, Sample> idle, Map<String, Sample> live) {
     List<List<Object>> rows = new ArrayList<>();
     for (Row row : liveRows()) {
-      double ours = live.get(row.title).p50Ms();
+      double whenceMs = live.get(row.title).p50Ms();
       double kafka = row.kafkaCalls * live.get(row.baseline).p50Ms();
-      List<Object> cells = new ArrayList<>(List.of(row.title, ours, kafka, kafka / ours));
+      List<Object> cells = new ArrayList<>(List.of(row.title, whenceMs, kafka, kafka / whenceMs));
       if (idle.containsKey(row.title)) {
-        double quiet = idle.get(row.title).p50Ms();
-        cells.addAll(List.of(quiet, row.kafkaCalls * idle.get(row.baseline).p50Ms() / quiet));
+        double idleMs = idle.get(row.title).p50Ms();
+        cells.addAll(List.of(idleMs, row.kafkaCalls * idle.get(row.baseline).p50Ms() / idleMs));
       } else {
         cells.addAll(List.of("", ""));
       }
       rows.add(cells);
-      goals.add(Goal.atLeast(row.target, row.title, "Kafka", kafka / ours));
+      goals.add(Goal.atLeast(row.target, row.title, "Kafka", kafka / whenceMs));
     }
     return new Table(
         "Median latency for %,d partitions with jitter and live traffic, without decoding"
@@ -201,8 +204,8 @@ final class KafkaSourceMeasurement implements Measurement {
   }
 
   /**
-   * Both sides run the same eviction first, the warm side on an empty directory, so that only the
-   * page cache differs.
+   * Compares cold and warm latency. Each warm call follows a page cache eviction too, but of an
+   * empty directory, so that only the cache contents differ.
    */
   private List<Object> cold(String name, Session session, Lab lab, FollowingLab following)
       throws Exception {
@@ -247,9 +250,9 @@ final class KafkaSourceMeasurement implements Measurement {
     long[] nanos = new long[100];
     for (int i = 0; i < nanos.length; i++) {
       caller.prepare();
-      long began = System.nanoTime();
+      long startNanos = System.nanoTime();
       caller.call();
-      nanos[i] = System.nanoTime() - began;
+      nanos[i] = System.nanoTime() - startNanos;
       caller.check();
     }
     return Sample.of(nanos, 1);

@@ -28,15 +28,15 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.internals.AppInfoParser;
 
 /**
- * The servers that are compared, over the same records: started when first asked for, and closed
- * when no longer needed, so that nothing idle takes from what is measured. Thread safety:
- * single-writer.
+ * Manages the Whence server and Kafka broker under comparison, which hold the same records. Each is
+ * started on first use and stopped when no longer needed, so that an idle server does not distort a
+ * measurement. Thread safety: single-writer.
  */
 final class Lab implements AutoCloseable {
   private static final int BATCH_RECORDS = 100;
   private static final int BATCHES_PER_SEGMENT = 50;
   private static final int VALUE_BYTES = 30;
-  private static final int QUESTIONS = 64;
+  private static final int DISTINCT_LOOKUPS = 64;
   private static final int WARM_UP_CALLERS = 2;
   private static final int WARM_UP_TIMES = 3;
   private static final int LEADER_LIMIT_MS = 120_000;
@@ -60,7 +60,10 @@ final class Lab implements AutoCloseable {
     return settings;
   }
 
-  /** The first call empties the machine's page cache to test the method. */
+  /**
+   * Returns the method for dropping the page cache. The first call tests the method, which drops
+   * the cache.
+   */
   PageCache pageCache() {
     if (pageCache.isEmpty()) {
       pageCache = Optional.of(PageCache.find(directory));
@@ -68,7 +71,7 @@ final class Lab implements AutoCloseable {
     return pageCache.get();
   }
 
-  /** Returns what figures of the servers depend on, as it is now. */
+  /** Describes the current machine, server and client configuration for the report. */
   Map<String, String> conditions() throws IOException {
     Map<String, String> conditions = Machine.conditions();
     conditions.put(
@@ -102,12 +105,12 @@ final class Lab implements AutoCloseable {
     return plans;
   }
 
-  /** Returns the questions of a cell. */
-  List<LookupRequest> questions(LogPlan plan, int partitions) {
-    return LookupRequest.of(plan, partitions, QUESTIONS);
+  /** Returns the lookup requests for one topic and partition count. */
+  List<LookupRequest> lookups(LogPlan plan, int partitions) {
+    return LookupRequest.of(plan, partitions, DISTINCT_LOOKUPS);
   }
 
-  /** Returns the server with the topics that are compared, running. */
+  /** Returns the Whence server, starting it if necessary. */
   WhenceServer whence() throws Exception {
     if (whence.isEmpty()) {
       whence = Optional.of(WhenceServer.start(data()));
@@ -115,14 +118,14 @@ final class Lab implements AutoCloseable {
     return whence.get();
   }
 
-  /** Stops the server in order, if it runs. */
+  /** Shuts the Whence server down gracefully if it is running. */
   void stopWhence() {
     isWarm = false;
     whence.ifPresent(WhenceServer::stop);
     whence = Optional.empty();
   }
 
-  /** Returns the broker with the same topics, running. */
+  /** Returns the Kafka broker, starting it on a copy of the same logs if necessary. */
   KafkaBroker kafka() throws Exception {
     if (kafka.isEmpty()) {
       stopWhence();
@@ -134,8 +137,8 @@ final class Lab implements AutoCloseable {
   }
 
   /**
-   * Lets both servers and all clients compile what they need, with the largest calls and the
-   * smallest; once for each start of the servers.
+   * Warms up the JIT compilers of both servers and all clients with the largest and smallest
+   * requests. Runs once per server start.
    */
   void warmUp() throws Exception {
     kafka();
@@ -146,7 +149,7 @@ final class Lab implements AutoCloseable {
     LogPlan plan = plans().get(plans().size() - 1);
     for (int partitions : List.of(settings.maxPartitions(), 1)) {
       for (PeerKind kind : PeerKind.values()) {
-        try (LookupSession session = session(kind, questions(plan, partitions), WARM_UP_CALLERS)) {
+        try (LookupSession session = session(kind, lookups(plan, partitions), WARM_UP_CALLERS)) {
           Load.run(session.callers(), settings.nanos() * WARM_UP_TIMES);
         }
       }
@@ -154,7 +157,9 @@ final class Lab implements AutoCloseable {
     isWarm = true;
   }
 
-  /** Waits until the broker leads all partitions; it says that it has started before that. */
+  /**
+   * Waits until the broker leads all partitions, which happens after it logs that it has started.
+   */
   void awaitLeaders(KafkaBroker broker) throws Exception {
     Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
     for (LogPlan plan : plans()) {
@@ -177,7 +182,7 @@ final class Lab implements AutoCloseable {
     return data;
   }
 
-  /** Drops the page cache of all that the servers have. */
+  /** Drops both servers' files from the page cache. */
   void dropPageCache() throws Exception {
     List<Path> directories = new ArrayList<>(List.of(directory));
     kafka.ifPresent(broker -> directories.add(broker.logDir()));
@@ -185,83 +190,82 @@ final class Lab implements AutoCloseable {
   }
 
   /** Returns whether a file is one of the logs or their indexes. */
-  boolean isOfLogs(String file) {
+  boolean isLogOrIndexFile(String file) {
     return Path.of(file).startsWith(directory);
   }
 
-  /** Writes logs of their own, for one measurement. */
+  /** Writes a separate data directory for one measurement. */
   Path write(String name, LogPlan plan) throws Exception {
-    Path made = directory.resolve(name);
-    DataSet.write(made, List.of(plan));
-    return made;
+    Path dataDirectory = directory.resolve(name);
+    DataSet.write(dataDirectory, List.of(plan));
+    return dataDirectory;
   }
 
   /** Removes logs that are no longer needed. */
-  void remove(Path made) {
-    Directories.delete(made);
+  void remove(Path dataDirectory) {
+    Directories.delete(dataDirectory);
   }
 
-  /** Returns callers of a peer. */
-  LookupSession session(PeerKind kind, List<LookupRequest> questions, int callers)
-      throws Exception {
+  /** Creates concurrent callers for a system under test. */
+  LookupSession session(PeerKind kind, List<LookupRequest> lookups, int callers) throws Exception {
     return switch (kind) {
-      case KAFKA -> adminSession(questions, callers);
-      case KAFKA_BYTES -> socketSession(questions, callers);
+      case KAFKA -> adminSession(lookups, callers);
+      case KAFKA_BYTES -> socketSession(lookups, callers);
       case WHENCE, WHENCE_BYTES, NO_OP, NO_OP_BYTES ->
-          session(kind, whence(), questions, callers, Channels.CALLERS_EACH);
+          session(kind, whence(), lookups, callers, Channels.CALLERS_PER_CHANNEL);
     };
   }
 
-  /** Returns callers of a server of ours. */
+  /** Creates concurrent callers for the given Whence server. */
   static LookupSession session(
       PeerKind kind,
       WhenceServer server,
-      List<LookupRequest> questions,
+      List<LookupRequest> lookups,
       int callers,
-      int callersEach)
+      int callersPerChannel)
       throws Exception {
-    Channels channels = Channels.open(server.port(), callers, callersEach);
+    Channels channels = Channels.open(server.port(), callers, callersPerChannel);
     if (kind == PeerKind.NO_OP || kind == PeerKind.NO_OP_BYTES) {
-      BytesClient.primeNoOp(channels.of(0), questions);
+      BytesClient.primeNoOp(channels.of(0), lookups);
     }
     return session(
         kind,
-        questions,
+        lookups,
         IntStream.range(0, callers)
             .mapToObj(
                 i ->
                     switch (kind) {
-                      case WHENCE -> WhenceClient.ofWhence(channels.of(i), questions);
-                      case NO_OP -> WhenceClient.ofNoOp(channels.of(i), questions);
-                      case NO_OP_BYTES -> BytesClient.ofNoOp(channels.of(i), questions);
-                      default -> BytesClient.ofWhence(channels.of(i), questions);
+                      case WHENCE -> WhenceClient.ofWhence(channels.of(i), lookups);
+                      case NO_OP -> WhenceClient.ofNoOp(channels.of(i), lookups);
+                      case NO_OP_BYTES -> BytesClient.ofNoOp(channels.of(i), lookups);
+                      default -> BytesClient.ofWhence(channels.of(i), lookups);
                     })
             .toList(),
         channels::close);
   }
 
-  private LookupSession adminSession(List<LookupRequest> questions, int callers) throws Exception {
+  private LookupSession adminSession(List<LookupRequest> lookups, int callers) throws Exception {
     KafkaBroker broker = kafka();
     List<Admin> admins = IntStream.range(0, callers).mapToObj(i -> broker.admin()).toList();
     return session(
         PeerKind.KAFKA,
-        questions,
-        admins.stream().map(admin -> new AdminClient(admin, questions)).toList(),
+        lookups,
+        admins.stream().map(admin -> new AdminClient(admin, lookups)).toList(),
         () -> admins.forEach(Admin::close));
   }
 
-  private LookupSession socketSession(List<LookupRequest> questions, int callers) throws Exception {
+  private LookupSession socketSession(List<LookupRequest> lookups, int callers) throws Exception {
     String address = kafka().bootstrapServers();
     int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
     List<KafkaSocket> sockets =
-        IntStream.range(0, callers).mapToObj(i -> new KafkaSocket(port, questions)).toList();
+        IntStream.range(0, callers).mapToObj(i -> new KafkaSocket(port, lookups)).toList();
     return session(
-        PeerKind.KAFKA_BYTES, questions, sockets, () -> sockets.forEach(KafkaSocket::close));
+        PeerKind.KAFKA_BYTES, lookups, sockets, () -> sockets.forEach(KafkaSocket::close));
   }
 
   private static LookupSession session(
       PeerKind kind,
-      List<LookupRequest> questions,
+      List<LookupRequest> lookups,
       List<? extends LookupClient> clients,
       Runnable release) {
     return new LookupSession(
@@ -269,12 +273,15 @@ final class Lab implements AutoCloseable {
             .mapToObj(
                 i ->
                     new LookupCaller(
-                        clients.get(i), questions, kind.title(), i * QUESTIONS / clients.size()))
+                        clients.get(i),
+                        lookups,
+                        kind.title(),
+                        i * DISTINCT_LOOKUPS / clients.size()))
             .toList(),
         release);
   }
 
-  /** Ends the servers that are compared; they start again when asked for. */
+  /** Stops both servers. They restart on next use. */
   void closeServers() {
     isWarm = false;
     whence.ifPresent(WhenceServer::close);

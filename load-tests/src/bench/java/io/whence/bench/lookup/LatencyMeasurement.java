@@ -64,9 +64,9 @@ record LatencyMeasurement() implements Measurement {
       throws Exception {
     Map<PeerKind, LookupSession> sessions = new EnumMap<>(PeerKind.class);
     try {
-      List<LookupRequest> questions = lab.questions(plan, partitions);
+      List<LookupRequest> lookups = lab.lookups(plan, partitions);
       for (PeerKind kind : PeerKind.values()) {
-        sessions.put(kind, lab.session(kind, questions, 1));
+        sessions.put(kind, lab.session(kind, lookups, 1));
       }
       Settings settings = lab.settings();
       return new Rounds(settings.rounds(), settings.warmUpNanos())
@@ -79,15 +79,15 @@ record LatencyMeasurement() implements Measurement {
   private static List<Object> row(
       int partitions, LogPlan plan, PeerKind kind, Map<PeerKind, Sample> samples) {
     Sample sample = samples.get(kind);
-    Sample ours = samples.get(kind.comparedWith());
+    Sample whenceResult = samples.get(kind.comparedWith());
     return List.of(
         partitions,
         plan.topic(),
         kind.title(),
         sample.p50Ms(),
         sample.p99Ms(),
-        sample.p50Ms() / ours.p50Ms(),
-        sample.p99Ms() / ours.p99Ms());
+        sample.p50Ms() / whenceResult.p50Ms(),
+        sample.p99Ms() / whenceResult.p99Ms());
   }
 
   private static void addGoals(
@@ -99,32 +99,32 @@ record LatencyMeasurement() implements Measurement {
     double minSpeedup = MIN_SPEEDUP_OVER_KAFKA.get(partitions);
     double maxRatio = MAX_RATIO_TO_NO_OP.get(partitions);
     for (boolean p99 : List.of(false, true)) {
-      String what = call + (p99 ? "p99" : "p50");
+      String label = call + (p99 ? "p99" : "p50");
       goals.add(
           Goal.atLeast(
               minSpeedup,
-              what + ": times faster",
+              label + ": times faster",
               "Kafka",
               latencyRatio(samples, PeerKind.KAFKA, PeerKind.WHENCE, p99)));
       goals.add(
           Goal.atMost(
               maxRatio,
-              what,
+              label,
               "no-op",
               latencyRatio(samples, PeerKind.WHENCE, PeerKind.NO_OP, p99)));
       goals.add(
           Goal.atMost(
               maxRatio,
-              what,
+              label,
               "no-op, both as bytes",
               latencyRatio(samples, PeerKind.WHENCE_BYTES, PeerKind.NO_OP_BYTES, p99)));
     }
   }
 
   private static double latencyRatio(
-      Map<PeerKind, Sample> samples, PeerKind longer, PeerKind shorter, boolean p99) {
-    Sample dividend = samples.get(longer);
-    Sample divisor = samples.get(shorter);
+      Map<PeerKind, Sample> samples, PeerKind numerator, PeerKind denominator, boolean p99) {
+    Sample dividend = samples.get(numerator);
+    Sample divisor = samples.get(denominator);
     return p99 ? dividend.p99Ms() / divisor.p99Ms() : dividend.p50Ms() / divisor.p50Ms();
   }
 }

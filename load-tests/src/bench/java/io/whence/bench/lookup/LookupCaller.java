@@ -5,57 +5,57 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Asks questions in turn, again and again, and checks the first answer to each. Thread safety:
- * single-writer.
+ * Sends the lookup requests in round-robin order, and verifies the first response to each. Thread
+ * safety: single-writer.
  */
 final class LookupCaller implements Caller {
   private final LookupClient client;
-  private final List<LookupRequest> questions;
-  private final String who;
+  private final List<LookupRequest> lookups;
+  private final String systemName;
   private final BitSet checked = new BitSet();
   private int next;
 
   /**
-   * Makes a caller.
+   * Creates a caller.
    *
-   * @param who the name of what answers
-   * @param start the question to begin with, so that callers don't ask the same at the same time
+   * @param systemName the system under test, for error messages
+   * @param start the starting index, so that concurrent callers send different requests
    */
-  LookupCaller(LookupClient client, List<LookupRequest> questions, String who, int start) {
+  LookupCaller(LookupClient client, List<LookupRequest> lookups, String systemName, int start) {
     this.client = client;
-    this.questions = List.copyOf(questions);
-    this.who = who;
-    this.next = start % questions.size();
+    this.lookups = List.copyOf(lookups);
+    this.systemName = systemName;
+    this.next = start % lookups.size();
   }
 
   @Override
   public void prepare() {
-    next = (next + 1) % questions.size();
+    next = (next + 1) % lookups.size();
   }
 
   @Override
   public void call() throws Exception {
-    client.ask(next);
+    client.send(next);
   }
 
   @Override
   public void check() {
     if (!checked.get(next)) {
       try {
-        questions.get(next).check(client.offsets(), who);
+        lookups.get(next).check(client.offsets(), systemName);
       } catch (WrongResultException e) {
         throw e;
       } catch (Exception e) {
-        throw new WrongResultException(who + ": cannot parse the response: " + e);
+        throw new WrongResultException(systemName + ": cannot parse the response: " + e);
       }
       checked.set(next);
     }
   }
 
-  /** Throws unless at least one answer was checked. */
+  /** Throws unless at least one response was checked. */
   void requireChecked() {
     if (checked.isEmpty()) {
-      throw new IllegalStateException(who + ": no response was checked");
+      throw new IllegalStateException(systemName + ": no response was checked");
     }
   }
 }

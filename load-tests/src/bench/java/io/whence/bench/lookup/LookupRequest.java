@@ -14,27 +14,26 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Which records of some partitions of a topic are the first ones at or after a time; the answers
- * are known. Thread safety: immutable.
+ * An {@code at_or_after} lookup over consecutive partitions of a generated topic, whose correct
+ * results are known. Thread safety: immutable.
  *
  * @param plan the topic
- * @param firstPartition the first partition
- * @param partitions how many partitions, in a row
- * @param timestampMs the time, which all partitions have records at or after
+ * @param partitions the number of partitions, starting at {@code firstPartition}
+ * @param timestampMs the target timestamp; every partition has a record at or after it
  */
 record LookupRequest(LogPlan plan, int firstPartition, int partitions, long timestampMs) {
   private static final long SEED = 9;
 
-  /** Makes several, of the same size, at random but always the same. */
+  /** Generates {@code count} random requests with the same partition count, from a fixed seed. */
   static List<LookupRequest> of(LogPlan plan, int partitions, int count) {
     Random random = new Random(SEED);
-    List<LookupRequest> questions = new ArrayList<>();
+    List<LookupRequest> lookups = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       int first = random.nextInt(plan.partitions() - partitions + 1);
-      questions.add(
+      lookups.add(
           new LookupRequest(plan, first, partitions, plan.timestampMs(random.nextDouble())));
     }
-    return questions;
+    return lookups;
   }
 
   /** Returns the request for Whence. */
@@ -59,26 +58,26 @@ record LookupRequest(LogPlan plan, int firstPartition, int partitions, long time
     return request;
   }
 
-  /** Returns the partition of this number, counted within the question. */
+  /** Returns the partition at the given index within this request. */
   TopicPartition partition(int number) {
     return new TopicPartition(plan.topic(), firstPartition + number);
   }
 
   /**
-   * Throws unless answers are right.
+   * Throws {@link WrongResultException} unless all offsets are correct.
    *
-   * @param offsets the answers, in the order of the partitions
+   * @param offsets the returned offsets, in partition order
    */
-  void check(long[] offsets, String who) {
+  void check(long[] offsets, String systemName) {
     if (offsets.length != partitions) {
-      throw new WrongResultException(who + ": " + offsets.length + " results for " + this);
+      throw new WrongResultException(systemName + ": " + offsets.length + " results for " + this);
     }
     for (int i = 0; i < partitions; i++) {
       long expected = plan.expectedOffset(firstPartition + i, timestampMs).orElseThrow();
       if (offsets[i] != expected) {
         throw new WrongResultException(
             "%s: returned %d instead of %d for %s of %s"
-                .formatted(who, offsets[i], expected, partition(i), this));
+                .formatted(systemName, offsets[i], expected, partition(i), this));
       }
     }
   }

@@ -20,52 +20,51 @@ class LookupRequestTest {
           Shape.DISORDERED,
           new LogPlan.Batches(CompressionCodec.NONE, 100, 50, 10));
 
-  private static long[] right(LookupRequest question) {
-    return IntStream.range(0, question.partitions())
+  private static long[] expectedOffsets(LookupRequest lookup) {
+    return IntStream.range(0, lookup.partitions())
         .mapToLong(
             i ->
-                PLAN.expectedOffset(question.firstPartition() + i, question.timestampMs())
+                PLAN.expectedOffset(lookup.firstPartition() + i, lookup.timestampMs())
                     .orElseThrow())
         .toArray();
   }
 
   @Test
-  void questions_haveAnAnswerInEachPartition() {
-    List<LookupRequest> questions = LookupRequest.of(PLAN, 3, 100);
-    assertThat(questions).hasSize(100);
-    for (LookupRequest question : questions) {
-      assertThatCode(() -> question.check(right(question), "it")).doesNotThrowAnyException();
+  void generatedLookups_haveAnExpectedOffsetInEveryPartition() {
+    List<LookupRequest> lookups = LookupRequest.of(PLAN, 3, 100);
+    assertThat(lookups).hasSize(100);
+    for (LookupRequest lookup : lookups) {
+      assertThatCode(() -> lookup.check(expectedOffsets(lookup), "Whence"))
+          .doesNotThrowAnyException();
     }
   }
 
   @Test
-  void requests_askForTheSamePartitionsAndTime() {
-    LookupRequest question = LookupRequest.of(PLAN, 3, 1).get(0);
-    assertThat(question.request().getQueries(0).getPartitionsList())
+  void whenceAndKafkaRequests_targetTheLookupsPartitions() {
+    LookupRequest lookup = LookupRequest.of(PLAN, 3, 1).get(0);
+    assertThat(lookup.request().getQueries(0).getPartitionsList())
         .containsExactly(
-            question.firstPartition(),
-            question.firstPartition() + 1,
-            question.firstPartition() + 2);
-    assertThat(question.request().getQueries(0).getPosition().getAtOrAfter().getEpochMs())
-        .isEqualTo(question.timestampMs());
-    assertThat(question.kafkaRequest())
-        .containsOnlyKeys(question.partition(0), question.partition(1), question.partition(2));
+            lookup.firstPartition(), lookup.firstPartition() + 1, lookup.firstPartition() + 2);
+    assertThat(lookup.request().getQueries(0).getPosition().getAtOrAfter().getEpochMs())
+        .isEqualTo(lookup.timestampMs());
+    assertThat(lookup.kafkaRequest())
+        .containsOnlyKeys(lookup.partition(0), lookup.partition(1), lookup.partition(2));
   }
 
   @Test
-  void answer_thatIsOffByOne_isWrong() {
-    LookupRequest question = LookupRequest.of(PLAN, 3, 1).get(0);
-    long[] offsets = right(question);
+  void checkWithOffsetOffByOne_throwsWrongResultException() {
+    LookupRequest lookup = LookupRequest.of(PLAN, 3, 1).get(0);
+    long[] offsets = expectedOffsets(lookup);
     offsets[2]++;
-    assertThatThrownBy(() -> question.check(offsets, "it"))
+    assertThatThrownBy(() -> lookup.check(offsets, "Whence"))
         .isInstanceOf(WrongResultException.class)
         .hasMessageContaining("instead of");
   }
 
   @Test
-  void answer_thatIsMissing_isWrong() {
-    LookupRequest question = LookupRequest.of(PLAN, 3, 1).get(0);
-    assertThatThrownBy(() -> question.check(new long[2], "it"))
+  void checkWithMissingPartition_throwsWrongResultException() {
+    LookupRequest lookup = LookupRequest.of(PLAN, 3, 1).get(0);
+    assertThatThrownBy(() -> lookup.check(new long[2], "Whence"))
         .isInstanceOf(WrongResultException.class);
   }
 }

@@ -15,25 +15,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongUnaryOperator;
 
-/** How much memory a timeline takes, record by record. Thread safety: immutable. */
+/**
+ * Measures the memory per record of a segment's timeline, its in-memory timestamp index. Thread
+ * safety: immutable.
+ */
 record MemoryMeasurement() implements Measurement {
   private static final int BATCH_RECORDS = 1000;
   private static final int KAFKA_ENTRY_BYTES = 12;
   private static final int CHECKS = 1000;
   private static final int OUTLIER_INTERVAL = 100_000;
   private static final long DAY_MS = 86_400_000;
-  private static final Map<Shape, Double> MOST_BYTES = new EnumMap<>(Shape.class);
+  private static final Map<Shape, Double> MAX_BYTES_PER_RECORD = new EnumMap<>(Shape.class);
 
   static {
-    MOST_BYTES.put(Shape.EVERY_MS, 1.1);
-    MOST_BYTES.put(Shape.ABOUT_EVERY_MS, 1.1);
-    MOST_BYTES.put(Shape.EVERY_1_TO_20_MS, 1.6);
-    MOST_BYTES.put(Shape.TEN_PER_MS, 0.3);
-    MOST_BYTES.put(Shape.EVERY_10_MS, 1.1);
-    MOST_BYTES.put(Shape.JITTERED, 2.0);
-    MOST_BYTES.put(Shape.JITTERED_1_S, 2.0);
-    // This limit applies to the lookup form.
-    MOST_BYTES.put(Shape.DISORDERED, 0.2);
+    MAX_BYTES_PER_RECORD.put(Shape.EVERY_MS, 1.1);
+    MAX_BYTES_PER_RECORD.put(Shape.ABOUT_EVERY_MS, 1.1);
+    MAX_BYTES_PER_RECORD.put(Shape.EVERY_1_TO_20_MS, 1.6);
+    MAX_BYTES_PER_RECORD.put(Shape.TEN_PER_MS, 0.3);
+    MAX_BYTES_PER_RECORD.put(Shape.EVERY_10_MS, 1.1);
+    MAX_BYTES_PER_RECORD.put(Shape.JITTERED, 2.0);
+    MAX_BYTES_PER_RECORD.put(Shape.JITTERED_1_S, 2.0);
+    // This limit applies to the reduced timeline, which serves only timestamp lookups.
+    MAX_BYTES_PER_RECORD.put(Shape.DISORDERED, 0.2);
   }
 
   @Override
@@ -48,15 +51,18 @@ record MemoryMeasurement() implements Measurement {
     int records = lab.settings().growth().memoryRecords();
     for (Shape shape : Shape.values()) {
       Machine.progress(name() + ": " + shape.title());
-      SegmentTimeline growing = timeline(shape, records);
-      SegmentTimeline sealed = growing.compacted();
+      SegmentTimeline active = timeline(shape, records);
+      SegmentTimeline sealed = active.compacted();
       check(shape, records, sealed);
       check(shape, records, sealed.forLookups());
-      rows.add(row(shape.title(), records, growing, sealed));
+      rows.add(row(shape.title(), records, active, sealed));
       long bytes = shape == Shape.DISORDERED ? sealed.lookupSizeInBytes() : sealed.sizeInBytes();
       goals.add(
           Goal.atMost(
-              MOST_BYTES.get(shape), shape.title(), "bytes per record", (double) bytes / records));
+              MAX_BYTES_PER_RECORD.get(shape),
+              shape.title(),
+              "bytes per record",
+              (double) bytes / records));
     }
     rows.add(withOutliers("a day late", records, ms -> ms - DAY_MS));
     rows.add(withOutliers("without a timestamp", records, ms -> -1));
@@ -81,23 +87,23 @@ record MemoryMeasurement() implements Measurement {
 
   private static List<Object> withOutliers(String kind, int records, LongUnaryOperator outlier) {
     LongUnaryOperator usual = Shape.JITTERED::timestampMs;
-    SegmentTimeline growing =
+    SegmentTimeline active =
         timeline(
             i -> (i % OUTLIER_INTERVAL == 1 ? usual.andThen(outlier) : usual).applyAsLong(i),
             records);
     String title = "%s, one in %,d %s".formatted(Shape.JITTERED.title(), OUTLIER_INTERVAL, kind);
-    return row(title, records, growing, growing.compacted());
+    return row(title, records, active, active.compacted());
   }
 
   private static List<Object> row(
-      String title, int records, SegmentTimeline growing, SegmentTimeline sealed) {
+      String title, int records, SegmentTimeline active, SegmentTimeline sealed) {
     double bytes = (double) sealed.sizeInBytes() / records;
     return List.of(
         title,
         records,
         sealed.sizeInBytes(),
         bytes,
-        (double) growing.sizeInBytes() / records,
+        (double) active.sizeInBytes() / records,
         (double) sealed.lookupSizeInBytes() / records,
         bytes / KAFKA_ENTRY_BYTES);
   }

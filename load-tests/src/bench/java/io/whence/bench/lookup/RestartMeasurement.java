@@ -34,24 +34,24 @@ record RestartMeasurement() implements Measurement {
           "major page faults",
           "bytes read from the disk",
           "read calls per call, sockets included");
-  private static final int FIRST = 300;
-  private static final int LATER = 3000;
+  private static final int FIRST_CALL_COUNT = 300;
+  private static final int LATER_CALL_COUNT = 3000;
   private static final double MAX_RATIO_TO_WARM = 2;
 
   /**
    * The calls measured after restarts.
    *
    * @param nanos the latency of each call
-   * @param counted the totals of the kernel's counters
+   * @param counters the totals of the kernel's counters
    */
-  private record Calls(long[] nanos, ProcessStats counted) {
-    static Calls sum(List<Calls> all) {
-      return new Calls(
+  private record CallStats(long[] nanos, ProcessStats counters) {
+    static CallStats sum(List<CallStats> all) {
+      return new CallStats(
           all.stream().flatMapToLong(calls -> Arrays.stream(calls.nanos())).toArray(),
           new ProcessStats(
-              all.stream().mapToLong(calls -> calls.counted().majorFaults()).sum(),
-              all.stream().mapToLong(calls -> calls.counted().readCalls()).sum(),
-              all.stream().mapToLong(calls -> calls.counted().storageBytes()).sum(),
+              all.stream().mapToLong(calls -> calls.counters().majorFaults()).sum(),
+              all.stream().mapToLong(calls -> calls.counters().readCalls()).sum(),
+              all.stream().mapToLong(calls -> calls.counters().storageBytes()).sum(),
               0,
               0));
     }
@@ -63,7 +63,7 @@ record RestartMeasurement() implements Measurement {
 
   /** Sends the request with an index. */
   private interface Sender {
-    void ask(int question) throws Exception;
+    void send(int index) throws Exception;
   }
 
   @Override
@@ -75,31 +75,34 @@ record RestartMeasurement() implements Measurement {
   public Section measure(Lab lab) throws Exception {
     Map<String, String> conditions = lab.conditions();
     LogPlan plan = lab.plans().get(3);
-    List<Calls> warm = new ArrayList<>();
-    List<Calls> cold = new ArrayList<>();
-    List<Calls> later = new ArrayList<>();
+    List<CallStats> warm = new ArrayList<>();
+    List<CallStats> cold = new ArrayList<>();
+    List<CallStats> later = new ArrayList<>();
     lab.kafka();
     for (int i = 0; i < lab.settings().growth().restarts(); i++) {
       Machine.progress(name() + " of Whence, round " + (i + 1));
-      warm.add(first(lab, plan, false));
-      cold.add(first(lab, plan, true));
+      warm.add(measureAfterRestart(lab, plan, false));
+      cold.add(measureAfterRestart(lab, plan, true));
       warmUp(lab, plan);
       lab.dropPageCache();
-      later.add(counted(lab.whence(), plan, LATER));
+      later.add(measureCalls(lab.whence(), plan, LATER_CALL_COUNT));
     }
     Optional<List<String>> reads = countReads(lab, plan);
     List<List<Object>> rows = new ArrayList<>();
-    String first = "Whence, first " + FIRST + " after a restart, page cache ";
-    rows.add(row(first + "warm", Calls.sum(warm)));
-    rows.add(row(first + "dropped", Calls.sum(cold)));
-    rows.add(row("Whence, " + LATER + " later calls, page cache dropped again", Calls.sum(later)));
+    String labelPrefix = "Whence, first " + FIRST_CALL_COUNT + " after a restart, page cache ";
+    rows.add(row(labelPrefix + "warm", CallStats.sum(warm)));
+    rows.add(row(labelPrefix + "dropped", CallStats.sum(cold)));
+    rows.add(
+        row(
+            "Whence, " + LATER_CALL_COUNT + " later calls, page cache dropped again",
+            CallStats.sum(later)));
     addKafka(rows, lab, plan);
     String title = "First lookups after a restart: one partition, one caller, topic ";
     return new Section(
         name(),
         conditions,
         List.of(new Table(title + plan.topic(), COLUMNS, rows)),
-        goals(lab, Calls.sum(warm), Calls.sum(cold), Calls.sum(later), reads),
+        goals(lab, CallStats.sum(warm), CallStats.sum(cold), CallStats.sum(later), reads),
         notes(lab, reads));
   }
 
@@ -120,7 +123,8 @@ record RestartMeasurement() implements Measurement {
             .map(
                 files ->
                     "files opened, mapped or read during %d lookups, by strace: %s"
-                        .formatted(LATER, files.isEmpty() ? "none" : names(files).toString()))
+                        .formatted(
+                            LATER_CALL_COUNT, files.isEmpty() ? "none" : names(files).toString()))
             .orElse("file reads were not counted: strace is missing or not permitted"));
   }
 
@@ -131,7 +135,7 @@ record RestartMeasurement() implements Measurement {
   }
 
   private static List<Goal> goals(
-      Lab lab, Calls warm, Calls cold, Calls later, Optional<List<String>> reads) {
+      Lab lab, CallStats warm, CallStats cold, CallStats later, Optional<List<String>> reads) {
     List<Goal> goals = new ArrayList<>();
     goals.add(
         Goal.atMost(
@@ -144,9 +148,9 @@ record RestartMeasurement() implements Measurement {
             0,
             "first lookups after a restart, page cache dropped",
             "major page faults",
-            cold.counted().majorFaults()));
+            cold.counters().majorFaults()));
     goals.add(
-        Goal.atMost(0, "preloaded lookups", "major page faults", later.counted().majorFaults()));
+        Goal.atMost(0, "preloaded lookups", "major page faults", later.counters().majorFaults()));
     reads.ifPresent(
         files ->
             goals.add(
@@ -154,58 +158,60 @@ record RestartMeasurement() implements Measurement {
                     0,
                     "preloaded lookups",
                     "calls that open, map or read logs or indexes",
-                    files.stream().filter(lab::isOfLogs).count())));
+                    files.stream().filter(lab::isLogOrIndexFile).count())));
     return goals;
   }
 
-  private static Calls first(Lab lab, LogPlan plan, boolean dropped) throws Exception {
+  private static CallStats measureAfterRestart(Lab lab, LogPlan plan, boolean dropped)
+      throws Exception {
     lab.whence();
     lab.stopWhence();
     if (dropped) {
       lab.dropPageCache();
     }
-    return counted(lab.whence(), plan, FIRST);
+    return measureCalls(lab.whence(), plan, FIRST_CALL_COUNT);
   }
 
   /** Lets the server load and compile all classes that lookups need. */
   private static void warmUp(Lab lab, LogPlan plan) throws Exception {
-    counted(lab.whence(), plan, LATER);
+    measureCalls(lab.whence(), plan, LATER_CALL_COUNT);
   }
 
-  private static Calls counted(WhenceServer server, LogPlan plan, int count) throws Exception {
-    List<LookupRequest> questions = LookupRequest.of(plan, 1, FIRST);
+  private static CallStats measureCalls(WhenceServer server, LogPlan plan, int count)
+      throws Exception {
+    List<LookupRequest> lookups = LookupRequest.of(plan, 1, FIRST_CALL_COUNT);
     try (Channels channels = Channels.open(server.port(), 1)) {
-      BytesClient client = BytesClient.ofWhence(channels.of(0), questions);
+      BytesClient client = BytesClient.ofWhence(channels.of(0), lookups);
       // Open the connection without running a lookup.
-      BytesClient.ofNoOp(channels.of(0), questions).ask(0);
+      BytesClient.ofNoOp(channels.of(0), lookups).send(0);
       ProcessStats before = ProcessStats.of(server.pid());
-      long[] nanos = timeCalls(client::ask, count);
-      ProcessStats counted = ProcessStats.of(server.pid()).since(before);
-      for (int i = 0; i < questions.size(); i++) {
-        client.ask(i);
-        questions.get(i).check(client.offsets(), "Whence");
+      long[] nanos = timeCalls(client::send, count);
+      ProcessStats counters = ProcessStats.of(server.pid()).since(before);
+      for (int i = 0; i < lookups.size(); i++) {
+        client.send(i);
+        lookups.get(i).check(client.offsets(), "Whence");
       }
-      return new Calls(nanos, counted);
+      return new CallStats(nanos, counters);
     }
   }
 
   private static long[] timeCalls(Sender sender, int count) throws Exception {
     long[] nanos = new long[count];
     for (int i = 0; i < count; i++) {
-      long began = System.nanoTime();
-      sender.ask(i % FIRST);
-      nanos[i] = System.nanoTime() - began;
+      long startNanos = System.nanoTime();
+      sender.send(i % FIRST_CALL_COUNT);
+      nanos[i] = System.nanoTime() - startNanos;
     }
     return nanos;
   }
 
   private static Optional<List<String>> countReads(Lab lab, LogPlan plan) throws Exception {
     WhenceServer server = lab.whence();
-    List<LookupRequest> questions = LookupRequest.of(plan, 1, FIRST);
+    List<LookupRequest> lookups = LookupRequest.of(plan, 1, FIRST_CALL_COUNT);
     try (Channels channels = Channels.open(server.port(), 1)) {
-      BytesClient client = BytesClient.ofWhence(channels.of(0), questions);
-      timeCalls(client::ask, LATER);
-      return FileReads.during(server.pid(), () -> timeCalls(client::ask, LATER));
+      BytesClient client = BytesClient.ofWhence(channels.of(0), lookups);
+      timeCalls(client::send, LATER_CALL_COUNT);
+      return FileReads.during(server.pid(), () -> timeCalls(client::send, LATER_CALL_COUNT));
     }
   }
 
@@ -218,15 +224,15 @@ record RestartMeasurement() implements Measurement {
     }
     broker.restart();
     lab.awaitLeaders(broker);
-    List<LookupRequest> questions = LookupRequest.of(plan, 1, FIRST);
+    List<LookupRequest> lookups = LookupRequest.of(plan, 1, FIRST_CALL_COUNT);
     try (Admin admin = broker.admin()) {
       admin.listTopics().names().get(60, TimeUnit.SECONDS);
-      AdminClient client = new AdminClient(admin, questions);
-      Sample sample = Sample.of(timeCalls(client::ask, FIRST), 1);
-      questions.get((FIRST - 1) % FIRST).check(client.offsets(), "Kafka");
+      AdminClient client = new AdminClient(admin, lookups);
+      Sample sample = Sample.of(timeCalls(client::send, FIRST_CALL_COUNT), 1);
+      lookups.get((FIRST_CALL_COUNT - 1) % FIRST_CALL_COUNT).check(client.offsets(), "Kafka");
       return List.of(
           "Kafka, first "
-              + FIRST
+              + FIRST_CALL_COUNT
               + " after a restart, page cache "
               + (dropped ? "dropped" : "warm"),
           sample.p50Ms(),
@@ -237,14 +243,14 @@ record RestartMeasurement() implements Measurement {
     }
   }
 
-  private static List<Object> row(String what, Calls calls) {
+  private static List<Object> row(String label, CallStats calls) {
     Sample sample = calls.sample();
     return List.of(
-        what,
+        label,
         sample.p50Ms(),
         sample.p99Ms(),
-        calls.counted().majorFaults(),
-        calls.counted().storageBytes(),
-        (double) calls.counted().readCalls() / calls.nanos().length);
+        calls.counters().majorFaults(),
+        calls.counters().storageBytes(),
+        (double) calls.counters().readCalls() / calls.nanos().length);
   }
 }

@@ -3,14 +3,14 @@ package io.whence.bench.lookup;
 import java.util.List;
 
 /**
- * How much to measure. Thread safety: immutable.
+ * The sizes and durations of the lookup benchmark. Thread safety: immutable.
  *
- * @param partitions sizes of calls, in the comparison with Kafka
- * @param rounds how often each peer is measured in each cell
- * @param seconds how long each of these takes
- * @param topicRecords how many records each partition has, in the comparison with Kafka
+ * @param partitions the partition counts per call in the comparison with Kafka
+ * @param rounds how often each system is measured in each configuration
+ * @param seconds the duration of one measurement
+ * @param topicRecords the records per partition in the comparison with Kafka
  * @param jitterRecords the records per partition in the jitter benchmark
- * @param growth how far the curves go
+ * @param growth the sizes for the scaling measurements
  */
 record Settings(
     List<Integer> partitions,
@@ -36,14 +36,14 @@ record Settings(
   }
 
   /**
-   * How far the curves go.
+   * The sizes at which scaling is measured.
    *
-   * @param records records in a partition
-   * @param segments segments in a partition
-   * @param partitions partitions of a call
-   * @param connections connections at a time
-   * @param restarts how often the server is started again, with the page cache warm and cold
-   * @param memoryRecords records of a timeline whose memory is measured
+   * @param records the record counts per partition
+   * @param segments the segment counts per partition
+   * @param partitions the partition counts per call
+   * @param connections the numbers of concurrent connections
+   * @param restarts the number of restarts, each measured with a warm and a cold page cache
+   * @param memoryRecords the number of records in the timeline whose memory is measured
    */
   record Growth(
       List<Long> records,
@@ -52,7 +52,7 @@ record Settings(
       List<Integer> connections,
       int restarts,
       int memoryRecords) {
-    /** Of the issue. */
+    /** The sizes of a full run. */
     static final Growth FULL =
         new Growth(
             List.of(1_000_000L, 10_000_000L, 100_000_000L),
@@ -62,14 +62,14 @@ record Settings(
             3,
             10_000_000);
 
-    /** Shows that it works. */
+    /** The sizes of a smoke test. */
     static final Growth QUICK =
         new Growth(List.of(100_000L), List.of(20), List.of(1, 100), List.of(1, 8), 1, 500_000);
 
-    /** Returns the same, with fewer records. */
-    Growth upTo(long most) {
+    /** Returns a copy without the record counts above {@code maxRecords}. */
+    Growth upTo(long maxRecords) {
       return new Growth(
-          records.stream().filter(count -> count <= most).toList(),
+          records.stream().filter(count -> count <= maxRecords).toList(),
           segments,
           partitions,
           connections,
@@ -85,7 +85,7 @@ record Settings(
     }
   }
 
-  /** Returns what shows that all works, and roughly how fast. */
+  /** Returns the settings of a smoke test, which gives only rough results. */
   static Settings quick() {
     return new Settings(List.of(1, 50), 1, 0.15, 1000, 1000, Growth.QUICK);
   }
@@ -95,12 +95,12 @@ record Settings(
     return partitions.stream().mapToInt(size -> size).max().orElseThrow();
   }
 
-  /** Returns how long one measurement takes. */
+  /** Returns the duration of one measurement. */
   long nanos() {
     return (long) (seconds * NANOS_PER_SECOND);
   }
 
-  /** Returns how long a peer runs before a cell. */
+  /** Returns the duration of a system's warm-up before each configuration. */
   long warmUpNanos() {
     return nanos() / 2;
   }

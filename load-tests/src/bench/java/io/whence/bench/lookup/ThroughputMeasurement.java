@@ -69,9 +69,9 @@ record ThroughputMeasurement() implements Measurement {
       throws Exception {
     Map<PeerKind, LookupSession> sessions = new EnumMap<>(PeerKind.class);
     try {
-      List<LookupRequest> questions = lab.questions(plan, partitions);
+      List<LookupRequest> lookups = lab.lookups(plan, partitions);
       for (PeerKind kind : PeerKind.values()) {
-        sessions.put(kind, lab.session(kind, questions, CALLERS));
+        sessions.put(kind, lab.session(kind, lookups, CALLERS));
       }
       Settings settings = lab.settings();
       return new Rounds(settings.rounds(), settings.nanos())
@@ -96,11 +96,15 @@ record ThroughputMeasurement() implements Measurement {
   }
 
   private static Goal goal(
-      int partitions, LogPlan plan, Map<PeerKind, Sample> samples, PeerKind ours, PeerKind theirs) {
+      int partitions,
+      LogPlan plan,
+      Map<PeerKind, Sample> samples,
+      PeerKind whence,
+      PeerKind kafka) {
     return Goal.atLeast(
         MIN_SPEEDUP_OVER_KAFKA,
         "lookups/s, %d calls of %,d, %s".formatted(CALLERS, partitions, plan.topic()),
-        theirs == PeerKind.KAFKA ? "Kafka" : "Kafka, both as bytes",
-        samples.get(ours).callsPerSecond() / samples.get(theirs).callsPerSecond());
+        kafka == PeerKind.KAFKA ? "Kafka" : "Kafka, both as bytes",
+        samples.get(whence).callsPerSecond() / samples.get(kafka).callsPerSecond());
   }
 }

@@ -28,27 +28,27 @@ final class WhenceClient implements LookupClient {
 
   private WhenceClient(
       Channel channel,
-      List<LookupRequest> questions,
+      List<LookupRequest> lookups,
       List<MethodDescriptor<ResolveTimestampRequest, ResolveTimestampResponse>> methods) {
     this.channel = channel;
-    this.requests = questions.stream().map(LookupRequest::request).toList();
+    this.requests = lookups.stream().map(LookupRequest::request).toList();
     this.methods = methods;
   }
 
   /** Creates a client of ResolveTimestamp. */
-  static WhenceClient ofWhence(Channel channel, List<LookupRequest> questions) {
+  static WhenceClient ofWhence(Channel channel, List<LookupRequest> lookups) {
     return new WhenceClient(
         channel,
-        questions,
-        Collections.nCopies(questions.size(), ResolverServiceGrpc.getResolveTimestampMethod()));
+        lookups,
+        Collections.nCopies(lookups.size(), ResolverServiceGrpc.getResolveTimestampMethod()));
   }
 
   /** Creates a client of the no-op methods. */
-  static WhenceClient ofNoOp(Channel channel, List<LookupRequest> questions) {
+  static WhenceClient ofNoOp(Channel channel, List<LookupRequest> lookups) {
     return new WhenceClient(
         channel,
-        questions,
-        IntStream.range(0, questions.size())
+        lookups,
+        IntStream.range(0, lookups.size())
             .mapToObj(BytesClient::noOpMethod)
             .map(
                 name ->
@@ -59,13 +59,13 @@ final class WhenceClient implements LookupClient {
   }
 
   @Override
-  public void ask(int question) {
+  public void send(int index) {
     response =
         ClientCalls.blockingUnaryCall(
             channel,
-            methods.get(question),
+            methods.get(index),
             CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS),
-            requests.get(question));
+            requests.get(index));
   }
 
   @Override
@@ -81,7 +81,7 @@ final class WhenceClient implements LookupClient {
         .toArray();
   }
 
-  private static long offset(TimestampAnswer answer) {
-    return answer.getOutcome() == Outcome.OUTCOME_FOUND ? answer.getOffset() : NO_OFFSET;
+  private static long offset(TimestampAnswer result) {
+    return result.getOutcome() == Outcome.OUTCOME_FOUND ? result.getOffset() : NO_OFFSET;
   }
 }

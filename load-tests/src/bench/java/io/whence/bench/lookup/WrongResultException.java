@@ -1,6 +1,6 @@
 package io.whence.bench.lookup;
 
-/** A server answered something else than it should have. */
+/** Thrown when a server returns an incorrect lookup result. */
 final class WrongResultException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -61,14 +61,14 @@ public final class OnDemandBenchmark {
         "whence.kafka.prod.start=on-demand");
   }
 
-  /** Counts from the server's start, so that anything it fetches by itself is included. */
+  /** Counts from the server's start, so that its background fetches are included. */
   private static void measure(
       SlowLink link, long megabytes, String name, Consumer<ManagedChannel> query)
       throws IOException {
     long before = link.downloadedBytes();
     try (WhenceServer server = start(link);
         Channels channels = Channels.open(server.port(), 1)) {
-      long began = System.nanoTime();
+      long startNanos = System.nanoTime();
       query.accept(channels.of(0));
       double downloaded = (link.downloadedBytes() - before) / 1e6;
       System.out.printf(
@@ -77,7 +77,7 @@ public final class OnDemandBenchmark {
           megabytes,
           name,
           server.startMs(),
-          (System.nanoTime() - began) / 1_000_000,
+          (System.nanoTime() - startNanos) / 1_000_000,
           downloaded,
           100 * downloaded / megabytes);
     }

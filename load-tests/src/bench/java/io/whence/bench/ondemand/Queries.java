@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Checked queries over all partitions of a topic with one record per millisecond. A group of the
- * same name has consumed half of it.
+ * Queries over all partitions of a topic with one record per millisecond. Each query verifies its
+ * result. A consumer group named after the topic has consumed half of it.
  *
  * @param records the records per partition
  */
@@ -70,7 +70,7 @@ record Queries(String topic, long records) {
                 .getResults(0)
                 .getAnswersList())
         .hasSize(PARTITIONS)
-        .allMatch(answer -> answer.getOffset() == target());
+        .allMatch(result -> result.getOffset() == target());
   }
 
   private void offsetTime(ManagedChannel channel) {
@@ -102,9 +102,9 @@ record Queries(String topic, long records) {
                 .getAnswersList())
         .hasSize(PARTITIONS)
         .allMatch(
-            answer ->
-                answer.getRange().getStartOffset() == target()
-                    && answer.getRecordCount() == WINDOW_RECORDS);
+            result ->
+                result.getRange().getStartOffset() == target()
+                    && result.getRecordCount() == WINDOW_RECORDS);
   }
 
   private void lag(ManagedChannel channel) {

@@ -1,2 +1,2 @@
-/** Measures what queries download from a cluster that is not indexed. */
+/** Measures what queries download from a Kafka cluster that is not indexed. */
 package io.whence.bench.ondemand;

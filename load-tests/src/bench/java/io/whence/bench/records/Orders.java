@@ -83,8 +83,8 @@ final class Orders {
   }
 
   /**
-   * Checks that each record's first copy is identical and in order, and that the other copies
-   * repeat an origin header. Returns the number of those duplicates.
+   * Checks that each record's first copy is identical and in order, and that any further copy has
+   * the origin header of an earlier one. Returns the number of those duplicates.
    */
   static long compare(String source, String destination, String topic) {
     long duplicates = 0;

@@ -36,25 +36,30 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
  * Runs this build and the previous release side by side in front of one broker, and alternates
- * between them call by call. Each run starts new servers, because two JVMs compile differently.
+ * between them call by call. Each run starts new servers, because JIT compilation varies between
+ * JVMs.
  */
 public final class ReleaseBenchmark {
   private static final String TOPIC = "orders";
-  private static final long T = 1_709_949_600_000L;
+  private static final long START_MS = 1_709_949_600_000L;
   private static final int RECORDS = 500;
   private static final int STEP_MS = 10;
   private static final int JITTER_MS = 100;
   private static final int VARIANTS = 16;
-  private static final double LIMIT = 1.05;
+  private static final double MAX_LATENCY_RATIO = 1.05;
 
   private final int partitions;
   private final long rowNanos;
   private final Map<String, List<double[]>> medians = new LinkedHashMap<>();
 
-  /** {@code request} takes a timestamp, an offset and a group name. */
+  /**
+   * One measured RPC. {@code request} is a text-format template whose arguments are a timestamp, an
+   * offset and a group name.
+   */
   private record Row(String name, String rpc, String request) {
     byte[] encode(int variant, String group) {
-      return TextCalls.encode(rpc, request.formatted(T + 1000 + 150L * variant, RECORDS, group));
+      return TextCalls.encode(
+          rpc, request.formatted(START_MS + 1000 + 150L * variant, RECORDS, group));
     }
   }
 
@@ -88,7 +93,9 @@ public final class ReleaseBenchmark {
         new Row(
             "Window",
             "ResolveWindow",
-            "queries {topic: 'orders' from {epoch_ms: %1$d} to {epoch_ms: " + (T + 4000) + "}}"),
+            "queries {topic: 'orders' from {epoch_ms: %1$d} to {epoch_ms: "
+                + (START_MS + 4000)
+                + "}}"),
         new Row(
             "Guarded commit, one partition", "CommitOffset", "group: '%3$s'" + entry.formatted(0)),
         new Row("Guarded commit, all partitions", "CommitOffset", "group: '%3$s'" + all));
@@ -105,7 +112,7 @@ public final class ReleaseBenchmark {
       KafkaTopics.create(admin, TOPIC, partitions);
       for (int partition = 0; partition < partitions; partition++) {
         for (int i = 0; i < RECORDS; i++) {
-          long timestampMs = T + (long) i * STEP_MS + random.nextInt(JITTER_MS);
+          long timestampMs = START_MS + (long) i * STEP_MS + random.nextInt(JITTER_MS);
           var unused =
               producer.send(new ProducerRecord<>(TOPIC, partition, timestampMs, null, "v"));
         }
@@ -206,7 +213,7 @@ public final class ReleaseBenchmark {
           ratios[middle],
           ratios[0],
           ratios[ratios.length - 1]);
-      passed &= ratios[middle] <= LIMIT;
+      passed &= ratios[middle] <= MAX_LATENCY_RATIO;
     }
     return passed;
   }

@@ -40,12 +40,12 @@ import picocli.CommandLine.Spec;
  */
 @Command(name = "load-tests/replies")
 final class RepliesBenchmark implements Callable<Integer> {
-  private static final Pattern COUNTED =
+  private static final Pattern CALL_COUNT_METRIC =
       Pattern.compile(
           "(?m)^whence_calls_seconds_count\\{[^}]*rpc=\"ResolveTimestamp\"[^}]*} (\\S+)$");
 
   /** The server may count a call shortly after the client sees it complete. */
-  private static final Duration COUNT_LIMIT = Duration.ofSeconds(10);
+  private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(10);
 
   @Option(names = "--calls", defaultValue = "10000000")
   private long calls;
@@ -83,12 +83,11 @@ final class RepliesBenchmark implements Callable<Integer> {
         Channels channels = Channels.open(server.port(), connections * inFlight, inFlight)) {
       RepliesTopic.create(channels.of(0));
       ReplyTally tally = new ReplyTally();
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       send(channels, tally);
-      double seconds = (System.nanoTime() - begun) / (double) TimeUnit.SECONDS.toNanos(1);
+      double seconds = (System.nanoTime() - startNanos) / (double) TimeUnit.SECONDS.toNanos(1);
       long counted = awaitCount(server);
-      boolean passed =
-          tally.answeredCount() == calls && counted == calls && tally.wrongCount() == 0;
+      boolean passed = tally.correctCount() == calls && counted == calls && tally.wrongCount() == 0;
       write(new Report(List.of(section(conditions, tally, counted, seconds))), passed);
       return passed ? 0 : 1;
     } finally {
@@ -99,11 +98,11 @@ final class RepliesBenchmark implements Callable<Integer> {
   private void send(Channels channels, ReplyTally tally) throws InterruptedException {
     AtomicLong unsent = new AtomicLong(calls);
     int callers = connections * inFlight;
-    CountDownLatch ended = new CountDownLatch(callers);
+    CountDownLatch finishedCallers = new CountDownLatch(callers);
     for (int i = 0; i < callers; i++) {
-      new ReplyCaller(channels.of(i), unsent, tally, ended).next();
+      new ReplyCaller(channels.of(i), unsent, tally, finishedCallers).next();
     }
-    ended.await();
+    finishedCallers.await();
   }
 
   /** Returns the server's call count once it equals the number sent, or after the timeout. */
@@ -112,7 +111,7 @@ final class RepliesBenchmark implements Callable<Integer> {
     AtomicLong counted = new AtomicLong();
     try {
       await()
-          .atMost(COUNT_LIMIT)
+          .atMost(COUNT_TIMEOUT)
           .until(
               () -> {
                 counted.set(counted(metrics));
@@ -125,11 +124,11 @@ final class RepliesBenchmark implements Callable<Integer> {
   }
 
   private static long counted(URI metrics) throws IOException, InterruptedException {
-    HttpRequest request = HttpRequest.newBuilder(metrics).timeout(COUNT_LIMIT).build();
+    HttpRequest request = HttpRequest.newBuilder(metrics).timeout(COUNT_TIMEOUT).build();
     String body =
         HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString()).body();
     long counted = 0;
-    for (Matcher line = COUNTED.matcher(body); line.find(); ) {
+    for (Matcher line = CALL_COUNT_METRIC.matcher(body); line.find(); ) {
       counted += (long) Double.parseDouble(line.group(1));
     }
     return counted;
@@ -141,7 +140,7 @@ final class RepliesBenchmark implements Callable<Integer> {
         List.of(
             connections,
             calls,
-            tally.answeredCount(),
+            tally.correctCount(),
             tally.wrongCount(),
             tally.failedCount(),
             counted,

@@ -25,26 +25,27 @@ final class ReplyCaller {
   private final Channel channel;
   private final AtomicLong unsent;
   private final ReplyTally tally;
-  private final CountDownLatch ended;
+  private final CountDownLatch finishedCallers;
 
   /**
    * Creates a caller.
    *
    * @param unsent the remaining calls, shared by all callers
-   * @param ended counted down when this caller finishes
+   * @param finishedCallers counted down when this caller finishes
    */
-  ReplyCaller(Channel channel, AtomicLong unsent, ReplyTally tally, CountDownLatch ended) {
+  ReplyCaller(
+      Channel channel, AtomicLong unsent, ReplyTally tally, CountDownLatch finishedCallers) {
     this.channel = channel;
     this.unsent = unsent;
     this.tally = tally;
-    this.ended = ended;
+    this.finishedCallers = finishedCallers;
   }
 
   /** Sends the next call, if there is one. */
   void next() {
     long number = unsent.decrementAndGet();
     if (number < 0) {
-      ended.countDown();
+      finishedCallers.countDown();
       return;
     }
     long offset = number % RepliesTopic.RECORDS;
@@ -73,7 +74,7 @@ final class ReplyCaller {
   private final class Reply extends ClientCall.Listener<ResolveTimestampResponse> {
     private final long offset;
     private int responses;
-    private int ends;
+    private int closeCount;
     private long receivedOffset = -1;
 
     Reply(long offset) {
@@ -84,14 +85,14 @@ final class ReplyCaller {
     public void onMessage(ResolveTimestampResponse response) {
       responses++;
       receivedOffset = response.getResults(0).getAnswers(0).getOffset();
-      if (ends > 0) {
+      if (closeCount > 0) {
         tally.wrong("response after completion of the call for " + offset);
       }
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      if (ends++ > 0) {
+      if (closeCount++ > 0) {
         tally.wrong("the call for " + offset + " ended twice");
         return;
       }
@@ -102,7 +103,7 @@ final class ReplyCaller {
             "the call for %d had %d responses, the last %d"
                 .formatted(offset, responses, receivedOffset));
       } else {
-        tally.answered();
+        tally.correct();
       }
       next();
     }

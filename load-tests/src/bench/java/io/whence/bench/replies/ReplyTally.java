@@ -7,19 +7,19 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Counts call outcomes. Thread safety: thread-safe. */
 final class ReplyTally {
-  private final LongAdder answered = new LongAdder();
+  private final LongAdder correct = new LongAdder();
   private final LongAdder wrong = new LongAdder();
   private final LongAdder failed = new LongAdder();
   private final AtomicReference<String> firstProblem = new AtomicReference<>("");
 
-  void answered() {
-    answered.increment();
+  void correct() {
+    correct.increment();
   }
 
   /** Counts a call whose response was missing, duplicated or meant for another call. */
-  void wrong(String what) {
+  void wrong(String problem) {
     wrong.increment();
-    firstProblem.compareAndSet("", what);
+    firstProblem.compareAndSet("", problem);
   }
 
   void failed(Status status) {
@@ -27,8 +27,8 @@ final class ReplyTally {
     firstProblem.compareAndSet("", status.toString());
   }
 
-  long answeredCount() {
-    return answered.sum();
+  long correctCount() {
+    return correct.sum();
   }
 
   long wrongCount() {

@@ -27,7 +27,7 @@ class ReportTest {
   @TempDir private Path directory;
 
   @Test
-  void json_roundTrips() throws Exception {
+  void reportWrittenAsJson_isReadBackUnchanged() throws Exception {
     Path file = directory.resolve("report.json");
     new Report(List.of(SPEED)).write(file);
     assertThat(Report.read(file).lines()).isEqualTo(new Report(List.of(SPEED)).lines());
@@ -55,7 +55,7 @@ class ReportTest {
   }
 
   @Test
-  void markdown_hasFiguresGoalsAndConditions() {
+  void sectionAsMarkdown_containsTablesGoalsAndConditions() {
     assertThat(SPEED.lines())
         .contains(
             "| peer | n | ms |",
@@ -101,7 +101,7 @@ class ReportTest {
   }
 
   @Test
-  void writeDocs_ofSomeRecordedSections_reproducesThePublishedFiles() throws Exception {
+  void writeDocsWithRecordedSections_reproducesThePublishedFiles() throws Exception {
     Path docs = Path.of("docs");
     for (String name : List.of("performance.json", "PERFORMANCE.md")) {
       Files.copy(docs.resolve(name), directory.resolve(name));
@@ -118,7 +118,7 @@ class ReportTest {
   }
 
   @Test
-  void comparison_givesSpeedupsAndProportionalBars() {
+  void whenceAndKafkaResults_giveSpeedupColumnsAndProportionalChartBars() {
     Table results =
         new Table(
             "Lookups",

@@ -15,9 +15,9 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * A real broker with a topic whose records have times that are known: record {@code i} of partition
- * {@code p} was made at {@code start + p + i * step} ms. Says where it is, and lives until standard
- * input ends. Thread safety: immutable.
+ * Runs a real broker with one topic in which record {@code i} of partition {@code p} has the
+ * timestamp {@code start + p + i * step}. Prints the bootstrap address, and runs until standard
+ * input is closed. Thread safety: immutable.
  */
 public final class RestartsBroker {
   private static final List<String> BROKER_OPTIONS =
@@ -40,12 +40,13 @@ public final class RestartsBroker {
   }
 
   /**
-   * Runs it.
+   * Starts the broker.
    *
-   * @param args the topic, how many partitions it has, how many records each of them, start, step
+   * @param args the topic name, the partition count, the records per partition, the start timestamp
+   *     and the step in milliseconds
    */
   public static void main(String[] args) throws Exception {
-    RestartsBroker cluster =
+    RestartsBroker setup =
         new RestartsBroker(
             args[0],
             Integer.parseInt(args[1]),
@@ -53,9 +54,9 @@ public final class RestartsBroker {
             Long.parseLong(args[3]),
             Long.parseLong(args[4]));
     try (KafkaBroker broker = KafkaBroker.start(Map.of(), BROKER_OPTIONS)) {
-      cluster.fill(broker);
+      setup.fill(broker);
       System.out.println("bootstrap=" + broker.bootstrapServers());
-      awaitEnd(System.in);
+      awaitEof(System.in);
     }
   }
 
@@ -88,16 +89,19 @@ public final class RestartsBroker {
     }
   }
 
-  /** On a busy machine a producer may give up on some records, and all else is then elsewhere. */
-  private static void requireOffset(long wanted, RecordMetadata written) {
-    if (written.offset() != wanted) {
-      throw new IllegalStateException(written + " instead of offset " + wanted);
+  /**
+   * Verifies a record's offset. On a busy machine the producer may drop records, which would shift
+   * all later offsets.
+   */
+  private static void requireOffset(long expectedOffset, RecordMetadata written) {
+    if (written.offset() != expectedOffset) {
+      throw new IllegalStateException(written + " instead of offset " + expectedOffset);
     }
   }
 
-  private static void awaitEnd(InputStream input) throws IOException {
+  private static void awaitEof(InputStream input) throws IOException {
     while (input.read() >= 0) {
-      // Nothing is said to it; only the end counts.
+      // The input is ignored; this loop only waits for EOF.
     }
   }
 }

@@ -65,18 +65,18 @@ final class Lookups implements Caller {
     }
   }
 
-  private static void check(TimestampAnswer answer) {
-    require(answer.getOutcome() != Outcome.OUTCOME_FAILED, answer);
+  private static void check(TimestampAnswer result) {
+    require(result.getOutcome() != Outcome.OUTCOME_FAILED, result);
     require(
-        answer.getOutcome() != Outcome.OUTCOME_FOUND
-            || answer.getOffset() >= answer.getBounds().getLogStartOffset()
-                && answer.getOffset() < answer.getBounds().getEndOffset(),
-        answer);
+        result.getOutcome() != Outcome.OUTCOME_FOUND
+            || result.getOffset() >= result.getBounds().getLogStartOffset()
+                && result.getOffset() < result.getBounds().getEndOffset(),
+        result);
   }
 
-  private static void require(boolean holds, Object found) {
-    if (!holds) {
-      throw new IllegalStateException("lookup: unexpected response " + found);
+  private static void require(boolean condition, Object actual) {
+    if (!condition) {
+      throw new IllegalStateException("lookup: unexpected response " + actual);
     }
   }
 }

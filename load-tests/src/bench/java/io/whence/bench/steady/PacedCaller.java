@@ -26,39 +26,39 @@ final class PacedCaller implements Callable<Void> {
 
   @Override
   public Void call() throws Exception {
-    long due = startNanos;
+    long scheduledNanos = startNanos;
     while (!Thread.currentThread().isInterrupted()) {
       caller.prepare();
-      long wait = due - System.nanoTime();
+      long wait = scheduledNanos - System.nanoTime();
       while (wait > 0 && !Thread.currentThread().isInterrupted()) {
         LockSupport.parkNanos(wait);
-        wait = due - System.nanoTime();
+        wait = scheduledNanos - System.nanoTime();
       }
       if (wait <= 0) {
         caller.call();
-        add(System.nanoTime() - due);
+        add(System.nanoTime() - scheduledNanos);
         caller.check();
       }
-      due += intervalNanos;
+      scheduledNanos += intervalNanos;
     }
     return null;
   }
 
-  private void add(long taken) {
+  private void add(long latency) {
     synchronized (lock) {
       if (count == nanos.length) {
         nanos = Arrays.copyOf(nanos, count * 2);
       }
-      nanos[count++] = taken;
+      nanos[count++] = latency;
     }
   }
 
   /** Returns and clears the latencies recorded so far. */
   long[] take() {
     synchronized (lock) {
-      long[] taken = Arrays.copyOf(nanos, count);
+      long[] latencies = Arrays.copyOf(nanos, count);
       count = 0;
-      return taken;
+      return latencies;
     }
   }
 }

@@ -80,16 +80,16 @@ final class SteadyBenchmark implements Callable<Integer> {
     List<Window> afterWarmUp = windows.subList((int) (windows.size() * WARM_UP), windows.size());
     List<Trend> trends = trends(afterWarmUp);
     List<String> notes = new ArrayList<>(trends.stream().map(Trend::toString).toList());
-    boolean isLong = afterWarmUp.size() >= MIN_TREND_WINDOWS;
+    boolean hasEnoughWindows = afterWarmUp.size() >= MIN_TREND_WINDOWS;
     notes.add(
-        isLong
+        hasEnoughWindows
             ? "trend: the last " + afterWarmUp.size() + " windows, by the median of all slopes"
             : "run for at least a minute to get a trend");
     Report report =
         new Report(
             List.of(new Section("steady", conditions, List.of(table(windows)), List.of(), notes)));
     write(report);
-    return isLong && !trends.stream().allMatch(Trend::isFlat) ? 1 : 0;
+    return hasEnoughWindows && !trends.stream().allMatch(Trend::isFlat) ? 1 : 0;
   }
 
   private List<Window> run() throws Exception {

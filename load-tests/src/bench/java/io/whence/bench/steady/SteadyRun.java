@@ -46,12 +46,12 @@ record SteadyRun(
       SteadyTopic.create(channels.of(0));
       Map<Kind, List<PacedCaller>> callers = paced(warmedUp(channels));
       List<Future<Void>> running = new ArrayList<>();
-      callers.values().forEach(all -> all.forEach(one -> running.add(threads.submit(one))));
+      callers.values().forEach(all -> all.forEach(caller -> running.add(threads.submit(caller))));
       List<Window> windows = new ArrayList<>();
-      long began = System.nanoTime();
+      long startNanos = System.nanoTime();
       for (int i = 0; i < windowCount; i++) {
-        awaitFailure(running, began + (i + 1) * windowNanos);
-        windows.add(window(callers, began));
+        waitUnlessCallerFails(running, startNanos + (i + 1) * windowNanos);
+        windows.add(window(callers, startNanos));
       }
       return windows;
     } finally {
@@ -92,7 +92,8 @@ record SteadyRun(
   }
 
   /** Waits until {@code untilNanos}, but throws as soon as a caller fails. */
-  private static void awaitFailure(List<Future<Void>> running, long untilNanos) throws Exception {
+  private static void waitUnlessCallerFails(List<Future<Void>> running, long untilNanos)
+      throws Exception {
     while (System.nanoTime() < untilNanos) {
       for (Future<Void> caller : running) {
         if (caller.isDone()) {
@@ -110,27 +111,27 @@ record SteadyRun(
     }
   }
 
-  private Window window(Map<Kind, List<PacedCaller>> callers, long began) throws Exception {
+  private Window window(Map<Kind, List<PacedCaller>> callers, long startNanos) throws Exception {
     Map<Kind, Sample> calls = new EnumMap<>(Kind.class);
     callers.forEach(
         (kind, all) ->
             calls.put(
                 kind,
                 Sample.of(
-                    all.stream().flatMapToLong(one -> Arrays.stream(one.take())).toArray(),
+                    all.stream().flatMapToLong(caller -> Arrays.stream(caller.take())).toArray(),
                     windowNanos)));
-    ProcessStats figures = ProcessStats.of(server.pid());
+    ProcessStats stats = ProcessStats.of(server.pid());
     ServerMemory memory = ServerMemory.afterCollection(server);
     // Discard the calls that the forced GC delayed.
     callers.values().forEach(all -> all.forEach(PacedCaller::take));
     Window window =
         new Window(
-            (System.nanoTime() - began) / NANOS_PER_MINUTE,
+            (System.nanoTime() - startNanos) / NANOS_PER_MINUTE,
             calls,
             memory.heapBytes(),
-            figures.residentBytes(),
+            stats.residentBytes(),
             openFiles(),
-            figures.threads());
+            stats.threads());
     Machine.progress(
         String.format(
             Locale.ROOT,

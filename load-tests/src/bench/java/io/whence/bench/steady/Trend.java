@@ -8,25 +8,25 @@ import java.util.function.ToDoubleFunction;
 /**
  * The linear trend of a metric over a run. Thread safety: immutable.
  *
- * @param what the metric and its unit
+ * @param metric the metric and its unit
  * @param first the fitted value at the start
  * @param growth the fitted increase from start to end
  * @param bound the allowed increase
  */
-record Trend(String what, double first, double growth, double bound) {
+record Trend(String metric, double first, double growth, double bound) {
   /**
    * Fits a line whose slope is the median of all pairwise slopes (Theil-Sen), so that one outlier
    * cannot move it.
    *
-   * @param share the allowed growth, as a fraction of the median value
-   * @param slack the absolute growth that is always allowed
+   * @param allowedFraction the allowed growth, as a fraction of the median value
+   * @param allowedAbsolute the absolute growth that is always allowed
    */
   static Trend of(
-      String what,
+      String metric,
       List<Window> windows,
       ToDoubleFunction<Window> figure,
-      double share,
-      double slack) {
+      double allowedFraction,
+      double allowedAbsolute) {
     int count = windows.size();
     if (count < 2) {
       throw new IllegalArgumentException("a trend needs at least two windows");
@@ -42,7 +42,8 @@ record Trend(String what, double first, double growth, double bound) {
     double minutes = windows.get(count - 1).minutes() - windows.get(0).minutes();
     double growth = median(slopes) * minutes;
     double middle = median(windows.stream().mapToDouble(figure).toArray());
-    return new Trend(what, middle - growth / 2, growth, Math.max(share * middle, slack));
+    return new Trend(
+        metric, middle - growth / 2, growth, Math.max(allowedFraction * middle, allowedAbsolute));
   }
 
   private static double median(double[] figures) {
@@ -63,7 +64,7 @@ record Trend(String what, double first, double growth, double bound) {
         Locale.ROOT,
         "%s: %s: from %.2f by %+.2f after warm-up; limit %+.2f",
         isFlat() ? "flat" : "GROWS",
-        what,
+        metric,
         first,
         growth,
         bound);

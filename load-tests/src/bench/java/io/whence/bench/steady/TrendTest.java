@@ -22,13 +22,13 @@ class TrendTest {
   }
 
   @Test
-  void growthOfATenthPercentPerMinute_isFlat() {
+  void heapGrowingATenthPercentPerMinute_hasFlatTrend() {
     assertThat(trend(LongStream.range(0, 10).map(i -> 10_000 + 10 * i).toArray()).isFlat())
         .isTrue();
   }
 
   @Test
-  void growthOfOnePercentPerMinute_isDetected() {
+  void heapGrowingOnePercentPerMinute_hasGrowingTrend() {
     Trend trend = trend(LongStream.range(0, 10).map(i -> 10_000 + 100 * i).toArray());
     assertThat(trend.isFlat()).isFalse();
     assertThat(trend.growth()).isCloseTo(900, within(1e-6));
@@ -36,17 +36,17 @@ class TrendTest {
   }
 
   @Test
-  void singleOutlierAtTheEnd_isFlat() {
+  void singleOutlierInLastWindow_leavesTrendFlat() {
     assertThat(trend(100, 101, 100, 99, 100, 101, 100, 900).isFlat()).isTrue();
   }
 
   @Test
-  void decreasingMetric_isFlat() {
+  void decreasingMetric_hasFlatTrend() {
     assertThat(trend(500, 400, 300, 200).isFlat()).isTrue();
   }
 
   @Test
-  void singleWindow_isRejected() {
+  void trendOfSingleWindow_throwsIllegalArgumentException() {
     assertThatThrownBy(() -> trend(1)).isInstanceOf(IllegalArgumentException.class);
   }
 }

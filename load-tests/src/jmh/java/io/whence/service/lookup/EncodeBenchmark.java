@@ -19,7 +19,9 @@ import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** Writing the answers of one call of 1,000 partitions. Thread safety: single-writer. */
+/**
+ * Measures the encoding of a lookup response for 1,000 partitions. Thread safety: single-writer.
+ */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -44,18 +46,18 @@ public class EncodeBenchmark {
 
   private final TimestampEncoder encoder = new TimestampEncoder();
   private final TimestampResults rows = new TimestampResults();
-  private final PositionResult answer = new PositionResult();
+  private final PositionResult result = new PositionResult();
 
-  /** Writes a response with 1,000 answers. */
+  /** Encodes a response with 1,000 results. */
   @Benchmark
   public int encodeThousand() {
-    answer.set(FOUND);
+    result.set(FOUND);
     rows.reset(1);
     encoder.begin("embedded", TARGET_MS + 1_000_000);
     encoder.beginResult(0, "orders", TARGET);
     encoder.partitionCount(PARTITIONS);
     for (int partition = 0; partition < PARTITIONS; partition++) {
-      rows.set(0, partition, answer, 0);
+      rows.set(0, partition, result, 0);
       encoder.answer(rows, 0, TARGET);
     }
     encoder.endResult();

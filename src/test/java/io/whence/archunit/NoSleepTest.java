@@ -8,11 +8,11 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.concurrent.TimeUnit;
 
-/** Tests wait for events, not for time to pass. */
+/** Checks that tests wait for conditions instead of sleeping. */
 @AnalyzeClasses(packages = "io.whence", importOptions = ImportOption.OnlyIncludeTests.class)
-class TestsTest {
+class NoSleepTest {
   @ArchTest
-  static final ArchRule tests_doNotSleep =
+  static final ArchRule testClasses_neverCallSleep =
       noClasses()
           .should()
           .callMethod(Thread.class, "sleep", long.class)

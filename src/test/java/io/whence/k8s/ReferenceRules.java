@@ -14,14 +14,14 @@ import io.whence.app.config.WhenceConfig;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Checks that ports, names and label selectors refer to things that exist. */
-final class PlaceRules {
+/** Checks that ports, names and label selectors refer to existing ports, resources and pods. */
+final class ReferenceRules {
   private static final String METRICS = "/q/metrics";
 
-  private PlaceRules() {}
+  private ReferenceRules() {}
 
-  static void check(Rendered rendered, Problems problems) {
-    WhenceConfig config = ServerSettings.of(rendered.settings());
+  static void check(Rendered manifests, Problems problems) {
+    WhenceConfig config = ServerSettings.of(manifests.settings());
     Map<String, Integer> ports =
         Map.of(
             "grpc",
@@ -30,101 +30,107 @@ final class PlaceRules {
             config.http().port(),
             "https",
             config.http().tlsPort());
-    for (ContainerPort port : rendered.container().getPorts()) {
-      problems.unless(
+    for (ContainerPort port : manifests.container().getPorts()) {
+      problems.require(
           port.getContainerPort().equals(ports.get(port.getName())),
           "container port %s: %s, but the server has %s",
           port.getName(),
           port.getContainerPort(),
           ports);
     }
-    problems.unless(
+    problems.require(
         !config.grpc().host().startsWith("127."), "whence.grpc.host: probes couldn't reach it");
-    rendered.services().forEach(service -> service(rendered, service, ports, problems));
-    problems.unless(
-        rendered
-            .named(Service.class, rendered.nodes().getSpec().getServiceName())
+    manifests.services().forEach(service -> checkService(manifests, service, ports, problems));
+    problems.require(
+        manifests
+            .named(Service.class, manifests.nodes().getSpec().getServiceName())
             .filter(service -> "None".equals(service.getSpec().getClusterIP()))
             .isPresent(),
         "serviceName: %s is not a headless service",
-        rendered.nodes().getSpec().getServiceName());
-    problems.unless(
-        rendered.named(ServiceAccount.class, rendered.pod().getServiceAccountName()).isPresent(),
+        manifests.nodes().getSpec().getServiceName());
+    problems.require(
+        manifests.named(ServiceAccount.class, manifests.pod().getServiceAccountName()).isPresent(),
         "serviceAccountName: there is no %s",
-        rendered.pod().getServiceAccountName());
-    selectors(rendered, problems);
-    policies(rendered, problems);
-    rendered.all(ServiceMonitor.class).forEach(monitor -> monitor(rendered, monitor, problems));
+        manifests.pod().getServiceAccountName());
+    checkSelectors(manifests, problems);
+    checkNetworkPolicies(manifests, problems);
+    manifests
+        .all(ServiceMonitor.class)
+        .forEach(monitor -> checkServiceMonitor(manifests, monitor, problems));
   }
 
-  private static void service(
-      Rendered rendered, Service service, Map<String, Integer> ports, Problems problems) {
+  private static void checkService(
+      Rendered manifests, Service service, Map<String, Integer> ports, Problems problems) {
     String name = service.getMetadata().getName();
-    problems.unless(
-        rendered.selectsPods(service.getSpec().getSelector()), "service %s: finds no pod", name);
+    problems.require(
+        manifests.selectsPods(service.getSpec().getSelector()), "service %s: finds no pod", name);
     for (ServicePort port : service.getSpec().getPorts()) {
-      Integer real = ports.get(port.getName());
-      problems.unless(
-          real != null && rendered.port(port.getTargetPort()) == real,
+      Integer serverPort = ports.get(port.getName());
+      problems.require(
+          serverPort != null && manifests.port(port.getTargetPort()) == serverPort,
           "service %s: port %s leads nowhere",
           name,
           port.getName());
-      problems.unless(
+      problems.require(
           port.getName().equals(port.getAppProtocol()),
           "service %s: port %s has appProtocol %s",
           name,
           port.getName(),
           port.getAppProtocol());
-      problems.unless(
-          port.getPort().equals(real), "service %s: port %s is not %s", name, port.getPort(), real);
+      problems.require(
+          port.getPort().equals(serverPort),
+          "service %s: port %s is not %s",
+          name,
+          port.getPort(),
+          serverPort);
     }
   }
 
-  private static void selectors(Rendered rendered, Problems problems) {
-    problems.unless(
-        rendered.selectsPods(rendered.nodes().getSpec().getSelector().getMatchLabels()),
+  private static void checkSelectors(Rendered manifests, Problems problems) {
+    problems.require(
+        manifests.selectsPods(manifests.nodes().getSpec().getSelector().getMatchLabels()),
         "StatefulSet: selects other pods than its own");
-    PodDisruptionBudget budget = rendered.only(PodDisruptionBudget.class);
-    problems.unless(
-        rendered.selectsPods(budget.getSpec().getSelector().getMatchLabels()),
+    PodDisruptionBudget budget = manifests.only(PodDisruptionBudget.class);
+    problems.require(
+        manifests.selectsPods(budget.getSpec().getSelector().getMatchLabels()),
         "PodDisruptionBudget: finds no pod");
-    problems.unless(
+    problems.require(
         budget.getSpec().getMaxUnavailable().getIntVal() == 1,
         "PodDisruptionBudget: maxUnavailable must be 1");
-    problems.unless(
-        rendered.pod().getTopologySpreadConstraints().stream()
+    problems.require(
+        manifests.pod().getTopologySpreadConstraints().stream()
             .map(spread -> spread.getLabelSelector().getMatchLabels())
-            .allMatch(rendered::selectsPods),
+            .allMatch(manifests::selectsPods),
         "topologySpreadConstraints: spread other pods");
-    problems.unless(
-        rendered.pod().getTopologySpreadConstraints().stream()
+    problems.require(
+        manifests.pod().getTopologySpreadConstraints().stream()
             .allMatch(spread -> "Honor".equals(spread.getNodeTaintsPolicy())),
         "topologySpreadConstraints: tainted nodes would count toward the skew");
-    problems.unless(
-        rendered.pod().getTopologySpreadConstraints().stream()
+    problems.require(
+        manifests.pod().getTopologySpreadConstraints().stream()
                 .map(spread -> spread.getTopologyKey())
                 .distinct()
                 .count()
-            == rendered.pod().getTopologySpreadConstraints().size(),
+            == manifests.pod().getTopologySpreadConstraints().size(),
         "topologySpreadConstraints: duplicate topologyKey");
   }
 
-  private static void policies(Rendered rendered, Problems problems) {
-    rendered
+  private static void checkNetworkPolicies(Rendered manifests, Problems problems) {
+    manifests
         .all(NetworkPolicy.class)
         .forEach(
             policy -> {
               String name = policy.getMetadata().getName();
-              problems.unless(
-                  rendered.selectsPods(policy.getSpec().getPodSelector().getMatchLabels()),
+              problems.require(
+                  manifests.selectsPods(policy.getSpec().getPodSelector().getMatchLabels()),
                   "NetworkPolicy %s: finds no pod",
                   name);
               policy.getSpec().getIngress().stream()
-                  .flatMap(PlaceRules::ports)
+                  .flatMap(ReferenceRules::ports)
                   .forEach(
                       port ->
-                          problems.unless(
-                              rendered.port(port) > 0,
+                          problems.require(
+                              manifests.port(port) > 0,
                               "NetworkPolicy %s: there is no port %s",
                               name,
                               port.getValue()));
@@ -135,18 +141,20 @@ final class PlaceRules {
     return rule.getPorts().stream().map(port -> port.getPort());
   }
 
-  private static void monitor(Rendered rendered, ServiceMonitor monitor, Problems problems) {
+  private static void checkServiceMonitor(
+      Rendered manifests, ServiceMonitor monitor, Problems problems) {
     Map<String, String> selector = monitor.getSpec().getSelector().getMatchLabels();
     for (Endpoint endpoint : monitor.getSpec().getEndpoints()) {
-      long found =
-          rendered
+      long matchingPorts =
+          manifests
               .services()
-              .filter(one -> Rendered.selects(selector, one.getMetadata().getLabels()))
-              .flatMap(one -> one.getSpec().getPorts().stream())
+              .filter(service -> Rendered.selects(selector, service.getMetadata().getLabels()))
+              .flatMap(service -> service.getSpec().getPorts().stream())
               .filter(port -> port.getName().equals(endpoint.getPort()))
               .count();
-      problems.unless(found == 1, "ServiceMonitor: finds each node %s times", found);
-      problems.unless(
+      problems.require(
+          matchingPorts == 1, "ServiceMonitor: finds each node %s times", matchingPorts);
+      problems.require(
           METRICS.equals(endpoint.getPath()),
           "ServiceMonitor: path %s instead of %s",
           endpoint.getPath(),
