@@ -2,8 +2,7 @@ from google.protobuf.internal import containers as _containers
 from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
-from collections.abc import Iterable as _Iterable, Mapping as _Mapping
-from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
+from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Mapping, Optional as _Optional, Union as _Union
 
 DESCRIPTOR: _descriptor.FileDescriptor
 
@@ -58,4 +57,4 @@ class NodeDescription(_message.Message):
     lag_offset_count: int
     max_staleness_ms: int
     problem: str
-    def __init__(self, source: _Optional[str] = ..., cluster: _Optional[str] = ..., node_id: _Optional[str] = ..., address: _Optional[str] = ..., zone: _Optional[str] = ..., local: _Optional[bool] = ..., state: _Optional[_Union[NodeState, str]] = ..., replica_count: _Optional[int] = ..., warming_replica_count: _Optional[int] = ..., lag_offset_count: _Optional[int] = ..., max_staleness_ms: _Optional[int] = ..., problem: _Optional[str] = ...) -> None: ...
+    def __init__(self, source: _Optional[str] = ..., cluster: _Optional[str] = ..., node_id: _Optional[str] = ..., address: _Optional[str] = ..., zone: _Optional[str] = ..., local: bool = ..., state: _Optional[_Union[NodeState, str]] = ..., replica_count: _Optional[int] = ..., warming_replica_count: _Optional[int] = ..., lag_offset_count: _Optional[int] = ..., max_staleness_ms: _Optional[int] = ..., problem: _Optional[str] = ...) -> None: ...

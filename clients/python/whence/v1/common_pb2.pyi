@@ -1,5 +1,3 @@
-import datetime
-
 from google.protobuf import duration_pb2 as _duration_pb2
 from google.protobuf import timestamp_pb2 as _timestamp_pb2
 from whence.v1 import errors_pb2 as _errors_pb2
@@ -7,8 +5,7 @@ from google.protobuf.internal import containers as _containers
 from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
-from collections.abc import Iterable as _Iterable, Mapping as _Mapping
-from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
+from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Mapping, Optional as _Optional, Union as _Union
 
 DESCRIPTOR: _descriptor.FileDescriptor
 
@@ -83,7 +80,7 @@ class TimePoint(_message.Message):
     rfc3339: str
     local_time: LocalTime
     ago: _duration_pb2.Duration
-    def __init__(self, epoch_ms: _Optional[int] = ..., timestamp: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., rfc3339: _Optional[str] = ..., local_time: _Optional[_Union[LocalTime, _Mapping]] = ..., ago: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ...) -> None: ...
+    def __init__(self, epoch_ms: _Optional[int] = ..., timestamp: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., rfc3339: _Optional[str] = ..., local_time: _Optional[_Union[LocalTime, _Mapping]] = ..., ago: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ...) -> None: ...
 
 class LocalTime(_message.Message):
     __slots__ = ("date_time", "zone", "choice")
@@ -140,7 +137,7 @@ class PartitionError(_message.Message):
     message: str
     retriable: bool
     metadata: _containers.ScalarMap[str, str]
-    def __init__(self, reason: _Optional[_Union[_errors_pb2.ErrorReason, str]] = ..., message: _Optional[str] = ..., retriable: _Optional[bool] = ..., metadata: _Optional[_Mapping[str, str]] = ...) -> None: ...
+    def __init__(self, reason: _Optional[_Union[_errors_pb2.ErrorReason, str]] = ..., message: _Optional[str] = ..., retriable: bool = ..., metadata: _Optional[_Mapping[str, str]] = ...) -> None: ...
 
 class ScanOptions(_message.Message):
     __slots__ = ("max_bytes", "allow_bounded", "resume_tokens")
@@ -150,16 +147,20 @@ class ScanOptions(_message.Message):
     max_bytes: int
     allow_bounded: bool
     resume_tokens: _containers.RepeatedScalarFieldContainer[bytes]
-    def __init__(self, max_bytes: _Optional[int] = ..., allow_bounded: _Optional[bool] = ..., resume_tokens: _Optional[_Iterable[bytes]] = ...) -> None: ...
+    def __init__(self, max_bytes: _Optional[int] = ..., allow_bounded: bool = ..., resume_tokens: _Optional[_Iterable[bytes]] = ...) -> None: ...
 
 class BoundedResult(_message.Message):
-    __slots__ = ("unsearched", "counts_unknown", "remaining_offsets", "resume_token")
+    __slots__ = ("unsearched", "counts_unknown", "remaining_offsets", "resume_token", "remaining_bytes", "max_lateness_reached")
     UNSEARCHED_FIELD_NUMBER: _ClassVar[int]
     COUNTS_UNKNOWN_FIELD_NUMBER: _ClassVar[int]
     REMAINING_OFFSETS_FIELD_NUMBER: _ClassVar[int]
     RESUME_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    REMAINING_BYTES_FIELD_NUMBER: _ClassVar[int]
+    MAX_LATENESS_REACHED_FIELD_NUMBER: _ClassVar[int]
     unsearched: OffsetRange
     counts_unknown: bool
     remaining_offsets: int
     resume_token: bytes
-    def __init__(self, unsearched: _Optional[_Union[OffsetRange, _Mapping]] = ..., counts_unknown: _Optional[bool] = ..., remaining_offsets: _Optional[int] = ..., resume_token: _Optional[bytes] = ...) -> None: ...
+    remaining_bytes: int
+    max_lateness_reached: bool
+    def __init__(self, unsearched: _Optional[_Union[OffsetRange, _Mapping]] = ..., counts_unknown: bool = ..., remaining_offsets: _Optional[int] = ..., resume_token: _Optional[bytes] = ..., remaining_bytes: _Optional[int] = ..., max_lateness_reached: bool = ...) -> None: ...

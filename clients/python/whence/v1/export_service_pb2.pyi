@@ -3,13 +3,12 @@ from whence.v1 import log_service_pb2 as _log_service_pb2
 from google.protobuf.internal import containers as _containers
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
-from collections.abc import Iterable as _Iterable, Mapping as _Mapping
-from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
+from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Mapping, Optional as _Optional, Union as _Union
 
 DESCRIPTOR: _descriptor.FileDescriptor
 
 class ExportRecordsRequest(_message.Message):
-    __slots__ = ("source", "isolation_level", "ranges", "from_ms", "to_ms", "key", "contains", "limit", "decode", "keep_raw_keys", "headers")
+    __slots__ = ("source", "isolation_level", "ranges", "from_ms", "to_ms", "key", "contains", "limit", "decode", "keep_raw_keys", "headers", "event_time")
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     ISOLATION_LEVEL_FIELD_NUMBER: _ClassVar[int]
     RANGES_FIELD_NUMBER: _ClassVar[int]
@@ -21,6 +20,7 @@ class ExportRecordsRequest(_message.Message):
     DECODE_FIELD_NUMBER: _ClassVar[int]
     KEEP_RAW_KEYS_FIELD_NUMBER: _ClassVar[int]
     HEADERS_FIELD_NUMBER: _ClassVar[int]
+    EVENT_TIME_FIELD_NUMBER: _ClassVar[int]
     source: str
     isolation_level: _common_pb2.IsolationLevel
     ranges: _containers.RepeatedCompositeFieldContainer[ExportRange]
@@ -32,7 +32,8 @@ class ExportRecordsRequest(_message.Message):
     decode: bool
     keep_raw_keys: bool
     headers: _containers.RepeatedCompositeFieldContainer[_log_service_pb2.RecordHeader]
-    def __init__(self, source: _Optional[str] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., ranges: _Optional[_Iterable[_Union[ExportRange, _Mapping]]] = ..., from_ms: _Optional[int] = ..., to_ms: _Optional[int] = ..., key: _Optional[bytes] = ..., contains: _Optional[bytes] = ..., limit: _Optional[int] = ..., decode: _Optional[bool] = ..., keep_raw_keys: _Optional[bool] = ..., headers: _Optional[_Iterable[_Union[_log_service_pb2.RecordHeader, _Mapping]]] = ...) -> None: ...
+    event_time: str
+    def __init__(self, source: _Optional[str] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., ranges: _Optional[_Iterable[_Union[ExportRange, _Mapping]]] = ..., from_ms: _Optional[int] = ..., to_ms: _Optional[int] = ..., key: _Optional[bytes] = ..., contains: _Optional[bytes] = ..., limit: _Optional[int] = ..., decode: bool = ..., keep_raw_keys: bool = ..., headers: _Optional[_Iterable[_Union[_log_service_pb2.RecordHeader, _Mapping]]] = ..., event_time: _Optional[str] = ...) -> None: ...
 
 class ExportRange(_message.Message):
     __slots__ = ("topic", "topic_id", "partition", "start_offset", "end_offset")
@@ -49,16 +50,22 @@ class ExportRange(_message.Message):
     def __init__(self, topic: _Optional[str] = ..., topic_id: _Optional[str] = ..., partition: _Optional[int] = ..., start_offset: _Optional[int] = ..., end_offset: _Optional[int] = ...) -> None: ...
 
 class ExportRecordsResponse(_message.Message):
-    __slots__ = ("chunks", "decoded", "headers_filtered", "undecodable_omitted_count")
+    __slots__ = ("chunks", "decoded", "headers_filtered", "undecodable_omitted_count", "event_time_applied", "without_event_time_count", "without_event_time_example")
     CHUNKS_FIELD_NUMBER: _ClassVar[int]
     DECODED_FIELD_NUMBER: _ClassVar[int]
     HEADERS_FILTERED_FIELD_NUMBER: _ClassVar[int]
     UNDECODABLE_OMITTED_COUNT_FIELD_NUMBER: _ClassVar[int]
+    EVENT_TIME_APPLIED_FIELD_NUMBER: _ClassVar[int]
+    WITHOUT_EVENT_TIME_COUNT_FIELD_NUMBER: _ClassVar[int]
+    WITHOUT_EVENT_TIME_EXAMPLE_FIELD_NUMBER: _ClassVar[int]
     chunks: _containers.RepeatedCompositeFieldContainer[ExportChunk]
     decoded: bool
     headers_filtered: bool
     undecodable_omitted_count: int
-    def __init__(self, chunks: _Optional[_Iterable[_Union[ExportChunk, _Mapping]]] = ..., decoded: _Optional[bool] = ..., headers_filtered: _Optional[bool] = ..., undecodable_omitted_count: _Optional[int] = ...) -> None: ...
+    event_time_applied: bool
+    without_event_time_count: int
+    without_event_time_example: str
+    def __init__(self, chunks: _Optional[_Iterable[_Union[ExportChunk, _Mapping]]] = ..., decoded: bool = ..., headers_filtered: bool = ..., undecodable_omitted_count: _Optional[int] = ..., event_time_applied: bool = ..., without_event_time_count: _Optional[int] = ..., without_event_time_example: _Optional[str] = ...) -> None: ...
 
 class ExportChunk(_message.Message):
     __slots__ = ("range_index", "records", "next_offset")

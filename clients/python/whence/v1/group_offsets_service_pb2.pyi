@@ -3,8 +3,7 @@ from google.protobuf.internal import containers as _containers
 from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
-from collections.abc import Iterable as _Iterable, Mapping as _Mapping
-from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
+from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Mapping, Optional as _Optional, Union as _Union
 
 DESCRIPTOR: _descriptor.FileDescriptor
 
@@ -53,6 +52,14 @@ class GroupState(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     GROUP_STATE_RECONCILING: _ClassVar[GroupState]
     GROUP_STATE_NOT_READY: _ClassVar[GroupState]
     GROUP_STATE_DEAD: _ClassVar[GroupState]
+
+class LagTrend(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    LAG_TREND_UNSPECIFIED: _ClassVar[LagTrend]
+    LAG_TREND_CATCHING_UP: _ClassVar[LagTrend]
+    LAG_TREND_STEADY: _ClassVar[LagTrend]
+    LAG_TREND_FALLING_BEHIND: _ClassVar[LagTrend]
+    LAG_TREND_STALLED: _ClassVar[LagTrend]
 
 class LagStatus(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = ()
@@ -112,6 +119,11 @@ GROUP_STATE_ASSIGNING: GroupState
 GROUP_STATE_RECONCILING: GroupState
 GROUP_STATE_NOT_READY: GroupState
 GROUP_STATE_DEAD: GroupState
+LAG_TREND_UNSPECIFIED: LagTrend
+LAG_TREND_CATCHING_UP: LagTrend
+LAG_TREND_STEADY: LagTrend
+LAG_TREND_FALLING_BEHIND: LagTrend
+LAG_TREND_STALLED: LagTrend
 LAG_STATUS_UNSPECIFIED: LagStatus
 LAG_STATUS_CAUGHT_UP: LagStatus
 LAG_STATUS_BEHIND: LagStatus
@@ -156,7 +168,7 @@ class CommitOffsetRequest(_message.Message):
     atomic: bool
     dry_run: bool
     writer: str
-    def __init__(self, source: _Optional[str] = ..., group: _Optional[str] = ..., entries: _Optional[_Iterable[_Union[CommitEntry, _Mapping]]] = ..., request_id: _Optional[str] = ..., atomic: _Optional[bool] = ..., dry_run: _Optional[bool] = ..., writer: _Optional[str] = ...) -> None: ...
+    def __init__(self, source: _Optional[str] = ..., group: _Optional[str] = ..., entries: _Optional[_Iterable[_Union[CommitEntry, _Mapping]]] = ..., request_id: _Optional[str] = ..., atomic: bool = ..., dry_run: bool = ..., writer: _Optional[str] = ...) -> None: ...
 
 class CommitEntry(_message.Message):
     __slots__ = ("group", "topic", "partition", "next_offset", "leader_epoch", "metadata", "expected_offset", "expect_no_offset", "writer_epoch", "topic_id", "allow_rewind", "allow_out_of_range")
@@ -184,7 +196,7 @@ class CommitEntry(_message.Message):
     topic_id: str
     allow_rewind: bool
     allow_out_of_range: bool
-    def __init__(self, group: _Optional[str] = ..., topic: _Optional[str] = ..., partition: _Optional[int] = ..., next_offset: _Optional[int] = ..., leader_epoch: _Optional[int] = ..., metadata: _Optional[str] = ..., expected_offset: _Optional[int] = ..., expect_no_offset: _Optional[bool] = ..., writer_epoch: _Optional[int] = ..., topic_id: _Optional[str] = ..., allow_rewind: _Optional[bool] = ..., allow_out_of_range: _Optional[bool] = ...) -> None: ...
+    def __init__(self, group: _Optional[str] = ..., topic: _Optional[str] = ..., partition: _Optional[int] = ..., next_offset: _Optional[int] = ..., leader_epoch: _Optional[int] = ..., metadata: _Optional[str] = ..., expected_offset: _Optional[int] = ..., expect_no_offset: bool = ..., writer_epoch: _Optional[int] = ..., topic_id: _Optional[str] = ..., allow_rewind: bool = ..., allow_out_of_range: bool = ...) -> None: ...
 
 class CommitOffsetResponse(_message.Message):
     __slots__ = ("source", "results", "server_time_ms", "replayed", "warnings")
@@ -198,7 +210,7 @@ class CommitOffsetResponse(_message.Message):
     server_time_ms: int
     replayed: bool
     warnings: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, source: _Optional[str] = ..., results: _Optional[_Iterable[_Union[CommitResult, _Mapping]]] = ..., server_time_ms: _Optional[int] = ..., replayed: _Optional[bool] = ..., warnings: _Optional[_Iterable[str]] = ...) -> None: ...
+    def __init__(self, source: _Optional[str] = ..., results: _Optional[_Iterable[_Union[CommitResult, _Mapping]]] = ..., server_time_ms: _Optional[int] = ..., replayed: bool = ..., warnings: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class CommitResult(_message.Message):
     __slots__ = ("group", "topic", "partition", "outcome", "offset_before", "offset_now", "error")
@@ -256,7 +268,7 @@ class GroupOffsetsResult(_message.Message):
     exists: bool
     offsets: _containers.RepeatedCompositeFieldContainer[OffsetResult]
     error: _common_pb2.PartitionError
-    def __init__(self, group: _Optional[str] = ..., exists: _Optional[bool] = ..., offsets: _Optional[_Iterable[_Union[OffsetResult, _Mapping]]] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ...) -> None: ...
+    def __init__(self, group: _Optional[str] = ..., exists: bool = ..., offsets: _Optional[_Iterable[_Union[OffsetResult, _Mapping]]] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ...) -> None: ...
 
 class OffsetResult(_message.Message):
     __slots__ = ("topic", "partition", "status", "committed", "history", "error", "safe_next_offset")
@@ -322,7 +334,7 @@ class ListGroupsRequest(_message.Message):
     page_size: int
     page_token: str
     include_members: bool
-    def __init__(self, source: _Optional[str] = ..., prefix: _Optional[str] = ..., page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., include_members: _Optional[bool] = ...) -> None: ...
+    def __init__(self, source: _Optional[str] = ..., prefix: _Optional[str] = ..., page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., include_members: bool = ...) -> None: ...
 
 class ListGroupsResponse(_message.Message):
     __slots__ = ("source", "groups", "next_page_token", "warnings")
@@ -413,43 +425,84 @@ class DeleteGroupResponse(_message.Message):
     def __init__(self, deleted_offset_count: _Optional[int] = ...) -> None: ...
 
 class GetGroupLagRequest(_message.Message):
-    __slots__ = ("source", "queries", "isolation_level", "scan")
+    __slots__ = ("source", "queries", "isolation_level", "scan", "include_members", "include_history")
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     QUERIES_FIELD_NUMBER: _ClassVar[int]
     ISOLATION_LEVEL_FIELD_NUMBER: _ClassVar[int]
     SCAN_FIELD_NUMBER: _ClassVar[int]
+    INCLUDE_MEMBERS_FIELD_NUMBER: _ClassVar[int]
+    INCLUDE_HISTORY_FIELD_NUMBER: _ClassVar[int]
     source: str
     queries: _containers.RepeatedCompositeFieldContainer[GroupQuery]
     isolation_level: _common_pb2.IsolationLevel
     scan: _common_pb2.ScanOptions
-    def __init__(self, source: _Optional[str] = ..., queries: _Optional[_Iterable[_Union[GroupQuery, _Mapping]]] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., scan: _Optional[_Union[_common_pb2.ScanOptions, _Mapping]] = ...) -> None: ...
+    include_members: bool
+    include_history: bool
+    def __init__(self, source: _Optional[str] = ..., queries: _Optional[_Iterable[_Union[GroupQuery, _Mapping]]] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., scan: _Optional[_Union[_common_pb2.ScanOptions, _Mapping]] = ..., include_members: bool = ..., include_history: bool = ...) -> None: ...
 
 class GetGroupLagResponse(_message.Message):
-    __slots__ = ("source", "results", "server_time_ms")
+    __slots__ = ("source", "results", "server_time_ms", "event_times")
+    class EventTimesEntry(_message.Message):
+        __slots__ = ("key", "value")
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     RESULTS_FIELD_NUMBER: _ClassVar[int]
     SERVER_TIME_MS_FIELD_NUMBER: _ClassVar[int]
+    EVENT_TIMES_FIELD_NUMBER: _ClassVar[int]
     source: str
     results: _containers.RepeatedCompositeFieldContainer[GroupLag]
     server_time_ms: int
-    def __init__(self, source: _Optional[str] = ..., results: _Optional[_Iterable[_Union[GroupLag, _Mapping]]] = ..., server_time_ms: _Optional[int] = ...) -> None: ...
+    event_times: _containers.ScalarMap[str, str]
+    def __init__(self, source: _Optional[str] = ..., results: _Optional[_Iterable[_Union[GroupLag, _Mapping]]] = ..., server_time_ms: _Optional[int] = ..., event_times: _Optional[_Mapping[str, str]] = ...) -> None: ...
 
 class GroupLag(_message.Message):
-    __slots__ = ("group", "exists", "sum", "partitions", "error")
+    __slots__ = ("group", "exists", "sum", "partitions", "error", "kind", "state", "member_count", "members_error", "history")
     GROUP_FIELD_NUMBER: _ClassVar[int]
     EXISTS_FIELD_NUMBER: _ClassVar[int]
     SUM_FIELD_NUMBER: _ClassVar[int]
     PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
+    KIND_FIELD_NUMBER: _ClassVar[int]
+    STATE_FIELD_NUMBER: _ClassVar[int]
+    MEMBER_COUNT_FIELD_NUMBER: _ClassVar[int]
+    MEMBERS_ERROR_FIELD_NUMBER: _ClassVar[int]
+    HISTORY_FIELD_NUMBER: _ClassVar[int]
     group: str
     exists: bool
     sum: LagSum
     partitions: _containers.RepeatedCompositeFieldContainer[PartitionLag]
     error: _common_pb2.PartitionError
-    def __init__(self, group: _Optional[str] = ..., exists: _Optional[bool] = ..., sum: _Optional[_Union[LagSum, _Mapping]] = ..., partitions: _Optional[_Iterable[_Union[PartitionLag, _Mapping]]] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ...) -> None: ...
+    kind: GroupKind
+    state: GroupState
+    member_count: int
+    members_error: _common_pb2.PartitionError
+    history: _containers.RepeatedCompositeFieldContainer[TopicLagHistory]
+    def __init__(self, group: _Optional[str] = ..., exists: bool = ..., sum: _Optional[_Union[LagSum, _Mapping]] = ..., partitions: _Optional[_Iterable[_Union[PartitionLag, _Mapping]]] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., kind: _Optional[_Union[GroupKind, str]] = ..., state: _Optional[_Union[GroupState, str]] = ..., member_count: _Optional[int] = ..., members_error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., history: _Optional[_Iterable[_Union[TopicLagHistory, _Mapping]]] = ...) -> None: ...
+
+class TopicLagHistory(_message.Message):
+    __slots__ = ("topic", "samples")
+    TOPIC_FIELD_NUMBER: _ClassVar[int]
+    SAMPLES_FIELD_NUMBER: _ClassVar[int]
+    topic: str
+    samples: _containers.RepeatedCompositeFieldContainer[LagSample]
+    def __init__(self, topic: _Optional[str] = ..., samples: _Optional[_Iterable[_Union[LagSample, _Mapping]]] = ...) -> None: ...
+
+class LagSample(_message.Message):
+    __slots__ = ("time_ms", "offset_lag", "max_staleness_ms")
+    TIME_MS_FIELD_NUMBER: _ClassVar[int]
+    OFFSET_LAG_FIELD_NUMBER: _ClassVar[int]
+    MAX_STALENESS_MS_FIELD_NUMBER: _ClassVar[int]
+    time_ms: int
+    offset_lag: int
+    max_staleness_ms: int
+    def __init__(self, time_ms: _Optional[int] = ..., offset_lag: _Optional[int] = ..., max_staleness_ms: _Optional[int] = ...) -> None: ...
 
 class LagSum(_message.Message):
-    __slots__ = ("partition_count", "offset_lag", "record_lag", "max_staleness_ms", "max_span_ms", "partitions_without_offset", "partitions_stale", "partitions_below_start", "partitions_ahead_of_end", "partitions_failed", "partitions_uncounted")
+    __slots__ = ("partition_count", "offset_lag", "record_lag", "max_staleness_ms", "max_span_ms", "partitions_without_offset", "partitions_stale", "partitions_below_start", "partitions_ahead_of_end", "partitions_failed", "partitions_uncounted", "partitions_uncommitted", "uncommitted_backlog_offsets", "trend", "catch_up_ms", "retention_margin_ms", "partitions_unreadable")
     PARTITION_COUNT_FIELD_NUMBER: _ClassVar[int]
     OFFSET_LAG_FIELD_NUMBER: _ClassVar[int]
     RECORD_LAG_FIELD_NUMBER: _ClassVar[int]
@@ -461,6 +514,12 @@ class LagSum(_message.Message):
     PARTITIONS_AHEAD_OF_END_FIELD_NUMBER: _ClassVar[int]
     PARTITIONS_FAILED_FIELD_NUMBER: _ClassVar[int]
     PARTITIONS_UNCOUNTED_FIELD_NUMBER: _ClassVar[int]
+    PARTITIONS_UNCOMMITTED_FIELD_NUMBER: _ClassVar[int]
+    UNCOMMITTED_BACKLOG_OFFSETS_FIELD_NUMBER: _ClassVar[int]
+    TREND_FIELD_NUMBER: _ClassVar[int]
+    CATCH_UP_MS_FIELD_NUMBER: _ClassVar[int]
+    RETENTION_MARGIN_MS_FIELD_NUMBER: _ClassVar[int]
+    PARTITIONS_UNREADABLE_FIELD_NUMBER: _ClassVar[int]
     partition_count: int
     offset_lag: int
     record_lag: int
@@ -472,10 +531,16 @@ class LagSum(_message.Message):
     partitions_ahead_of_end: int
     partitions_failed: int
     partitions_uncounted: int
-    def __init__(self, partition_count: _Optional[int] = ..., offset_lag: _Optional[int] = ..., record_lag: _Optional[int] = ..., max_staleness_ms: _Optional[int] = ..., max_span_ms: _Optional[int] = ..., partitions_without_offset: _Optional[int] = ..., partitions_stale: _Optional[int] = ..., partitions_below_start: _Optional[int] = ..., partitions_ahead_of_end: _Optional[int] = ..., partitions_failed: _Optional[int] = ..., partitions_uncounted: _Optional[int] = ...) -> None: ...
+    partitions_uncommitted: int
+    uncommitted_backlog_offsets: int
+    trend: LagTrend
+    catch_up_ms: int
+    retention_margin_ms: int
+    partitions_unreadable: int
+    def __init__(self, partition_count: _Optional[int] = ..., offset_lag: _Optional[int] = ..., record_lag: _Optional[int] = ..., max_staleness_ms: _Optional[int] = ..., max_span_ms: _Optional[int] = ..., partitions_without_offset: _Optional[int] = ..., partitions_stale: _Optional[int] = ..., partitions_below_start: _Optional[int] = ..., partitions_ahead_of_end: _Optional[int] = ..., partitions_failed: _Optional[int] = ..., partitions_uncounted: _Optional[int] = ..., partitions_uncommitted: _Optional[int] = ..., uncommitted_backlog_offsets: _Optional[int] = ..., trend: _Optional[_Union[LagTrend, str]] = ..., catch_up_ms: _Optional[int] = ..., retention_margin_ms: _Optional[int] = ..., partitions_unreadable: _Optional[int] = ...) -> None: ...
 
 class PartitionLag(_message.Message):
-    __slots__ = ("topic", "partition", "status", "committed_offset", "bounds", "offset_lag", "record_lag", "next_unread", "staleness_ms", "span_ms", "future_timestamp", "lost_offsets", "ahead_by", "error", "compaction_check_age_ms")
+    __slots__ = ("topic", "partition", "status", "committed_offset", "bounds", "offset_lag", "record_lag", "next_unread", "staleness_ms", "span_ms", "future_timestamp", "lost_offsets", "ahead_by", "error", "compaction_check_age_ms", "member_id", "client_id", "host", "backlog_offsets", "trend", "trend_window_ms", "catch_up_ms", "retention_margin_ms", "records_error")
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     STATUS_FIELD_NUMBER: _ClassVar[int]
@@ -491,6 +556,15 @@ class PartitionLag(_message.Message):
     AHEAD_BY_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
     COMPACTION_CHECK_AGE_MS_FIELD_NUMBER: _ClassVar[int]
+    MEMBER_ID_FIELD_NUMBER: _ClassVar[int]
+    CLIENT_ID_FIELD_NUMBER: _ClassVar[int]
+    HOST_FIELD_NUMBER: _ClassVar[int]
+    BACKLOG_OFFSETS_FIELD_NUMBER: _ClassVar[int]
+    TREND_FIELD_NUMBER: _ClassVar[int]
+    TREND_WINDOW_MS_FIELD_NUMBER: _ClassVar[int]
+    CATCH_UP_MS_FIELD_NUMBER: _ClassVar[int]
+    RETENTION_MARGIN_MS_FIELD_NUMBER: _ClassVar[int]
+    RECORDS_ERROR_FIELD_NUMBER: _ClassVar[int]
     topic: str
     partition: int
     status: LagStatus
@@ -506,7 +580,16 @@ class PartitionLag(_message.Message):
     ahead_by: int
     error: _common_pb2.PartitionError
     compaction_check_age_ms: int
-    def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., status: _Optional[_Union[LagStatus, str]] = ..., committed_offset: _Optional[int] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., offset_lag: _Optional[int] = ..., record_lag: _Optional[int] = ..., next_unread: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., staleness_ms: _Optional[int] = ..., span_ms: _Optional[int] = ..., future_timestamp: _Optional[bool] = ..., lost_offsets: _Optional[int] = ..., ahead_by: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ...) -> None: ...
+    member_id: str
+    client_id: str
+    host: str
+    backlog_offsets: int
+    trend: LagTrend
+    trend_window_ms: int
+    catch_up_ms: int
+    retention_margin_ms: int
+    records_error: _common_pb2.PartitionError
+    def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., status: _Optional[_Union[LagStatus, str]] = ..., committed_offset: _Optional[int] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., offset_lag: _Optional[int] = ..., record_lag: _Optional[int] = ..., next_unread: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., staleness_ms: _Optional[int] = ..., span_ms: _Optional[int] = ..., future_timestamp: bool = ..., lost_offsets: _Optional[int] = ..., ahead_by: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ..., member_id: _Optional[str] = ..., client_id: _Optional[str] = ..., host: _Optional[str] = ..., backlog_offsets: _Optional[int] = ..., trend: _Optional[_Union[LagTrend, str]] = ..., trend_window_ms: _Optional[int] = ..., catch_up_ms: _Optional[int] = ..., retention_margin_ms: _Optional[int] = ..., records_error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ...) -> None: ...
 
 class ResetTarget(_message.Message):
     __slots__ = ("at_or_after", "earliest", "latest", "max_timestamp", "offset", "shift_by", "current", "group", "offsets", "source_group")
@@ -599,10 +682,17 @@ class PlanResetRequest(_message.Message):
     isolation_level: _common_pb2.IsolationLevel
     allow_unusual_time: bool
     scan: _common_pb2.ScanOptions
-    def __init__(self, source: _Optional[str] = ..., group: _Optional[str] = ..., topics: _Optional[_Iterable[_Union[TopicPartitions, _Mapping]]] = ..., target: _Optional[_Union[ResetTarget, _Mapping]] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., allow_unusual_time: _Optional[bool] = ..., scan: _Optional[_Union[_common_pb2.ScanOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, source: _Optional[str] = ..., group: _Optional[str] = ..., topics: _Optional[_Iterable[_Union[TopicPartitions, _Mapping]]] = ..., target: _Optional[_Union[ResetTarget, _Mapping]] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., allow_unusual_time: bool = ..., scan: _Optional[_Union[_common_pb2.ScanOptions, _Mapping]] = ...) -> None: ...
 
 class PlanResetResponse(_message.Message):
-    __slots__ = ("source", "group", "plan_id", "expires_at_ms", "target_timestamp_ms", "partitions", "ready", "server_time_ms", "members", "creates_group", "may_expire_early", "warnings")
+    __slots__ = ("source", "group", "plan_id", "expires_at_ms", "target_timestamp_ms", "partitions", "ready", "server_time_ms", "members", "creates_group", "may_expire_early", "warnings", "event_times")
+    class EventTimesEntry(_message.Message):
+        __slots__ = ("key", "value")
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     GROUP_FIELD_NUMBER: _ClassVar[int]
     PLAN_ID_FIELD_NUMBER: _ClassVar[int]
@@ -615,6 +705,7 @@ class PlanResetResponse(_message.Message):
     CREATES_GROUP_FIELD_NUMBER: _ClassVar[int]
     MAY_EXPIRE_EARLY_FIELD_NUMBER: _ClassVar[int]
     WARNINGS_FIELD_NUMBER: _ClassVar[int]
+    EVENT_TIMES_FIELD_NUMBER: _ClassVar[int]
     source: str
     group: str
     plan_id: str
@@ -627,7 +718,8 @@ class PlanResetResponse(_message.Message):
     creates_group: bool
     may_expire_early: bool
     warnings: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, source: _Optional[str] = ..., group: _Optional[str] = ..., plan_id: _Optional[str] = ..., expires_at_ms: _Optional[int] = ..., target_timestamp_ms: _Optional[int] = ..., partitions: _Optional[_Iterable[_Union[PlannedReset, _Mapping]]] = ..., ready: _Optional[bool] = ..., server_time_ms: _Optional[int] = ..., members: _Optional[_Iterable[_Union[GroupMember, _Mapping]]] = ..., creates_group: _Optional[bool] = ..., may_expire_early: _Optional[bool] = ..., warnings: _Optional[_Iterable[str]] = ...) -> None: ...
+    event_times: _containers.ScalarMap[str, str]
+    def __init__(self, source: _Optional[str] = ..., group: _Optional[str] = ..., plan_id: _Optional[str] = ..., expires_at_ms: _Optional[int] = ..., target_timestamp_ms: _Optional[int] = ..., partitions: _Optional[_Iterable[_Union[PlannedReset, _Mapping]]] = ..., ready: bool = ..., server_time_ms: _Optional[int] = ..., members: _Optional[_Iterable[_Union[GroupMember, _Mapping]]] = ..., creates_group: bool = ..., may_expire_early: bool = ..., warnings: _Optional[_Iterable[str]] = ..., event_times: _Optional[_Mapping[str, str]] = ...) -> None: ...
 
 class PlannedReset(_message.Message):
     __slots__ = ("topic", "partition", "outcome", "offset_before", "planned_offset", "records_skipped", "records_replayed", "time_distance_ms", "record", "bounds", "reason", "warnings", "error")

@@ -2,13 +2,12 @@ from whence.v1 import common_pb2 as _common_pb2
 from google.protobuf.internal import containers as _containers
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
-from collections.abc import Iterable as _Iterable, Mapping as _Mapping
-from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
+from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Mapping, Optional as _Optional, Union as _Union
 
 DESCRIPTOR: _descriptor.FileDescriptor
 
 class GetHistogramRequest(_message.Message):
-    __slots__ = ("source", "isolation_level", "allow_unusual_time", "topic", "partitions", "to", "bucket_ms", "max_buckets", "local_only")
+    __slots__ = ("source", "isolation_level", "allow_unusual_time", "topic", "partitions", "to", "bucket_ms", "max_buckets", "local_only", "allow_stale")
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     ISOLATION_LEVEL_FIELD_NUMBER: _ClassVar[int]
     ALLOW_UNUSUAL_TIME_FIELD_NUMBER: _ClassVar[int]
@@ -19,6 +18,7 @@ class GetHistogramRequest(_message.Message):
     BUCKET_MS_FIELD_NUMBER: _ClassVar[int]
     MAX_BUCKETS_FIELD_NUMBER: _ClassVar[int]
     LOCAL_ONLY_FIELD_NUMBER: _ClassVar[int]
+    ALLOW_STALE_FIELD_NUMBER: _ClassVar[int]
     source: str
     isolation_level: _common_pb2.IsolationLevel
     allow_unusual_time: bool
@@ -28,10 +28,11 @@ class GetHistogramRequest(_message.Message):
     bucket_ms: int
     max_buckets: int
     local_only: bool
-    def __init__(self, source: _Optional[str] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., allow_unusual_time: _Optional[bool] = ..., topic: _Optional[str] = ..., partitions: _Optional[_Iterable[int]] = ..., to: _Optional[_Union[_common_pb2.TimePoint, _Mapping]] = ..., bucket_ms: _Optional[int] = ..., max_buckets: _Optional[int] = ..., local_only: _Optional[bool] = ..., **kwargs) -> None: ...
+    allow_stale: bool
+    def __init__(self, source: _Optional[str] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., allow_unusual_time: bool = ..., topic: _Optional[str] = ..., partitions: _Optional[_Iterable[int]] = ..., to: _Optional[_Union[_common_pb2.TimePoint, _Mapping]] = ..., bucket_ms: _Optional[int] = ..., max_buckets: _Optional[int] = ..., local_only: bool = ..., allow_stale: bool = ..., **kwargs) -> None: ...
 
 class GetHistogramResponse(_message.Message):
-    __slots__ = ("source", "server_time_ms", "topic", "partition_count", "from_ms", "to_ms", "bucket_ms", "totals", "incomplete_buckets", "partitions", "partition_list_age_ms")
+    __slots__ = ("source", "server_time_ms", "topic", "partition_count", "from_ms", "to_ms", "bucket_ms", "totals", "incomplete_buckets", "partitions", "partition_list_age_ms", "event_time")
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     SERVER_TIME_MS_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
@@ -43,6 +44,7 @@ class GetHistogramResponse(_message.Message):
     INCOMPLETE_BUCKETS_FIELD_NUMBER: _ClassVar[int]
     PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     PARTITION_LIST_AGE_MS_FIELD_NUMBER: _ClassVar[int]
+    EVENT_TIME_FIELD_NUMBER: _ClassVar[int]
     source: str
     server_time_ms: int
     topic: str
@@ -54,7 +56,8 @@ class GetHistogramResponse(_message.Message):
     incomplete_buckets: int
     partitions: _containers.RepeatedCompositeFieldContainer[PartitionHistogram]
     partition_list_age_ms: int
-    def __init__(self, source: _Optional[str] = ..., server_time_ms: _Optional[int] = ..., topic: _Optional[str] = ..., partition_count: _Optional[int] = ..., from_ms: _Optional[int] = ..., to_ms: _Optional[int] = ..., bucket_ms: _Optional[int] = ..., totals: _Optional[_Iterable[int]] = ..., incomplete_buckets: _Optional[int] = ..., partitions: _Optional[_Iterable[_Union[PartitionHistogram, _Mapping]]] = ..., partition_list_age_ms: _Optional[int] = ...) -> None: ...
+    event_time: str
+    def __init__(self, source: _Optional[str] = ..., server_time_ms: _Optional[int] = ..., topic: _Optional[str] = ..., partition_count: _Optional[int] = ..., from_ms: _Optional[int] = ..., to_ms: _Optional[int] = ..., bucket_ms: _Optional[int] = ..., totals: _Optional[_Iterable[int]] = ..., incomplete_buckets: _Optional[int] = ..., partitions: _Optional[_Iterable[_Union[PartitionHistogram, _Mapping]]] = ..., partition_list_age_ms: _Optional[int] = ..., event_time: _Optional[str] = ...) -> None: ...
 
 class PartitionHistogram(_message.Message):
     __slots__ = ("partition", "counts", "unindexed_buckets", "unindexed", "bounds", "origin", "staleness_ms", "error", "compaction_check_age_ms")

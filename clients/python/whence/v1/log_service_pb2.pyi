@@ -3,8 +3,7 @@ from google.protobuf.internal import containers as _containers
 from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
-from collections.abc import Iterable as _Iterable, Mapping as _Mapping
-from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
+from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Mapping, Optional as _Optional, Union as _Union
 
 DESCRIPTOR: _descriptor.FileDescriptor
 
@@ -23,6 +22,15 @@ class SourceKind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     SOURCE_KIND_EMBEDDED: _ClassVar[SourceKind]
     SOURCE_KIND_ARCHIVE: _ClassVar[SourceKind]
     SOURCE_KIND_KAFKA: _ClassVar[SourceKind]
+
+class DownloadPurpose(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    DOWNLOAD_PURPOSE_UNSPECIFIED: _ClassVar[DownloadPurpose]
+    DOWNLOAD_PURPOSE_FOLLOW: _ClassVar[DownloadPurpose]
+    DOWNLOAD_PURPOSE_BACKFILL: _ClassVar[DownloadPurpose]
+    DOWNLOAD_PURPOSE_COMPACTION: _ClassVar[DownloadPurpose]
+    DOWNLOAD_PURPOSE_LOOKUP: _ClassVar[DownloadPurpose]
+    DOWNLOAD_PURPOSE_READ: _ClassVar[DownloadPurpose]
 
 class IndexState(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = ()
@@ -49,6 +57,12 @@ SOURCE_KIND_UNSPECIFIED: SourceKind
 SOURCE_KIND_EMBEDDED: SourceKind
 SOURCE_KIND_ARCHIVE: SourceKind
 SOURCE_KIND_KAFKA: SourceKind
+DOWNLOAD_PURPOSE_UNSPECIFIED: DownloadPurpose
+DOWNLOAD_PURPOSE_FOLLOW: DownloadPurpose
+DOWNLOAD_PURPOSE_BACKFILL: DownloadPurpose
+DOWNLOAD_PURPOSE_COMPACTION: DownloadPurpose
+DOWNLOAD_PURPOSE_LOOKUP: DownloadPurpose
+DOWNLOAD_PURPOSE_READ: DownloadPurpose
 INDEX_STATE_UNSPECIFIED: IndexState
 INDEX_STATE_NOT_INDEXED: IndexState
 INDEX_STATE_CATCHING_UP: IndexState
@@ -102,12 +116,14 @@ class DeleteTopicResponse(_message.Message):
     def __init__(self, topic: _Optional[_Union[TopicSummary, _Mapping]] = ...) -> None: ...
 
 class ListTopicsRequest(_message.Message):
-    __slots__ = ("source", "refresh")
+    __slots__ = ("source", "refresh", "include_activity")
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     REFRESH_FIELD_NUMBER: _ClassVar[int]
+    INCLUDE_ACTIVITY_FIELD_NUMBER: _ClassVar[int]
     source: str
     refresh: bool
-    def __init__(self, source: _Optional[str] = ..., refresh: _Optional[bool] = ...) -> None: ...
+    include_activity: bool
+    def __init__(self, source: _Optional[str] = ..., refresh: bool = ..., include_activity: bool = ...) -> None: ...
 
 class ListTopicsResponse(_message.Message):
     __slots__ = ("sources", "topics", "refresh_problem")
@@ -120,49 +136,87 @@ class ListTopicsResponse(_message.Message):
     def __init__(self, sources: _Optional[_Iterable[_Union[SourceInfo, _Mapping]]] = ..., topics: _Optional[_Iterable[_Union[TopicSummary, _Mapping]]] = ..., refresh_problem: _Optional[str] = ...) -> None: ...
 
 class SourceInfo(_message.Message):
-    __slots__ = ("name", "kind", "ready", "warnings", "has_schema_registry")
+    __slots__ = ("name", "kind", "ready", "warnings", "has_schema_registry", "downloads", "event_time")
     NAME_FIELD_NUMBER: _ClassVar[int]
     KIND_FIELD_NUMBER: _ClassVar[int]
     READY_FIELD_NUMBER: _ClassVar[int]
     WARNINGS_FIELD_NUMBER: _ClassVar[int]
     HAS_SCHEMA_REGISTRY_FIELD_NUMBER: _ClassVar[int]
+    DOWNLOADS_FIELD_NUMBER: _ClassVar[int]
+    EVENT_TIME_FIELD_NUMBER: _ClassVar[int]
     name: str
     kind: SourceKind
     ready: bool
     warnings: _containers.RepeatedScalarFieldContainer[str]
     has_schema_registry: bool
-    def __init__(self, name: _Optional[str] = ..., kind: _Optional[_Union[SourceKind, str]] = ..., ready: _Optional[bool] = ..., warnings: _Optional[_Iterable[str]] = ..., has_schema_registry: _Optional[bool] = ...) -> None: ...
+    downloads: _containers.RepeatedCompositeFieldContainer[DownloadVolume]
+    event_time: str
+    def __init__(self, name: _Optional[str] = ..., kind: _Optional[_Union[SourceKind, str]] = ..., ready: bool = ..., warnings: _Optional[_Iterable[str]] = ..., has_schema_registry: bool = ..., downloads: _Optional[_Iterable[_Union[DownloadVolume, _Mapping]]] = ..., event_time: _Optional[str] = ...) -> None: ...
+
+class DownloadVolume(_message.Message):
+    __slots__ = ("purpose", "last_day_bytes")
+    PURPOSE_FIELD_NUMBER: _ClassVar[int]
+    LAST_DAY_BYTES_FIELD_NUMBER: _ClassVar[int]
+    purpose: DownloadPurpose
+    last_day_bytes: int
+    def __init__(self, purpose: _Optional[_Union[DownloadPurpose, str]] = ..., last_day_bytes: _Optional[int] = ...) -> None: ...
 
 class TopicSummary(_message.Message):
-    __slots__ = ("source", "topic", "topic_id", "partition_count")
+    __slots__ = ("source", "topic", "topic_id", "partition_count", "activity", "indexed", "event_time")
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     TOPIC_ID_FIELD_NUMBER: _ClassVar[int]
     PARTITION_COUNT_FIELD_NUMBER: _ClassVar[int]
+    ACTIVITY_FIELD_NUMBER: _ClassVar[int]
+    INDEXED_FIELD_NUMBER: _ClassVar[int]
+    EVENT_TIME_FIELD_NUMBER: _ClassVar[int]
     source: str
     topic: str
     topic_id: str
     partition_count: int
-    def __init__(self, source: _Optional[str] = ..., topic: _Optional[str] = ..., topic_id: _Optional[str] = ..., partition_count: _Optional[int] = ...) -> None: ...
+    activity: TopicActivity
+    indexed: bool
+    event_time: str
+    def __init__(self, source: _Optional[str] = ..., topic: _Optional[str] = ..., topic_id: _Optional[str] = ..., partition_count: _Optional[int] = ..., activity: _Optional[_Union[TopicActivity, _Mapping]] = ..., indexed: bool = ..., event_time: _Optional[str] = ...) -> None: ...
+
+class TopicActivity(_message.Message):
+    __slots__ = ("as_of_ms", "max_timestamp_ms", "recent_offset_count", "recent_span_ms", "empty")
+    AS_OF_MS_FIELD_NUMBER: _ClassVar[int]
+    MAX_TIMESTAMP_MS_FIELD_NUMBER: _ClassVar[int]
+    RECENT_OFFSET_COUNT_FIELD_NUMBER: _ClassVar[int]
+    RECENT_SPAN_MS_FIELD_NUMBER: _ClassVar[int]
+    EMPTY_FIELD_NUMBER: _ClassVar[int]
+    as_of_ms: int
+    max_timestamp_ms: int
+    recent_offset_count: int
+    recent_span_ms: int
+    empty: bool
+    def __init__(self, as_of_ms: _Optional[int] = ..., max_timestamp_ms: _Optional[int] = ..., recent_offset_count: _Optional[int] = ..., recent_span_ms: _Optional[int] = ..., empty: bool = ...) -> None: ...
 
 class DescribeTopicRequest(_message.Message):
-    __slots__ = ("source", "topic", "partitions", "include_segments", "include_timestamp_report", "check_writable")
+    __slots__ = ("source", "topic", "partitions", "include_segments", "include_timestamp_report", "check_writable", "include_index_estimate", "estimate_from_ms", "include_time_range")
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     INCLUDE_SEGMENTS_FIELD_NUMBER: _ClassVar[int]
     INCLUDE_TIMESTAMP_REPORT_FIELD_NUMBER: _ClassVar[int]
     CHECK_WRITABLE_FIELD_NUMBER: _ClassVar[int]
+    INCLUDE_INDEX_ESTIMATE_FIELD_NUMBER: _ClassVar[int]
+    ESTIMATE_FROM_MS_FIELD_NUMBER: _ClassVar[int]
+    INCLUDE_TIME_RANGE_FIELD_NUMBER: _ClassVar[int]
     source: str
     topic: str
     partitions: _containers.RepeatedScalarFieldContainer[int]
     include_segments: bool
     include_timestamp_report: bool
     check_writable: bool
-    def __init__(self, source: _Optional[str] = ..., topic: _Optional[str] = ..., partitions: _Optional[_Iterable[int]] = ..., include_segments: _Optional[bool] = ..., include_timestamp_report: _Optional[bool] = ..., check_writable: _Optional[bool] = ...) -> None: ...
+    include_index_estimate: bool
+    estimate_from_ms: int
+    include_time_range: bool
+    def __init__(self, source: _Optional[str] = ..., topic: _Optional[str] = ..., partitions: _Optional[_Iterable[int]] = ..., include_segments: bool = ..., include_timestamp_report: bool = ..., check_writable: bool = ..., include_index_estimate: bool = ..., estimate_from_ms: _Optional[int] = ..., include_time_range: bool = ...) -> None: ...
 
 class DescribeTopicResponse(_message.Message):
-    __slots__ = ("topic", "config", "partitions")
+    __slots__ = ("topic", "config", "partitions", "index", "first_timestamp_ms", "max_timestamp_ms")
     class ConfigEntry(_message.Message):
         __slots__ = ("key", "value")
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -173,10 +227,76 @@ class DescribeTopicResponse(_message.Message):
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     CONFIG_FIELD_NUMBER: _ClassVar[int]
     PARTITIONS_FIELD_NUMBER: _ClassVar[int]
+    INDEX_FIELD_NUMBER: _ClassVar[int]
+    FIRST_TIMESTAMP_MS_FIELD_NUMBER: _ClassVar[int]
+    MAX_TIMESTAMP_MS_FIELD_NUMBER: _ClassVar[int]
     topic: TopicSummary
     config: _containers.ScalarMap[str, str]
     partitions: _containers.RepeatedCompositeFieldContainer[PartitionDescription]
-    def __init__(self, topic: _Optional[_Union[TopicSummary, _Mapping]] = ..., config: _Optional[_Mapping[str, str]] = ..., partitions: _Optional[_Iterable[_Union[PartitionDescription, _Mapping]]] = ...) -> None: ...
+    index: TopicIndex
+    first_timestamp_ms: int
+    max_timestamp_ms: int
+    def __init__(self, topic: _Optional[_Union[TopicSummary, _Mapping]] = ..., config: _Optional[_Mapping[str, str]] = ..., partitions: _Optional[_Iterable[_Union[PartitionDescription, _Mapping]]] = ..., index: _Optional[_Union[TopicIndex, _Mapping]] = ..., first_timestamp_ms: _Optional[int] = ..., max_timestamp_ms: _Optional[int] = ...) -> None: ...
+
+class TopicIndex(_message.Message):
+    __slots__ = ("started", "from_ms", "pinned", "expires_ms", "max_backfill_bytes", "estimate")
+    STARTED_FIELD_NUMBER: _ClassVar[int]
+    FROM_MS_FIELD_NUMBER: _ClassVar[int]
+    PINNED_FIELD_NUMBER: _ClassVar[int]
+    EXPIRES_MS_FIELD_NUMBER: _ClassVar[int]
+    MAX_BACKFILL_BYTES_FIELD_NUMBER: _ClassVar[int]
+    ESTIMATE_FIELD_NUMBER: _ClassVar[int]
+    started: bool
+    from_ms: int
+    pinned: bool
+    expires_ms: int
+    max_backfill_bytes: int
+    estimate: DownloadEstimate
+    def __init__(self, started: bool = ..., from_ms: _Optional[int] = ..., pinned: bool = ..., expires_ms: _Optional[int] = ..., max_backfill_bytes: _Optional[int] = ..., estimate: _Optional[_Union[DownloadEstimate, _Mapping]] = ...) -> None: ...
+
+class DownloadEstimate(_message.Message):
+    __slots__ = ("offset_count", "remote_offset_count", "size_bytes", "unsized_partition_count")
+    OFFSET_COUNT_FIELD_NUMBER: _ClassVar[int]
+    REMOTE_OFFSET_COUNT_FIELD_NUMBER: _ClassVar[int]
+    SIZE_BYTES_FIELD_NUMBER: _ClassVar[int]
+    UNSIZED_PARTITION_COUNT_FIELD_NUMBER: _ClassVar[int]
+    offset_count: int
+    remote_offset_count: int
+    size_bytes: int
+    unsized_partition_count: int
+    def __init__(self, offset_count: _Optional[int] = ..., remote_offset_count: _Optional[int] = ..., size_bytes: _Optional[int] = ..., unsized_partition_count: _Optional[int] = ...) -> None: ...
+
+class StartIndexRequest(_message.Message):
+    __slots__ = ("source", "topic", "from_ms")
+    SOURCE_FIELD_NUMBER: _ClassVar[int]
+    TOPIC_FIELD_NUMBER: _ClassVar[int]
+    FROM_MS_FIELD_NUMBER: _ClassVar[int]
+    source: str
+    topic: str
+    from_ms: int
+    def __init__(self, source: _Optional[str] = ..., topic: _Optional[str] = ..., from_ms: _Optional[int] = ...) -> None: ...
+
+class StartIndexResponse(_message.Message):
+    __slots__ = ("topic", "index")
+    TOPIC_FIELD_NUMBER: _ClassVar[int]
+    INDEX_FIELD_NUMBER: _ClassVar[int]
+    topic: TopicSummary
+    index: TopicIndex
+    def __init__(self, topic: _Optional[_Union[TopicSummary, _Mapping]] = ..., index: _Optional[_Union[TopicIndex, _Mapping]] = ...) -> None: ...
+
+class DropIndexRequest(_message.Message):
+    __slots__ = ("source", "topic")
+    SOURCE_FIELD_NUMBER: _ClassVar[int]
+    TOPIC_FIELD_NUMBER: _ClassVar[int]
+    source: str
+    topic: str
+    def __init__(self, source: _Optional[str] = ..., topic: _Optional[str] = ...) -> None: ...
+
+class DropIndexResponse(_message.Message):
+    __slots__ = ("topic",)
+    TOPIC_FIELD_NUMBER: _ClassVar[int]
+    topic: TopicSummary
+    def __init__(self, topic: _Optional[_Union[TopicSummary, _Mapping]] = ...) -> None: ...
 
 class PartitionDescription(_message.Message):
     __slots__ = ("partition", "log_start_offset", "high_watermark", "last_stable_offset", "size_bytes", "segment_count", "timestamps", "damages", "segments", "error", "preload", "followed_from", "timestamp_report", "index", "replicas")
@@ -264,7 +384,7 @@ class TimestampHealth(_message.Message):
     max_timestamp_ms: int
     max_disorder_ms: int
     future: bool
-    def __init__(self, record_count: _Optional[int] = ..., without_timestamp_count: _Optional[int] = ..., min_timestamp_ms: _Optional[int] = ..., max_timestamp_ms: _Optional[int] = ..., max_disorder_ms: _Optional[int] = ..., future: _Optional[bool] = ...) -> None: ...
+    def __init__(self, record_count: _Optional[int] = ..., without_timestamp_count: _Optional[int] = ..., min_timestamp_ms: _Optional[int] = ..., max_timestamp_ms: _Optional[int] = ..., max_disorder_ms: _Optional[int] = ..., future: bool = ...) -> None: ...
 
 class TimestampReport(_message.Message):
     __slots__ = ("record_count", "future", "missing", "disordered", "max_disorder_ms", "effects", "retention_held_from_offset", "error")
@@ -330,7 +450,7 @@ class SegmentDescription(_message.Message):
     active: bool
     preloaded: bool
     timeline_bytes: int
-    def __init__(self, base_offset: _Optional[int] = ..., next_offset: _Optional[int] = ..., size_bytes: _Optional[int] = ..., min_timestamp_ms: _Optional[int] = ..., max_timestamp_ms: _Optional[int] = ..., record_count: _Optional[int] = ..., active: _Optional[bool] = ..., preloaded: _Optional[bool] = ..., timeline_bytes: _Optional[int] = ...) -> None: ...
+    def __init__(self, base_offset: _Optional[int] = ..., next_offset: _Optional[int] = ..., size_bytes: _Optional[int] = ..., min_timestamp_ms: _Optional[int] = ..., max_timestamp_ms: _Optional[int] = ..., record_count: _Optional[int] = ..., active: bool = ..., preloaded: bool = ..., timeline_bytes: _Optional[int] = ...) -> None: ...
 
 class AppendRequest(_message.Message):
     __slots__ = ("source", "entries")
@@ -391,7 +511,7 @@ class AppendResult(_message.Message):
     def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., range: _Optional[_Union[_common_pb2.OffsetRange, _Mapping]] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ...) -> None: ...
 
 class ReadRequest(_message.Message):
-    __slots__ = ("source", "topic", "partition", "offset", "max_records", "max_bytes", "isolation_level", "decode", "keep_raw_keys")
+    __slots__ = ("source", "topic", "partition", "offset", "max_records", "max_bytes", "isolation_level", "decode", "keep_raw_keys", "event_time")
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     PARTITION_FIELD_NUMBER: _ClassVar[int]
@@ -401,6 +521,7 @@ class ReadRequest(_message.Message):
     ISOLATION_LEVEL_FIELD_NUMBER: _ClassVar[int]
     DECODE_FIELD_NUMBER: _ClassVar[int]
     KEEP_RAW_KEYS_FIELD_NUMBER: _ClassVar[int]
+    EVENT_TIME_FIELD_NUMBER: _ClassVar[int]
     source: str
     topic: str
     partition: int
@@ -410,35 +531,42 @@ class ReadRequest(_message.Message):
     isolation_level: _common_pb2.IsolationLevel
     decode: bool
     keep_raw_keys: bool
-    def __init__(self, source: _Optional[str] = ..., topic: _Optional[str] = ..., partition: _Optional[int] = ..., offset: _Optional[int] = ..., max_records: _Optional[int] = ..., max_bytes: _Optional[int] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., decode: _Optional[bool] = ..., keep_raw_keys: _Optional[bool] = ...) -> None: ...
+    event_time: str
+    def __init__(self, source: _Optional[str] = ..., topic: _Optional[str] = ..., partition: _Optional[int] = ..., offset: _Optional[int] = ..., max_records: _Optional[int] = ..., max_bytes: _Optional[int] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., decode: bool = ..., keep_raw_keys: bool = ..., event_time: _Optional[str] = ...) -> None: ...
 
 class ReadResponse(_message.Message):
-    __slots__ = ("records", "bounds", "next_offset", "decoded")
+    __slots__ = ("records", "bounds", "next_offset", "decoded", "event_time")
     RECORDS_FIELD_NUMBER: _ClassVar[int]
     BOUNDS_FIELD_NUMBER: _ClassVar[int]
     NEXT_OFFSET_FIELD_NUMBER: _ClassVar[int]
     DECODED_FIELD_NUMBER: _ClassVar[int]
+    EVENT_TIME_FIELD_NUMBER: _ClassVar[int]
     records: _containers.RepeatedCompositeFieldContainer[ReadRecord]
     bounds: _common_pb2.LogBounds
     next_offset: int
     decoded: bool
-    def __init__(self, records: _Optional[_Iterable[_Union[ReadRecord, _Mapping]]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., next_offset: _Optional[int] = ..., decoded: _Optional[bool] = ...) -> None: ...
+    event_time: str
+    def __init__(self, records: _Optional[_Iterable[_Union[ReadRecord, _Mapping]]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., next_offset: _Optional[int] = ..., decoded: bool = ..., event_time: _Optional[str] = ...) -> None: ...
 
 class ReadRecord(_message.Message):
-    __slots__ = ("info", "key", "value", "headers", "decoded_key", "decoded_value")
+    __slots__ = ("info", "key", "value", "headers", "decoded_key", "decoded_value", "event_time_ms", "event_time_problem")
     INFO_FIELD_NUMBER: _ClassVar[int]
     KEY_FIELD_NUMBER: _ClassVar[int]
     VALUE_FIELD_NUMBER: _ClassVar[int]
     HEADERS_FIELD_NUMBER: _ClassVar[int]
     DECODED_KEY_FIELD_NUMBER: _ClassVar[int]
     DECODED_VALUE_FIELD_NUMBER: _ClassVar[int]
+    EVENT_TIME_MS_FIELD_NUMBER: _ClassVar[int]
+    EVENT_TIME_PROBLEM_FIELD_NUMBER: _ClassVar[int]
     info: _common_pb2.RecordInfo
     key: bytes
     value: bytes
     headers: _containers.RepeatedCompositeFieldContainer[RecordHeader]
     decoded_key: DecodedData
     decoded_value: DecodedData
-    def __init__(self, info: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., key: _Optional[bytes] = ..., value: _Optional[bytes] = ..., headers: _Optional[_Iterable[_Union[RecordHeader, _Mapping]]] = ..., decoded_key: _Optional[_Union[DecodedData, _Mapping]] = ..., decoded_value: _Optional[_Union[DecodedData, _Mapping]] = ...) -> None: ...
+    event_time_ms: int
+    event_time_problem: str
+    def __init__(self, info: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., key: _Optional[bytes] = ..., value: _Optional[bytes] = ..., headers: _Optional[_Iterable[_Union[RecordHeader, _Mapping]]] = ..., decoded_key: _Optional[_Union[DecodedData, _Mapping]] = ..., decoded_value: _Optional[_Union[DecodedData, _Mapping]] = ..., event_time_ms: _Optional[int] = ..., event_time_problem: _Optional[str] = ...) -> None: ...
 
 class DecodedData(_message.Message):
     __slots__ = ("json", "schema_id", "schema_guid", "error")

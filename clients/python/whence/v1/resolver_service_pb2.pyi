@@ -1,13 +1,10 @@
-import datetime
-
 from google.protobuf import duration_pb2 as _duration_pb2
 from whence.v1 import common_pb2 as _common_pb2
 from google.protobuf.internal import containers as _containers
 from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
-from collections.abc import Iterable as _Iterable, Mapping as _Mapping
-from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
+from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Mapping, Optional as _Optional, Union as _Union
 
 DESCRIPTOR: _descriptor.FileDescriptor
 
@@ -89,7 +86,7 @@ class ResolveTimestampRequest(_message.Message):
     max_staleness_ms: int
     scan: _common_pb2.ScanOptions
     columnar: bool
-    def __init__(self, source: _Optional[str] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., allow_unusual_time: _Optional[bool] = ..., queries: _Optional[_Iterable[_Union[TimestampQuery, _Mapping]]] = ..., local_only: _Optional[bool] = ..., max_staleness_ms: _Optional[int] = ..., scan: _Optional[_Union[_common_pb2.ScanOptions, _Mapping]] = ..., columnar: _Optional[bool] = ...) -> None: ...
+    def __init__(self, source: _Optional[str] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., allow_unusual_time: bool = ..., queries: _Optional[_Iterable[_Union[TimestampQuery, _Mapping]]] = ..., local_only: bool = ..., max_staleness_ms: _Optional[int] = ..., scan: _Optional[_Union[_common_pb2.ScanOptions, _Mapping]] = ..., columnar: bool = ...) -> None: ...
 
 class TimestampQuery(_message.Message):
     __slots__ = ("topic", "partitions", "position", "expect_partition_count")
@@ -104,14 +101,23 @@ class TimestampQuery(_message.Message):
     def __init__(self, topic: _Optional[str] = ..., partitions: _Optional[_Iterable[int]] = ..., position: _Optional[_Union[Position, _Mapping]] = ..., expect_partition_count: _Optional[int] = ...) -> None: ...
 
 class ResolveTimestampResponse(_message.Message):
-    __slots__ = ("source", "server_time_ms", "results")
+    __slots__ = ("source", "server_time_ms", "results", "event_times")
+    class EventTimesEntry(_message.Message):
+        __slots__ = ("key", "value")
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     SERVER_TIME_MS_FIELD_NUMBER: _ClassVar[int]
     RESULTS_FIELD_NUMBER: _ClassVar[int]
+    EVENT_TIMES_FIELD_NUMBER: _ClassVar[int]
     source: str
     server_time_ms: int
     results: _containers.RepeatedCompositeFieldContainer[TimestampQueryResult]
-    def __init__(self, source: _Optional[str] = ..., server_time_ms: _Optional[int] = ..., results: _Optional[_Iterable[_Union[TimestampQueryResult, _Mapping]]] = ...) -> None: ...
+    event_times: _containers.ScalarMap[str, str]
+    def __init__(self, source: _Optional[str] = ..., server_time_ms: _Optional[int] = ..., results: _Optional[_Iterable[_Union[TimestampQueryResult, _Mapping]]] = ..., event_times: _Optional[_Mapping[str, str]] = ...) -> None: ...
 
 class TimestampQueryResult(_message.Message):
     __slots__ = ("query_index", "topic", "position_kind", "target_timestamp_ms", "partition_count", "answers", "error", "columns", "partition_list_age_ms")
@@ -217,7 +223,7 @@ class TimestampAnswer(_message.Message):
     error: _common_pb2.PartitionError
     bounded: _common_pb2.BoundedResult
     compaction_check_age_ms: int
-    def __init__(self, partition: _Optional[int] = ..., outcome: _Optional[_Union[_common_pb2.Outcome, str]] = ..., offset: _Optional[int] = ..., record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., distance_ms: _Optional[int] = ..., start_cut: _Optional[bool] = ..., future_timestamp: _Optional[bool] = ..., boundary_offset: _Optional[int] = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., bounded: _Optional[_Union[_common_pb2.BoundedResult, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ...) -> None: ...
+    def __init__(self, partition: _Optional[int] = ..., outcome: _Optional[_Union[_common_pb2.Outcome, str]] = ..., offset: _Optional[int] = ..., record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., distance_ms: _Optional[int] = ..., start_cut: bool = ..., future_timestamp: bool = ..., boundary_offset: _Optional[int] = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., bounded: _Optional[_Union[_common_pb2.BoundedResult, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ...) -> None: ...
 
 class StreamResolveTimestampRequest(_message.Message):
     __slots__ = ("tag", "request")
@@ -249,7 +255,7 @@ class WatchTimestampRequest(_message.Message):
     allow_unusual_time: bool
     queries: _containers.RepeatedCompositeFieldContainer[WatchQuery]
     progress_interval: _duration_pb2.Duration
-    def __init__(self, source: _Optional[str] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., allow_unusual_time: _Optional[bool] = ..., queries: _Optional[_Iterable[_Union[WatchQuery, _Mapping]]] = ..., progress_interval: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ...) -> None: ...
+    def __init__(self, source: _Optional[str] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., allow_unusual_time: bool = ..., queries: _Optional[_Iterable[_Union[WatchQuery, _Mapping]]] = ..., progress_interval: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ...) -> None: ...
 
 class WatchQuery(_message.Message):
     __slots__ = ("topic", "partitions", "time", "expect_partition_count")
@@ -278,14 +284,23 @@ class WatchTimestampResponse(_message.Message):
     def __init__(self, server_time_ms: _Optional[int] = ..., started: _Optional[_Union[WatchStarted, _Mapping]] = ..., partition: _Optional[_Union[WatchedPartition, _Mapping]] = ..., progress: _Optional[_Union[WatchProgress, _Mapping]] = ..., done: _Optional[_Union[WatchDone, _Mapping]] = ...) -> None: ...
 
 class WatchStarted(_message.Message):
-    __slots__ = ("source", "target_timestamp_ms", "partition_count")
+    __slots__ = ("source", "target_timestamp_ms", "partition_count", "event_times")
+    class EventTimesEntry(_message.Message):
+        __slots__ = ("key", "value")
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     TARGET_TIMESTAMP_MS_FIELD_NUMBER: _ClassVar[int]
     PARTITION_COUNT_FIELD_NUMBER: _ClassVar[int]
+    EVENT_TIMES_FIELD_NUMBER: _ClassVar[int]
     source: str
     target_timestamp_ms: _containers.RepeatedScalarFieldContainer[int]
     partition_count: int
-    def __init__(self, source: _Optional[str] = ..., target_timestamp_ms: _Optional[_Iterable[int]] = ..., partition_count: _Optional[int] = ...) -> None: ...
+    event_times: _containers.ScalarMap[str, str]
+    def __init__(self, source: _Optional[str] = ..., target_timestamp_ms: _Optional[_Iterable[int]] = ..., partition_count: _Optional[int] = ..., event_times: _Optional[_Mapping[str, str]] = ...) -> None: ...
 
 class WatchedPartition(_message.Message):
     __slots__ = ("query_index", "topic", "answer")
@@ -318,7 +333,7 @@ class WatchDone(_message.Message):
     def __init__(self, reached_count: _Optional[int] = ..., failed_count: _Optional[int] = ..., unwatched_count: _Optional[int] = ...) -> None: ...
 
 class ResolveWindowRequest(_message.Message):
-    __slots__ = ("source", "isolation_level", "allow_unusual_time", "queries", "local_only", "scan", "max_staleness_ms")
+    __slots__ = ("source", "isolation_level", "allow_unusual_time", "queries", "local_only", "scan", "max_staleness_ms", "max_lateness_ms")
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     ISOLATION_LEVEL_FIELD_NUMBER: _ClassVar[int]
     ALLOW_UNUSUAL_TIME_FIELD_NUMBER: _ClassVar[int]
@@ -326,6 +341,7 @@ class ResolveWindowRequest(_message.Message):
     LOCAL_ONLY_FIELD_NUMBER: _ClassVar[int]
     SCAN_FIELD_NUMBER: _ClassVar[int]
     MAX_STALENESS_MS_FIELD_NUMBER: _ClassVar[int]
+    MAX_LATENESS_MS_FIELD_NUMBER: _ClassVar[int]
     source: str
     isolation_level: _common_pb2.IsolationLevel
     allow_unusual_time: bool
@@ -333,7 +349,8 @@ class ResolveWindowRequest(_message.Message):
     local_only: bool
     scan: _common_pb2.ScanOptions
     max_staleness_ms: int
-    def __init__(self, source: _Optional[str] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., allow_unusual_time: _Optional[bool] = ..., queries: _Optional[_Iterable[_Union[WindowQuery, _Mapping]]] = ..., local_only: _Optional[bool] = ..., scan: _Optional[_Union[_common_pb2.ScanOptions, _Mapping]] = ..., max_staleness_ms: _Optional[int] = ...) -> None: ...
+    max_lateness_ms: int
+    def __init__(self, source: _Optional[str] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., allow_unusual_time: bool = ..., queries: _Optional[_Iterable[_Union[WindowQuery, _Mapping]]] = ..., local_only: bool = ..., scan: _Optional[_Union[_common_pb2.ScanOptions, _Mapping]] = ..., max_staleness_ms: _Optional[int] = ..., max_lateness_ms: _Optional[int] = ...) -> None: ...
 
 class WindowQuery(_message.Message):
     __slots__ = ("topic", "partitions", "to", "expect_partition_count")
@@ -349,14 +366,23 @@ class WindowQuery(_message.Message):
     def __init__(self, topic: _Optional[str] = ..., partitions: _Optional[_Iterable[int]] = ..., to: _Optional[_Union[_common_pb2.TimePoint, _Mapping]] = ..., expect_partition_count: _Optional[int] = ..., **kwargs) -> None: ...
 
 class ResolveWindowResponse(_message.Message):
-    __slots__ = ("source", "server_time_ms", "results")
+    __slots__ = ("source", "server_time_ms", "results", "event_times")
+    class EventTimesEntry(_message.Message):
+        __slots__ = ("key", "value")
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     SERVER_TIME_MS_FIELD_NUMBER: _ClassVar[int]
     RESULTS_FIELD_NUMBER: _ClassVar[int]
+    EVENT_TIMES_FIELD_NUMBER: _ClassVar[int]
     source: str
     server_time_ms: int
     results: _containers.RepeatedCompositeFieldContainer[WindowQueryResult]
-    def __init__(self, source: _Optional[str] = ..., server_time_ms: _Optional[int] = ..., results: _Optional[_Iterable[_Union[WindowQueryResult, _Mapping]]] = ...) -> None: ...
+    event_times: _containers.ScalarMap[str, str]
+    def __init__(self, source: _Optional[str] = ..., server_time_ms: _Optional[int] = ..., results: _Optional[_Iterable[_Union[WindowQueryResult, _Mapping]]] = ..., event_times: _Optional[_Mapping[str, str]] = ...) -> None: ...
 
 class WindowQueryResult(_message.Message):
     __slots__ = ("query_index", "topic", "from_ms", "to_ms", "partition_count", "answers", "error", "partition_list_age_ms")
@@ -408,7 +434,7 @@ class WindowAnswer(_message.Message):
     error: _common_pb2.PartitionError
     bounded: _common_pb2.BoundedResult
     compaction_check_age_ms: int
-    def __init__(self, partition: _Optional[int] = ..., outcome: _Optional[_Union[_common_pb2.Outcome, str]] = ..., range: _Optional[_Union[_common_pb2.OffsetRange, _Mapping]] = ..., record_count: _Optional[int] = ..., outside_count: _Optional[int] = ..., first_record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., last_record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., start_cut: _Optional[bool] = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., bounded: _Optional[_Union[_common_pb2.BoundedResult, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ...) -> None: ...
+    def __init__(self, partition: _Optional[int] = ..., outcome: _Optional[_Union[_common_pb2.Outcome, str]] = ..., range: _Optional[_Union[_common_pb2.OffsetRange, _Mapping]] = ..., record_count: _Optional[int] = ..., outside_count: _Optional[int] = ..., first_record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., last_record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., start_cut: bool = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., bounded: _Optional[_Union[_common_pb2.BoundedResult, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ...) -> None: ...
 
 class ResolveOffsetRequest(_message.Message):
     __slots__ = ("source", "isolation_level", "queries", "local_only", "scan")
@@ -422,7 +448,7 @@ class ResolveOffsetRequest(_message.Message):
     queries: _containers.RepeatedCompositeFieldContainer[OffsetQuery]
     local_only: bool
     scan: _common_pb2.ScanOptions
-    def __init__(self, source: _Optional[str] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., queries: _Optional[_Iterable[_Union[OffsetQuery, _Mapping]]] = ..., local_only: _Optional[bool] = ..., scan: _Optional[_Union[_common_pb2.ScanOptions, _Mapping]] = ...) -> None: ...
+    def __init__(self, source: _Optional[str] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., queries: _Optional[_Iterable[_Union[OffsetQuery, _Mapping]]] = ..., local_only: bool = ..., scan: _Optional[_Union[_common_pb2.ScanOptions, _Mapping]] = ...) -> None: ...
 
 class OffsetQuery(_message.Message):
     __slots__ = ("topic", "partition", "offsets")
@@ -435,14 +461,23 @@ class OffsetQuery(_message.Message):
     def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., offsets: _Optional[_Iterable[int]] = ...) -> None: ...
 
 class ResolveOffsetResponse(_message.Message):
-    __slots__ = ("source", "server_time_ms", "results")
+    __slots__ = ("source", "server_time_ms", "results", "event_times")
+    class EventTimesEntry(_message.Message):
+        __slots__ = ("key", "value")
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     SERVER_TIME_MS_FIELD_NUMBER: _ClassVar[int]
     RESULTS_FIELD_NUMBER: _ClassVar[int]
+    EVENT_TIMES_FIELD_NUMBER: _ClassVar[int]
     source: str
     server_time_ms: int
     results: _containers.RepeatedCompositeFieldContainer[OffsetQueryResult]
-    def __init__(self, source: _Optional[str] = ..., server_time_ms: _Optional[int] = ..., results: _Optional[_Iterable[_Union[OffsetQueryResult, _Mapping]]] = ...) -> None: ...
+    event_times: _containers.ScalarMap[str, str]
+    def __init__(self, source: _Optional[str] = ..., server_time_ms: _Optional[int] = ..., results: _Optional[_Iterable[_Union[OffsetQueryResult, _Mapping]]] = ..., event_times: _Optional[_Mapping[str, str]] = ...) -> None: ...
 
 class OffsetQueryResult(_message.Message):
     __slots__ = ("query_index", "topic", "partition", "bounds", "answers", "error")
@@ -482,4 +517,4 @@ class OffsetAnswer(_message.Message):
     staleness_ms: int
     error: _common_pb2.PartitionError
     compaction_check_age_ms: int
-    def __init__(self, offset: _Optional[int] = ..., outcome: _Optional[_Union[_common_pb2.Outcome, str]] = ..., exact: _Optional[bool] = ..., record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., start_cut: _Optional[bool] = ..., future_timestamp: _Optional[bool] = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ...) -> None: ...
+    def __init__(self, offset: _Optional[int] = ..., outcome: _Optional[_Union[_common_pb2.Outcome, str]] = ..., exact: bool = ..., record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., start_cut: bool = ..., future_timestamp: bool = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ...) -> None: ...
