@@ -98,6 +98,7 @@ class OptionEffectsTest extends CommandFixture {
       --before-offset | | t:0 --before-offset 2 -y
       --yes | t:0 --before-offset 1 | BASE
       delete --yes | t | BASE
+      --event-time | | BASE --event-time header:t,unit=ms
       --segments | | BASE --segments
       --timestamps | | BASE --timestamps
       --config | | BASE --config a=b
@@ -106,7 +107,7 @@ class OptionEffectsTest extends CommandFixture {
 
   /**
    * These need other servers: see ServerOptionsTest, TlsOptionsTest, TokenOptionsTest,
-   * ClientFileIT.
+   * ClientFileIT, DecodeIT.
    */
   private static final Set<String> CONNECTION_OPTIONS =
       Set.of(
@@ -119,6 +120,7 @@ class OptionEffectsTest extends CommandFixture {
           "--token-file",
           "--bootstrap-server",
           "--command-config",
+          "--schema-registry",
           "--dir");
 
   private record Observation(int exitCode, String out, List<Object> requests, List<Long> hours) {}

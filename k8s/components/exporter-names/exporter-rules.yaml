@@ -1,6 +1,6 @@
 # Records Whence's lag under the metric names of kafka_exporter and kafka-lag-exporter, so that existing dashboards and
-# alerts keep working. The component does not include this file: apply it after you stop the old exporter, or sums count
-# each group twice. Without the Prometheus Operator, use the contents of spec as a rules file.
+# alerts keep working. Add this component after you stop the old exporter, or sums count each group twice.
+# Without the Prometheus Operator, use the contents of spec as a rules file.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
