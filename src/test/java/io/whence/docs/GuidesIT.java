@@ -60,7 +60,7 @@ class GuidesIT {
   }
 
   @Test
-  void everyGuide_hasATestHere() {
+  void everyGuide_isCoveredByThisTestClass() {
     assertThat(GUIDES.toFile().list())
         .containsExactlyInAnyOrder(
             "deploy.md",
@@ -74,13 +74,13 @@ class GuidesIT {
   }
 
   @Test
-  void replay_positionsANewGroup() throws Exception {
+  void replayWindowGuide_commitsWindowStartForNewGroup() throws Exception {
     run(directory, steps("replay-a-window.md"));
     assertThat(ExampleData.committed(prod, "replay")).containsExactly(60L, 60L, 40L);
   }
 
   @Test
-  void deadLetters_areReplayedAndACopyIsRepaired() throws Exception {
+  void deadLetterGuide_replaysRecordsAndRepairsTopicCopy() throws Exception {
     ExampleData.createDeadLetters(prod);
     ExampleData.createInvoices(prod, minute -> true);
     ExampleData.createInvoices(west, minute -> minute / 10 != 1);
@@ -88,7 +88,7 @@ class GuidesIT {
   }
 
   @Test
-  void rewind_isUndoneAndLeavesARunningGroupUnchanged() throws Exception {
+  void rewindGuide_undoesItsResetAndLeavesActiveGroupUnchanged() throws Exception {
     ExampleData.commit(prod, "shipping", List.of(7L, 8L, 9L));
     Map<String, Object> settings =
         Map.of(
@@ -109,12 +109,12 @@ class GuidesIT {
   }
 
   @Test
-  void monitor_printsTheDocumentedLag() throws IOException {
+  void lagMonitoringGuide_printsTheDocumentedLag() throws IOException {
     run(directory, steps("monitor-time-lag.md"));
   }
 
   @Test
-  void eventTime_rewindsAGroupOnALogAppendTimeTopic() throws Exception {
+  void eventTimeGuide_rewindsGroupOnLogAppendTimeTopic() throws Exception {
     try (SalesExample sales = new SalesExample(prod)) {
       run(directory, steps("rewind-to-an-event-time.md"));
       assertThat(ExampleData.committed(prod, sales.group())).containsExactly(30L);
@@ -122,13 +122,13 @@ class GuidesIT {
   }
 
   @Test
-  void move_translatesOffsets() throws Exception {
+  void moveGroupGuide_translatesOffsetsToDestinationCluster() throws Exception {
     run(directory, steps("move-a-group.md"));
     assertThat(ExampleData.committed(west, "billing")).containsExactly(70L, 70L, 5L);
   }
 
   @Test
-  void deploy_servesTheConsole_andASignedInUserResetsAGroup() throws Exception {
+  void deployGuide_servesConsoleAndLetsSignedInUserResetGroup() throws Exception {
     CertificateAuthority authority = CertificateAuthority.create(directory, "guide");
     Files.copy(authority.file(), directory.resolve("ca.pem"));
     CertificateAuthority.Issued issued = authority.issue("server");
@@ -166,7 +166,7 @@ class GuidesIT {
 
   @Test
   @Order(Integer.MAX_VALUE) // Stops the shared broker.
-  void inspect_readsTheStoppedBroker() throws IOException {
+  void inspectDiskGuide_readsLogDirectoryOfStoppedBroker() throws IOException {
     prod.stop();
     run(directory, steps("inspect-a-broker-disk.md"));
   }

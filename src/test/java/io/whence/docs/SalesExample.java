@@ -15,7 +15,10 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** The event-time guide's topic and group. Closing deletes the group, which other guides lack. */
+/**
+ * The event-time guide's topic and group. Closing deletes the group, so that it does not appear in
+ * the output of other guides.
+ */
 final class SalesExample implements AutoCloseable {
   private static final String TOPIC = "sales";
   private static final int SALES = 120;

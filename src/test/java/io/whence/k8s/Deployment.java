@@ -50,7 +50,7 @@ enum Deployment {
   List<String> problems(String yaml) {
     Problems problems = new Problems();
     try {
-      Rendered manifests = Rendered.parse(yaml);
+      Manifests manifests = Manifests.parse(yaml);
       ProbeRules.check(manifests, problems);
       ShutdownRules.check(manifests, problems);
       ReferenceRules.check(manifests, problems);

@@ -16,7 +16,7 @@ final class EgressRules {
 
   private EgressRules() {}
 
-  static void check(Rendered manifests, Problems problems) {
+  static void check(Manifests manifests, Problems problems) {
     WhenceConfig config = ServerSettings.of(manifests.settings());
     config
         .traces()
@@ -35,7 +35,7 @@ final class EgressRules {
   }
 
   private static void checkAddress(
-      Rendered manifests, String setting, URI address, Problems problems) {
+      Manifests manifests, String setting, URI address, Problems problems) {
     problems.require(
         allowsEgress(manifests, "TCP", address.getPort()),
         "%s: %s:%s can't be reached",
@@ -50,7 +50,7 @@ final class EgressRules {
         address.getHost());
   }
 
-  private static boolean allowsEgress(Rendered manifests, String protocol, int port) {
+  private static boolean allowsEgress(Manifests manifests, String protocol, int port) {
     return manifests
         .all(NetworkPolicy.class)
         .filter(policy -> policy.getSpec().getPolicyTypes().contains("Egress"))

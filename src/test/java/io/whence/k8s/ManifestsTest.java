@@ -47,7 +47,7 @@ class ManifestsTest {
   @EnumSource
   void renderedDeployment_passesAllManifestChecks(Deployment deployment) {
     assertThat(deployment.problems(deployment.yaml())).isEmpty();
-    assertThat(Rendered.parse(deployment.yaml()).documents())
+    assertThat(Manifests.parse(deployment.yaml()).documents())
         .extracting(HasMetadata::getKind)
         .contains("StatefulSet", "Service", "PodDisruptionBudget", "NetworkPolicy", "ConfigMap");
   }
@@ -161,7 +161,7 @@ class ManifestsTest {
 
   @Test
   void prometheusStack_addsSelectorLabelsAndRunbookUrls() {
-    Rendered manifests = Rendered.parse(Deployment.KAFKA_STACK.yaml());
+    Manifests manifests = Manifests.parse(Deployment.KAFKA_STACK.yaml());
     List<HasMetadata> monitoringResources = new ArrayList<>();
     monitoringResources.add(manifests.only(ServiceMonitor.class));
     monitoringResources.add(manifests.only(PrometheusRule.class));
@@ -193,7 +193,7 @@ class ManifestsTest {
   void jvmOptions_areAcceptedByTheJvm() {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(MemoryRules.options(Rendered.parse(Deployment.EMBEDDED.yaml())));
+    command.addAll(MemoryRules.options(Manifests.parse(Deployment.EMBEDDED.yaml())));
     command.add("-version");
     assertThat(exitCode(command)).isZero();
     command.add(1, "-XX:MaxRAMPercentages=50");
@@ -205,7 +205,7 @@ class ManifestsTest {
     String pom = Files.readString(Path.of("pom.xml"));
     String options = between(pom, "<JDK_JAVA_OPTIONS>", "</JDK_JAVA_OPTIONS>");
     assertThat(options.split(" ", -1))
-        .isSubsetOf(MemoryRules.options(Rendered.parse(Deployment.EMBEDDED.yaml())))
+        .isSubsetOf(MemoryRules.options(Manifests.parse(Deployment.EMBEDDED.yaml())))
         .anyMatch(option -> option.startsWith("-XX:MaxRAMPercentage="))
         .anyMatch(option -> option.startsWith("-XX:MaxDirectMemorySize="));
   }
@@ -224,7 +224,7 @@ class ManifestsTest {
   void imageTag_equalsProjectVersion() throws IOException {
     String pom = Files.readString(Path.of("pom.xml"));
     String version = between(pom, "<version>", "</version>");
-    assertThat(Rendered.parse(Deployment.KAFKA.yaml()).container().getImage())
+    assertThat(Manifests.parse(Deployment.KAFKA.yaml()).container().getImage())
         .isEqualTo("whence:" + version);
   }
 

@@ -16,7 +16,7 @@ final class MemoryRules {
 
   private MemoryRules() {}
 
-  static void check(Rendered manifests, Problems problems) {
+  static void check(Manifests manifests, Problems problems) {
     ResourceRequirements resources = manifests.container().getResources();
     Quantity limit = resources.getLimits().get("memory");
     problems.require(
@@ -45,7 +45,7 @@ final class MemoryRules {
   }
 
   /** Returns the container's JVM options as a list. */
-  static List<String> options(Rendered manifests) {
+  static List<String> options(Manifests manifests) {
     return List.of(manifests.variable("JDK_JAVA_OPTIONS").trim().split("\\s+", -1));
   }
 

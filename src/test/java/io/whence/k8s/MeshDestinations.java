@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * The destinations of Istio routes and their traffic policies. A subset inherits what it does not
  * set from the DestinationRule. Thread safety: immutable.
  */
-record MeshDestinations(Rendered manifests, DestinationRule rule) {
+record MeshDestinations(Manifests manifests, DestinationRule rule) {
   /** Checks that the route's service, port and subset exist. */
   void check(HTTPRoute route, Problems problems) {
     Destination target = destination(route);

@@ -62,7 +62,7 @@ final class MeshRules {
 
   private MeshRules() {}
 
-  static void check(Rendered manifests, Problems problems) {
+  static void check(Manifests manifests, Problems problems) {
     VirtualService routes = manifests.only(VirtualService.class);
     var destinations = new MeshDestinations(manifests, manifests.only(DestinationRule.class));
     List<HTTPRoute> all = routes.getSpec().getHttp();
@@ -85,7 +85,7 @@ final class MeshRules {
 
   /** The first route must match every form of a pod's DNS name, and no other authority. */
   private static void checkNamedPodRoute(
-      Rendered manifests, HTTPRoute route, MeshDestinations destinations, Problems problems) {
+      Manifests manifests, HTTPRoute route, MeshDestinations destinations, Problems problems) {
     String headless = manifests.nodes().getSpec().getServiceName();
     String pod = manifests.nodes().getMetadata().getName() + "-12." + headless;
     List<String> domains = List.of("", ".whence", ".whence.svc", ".whence.svc.cluster.local");

@@ -20,7 +20,7 @@ final class PodRules {
 
   private PodRules() {}
 
-  static void check(Rendered manifests, Problems problems) {
+  static void check(Manifests manifests, Problems problems) {
     PodSpec pod = manifests.pod();
     problems.require(
         Boolean.FALSE.equals(pod.getEnableServiceLinks()),
@@ -56,7 +56,7 @@ final class PodRules {
         "capabilities: some are left");
   }
 
-  private static void checkVolumes(Rendered manifests, Problems problems) {
+  private static void checkVolumes(Manifests manifests, Problems problems) {
     Container container = manifests.container();
     Set<Path> writable =
         container.getVolumeMounts().stream()
@@ -81,7 +81,7 @@ final class PodRules {
   }
 
   /** Data must be on a writable volume, and credentials on a read-only one. */
-  private static void checkConfiguredPaths(Rendered manifests, Problems problems) {
+  private static void checkConfiguredPaths(Manifests manifests, Problems problems) {
     WhenceConfig config = ServerSettings.of(manifests.settings());
     if (config.embedded().enabled()) {
       requireVolume(manifests, "whence.data", config.data(), true, problems);
@@ -113,7 +113,7 @@ final class PodRules {
   }
 
   private static void requireVolume(
-      Rendered manifests, String key, Path path, boolean writable, Problems problems) {
+      Manifests manifests, String key, Path path, boolean writable, Problems problems) {
     Optional<VolumeMount> mount =
         manifests.container().getVolumeMounts().stream()
             .filter(candidate -> path.startsWith(candidate.getMountPath()))

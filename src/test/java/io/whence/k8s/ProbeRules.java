@@ -28,7 +28,7 @@ final class ProbeRules {
 
   private ProbeRules() {}
 
-  static void check(Rendered manifests, Problems problems) {
+  static void check(Manifests manifests, Problems problems) {
     WhenceConfig config = ServerSettings.of(manifests.settings());
     boolean tls = manifests.settings().containsKey("WHENCE_GRPC_TLS_CERTIFICATE");
     Container container = manifests.container();
@@ -74,7 +74,7 @@ final class ProbeRules {
   }
 
   private static void checkHttpProbe(
-      Rendered manifests,
+      Manifests manifests,
       String name,
       Probe probe,
       String path,

@@ -34,7 +34,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Renders the manual's kustomize recipes as written, and checks that the user's values win. */
+/**
+ * Renders the manual's kustomize recipes as written, and checks that the user's values override the
+ * defaults.
+ */
 @Tag(Tags.EXTERNAL_TOOLS)
 class RecipesIT {
   private static final String README = "k8s/README.md";
@@ -62,7 +65,7 @@ class RecipesIT {
   }
 
   @Test
-  void everyRecipe_isTestedHere() throws IOException {
+  void everyDocumentedKustomization_isCoveredByThisTestClass() throws IOException {
     List<String> pages = new ArrayList<>();
     try (Stream<Path> files =
         Stream.concat(Files.walk(Path.of("docs")), Files.walk(Path.of("k8s")))) {
@@ -75,10 +78,10 @@ class RecipesIT {
 
   @ParameterizedTest
   @ValueSource(strings = {README, GUIDE})
-  void overlay_hasTheUsersImageAndSettings(String page) throws IOException {
+  void documentedOverlay_rendersTheUsersImageAndSettings(String page) throws IOException {
     String recipe = recipes(page).get(0);
     String yaml = render(recipe);
-    Rendered rendered = Rendered.parse(yaml);
+    Manifests manifests = Manifests.parse(yaml);
 
     Map<String, String> literals = new HashMap<>();
     Matcher literal = Pattern.compile("- (WHENCE_\\w+)=(.*)").matcher(recipe);
@@ -88,15 +91,15 @@ class RecipesIT {
     assertThat(literals)
         .hasSizeGreaterThan(1)
         .containsEntry("WHENCE_KAFKA_PROD_START", "on-demand");
-    assertThat(rendered.settings()).containsAllEntriesOf(literals);
-    assertThat(rendered.container().getImage()).isEqualTo("registry.example.com/whence:0.1.0");
+    assertThat(manifests.settings()).containsAllEntriesOf(literals);
+    assertThat(manifests.container().getImage()).isEqualTo("registry.example.com/whence:0.1.0");
     assertThat(Deployment.KAFKA.problems(yaml)).isEmpty();
   }
 
   @Test
   void policy_isRenderedOnlyWithTheAccessComponent() throws IOException {
-    assertThat(policy(Rendered.parse(render(BASE + recipes(SECURITY).get(0))))).isEqualTo(POLICY);
-    assertThat(policy(Rendered.parse(Deployment.CLUSTER_ALL.yaml()))).endsWith("grants: []\n");
+    assertThat(policy(Manifests.parse(render(BASE + recipes(SECURITY).get(0))))).isEqualTo(POLICY);
+    assertThat(policy(Manifests.parse(Deployment.CLUSTER_ALL.yaml()))).endsWith("grants: []\n");
     assertThat(render(BASE)).doesNotContain("whence-policy");
   }
 
@@ -104,19 +107,19 @@ class RecipesIT {
   void componentDefaults_canAllBeOverridden() throws IOException {
     String components =
         BASE + "components: [../whence/k8s/components/console, ../whence/k8s/components/tracing]\n";
-    Map<String, String> defaults = Rendered.parse(render(components)).settings();
+    Map<String, String> defaults = Manifests.parse(render(components)).settings();
     String overrides =
         "configMapGenerator: [{name: whence-settings, behavior: merge, literals: [%s=mine]}]"
             .formatted(String.join("=mine, ", defaults.keySet()));
 
-    Map<String, String> settings = Rendered.parse(render(components + overrides)).settings();
+    Map<String, String> settings = Manifests.parse(render(components + overrides)).settings();
 
     settings.values().removeIf("mine"::equals);
     assertThat(settings).containsOnlyKeys("WHENCE_ACCESS_POLICY", "WHENCE_GRPC_ALLOW_PLAINTEXT");
   }
 
   @Test
-  void apiServer_acceptsEveryOverlayAndRecipe_andRejectsAPrivilegedPod() throws IOException {
+  void kubernetesApiServer_acceptsAllOverlaysAndRejectsPrivilegedPod() throws IOException {
     List<String> command = new ArrayList<>(List.of("k8s/validate"));
     try (Stream<Path> overlays = Files.list(Path.of("k8s/overlays"))) {
       overlays.forEach(overlay -> command.add(overlay.toString()));
@@ -133,22 +136,22 @@ class RecipesIT {
   }
 
   @Test
-  void guide_startsAServerWhoseConsoleResetsAGroupWithTlsAndAToken() throws Exception {
-    Rendered rendered = Rendered.parse(render(recipes(GUIDE).get(0)));
-    assertThat(rendered.named(Service.class, "whence-console")).isPresent();
+  void deployGuideOverlay_startsServerThatResetsGroupOverTlsWithToken() throws Exception {
+    Manifests manifests = Manifests.parse(render(recipes(GUIDE).get(0)));
+    assertThat(manifests.named(Service.class, "whence-console")).isPresent();
     CertificateAuthority ca = CertificateAuthority.create(directory, "ca");
     CertificateAuthority.Issued issued = ca.issue("server");
-    Files.copy(issued.certificate(), mount(rendered, "tls").resolve("tls.crt"));
-    Files.copy(issued.key(), mount(rendered, "tls").resolve("tls.key"));
-    Files.writeString(mount(rendered, "policy").resolve("policy.yaml"), policy(rendered));
-    Files.createFile(mount(rendered, "kafka-client").resolve("client.properties"));
+    Files.copy(issued.certificate(), mount(manifests, "tls").resolve("tls.crt"));
+    Files.copy(issued.key(), mount(manifests, "tls").resolve("tls.key"));
+    Files.writeString(mount(manifests, "policy").resolve("policy.yaml"), policy(manifests));
+    Files.createFile(mount(manifests, "kafka-client").resolve("client.properties"));
     int port = FreePorts.next();
 
     try (KafkaBroker broker = KafkaBroker.start(Map.of());
         Admin admin = broker.admin()) {
       KafkaTopics.create(admin, "orders", 1);
       try (ServerProcess server =
-          ServerProcess.start(environment(rendered, broker, port), directory.resolve("data"))) {
+          ServerProcess.start(environment(manifests, broker, port), directory.resolve("data"))) {
         assertAccessControl(ca, "https://localhost:" + port);
         assertThat(server.get("/").statusCode()).as("the plaintext port").isEqualTo(404);
         resetBilling(ca, "https://localhost:" + port + "/whence.v1.GroupOffsetsService/");
@@ -184,8 +187,8 @@ class RecipesIT {
   }
 
   /** Returns the pod's environment, with loopback addresses and paths below the test directory. */
-  private Map<String, String> environment(Rendered rendered, KafkaBroker broker, int httpsPort) {
-    Map<String, String> environment = rendered.settings();
+  private Map<String, String> environment(Manifests manifests, KafkaBroker broker, int httpsPort) {
+    Map<String, String> environment = manifests.settings();
     environment.replaceAll(
         (name, value) ->
             value.startsWith("/") ? directory + value : value.replace("0.0.0.0", "127.0.0.1"));
@@ -198,9 +201,9 @@ class RecipesIT {
     return environment;
   }
 
-  private Path mount(Rendered rendered, String volume) throws IOException {
+  private Path mount(Manifests manifests, String volume) throws IOException {
     String path =
-        rendered.container().getVolumeMounts().stream()
+        manifests.container().getVolumeMounts().stream()
             .filter(mount -> mount.getName().equals(volume))
             .findFirst()
             .orElseThrow()
@@ -221,8 +224,8 @@ class RecipesIT {
     return Command.run(command, directory, Duration.ofMinutes(1)).strip();
   }
 
-  private static String policy(Rendered rendered) {
-    return rendered
+  private static String policy(Manifests manifests) {
+    return manifests
         .named(ConfigMap.class, "whence-policy")
         .orElseThrow()
         .getData()

@@ -20,7 +20,7 @@ final class ReferenceRules {
 
   private ReferenceRules() {}
 
-  static void check(Rendered manifests, Problems problems) {
+  static void check(Manifests manifests, Problems problems) {
     WhenceConfig config = ServerSettings.of(manifests.settings());
     Map<String, Integer> ports =
         Map.of(
@@ -60,7 +60,7 @@ final class ReferenceRules {
   }
 
   private static void checkService(
-      Rendered manifests, Service service, Map<String, Integer> ports, Problems problems) {
+      Manifests manifests, Service service, Map<String, Integer> ports, Problems problems) {
     String name = service.getMetadata().getName();
     problems.require(
         manifests.selectsPods(service.getSpec().getSelector()), "service %s: finds no pod", name);
@@ -86,7 +86,7 @@ final class ReferenceRules {
     }
   }
 
-  private static void checkSelectors(Rendered manifests, Problems problems) {
+  private static void checkSelectors(Manifests manifests, Problems problems) {
     problems.require(
         manifests.selectsPods(manifests.nodes().getSpec().getSelector().getMatchLabels()),
         "StatefulSet: selects other pods than its own");
@@ -115,7 +115,7 @@ final class ReferenceRules {
         "topologySpreadConstraints: duplicate topologyKey");
   }
 
-  private static void checkNetworkPolicies(Rendered manifests, Problems problems) {
+  private static void checkNetworkPolicies(Manifests manifests, Problems problems) {
     manifests
         .all(NetworkPolicy.class)
         .forEach(
@@ -142,13 +142,13 @@ final class ReferenceRules {
   }
 
   private static void checkServiceMonitor(
-      Rendered manifests, ServiceMonitor monitor, Problems problems) {
+      Manifests manifests, ServiceMonitor monitor, Problems problems) {
     Map<String, String> selector = monitor.getSpec().getSelector().getMatchLabels();
     for (Endpoint endpoint : monitor.getSpec().getEndpoints()) {
       long matchingPorts =
           manifests
               .services()
-              .filter(service -> Rendered.selects(selector, service.getMetadata().getLabels()))
+              .filter(service -> Manifests.selects(selector, service.getMetadata().getLabels()))
               .flatMap(service -> service.getSpec().getPorts().stream())
               .filter(port -> port.getName().equals(endpoint.getPort()))
               .count();

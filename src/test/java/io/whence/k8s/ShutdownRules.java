@@ -18,7 +18,7 @@ final class ShutdownRules {
 
   private ShutdownRules() {}
 
-  static void check(Rendered manifests, Problems problems) {
+  static void check(Manifests manifests, Problems problems) {
     WhenceConfig config = ServerSettings.of(manifests.settings());
     Duration preStop =
         Optional.ofNullable(manifests.container().getLifecycle())
@@ -50,7 +50,7 @@ final class ShutdownRules {
   }
 
   private static void checkSidecar(
-      Rendered manifests, Duration callDrainTime, Duration gracePeriod, Problems problems) {
+      Manifests manifests, Duration callDrainTime, Duration gracePeriod, Problems problems) {
     if (!manifests.podLabels().containsKey("sidecar.istio.io/inject")) {
       return;
     }

@@ -31,8 +31,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * Compares indexing by event time with consumers that parse the same field, and then measures
- * lookups on both clocks. The records are LZ4-compressed change events, of which one in five is up
- * to six hours late. Thread safety: single-writer.
+ * lookups by event time and by record timestamp. The records are LZ4-compressed change events, of
+ * which one in five is up to six hours late. Thread safety: single-writer.
  */
 public final class EventTimeBenchmark {
   static final String SPEC = "value:/source/ts_ms";
@@ -124,7 +124,7 @@ public final class EventTimeBenchmark {
     return Arrays.stream(values).sorted().toArray()[values.length / 2];
   }
 
-  /** Stops at the field, as the source does. */
+  /** Parses the JSON only up to the event-time field, as the Kafka source does. */
   private static long stream(byte[] json) throws IOException {
     try (JsonParser parser =
         new FilteringParserDelegate(

@@ -20,9 +20,9 @@ import java.util.Random;
 import java.util.function.BiPredicate;
 
 /**
- * Measures whole-topic lookups and the index size of a server that has one source for each clock.
- * Lookups are {@code local_only}, so that no broker round trip hides a difference. Thread safety:
- * single-writer.
+ * Measures whole-topic lookups and the index size of a server with one source indexed by record
+ * timestamp and one by event time. Lookups are {@code local_only}, so that no broker round trip
+ * hides a difference. Thread safety: single-writer.
  */
 final class EventTimeLookups {
   private static final List<String> SOURCES = List.of("record", "event");

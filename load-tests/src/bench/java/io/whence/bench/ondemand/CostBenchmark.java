@@ -35,11 +35,14 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Counts with a relay what lookups, scans and idle servers download, and fails if one exceeds its
- * bound.
+ * Uses a relay to count the bytes that lookups, scans and idle servers download, and fails if a
+ * count exceeds its bound.
  */
 public final class CostBenchmark {
-  /** With the default {@code compaction-check} of five minutes. */
+  /**
+   * The number of compaction checks per day at the default {@code compaction-check} of five
+   * minutes.
+   */
   private static final int CHECKS_PER_DAY = 288;
 
   private final SlowLink link;
@@ -54,7 +57,10 @@ public final class CostBenchmark {
     this.idle = idle;
   }
 
-  /** The arguments are the seconds to observe an idle server, and the partitions of its cluster. */
+  /**
+   * The arguments are the seconds to observe an idle server, and the Kafka cluster's partition
+   * count.
+   */
   public static void main(String[] args) throws Exception {
     System.out.println(String.join("; ", Machine.conditions().values()));
     try (SlowLink link = new SlowLink();
@@ -119,7 +125,10 @@ public final class CostBenchmark {
     return start("127.0.0.1:" + link.port(), "whence.kafka.prod.start=on-demand");
   }
 
-  /** The rereads share the wait after the first lookup, but not its relay. */
+  /**
+   * Measures the downloads of lookups. Compaction rereads are measured during the idle period after
+   * the first lookup, through a separate relay.
+   */
   private void lookupsAndRereads() throws Exception {
     long before = link.downloadedBytes();
     try (WhenceServer server = startOnDemand();
@@ -135,7 +144,7 @@ public final class CostBenchmark {
           .pollInterval(Duration.ofSeconds(1))
           .until(() -> hasBackfilled(channels));
       assertThat(lookUp(channels, CostTopics.OLD_OFFSET))
-          .noneMatch(answer -> answer.getOrigin() == Origin.ORIGIN_BROKER);
+          .noneMatch(result -> result.getOrigin() == Origin.ORIGIN_BROKER);
       row("A hundred lookups and the index that they start", link.downloadedBytes() - before, 200);
       System.out.printf(
           Locale.ROOT,
@@ -185,12 +194,12 @@ public final class CostBenchmark {
           recordBytes,
           (link.downloadedBytes() - before) / 1e6);
       assertThat(recordBytes).isZero();
-      long began = System.nanoTime();
+      long startNanos = System.nanoTime();
       ListTopicsResponse topics = list(channels, true);
       System.out.printf(
           Locale.ROOT,
           "ListTopics with their activity: %d ms%n",
-          (System.nanoTime() - began) / 1_000_000);
+          (System.nanoTime() - startNanos) / 1_000_000);
       assertThat(topics.getTopicsList())
           .allMatch(TopicSummary::hasActivity)
           .noneMatch(TopicSummary::getIndexed);
@@ -217,14 +226,14 @@ public final class CostBenchmark {
         .getPositionBuilder()
         .getAtOrAfterBuilder()
         .setEpochMs(CostTopics.timeOf(offset));
-    List<TimestampAnswer> answers =
+    List<TimestampAnswer> results =
         ResolverServiceGrpc.newBlockingStub(channels.of(0))
             .resolveTimestamp(request.build())
             .getResults(0)
             .getAnswersList();
-    assertThat(answers)
+    assertThat(results)
         .hasSize(CostTopics.PARTITIONS)
-        .allMatch(answer -> answer.getOffset() == offset);
-    return answers;
+        .allMatch(result -> result.getOffset() == offset);
+    return results;
   }
 }

@@ -174,7 +174,10 @@ public final class RecordsBenchmark {
         .sum();
   }
 
-  /** Alternates the two sides, and returns whether Whence's median is at least as fast. */
+  /**
+   * Alternates between Whence and the plain client, and returns whether Whence's median is at least
+   * as fast.
+   */
   private boolean compare(String name, int rounds, Run whence, Run plain) throws Exception {
     double[][] seconds = new double[2][rounds];
     for (int round = 0; round < rounds; round++) {
@@ -183,18 +186,18 @@ public final class RecordsBenchmark {
       }
     }
     Arrays.stream(seconds).forEach(Arrays::sort);
-    double ours = seconds[0][rounds / 2];
-    double theirs = seconds[1][rounds / 2];
+    double whenceSeconds = seconds[0][rounds / 2];
+    double plainSeconds = seconds[1][rounds / 2];
     System.out.printf(
         Locale.ROOT,
         "%s: Whence %.1f s (%.0f MB/s), plain client %.1f s (%.0f MB/s), %.2f times as fast%n",
         name,
-        ours,
-        (double) bytes / 1e6 / ours,
-        theirs,
-        (double) bytes / 1e6 / theirs,
-        theirs / ours);
-    return ours <= theirs;
+        whenceSeconds,
+        (double) bytes / 1e6 / whenceSeconds,
+        plainSeconds,
+        (double) bytes / 1e6 / plainSeconds,
+        plainSeconds / whenceSeconds);
+    return whenceSeconds <= plainSeconds;
   }
 
   private double timeCopy(Class<?> main, String arguments, String topic, int lines)

@@ -16,14 +16,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The Kubernetes resources rendered from a Kustomize overlay. Thread safety: immutable. */
-record Rendered(List<HasMetadata> documents) {
-  Rendered {
+record Manifests(List<HasMetadata> documents) {
+  Manifests {
     documents = List.copyOf(documents);
   }
 
   /** Parses rendered YAML, rejecting unknown and duplicate fields. */
-  static Rendered parse(String yaml) {
-    return new Rendered(StrictYaml.trees(yaml).stream().map(StrictYaml::object).toList());
+  static Manifests parse(String yaml) {
+    return new Manifests(StrictYaml.trees(yaml).stream().map(StrictYaml::object).toList());
   }
 
   <T> Stream<T> all(Class<T> type) {
