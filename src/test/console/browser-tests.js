@@ -345,6 +345,8 @@ export async function browserTests(t, server, browser) {
     await enter('Value contains', '"PAID"');
     await hasRecords(3, [1, 303]);
     await sees('1 record could not be decoded');
+    await downloaded('Download');
+    await sees('The file may lack matches: 1 record could not be decoded');
     await page.getByLabel('Key type').selectOption('long');
     await enter('Key', '-2');
     await hasRecords(4, ['long -2']);

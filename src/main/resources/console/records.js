@@ -36,12 +36,18 @@ function filtered(window) {
   };
 }
 
-/** Saves all records that the current tab selects, or nothing. @param {Export} window @param {AbortSignal} signal */
+/**
+ * Saves all records that the current tab selects, or nothing. Throws after saving if a filter could not be applied to
+ * some records.
+ * @param {Export} window @param {AbortSignal} signal
+ */
 export async function download(window, signal) {
   const [request, format] = [filtered(window), keyFormat()];
   const parts = [];
   let bytes = 0;
-  for await (const { chunks } of stream('ExportService/ExportRecords', request, signal)) {
+  let undecodable = 0;
+  for await (const { chunks, undecodableOmittedCount } of stream('ExportService/ExportRecords', request, signal)) {
+    undecodable += Number(undecodableOmittedCount);
     const lines = chunks.flatMap(({ rangeIndex, records }) =>
       records.map((row) => jsonLine({ ...request.ranges?.[rangeIndex], ...row }, Boolean(request.decode), format)),
     );
@@ -53,6 +59,7 @@ export async function download(window, signal) {
     }
   }
   save(`${request.ranges?.[0].topic}-${request.fromMs}-${request.toMs}.jsonl`, parts);
+  if (undecodable) throw new Error(`The file may lack matches: ${plural(undecodable, 'record')} could not be decoded.`);
 }
 
 /**
