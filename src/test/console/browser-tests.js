@@ -405,5 +405,20 @@ export async function browserTests(t, server, browser) {
     await sees('No topic matches');
   });
 
+  await t.test('topics with unknown traffic are reported, because they may be quiet', async () => {
+    const activity = { asOfMs: '9000000', maxTimestampMs: '0', recentOffsetCount: '0', recentSpanMs: '60000' };
+    const topics = [{ topic: 'idle', activity }, { topic: 'offline' }].map((row) => ({
+      ...row,
+      source: 'prod',
+      partitionCount: 1,
+    }));
+    await page.route('**/ListTopics', (route) => route.fulfill({ json: { sources: [], topics } }));
+    await open({ tab: 'quiet' });
+    await click('Refresh');
+    await hasColumn(1, ['idle']);
+    await sees('Quiet (≥ 1)');
+    await sees('The recent traffic of 1 topic is unknown');
+  });
+
   await t.test('there was no script error, CSP violation or external request', () => assert.deepEqual(violations, []));
 }

@@ -18,30 +18,34 @@ export function topicsView() {
   const activity = liveRpc('LogService/ListTopics', { includeActivity: true });
   return html`
     ${heading('Topics', 'Open a topic to see its traffic and select a time window.')}
-    <section>${loaded(activity.value ? activity : catalog(), (value) => topicList(value, activity.error))}</section>`;
+    <section>${loaded(activity.value ? activity : catalog(), (value) => topicList(value, activity))}</section>`;
 }
 
 /** Has records, but no recent one. @param {TopicSummary} row */
 const isQuiet = ({ activity }) => activity?.recentOffsetCount === '0' && !activity.empty;
 
-/** @param {Catalog} response @param {unknown} activityError */
-function topicList({ sources, topics }, activityError) {
+/** @param {Catalog} response @param {import('./store.js').Query<Catalog>} activity */
+function topicList({ sources, topics }, activity) {
   const named = filtered(topics, (row) => row.topic);
   const quiet = named.filter(isQuiet);
+  const unknown = named.filter((row) => !row.activity).length;
+  const quietTitle = activity.value ? `Quiet (${unknown ? '≥ ' : ''}${count(quiet.length)})` : 'Quiet';
   const rows = (param('tab') === 'quiet' ? quiet : named).toSorted(
     (a, b) => Number(a.topic.startsWith('__')) - Number(b.topic.startsWith('__')),
   );
   const partitions = sum(rows, (row) => row.partitionCount);
   const hint = topics.length ? 'No topic matches the filter.' : 'The sources have no topics that you may see.';
+  const list = () => (rows.length ? topicTable(rows) : empty('No topics', hint));
   const notReady = sources.filter(({ ready }) => !ready);
   return html`
     <header>
       ${filterBox('Filter topics')}<p>${plural(rows.length, 'topic')} · ${plural(partitions, 'partition')}</p>
-      ${tabs({ '': 'All', quiet: topics.some((row) => row.activity) ? `Quiet (${count(quiet.length)})` : 'Quiet' })}
+      ${tabs({ '': 'All', quiet: quietTitle })}
     </header>
     ${warnings(...notReady.map(({ name }) => `Source ${name} is not ready. Topics and traffic may be missing.`))}
-    ${warnings(Boolean(activityError) && `Recent traffic is unavailable: ${message(activityError)}`)}
-    ${rows.length ? topicTable(rows) : empty('No topics', hint)}`;
+    ${warnings(activity.value && unknown > 0 && `The recent traffic of ${plural(unknown, 'topic')} is unknown.`)}
+    ${warnings(Boolean(activity.error) && `Recent traffic is unavailable: ${message(activity.error)}`)}
+    ${param('tab') === 'quiet' && !activity.value ? loaded(activity, list) : list()}`;
 }
 
 /** @param {TopicSummary} row */
