@@ -420,5 +420,19 @@ export async function browserTests(t, server, browser) {
     await sees('The recent traffic of 1 topic is unknown');
   });
 
+  await t.test('a page that is not refreshed shows the age of its data', async () => {
+    const tab = await openTab(browser, server);
+    await tab.page.clock.install();
+    await tab.open({});
+    await tab.signIn('admin');
+    await tab.sees(/Quiet \(/);
+    await tab.page.clock.fastForward('03:00:00');
+    await tab.page.getByText(/^Loaded 3h( \d+m)? ago$/).waitFor();
+    await tab.click('Refresh');
+    await tab.page.getByText(/^As of /).waitFor();
+    assert.deepEqual(tab.violations, []);
+    await tab.page.close();
+  });
+
   await t.test('there was no script error, CSP violation or external request', () => assert.deepEqual(violations, []));
 }

@@ -1,6 +1,6 @@
 // The page frame: navigation, time zone, refresh and theme.
 import { accountButton, accountDialog } from './account.js';
-import { time } from './format.js';
+import { duration, MINUTE, time } from './format.js';
 import { groupView } from './group.js';
 import { groupsView } from './groups.js';
 import { html, render } from './lit-html/lit-html.js';
@@ -8,7 +8,7 @@ import { resetView } from './reset.js';
 import { link, navigate, param, zone } from './route.js';
 import { openSession, session } from './session.js';
 import { statusView } from './status.js';
-import { loadedAtMs, pollEvery, redraw, refresh, start } from './store.js';
+import { loadedAtMs, pollEvery, redraw, redrawEvery, refresh, start } from './store.js';
 import { topicView } from './topic.js';
 import { topicsView } from './topics.js';
 import { empty, errorNotice, failure, icon, message, select } from './widgets.js';
@@ -33,6 +33,7 @@ const REFRESH_INTERVALS = [
   ['60', 'Every 1m'],
   ['300', 'Every 5m'],
 ];
+const OUTDATED_MS = 2 * MINUTE;
 const LOCAL_ZONE = Intl.DateTimeFormat().resolvedOptions().timeZone;
 const ZONES = [...new Set(['UTC', LOCAL_ZONE, ...Intl.supportedValuesOf('timeZone')])];
 const prefersDark = matchMedia('(prefers-color-scheme: dark)');
@@ -53,12 +54,26 @@ function content() {
   }
 }
 
+/**
+ * Ages such as "Last record 2s ago" are relative to the last response. Without this warning, they would still look
+ * current in a tab that was left open, or whose requests hang.
+ * @param {number} intervalMs of the automatic refresh, or 0
+ */
+function dataAge(intervalMs) {
+  const asOf = loadedAtMs();
+  if (asOf === undefined) return '';
+  redrawEvery(MINUTE / 2);
+  const ageMs = Date.now() - asOf;
+  return ageMs > intervalMs + OUTDATED_MS
+    ? html`<span class="badge warn" title=${time(asOf)}>Loaded ${duration(ageMs - (ageMs % MINUTE))} ago</span>`
+    : html`<span title=${time(asOf)}>As of ${time(asOf).slice(11, 19)}</span>`;
+}
+
 function refreshControls() {
   const interval = REFRESH_INTERVALS.find(([seconds]) => seconds === param('refresh'))?.[0] ?? '';
   if (interval) pollEvery(1000 * Number(interval));
-  const asOf = loadedAtMs();
   return html`
-    <span class="as-of" title=${time(asOf)}>${asOf ? `As of ${time(asOf).slice(11, 19)}` : ''}</span>
+    <span class="as-of">${dataAge(1000 * Number(interval))}</span>
     <button title="Refresh" @click=${refresh}>${icon('refresh')}</button>
     ${select('Automatic refresh', interval, REFRESH_INTERVALS, (seconds) => navigate({ refresh: seconds }))}`;
 }

@@ -125,6 +125,14 @@ export function pollEvery(ms) {
   });
 }
 
+/** Redraws the page periodically for as long as it renders this call. @param {number} ms */
+export function redrawEvery(ms) {
+  state(['redraw', ms], (signal) => {
+    const timer = setInterval(redraw, ms);
+    signal.addEventListener('abort', () => clearInterval(timer));
+  });
+}
+
 /** Returns whether the page has been rendering this call for a time. @param {number} ms */
 export const hasElapsed = (ms) =>
   query(['elapsed', ms], () => new Promise((resolve) => setTimeout(resolve, ms, true))).value === true;
