@@ -71,6 +71,12 @@ export async function signInTests(t, server, browser, issuer) {
     },
   );
 
+  await inNewTab('a link without a source uses the grants of the only visible source', async (tab) => {
+    await tab.page.setExtraHTTPHeaders({ Authorization: 'Bearer viewer' });
+    await tab.open({ view: 'group', group: 'billing' });
+    await tab.sees("'token:viewer' has no 'reset' permission on group 'billing' of source 'prod'");
+  });
+
   await inNewTab('a user without a grant is named and denied', async (tab) => {
     await tab.open({});
     await logIn(tab.page, {});

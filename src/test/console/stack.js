@@ -169,9 +169,12 @@ export class Stack {
       audience: 'whence',
       console: { 'client-id': 'console' },
     };
-    const grants = [{ ...POLICY.grants[0], principals: ['role:sre', 'token:admin'] }];
+    const grants = [
+      { ...POLICY.grants[0], principals: ['role:sre', 'token:admin'] },
+      { ...POLICY.grants[1], principals: ['token:viewer'], sources: ['prod'] },
+    ];
     const settings = [`kafka.prod.bootstrap=${this.#bootstrap}`, 'kafka.prod.topics=orders', 'access.read-only=true'];
-    return this.#server('team', settings, { tokens: POLICY.tokens.slice(0, 1), oidc, grants });
+    return this.#server('team', settings, { tokens: POLICY.tokens, oidc, grants });
   }
 
   /** Trusts only the self-signed certificate "client". */

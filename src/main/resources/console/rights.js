@@ -3,14 +3,18 @@ import { get } from './api.js';
 import { html } from './lit-html/lit-html.js';
 import { param } from './route.js';
 import { query } from './store.js';
+import { sourceCatalog } from './topics.js';
 
 /** @typedef {{principal: string, readOnly: boolean, denials: Record<string, string | undefined>}} Rights */
 /** @typedef {{topic?: string, group?: string}} Resources */
 
+/** A link may omit the source if the server has only one, but grants are matched by name. */
+const sourceName = () => param('source') || (sourceCatalog().value?.sources[0]?.name ?? '');
+
 /** @param {Resources} [resources] in the source of the current view */
 export function rights(resources = {}) {
   const names = Object.fromEntries(Object.entries(resources).filter(([, name]) => name));
-  const request = Object.keys(names).length ? { source: param('source'), ...names } : {};
+  const request = Object.keys(names).length ? { source: sourceName(), ...names } : {};
   return query(['rights', request], (signal) => /** @type {Promise<Rights>} */ (get('rights', request, signal)));
 }
 
