@@ -36,6 +36,8 @@ public class CallMetrics implements CallListener {
           "Append",
           "Read",
           "TrimLog",
+          "StartIndex",
+          "DropIndex",
           "CommitOffset",
           "FetchOffset",
           "ListGroups",

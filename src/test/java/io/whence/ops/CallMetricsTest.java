@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.whence.model.ErrorReason;
+import io.whence.service.Operations;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class CallMetricsTest {
@@ -14,6 +16,14 @@ class CallMetricsTest {
 
   private double appends(String result) {
     return registry.get("whence.appends").tag("result", result).counter().count();
+  }
+
+  @Test
+  void everyPublicRpc_hasItsOwnRpcLabel() {
+    // Operations has one public field per RPC, named after it.
+    assertThat(Stream.of(Operations.class.getFields()).map(field -> field.getName()))
+        .usingElementComparator(String.CASE_INSENSITIVE_ORDER)
+        .containsExactlyInAnyOrderElementsOf(CallMetrics.RPCS);
   }
 
   @Test
