@@ -104,6 +104,8 @@ public final class HistogramHandler {
   private PartitionHistogram count(TopicPartition partition, PartitionAccess log) {
     TopicReads topic = lookups.topic(partition.topic());
     int number = partition.partition();
+    // Read before the snapshot, or a replica that recovers in between would make it look current.
+    long stalenessMs = allowsStale ? topic.currentStalenessMs(number) : 0;
     LogSnapshot expired = allowsStale ? topic.expiredSnapshot(number) : null;
     if (expired == null) {
       return result(
@@ -112,7 +114,7 @@ public final class HistogramHandler {
     return result(
         number,
         new CombinedView(expired, null, isolation, scope.cancellation()).histogram(buckets),
-        topic.currentStalenessMs(number),
+        stalenessMs,
         topic.compactionCheckAgeMs(number));
   }
 

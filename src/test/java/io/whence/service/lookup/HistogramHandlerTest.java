@@ -111,6 +111,22 @@ class HistogramHandlerTest {
   }
 
   @Test
+  void replicaAboveMaxStaleness_isCountedOnlyWithAllowStale_andReportsItsStaleness(
+      @TempDir Path directory) throws IOException {
+    try (ProbedSource logs = new ProbedSource(directory, NOW)) {
+      logs.createTopic("t", 1);
+      logs.append("t", 0, NOW);
+      request.setMaxBuckets(1).setLocalOnly(true);
+      assertThat(call(new RecoveringReplica(logs)).getPartitions(0).hasError()).isTrue();
+
+      request.setAllowStale(true);
+      GetHistogramResponse response = call(new RecoveringReplica(logs));
+      assertThat(response.getTotalsList()).containsExactly(1L);
+      assertThat(response.getPartitions(0).getStalenessMs()).isEqualTo(60_000);
+    }
+  }
+
+  @Test
   void manyPartitions_limitTheBuckets() {
     LogSnapshot empty = LogSnapshot.unindexed("cluster", 0, 0, 0);
     assertThat(call(new UnindexedSource(brokers, 10_000, empty)).getTotalsCount()).isEqualTo(50);
@@ -167,6 +183,43 @@ class HistogramHandlerTest {
               Map.of(
                   new TopicPartition("t", 1),
                   WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "no leader")));
+    }
+  }
+
+  /** Is too stale to serve lookups, and recovers just after its last snapshot has been taken. */
+  private static final class RecoveringReplica extends GivenSource {
+    private final LogSnapshot lastSnapshot;
+    private long stalenessMs = 60_000;
+
+    RecoveringReplica(ProbedSource logs) {
+      super("replica");
+      lastSnapshot = logs.logs("t").snapshot(0);
+    }
+
+    @Override
+    public PartitionLogs logs(String topic) {
+      return new PartitionLogs() {
+        @Override
+        public int count() {
+          return 1;
+        }
+
+        @Override
+        public LogSnapshot snapshot(int partition) {
+          throw WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "exceeds max-staleness");
+        }
+
+        @Override
+        public LogSnapshot peek(int partition) {
+          stalenessMs = 0;
+          return lastSnapshot;
+        }
+
+        @Override
+        public long stalenessMs(int partition, long ofSource) {
+          return stalenessMs;
+        }
+      };
     }
   }
 
