@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>the topic is not compacted, or ListOffsets still finds the record by its timestamp.
  * </ul>
  *
- * <p>Methods throw {@link ResponsePending}. Thread safety: one thread at a time.
+ * <p>If the brokers report no topic ID or leader epoch, ListOffsets must always confirm the record.
+ * Methods throw {@link ResponsePending}. Thread safety: one thread at a time.
  */
 public final class UnreadSearch {
   private final RemoteSearch search;
@@ -61,7 +62,7 @@ public final class UnreadSearch {
               .orElse(UnreadPrefix.empty(scan.position()));
       store(from, prefix, cache);
       var unused = search.require(scan);
-      if (cache != null && !cache.mayCompact()) {
+      if (cache != null && !cache.mayCompact() && detectsReplacedRecords()) {
         keepFetchedBlock(prefix.endOffset() - 1, cache.cache().blocks());
       }
     }
@@ -123,6 +124,11 @@ public final class UnreadSearch {
     }
     UnreadPrefix prefix = entry.get().prefix();
     RecordStamp first = prefix.first();
+    if (!detectsReplacedRecords()) {
+      return first != null && !search.mayScan() && isListed(first)
+          ? UnreadPrefix.of(first)
+          : UnreadPrefix.empty(from);
+    }
     // Compaction never adds a record to an empty range.
     if (first == null || !(view.mayCompact() || entry.get().mayCompact())) {
       return prefix;
@@ -136,11 +142,22 @@ public final class UnreadSearch {
     return confirmed;
   }
 
-  /** Also false if an earlier record has the same or a later timestamp, which hides this one. */
+  /** Returns whether recreating the topic changes its ID, and truncating it changes the epoch. */
+  private boolean detectsReplacedRecords() {
+    return !log.target().topicId().isPlaceholder() && leaderEpoch() >= 0;
+  }
+
+  /**
+   * Returns whether ListOffsets finds the record by its timestamp. It does not if an earlier record
+   * has the same or a later timestamp.
+   */
   private boolean isListed(RecordStamp record) {
+    if (!record.hasTimestamp()) {
+      return false;
+    }
     try {
-      return record.hasTimestamp()
-          && log.listOffset(record.timestampMs()).offset() == record.offset();
+      Brokers.Listed listed = log.listOffset(record.timestampMs());
+      return listed.offset() == record.offset() && listed.timestampMs() == record.timestampMs();
     } catch (WhenceException e) {
       if (e.reason() != ErrorReason.LIMIT_EXCEEDED) {
         throw e;

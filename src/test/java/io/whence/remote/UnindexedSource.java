@@ -20,6 +20,8 @@ public final class UnindexedSource extends GivenSource {
   private final int partitionCount;
   private final LogSnapshot replica;
 
+  TopicId topicId = new TopicId(new UUID(1, 2));
+
   public UnindexedSource(Brokers brokers, int partitionCount, LogSnapshot replica) {
     super("cluster");
     this.brokers = brokers;
@@ -44,7 +46,7 @@ public final class UnindexedSource extends GivenSource {
 
   @Override
   public TopicInfo topic(String topic) {
-    return new TopicInfo(topic, new TopicId(new UUID(1, 2)), partitionCount, Map.of());
+    return new TopicInfo(topic, topicId, partitionCount, Map.of());
   }
 
   @Override

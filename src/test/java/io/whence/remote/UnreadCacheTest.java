@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
+import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.UnreadRecords;
 import io.whence.model.WhenceException;
@@ -110,6 +111,36 @@ class UnreadCacheTest {
     elected.leaderEpoch++;
 
     assertThat(poll(elected, 1, retained).first().timestampMs()).isEqualTo(T + 9);
+  }
+
+  @Test
+  void topicWithoutId_cachedRecordIsUsedUntilTheTopicIsRecreated() {
+    FakeBrokers broker = brokerOf(batch(0, T), batch(1, T + 1), batch(2, T + 2));
+    var unused = pollWithoutTopicId(broker, 0);
+    broker.fetchedBytes = 0;
+
+    assertThat(pollWithoutTopicId(broker, 0).first().timestampMs()).isEqualTo(T);
+    assertThat(broker.fetchedBytes).isZero();
+
+    FakeBrokers recreated = brokerOf(batch(0, T + 7), batch(1, T + 8), batch(2, T + 9));
+    assertThat(pollWithoutTopicId(recreated, 0).first().timestampMs()).isEqualTo(T + 7);
+    assertThat(pollWithoutTopicId(recreated, 1).first().timestampMs()).isEqualTo(T + 8);
+  }
+
+  @Test
+  void topicWithoutIdIsRecreated_cachedMarkerDoesNotHideANewRecord() {
+    var unused = pollWithoutTopicId(brokerOf(batch(0, T), BatchBuilder.commit(1, 7, 0, T)), 1);
+
+    assertThat(pollWithoutTopicId(brokerOf(batch(0, T + 7), batch(1, T + 8)), 1).recordCount())
+        .isEqualTo(1);
+  }
+
+  private UnreadRecords pollWithoutTopicId(FakeBrokers broker, long offset) {
+    var source = new UnindexedSource(broker, 1, null);
+    source.topicId = TopicId.placeholder(PARTITION.topic());
+    Function<LogView, UnreadRecords> lookup = log -> log.unread(offset, retained);
+    return ViewOracle.run(source, List.of(PARTITION), UNCOMMITTED, ScanLimits.POLL, lookup)
+        .apply(PARTITION);
   }
 
   @Test
