@@ -52,6 +52,10 @@ final class LagForecaster {
     if (!behind) {
       return forecast;
     }
+    if (forecast.trend() == LagTrend.STALLED && lag.recordsError() != null && sample.lag() == 1) {
+      // Without the record, the last offset may be a transaction marker that no consumer commits.
+      return LagForecast.UNKNOWN;
+    }
     OptionalLong ageMs = lag.stalenessMs();
     return forecast.withRetentionMarginMs(
         LagForecast.min(

@@ -3,12 +3,14 @@ package io.whence.commit.lag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
 import io.whence.model.RecordStamp;
 import io.whence.model.TimestampType;
 import io.whence.model.TopicPartition;
 import io.whence.model.UnreadRecords;
+import io.whence.model.WhenceException;
 import io.whence.testkit.Seeds;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -173,6 +175,29 @@ class LagForecasterTest {
 
     assertThat(forecast.trend()).isEqualTo(LagTrend.STALLED);
     assertThat(forecast.catchUpMs()).isEmpty();
+  }
+
+  @Test
+  void unreadableLastOffset_isNotStalledBecauseItMayBeATransactionMarker() {
+    assertThat(trendWithoutReadAcl("marker", 1)).isEqualTo(LagTrend.UNKNOWN);
+    assertThat(trendWithoutReadAcl("records", 2)).isEqualTo(LagTrend.STALLED);
+  }
+
+  private LagTrend trendWithoutReadAcl(String group, long offsetLag) {
+    var key =
+        new LagForecaster.Key(
+            group, new TopicPartition("t", 0), null, IsolationLevel.READ_UNCOMMITTED);
+    var lag =
+        new PartitionLag(
+            LagStatus.BEHIND,
+            10,
+            new LogBounds(0, 10 + offsetLag),
+            UnreadRecords.UNKNOWN,
+            nowMs,
+            null,
+            WhenceException.of(ErrorReason.NOT_AUTHORIZED, "no Read ACL"));
+    var unused = forecaster.add(key, lag, nowMs, retention);
+    return forecaster.add(key, lag, nowMs + 120_000, retention).trend();
   }
 
   @Test
