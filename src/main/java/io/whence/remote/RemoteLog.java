@@ -228,7 +228,9 @@ public final class RemoteLog {
   Optional<TimestampBlock> copyFetched(long offset) {
     return chunk == null || !chunk.covers(offset)
         ? Optional.empty()
-        : Optional.of(TimestampBlock.of(chunk, offset, request.cursor(), request.cancellation()));
+        : Optional.of(
+            TimestampBlock.of(
+                chunk, offset, bounds().endOffset(), request.cursor(), request.cancellation()));
   }
 
   void requireReadAccess() {

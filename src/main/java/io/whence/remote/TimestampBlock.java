@@ -44,11 +44,15 @@ final class TimestampBlock {
     maxTimestampMs = maxTimestampFrom(0);
   }
 
-  /** Copies the records of a fetch around an offset that it covers, mostly those that follow. */
+  /**
+   * Copies the records of a fetch around an offset that it covers, mostly those that follow.
+   *
+   * @param logEnd excludes records whose transaction may still be aborted
+   */
   static TimestampBlock of(
-      Chunk chunk, long offset, RecordCursor cursor, Cancellation cancellation) {
+      Chunk chunk, long offset, long logEnd, RecordCursor cursor, Cancellation cancellation) {
     long start = Math.max(chunk.startOffset(), offset - MAX_OFFSETS / 4);
-    long end = start + Math.min(MAX_OFFSETS, chunk.endOffset() - start);
+    long end = start + Math.min(MAX_OFFSETS, Math.min(chunk.endOffset(), logEnd) - start);
     List<RecordStamp> records = new ArrayList<>();
     chunk.forEach(start, end, cursor, cancellation, records::add);
     return new TimestampBlock(start, end, records);

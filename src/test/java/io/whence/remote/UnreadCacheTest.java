@@ -105,6 +105,24 @@ class UnreadCacheTest {
   }
 
   @Test
+  void fetchExtendsBeyondTheLastStableOffset_laterAbortedRecordIsNotCached() {
+    byte[] open = BatchBuilder.batch(1).producer(7, 0).transactional().records(T + 1).build();
+    IsolationLevel isolation = IsolationLevel.READ_COMMITTED;
+    var unused =
+        run(
+            brokerOf(batch(0, T), open),
+            isolation,
+            ScanLimits.POLL,
+            log -> log.unread(0, retained));
+    FakeBrokers aborted =
+        brokerOf(batch(0, T), open, BatchBuilder.abort(2, 7, 0, T), batch(3, T + 3));
+
+    UnreadRecords unread = run(aborted, isolation, ScanLimits.POLL, log -> log.unread(1, retained));
+
+    assertThat(unread.first().offset()).isEqualTo(3);
+  }
+
+  @Test
   void newLeaderEpoch_refetchesARecordThatMayHaveBeenReplaced() {
     var unused = poll(brokerOf(batch(0, T), batch(1, T + 1)), 1, retained);
     FakeBrokers elected = brokerOf(batch(0, T), batch(1, T + 9));
