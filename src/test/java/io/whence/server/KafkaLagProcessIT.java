@@ -256,8 +256,8 @@ class KafkaLagProcessIT {
                   consumer.poll(Duration.ofMillis(50)) != null && !consumer.assignment().isEmpty());
       eventually(() -> assertThat(gauge("uncommitted_partitions", "lean", "stuck")).isEqualTo(2));
 
-      assertThat(gauge("uncommitted_offsets", "lean", "stuck")).isEqualTo(3);
-      assertThat(gauge("assigned_partitions", "lean", "stuck")).isEqualTo(2);
+      eventually(() -> assertThat(gauge("uncommitted_offsets", "lean", "stuck")).isEqualTo(3));
+      eventually(() -> assertThat(gauge("assigned_partitions", "lean", "stuck")).isEqualTo(2));
       assertThat(server.get("/q/metrics").body())
           .doesNotContainPattern(series("(offsets|seconds)", "lean", "stuck"));
       assertUncommitted(lag("lean", "stuck"));
