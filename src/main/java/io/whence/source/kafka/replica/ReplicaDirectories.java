@@ -46,7 +46,9 @@ public final class ReplicaDirectories {
    */
   public static void delete(Path root, TopicId id, TopicPartition partition) throws IOException {
     Path topic = root.resolve(id.toString());
-    Path trash = Files.move(path(root, id, partition), topic.resolve(TRASH));
+    Path trash = topic.resolve(TRASH);
+    deleteTree(trash); // A crash may have interrupted an earlier deletion.
+    Files.move(path(root, id, partition), trash);
     AtomicFile.forceDirectory(topic);
     deleteTree(trash);
   }
