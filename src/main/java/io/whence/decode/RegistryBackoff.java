@@ -1,5 +1,7 @@
 package io.whence.decode;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.gson.JsonObject;
 import io.whence.model.WhenceException;
 import java.util.Optional;
@@ -8,12 +10,23 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats a registry failure without sending a request, so that a hung registry blocks a shared
- * thread for at most a fifth of the time. Thread safety: thread-safe.
+ * Limits the effect of a registry outage on indexing. After a failure, requests are suspended, so
+ * that a hung registry blocks a shared thread for at most a fifth of the time. A request that
+ * succeeded earlier returns its last response instead of failing, so only new schemas pause a
+ * partition. Thread safety: thread-safe.
  */
 final class RegistryBackoff implements Function<String, Optional<JsonObject>> {
   /** The pause after a failure, as a multiple of the failed request's duration. */
   private static final int PAUSE_FACTOR = 4;
+
+  private static final int MAX_CACHED_CHARS = 8 << 20;
+
+  private final Cache<String, JsonObject> lastResponses =
+      CacheBuilder.newBuilder()
+          .concurrencyLevel(1)
+          .maximumWeight(MAX_CACHED_CHARS)
+          .<String, JsonObject>weigher((path, response) -> response.toString().length())
+          .build();
 
   private final Function<String, Optional<JsonObject>> registry;
   private final LongSupplier nanoTime;
@@ -28,6 +41,18 @@ final class RegistryBackoff implements Function<String, Optional<JsonObject>> {
 
   @Override
   public Optional<JsonObject> apply(String path) {
+    try {
+      Optional<JsonObject> response = request(path);
+      response.ifPresentOrElse(
+          found -> lastResponses.put(path, found), () -> lastResponses.invalidate(path));
+      return response;
+    } catch (WhenceException e) {
+      return Optional.of(
+          Optional.ofNullable(lastResponses.getIfPresent(path)).orElseThrow(() -> e));
+    }
+  }
+
+  private Optional<JsonObject> request(String path) {
     long startNanos = nanoTime.getAsLong();
     Pause current = pause;
     if (current != null && startNanos - current.untilNanos() < 0) {

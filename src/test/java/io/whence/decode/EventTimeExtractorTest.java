@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.primitives.Longs;
+import com.google.gson.JsonObject;
 import io.whence.decode.EventTime.Found;
 import io.whence.decode.EventTime.Unusable;
 import io.whence.model.ErrorReason;
@@ -158,6 +159,26 @@ class EventTimeExtractorTest {
       assertThatThrownBy(() -> registry.apply("/")).hasMessageContaining("timed out");
       assertThat(requests).hasValue(now < 50 ? 1 : 2);
     }
+  }
+
+  @Test
+  void reloadDuringARegistryOutage_returnsTheLastResponseAndFailsOnlyForNewSchemas() {
+    JsonObject schema = new JsonObject();
+    AtomicInteger requests = new AtomicInteger();
+    RegistryBackoff registry =
+        new RegistryBackoff(
+            path -> {
+              if (requests.getAndIncrement() > 0) {
+                throw WhenceException.of(ErrorReason.REGISTRY_UNAVAILABLE, "timed out");
+              }
+              return Optional.of(schema);
+            },
+            () -> 0);
+
+    assertThat(registry.apply("/schemas/ids/1")).containsSame(schema);
+    assertThat(registry.apply("/schemas/ids/1")).containsSame(schema);
+    assertThat(requests).hasValue(2);
+    assertThatThrownBy(() -> registry.apply("/schemas/ids/2")).hasMessageContaining("timed out");
   }
 
   @ParameterizedTest
