@@ -208,6 +208,20 @@ class EventTimeIT {
   }
 
   @Test
+  @Order(2)
+  void describeWithTimeRange_returnsRecordTimestampsOnlyOnTheRecordTimeSource() {
+    var request = DescribeTopicRequest.newBuilder().setTopic(json.name).setIncludeTimeRange(true);
+    awaitIndexed(json);
+
+    var byEventTime = nodes.get(0).logs().describeTopic(request.setSource(EVENTS).build());
+    var byRecordTime = nodes.get(0).logs().describeTopic(request.setSource("kafka").build());
+
+    assertThat(byEventTime.hasFirstTimestampMs()).isFalse();
+    assertThat(byEventTime.hasMaxTimestampMs()).isFalse();
+    assertThat(byRecordTime.getMaxTimestampMs()).isGreaterThanOrEqualTo(startedMs);
+  }
+
+  @Test
   @Order(3)
   void export_selectsByEventTimeAndReturnsBothClocks() {
     long fromMs = START_MS + SPAN_MS / 3;

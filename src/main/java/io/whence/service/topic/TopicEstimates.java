@@ -76,7 +76,8 @@ public final class TopicEstimates {
       DescribeTopicRequest request, DescribeTopicResponse.Builder response, CallScope scope) {
     LogSource source = scope.source(request.getSource());
     Optional<KafkaStatistics> statistics = source.statistics();
-    if (statistics.isEmpty() || !request.getIncludeTimeRange()) {
+    // ListOffsets returns record timestamps, which must not appear among event times.
+    if (statistics.isEmpty() || !request.getIncludeTimeRange() || source.eventTime().isPresent()) {
       return Uni.createFrom().voidItem();
     }
     return statistics
