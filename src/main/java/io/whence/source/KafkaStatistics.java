@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 
 /**
  * What a Kafka source reports without downloading records. A result omits whatever the brokers did
- * not provide in time. Callers authorize the topics. Thread safety: thread-safe.
+ * not provide in time. Thread safety: thread-safe.
  */
 public interface KafkaStatistics {
   /** The earliest timestamp among the partitions' first records, and the largest timestamp. */

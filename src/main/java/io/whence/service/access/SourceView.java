@@ -244,10 +244,9 @@ final class SourceView implements LogSource {
     return source.onDemandIndex().map(index -> new IndexView(name(), index, access));
   }
 
-  /** Callers report only on topics that they obtained from {@link #topics} or {@link #topic}. */
   @Override
   public Optional<KafkaStatistics> statistics() {
-    return source.statistics();
+    return source.statistics().map(statistics -> new StatisticsView(name(), statistics, access));
   }
 
   @Override

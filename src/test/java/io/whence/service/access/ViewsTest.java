@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.auth.Credentials;
 import io.whence.auth.Permission;
 import io.whence.auth.Policy;
@@ -23,6 +24,9 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.service.group.KnownGroups;
 import io.whence.source.BrokerWait;
+import io.whence.source.DownloadPurpose;
+import io.whence.source.KafkaStatistics;
+import io.whence.source.TopicActivity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +77,42 @@ class ViewsTest {
     List<String> warnings = List.of("payroll-0 is corrupt");
     assertThat(access.redact("a", warnings)).singleElement().asString().doesNotContain("payroll");
     assertThat(access.redact("b", warnings)).isEqualTo(warnings);
+  }
+
+  @Test
+  void statisticsForACallerWithHiddenTopics_omitThoseTopicsAndTheDownloadTotals() {
+    KafkaStatistics restricted = new StatisticsView("a", new TwoTopicStatistics(), access);
+    KafkaStatistics unrestricted = new StatisticsView("b", new TwoTopicStatistics(), access);
+
+    assertThat(restricted.lastDayBytes()).isEmpty();
+    assertThat(BrokerWait.block(Cancellation.NONE, restricted::activity))
+        .containsOnlyKeys("orders");
+    assertThat(restricted.isIndexed("payroll")).isFalse();
+    assertThat(unrestricted.lastDayBytes()).containsEntry(DownloadPurpose.FOLLOW, 1L);
+    assertThat(unrestricted.isIndexed("payroll")).isTrue();
+  }
+
+  private static final class TwoTopicStatistics implements KafkaStatistics {
+    @Override
+    public Map<DownloadPurpose, Long> lastDayBytes() {
+      return Map.of(DownloadPurpose.FOLLOW, 1L);
+    }
+
+    @Override
+    public boolean isIndexed(String topic) {
+      return true;
+    }
+
+    @Override
+    public Uni<Map<String, TopicActivity>> activity(BrokerWait wait) {
+      return Uni.createFrom()
+          .item(Map.of("orders", TopicActivity.empty(0), "payroll", TopicActivity.empty(0)));
+    }
+
+    @Override
+    public Uni<TimeRange> timeRange(String topic, BrokerWait wait) {
+      return Uni.createFrom().item(TimeRange.UNKNOWN);
+    }
   }
 
   @Test

@@ -1,0 +1,41 @@
+package io.whence.service.access;
+
+import com.google.common.collect.Maps;
+import io.smallrye.mutiny.Uni;
+import io.whence.auth.Permission;
+import io.whence.auth.Resource;
+import io.whence.source.BrokerWait;
+import io.whence.source.DownloadPurpose;
+import io.whence.source.KafkaStatistics;
+import io.whence.source.TopicActivity;
+import java.util.Map;
+
+/** Restricts a source's statistics to the topics that the caller may see. Thread-safe. */
+record StatisticsView(String source, KafkaStatistics statistics, CallAccess access)
+    implements KafkaStatistics {
+  /** The totals would reveal the traffic of hidden topics. */
+  @Override
+  public Map<DownloadPurpose, Long> lastDayBytes() {
+    return access.showsAll(Resource.Type.TOPIC, source) ? statistics.lastDayBytes() : Map.of();
+  }
+
+  @Override
+  public boolean isIndexed(String topic) {
+    return isVisible(topic) && statistics.isIndexed(topic);
+  }
+
+  @Override
+  public Uni<Map<String, TopicActivity>> activity(BrokerWait wait) {
+    return statistics.activity(wait).map(topics -> Maps.filterKeys(topics, this::isVisible));
+  }
+
+  @Override
+  public Uni<TimeRange> timeRange(String topic, BrokerWait wait) {
+    access.require(Permission.LOOKUP, Resource.topic(source, topic));
+    return statistics.timeRange(topic, wait);
+  }
+
+  private boolean isVisible(String topic) {
+    return access.allows(Permission.LOOKUP, Resource.topic(source, topic));
+  }
+}
