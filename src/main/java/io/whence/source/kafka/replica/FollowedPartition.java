@@ -50,6 +50,9 @@ public final class FollowedPartition implements PartitionFeed {
   /** Null if the replica stores record timestamps. */
   private volatile @Nullable EventTimeBatches eventTime;
 
+  /** The last failure to store fetched records, as opposed to a failure to fetch them. */
+  private volatile @Nullable KafkaFault writeFault;
+
   private volatile long failingSinceNanos;
   private volatile boolean throttled;
   private volatile long awaitedOffset = -1;
@@ -234,20 +237,22 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   /**
-   * Returns whether the brokers serve this partition because its leader lacks a feature that
-   * replication needs, such as Fetch v12. They cannot serve event times.
+   * Returns whether lookups must use the brokers because the leader lacks a feature that
+   * replication needs, such as Fetch v12. This is never the case for an event-time replica, or for
+   * a local failure such as a batch that exceeds the heap.
    */
   public boolean isUnsupported() {
     KafkaFault now = state.fault;
-    return now != null && now.reason() == ErrorReason.UNSUPPORTED && hasRecordTimestamps();
+    return now != null
+        && now.reason() == ErrorReason.UNSUPPORTED
+        && !now.equals(writeFault)
+        && hasRecordTimestamps();
   }
 
   /** Reports an unsupported replica as {@code NOT_FOLLOWED}, so that lookups use the brokers. */
   public WhenceException failure(ErrorReason reason, String what) {
     return id.failure(
-        reason == ErrorReason.UNSUPPORTED && hasRecordTimestamps()
-            ? ErrorReason.NOT_FOLLOWED
-            : reason,
+        reason == ErrorReason.UNSUPPORTED && isUnsupported() ? ErrorReason.NOT_FOLLOWED : reason,
         hasRecordTimestamps() || isCaughtUp()
             ? what
             : what + "; the brokers cannot search by event time, so wait for the index to load");
@@ -439,7 +444,9 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   private WhenceException failed(WhenceException failure) {
-    failed(new KafkaFault(failure.reason(), String.valueOf(failure.getMessage())));
+    KafkaFault fault = new KafkaFault(failure.reason(), String.valueOf(failure.getMessage()));
+    writeFault = fault;
+    failed(fault);
     awaitedEnds.keySet().forEach(waiting -> waiting.complete(null)); // The log cannot reach them.
     return failure;
   }

@@ -196,6 +196,16 @@ class FollowedPartitionTest {
   }
 
   @Test
+  void leaderWithoutFetchV12_marksTheReplicaAsUnsupportedAndFailsWithNotFollowed() {
+    FollowedPartition replica = maker.make(new TopicPartition("new", 0));
+
+    replica.failed(new KafkaFault(ErrorReason.UNSUPPORTED, "Whence requires Fetch v12"));
+
+    assertThat(replica.isUnsupported()).isTrue();
+    assertReason(replica, ErrorReason.NOT_FOLLOWED);
+  }
+
+  @Test
   void slowWrite_doesNotBlockAConfirmationBeyondItsTimeout() throws Exception {
     FetchedBounds bounds = new FetchedBounds(1, 3, 3, 0, System.nanoTime());
     Thread fetcher = new Thread(() -> partition.unchanged(bounds));
