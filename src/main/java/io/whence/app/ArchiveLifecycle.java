@@ -33,7 +33,7 @@ final class ArchiveLifecycle implements SourceLifecycle {
   private @Nullable GroupOffsets groups;
 
   /**
-   * Does no I/O.
+   * Performs no I/O; {@link #open} reads the archive.
    *
    * @param cache the directory for Whence's index files
    * @param events notified of corruption that readers find
@@ -78,7 +78,7 @@ final class ArchiveLifecycle implements SourceLifecycle {
         Executors.newFixedThreadPool(
             Runtime.getRuntime().availableProcessors(), new NamedThreads("whence-load-" + name));
     try {
-      source.load(loader, new LoggedProgress(name)).toCompletableFuture().get();
+      source.load(loader, new ArchiveProgressLogger(name)).toCompletableFuture().get();
     } finally {
       loader.shutdownNow();
     }

@@ -14,7 +14,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Derives the sources from the settings. Thread safety: immutable. */
+/** Creates a lifecycle for each source in the settings. Thread safety: immutable. */
 @DefaultBean
 @ApplicationScoped
 class ConfiguredSources implements SourcePlan {
@@ -23,9 +23,9 @@ class ConfiguredSources implements SourcePlan {
   private final LogEvents events;
   private final GroupMetrics groupMetrics;
   private final LogMemory memory;
-  private final Following shared;
+  private final SharedKafkaResources shared;
 
-  ConfiguredSources(WhenceConfig config, GroupMetrics groupMetrics, Following shared) {
+  ConfiguredSources(WhenceConfig config, GroupMetrics groupMetrics, SharedKafkaResources shared) {
     this.config = config;
     this.clock = shared.clock();
     this.events = shared.events();
@@ -40,17 +40,17 @@ class ConfiguredSources implements SourcePlan {
     if (config.embedded().enabled()) {
       sources.add(new EmbeddedLifecycle(config, clock, events, groupMetrics, memory));
     }
-    config.archive().forEach((name, archive) -> sources.add(archived(name, archive)));
-    config.kafka().forEach((name, kafka) -> sources.add(followed(name, kafka)));
+    config.archive().forEach((name, archive) -> sources.add(archiveLifecycle(name, archive)));
+    config.kafka().forEach((name, kafka) -> sources.add(kafkaLifecycle(name, kafka)));
     return sources;
   }
 
-  private SourceLifecycle archived(String name, WhenceConfig.ArchiveConfig archive) {
+  private SourceLifecycle archiveLifecycle(String name, WhenceConfig.ArchiveConfig archive) {
     return new ArchiveLifecycle(name, archive, cacheOf(name, archive), clock, memory, events);
   }
 
-  private SourceLifecycle followed(String name, KafkaConfig kafka) {
-    Path directory = kafka.dir().orElseGet(() -> besideData("-kafka").resolve(name));
+  private SourceLifecycle kafkaLifecycle(String name, KafkaConfig kafka) {
+    Path directory = kafka.dir().orElseGet(() -> dataDirectorySibling("-kafka").resolve(name));
     return new KafkaLifecycle(
             name,
             kafka,
@@ -61,12 +61,12 @@ class ConfiguredSources implements SourcePlan {
         .committingAs(EventTimeSettings.commitName(config.kafka(), name));
   }
 
-  private Path besideData(String suffix) {
+  private Path dataDirectorySibling(String suffix) {
     Path data = config.data().toAbsolutePath().normalize();
     return data.resolveSibling(data.getFileName() + suffix);
   }
 
   private Path cacheOf(String name, WhenceConfig.ArchiveConfig archive) {
-    return archive.cache().orElseGet(() -> besideData("-cache").resolve(name));
+    return archive.cache().orElseGet(() -> dataDirectorySibling("-cache").resolve(name));
   }
 }

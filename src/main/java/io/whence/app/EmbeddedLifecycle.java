@@ -29,7 +29,7 @@ final class EmbeddedLifecycle implements SourceLifecycle {
   private static final String NAME = "embedded";
   private static final int STOP_TIMEOUT_SECONDS = 5;
 
-  /** Opening logs is I/O-bound. */
+  /** Independent of the CPU count, because opening logs is I/O-bound. */
   private static final int OPENER_THREADS = 8;
 
   private final WhenceConfig config;
@@ -42,7 +42,7 @@ final class EmbeddedLifecycle implements SourceLifecycle {
   private final LogMemory memory;
   private @Nullable EmbeddedSource source;
   private @Nullable EmbeddedGroupOffsets groups;
-  private @Nullable GroupUpkeep upkeep;
+  private @Nullable GroupMaintenance maintenance;
 
   EmbeddedLifecycle(
       WhenceConfig config,
@@ -90,7 +90,7 @@ final class EmbeddedLifecycle implements SourceLifecycle {
     source = opened;
     EmbeddedGroupOffsets offsets = EmbeddedGroupOffsets.open(opened, groupOptions(), opener);
     groups = offsets;
-    upkeep = GroupUpkeep.start(NAME, offsets, config.groups(), groupMetrics);
+    maintenance = GroupMaintenance.start(NAME, offsets, config.groups(), groupMetrics);
     return opened;
   }
 
@@ -126,7 +126,7 @@ final class EmbeddedLifecycle implements SourceLifecycle {
   }
 
   private void closeGroups() throws InterruptedException {
-    GroupUpkeep running = upkeep;
+    GroupMaintenance running = maintenance;
     if (running != null) {
       running.close();
     }
@@ -139,7 +139,8 @@ final class EmbeddedLifecycle implements SourceLifecycle {
         opened.close();
       }
     } finally {
-      // Only now, because an interrupt closes the files that retention or a flush is using.
+      // Stop the threads after the source has closed, because an interrupt would close the file
+      // channels that retention or a flush is using.
       scheduler.shutdownNow();
       opener.shutdownNow();
       flusher.shutdown();

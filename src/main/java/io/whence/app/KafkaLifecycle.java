@@ -19,7 +19,7 @@ import io.whence.decode.RegistrySettings;
 import io.whence.kafka.ClientProperties;
 import io.whence.kafka.ClientSecurity;
 import io.whence.ops.KafkaMetrics;
-import io.whence.ops.LagBoard;
+import io.whence.ops.LagGauges;
 import io.whence.service.group.PeerCommits;
 import io.whence.service.peer.Peers;
 import io.whence.service.routing.PeerReplicas;
@@ -47,12 +47,12 @@ import org.jspecify.annotations.Nullable;
 /** Opens and closes a Kafka source and its threads. */
 final class KafkaLifecycle implements SourceLifecycle {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
-  private static final Pattern ALL = Pattern.compile(".*");
+  private static final Pattern MATCH_ALL = Pattern.compile(".*");
 
   /** The maximum number of concurrent group commits, each of which blocks on the brokers. */
   private static final int COMMIT_THREADS = 16;
 
-  private static final Pattern NONE = Pattern.compile("(?!)");
+  private static final Pattern MATCH_NONE = Pattern.compile("(?!)");
 
   private final String name;
   private final KafkaConfig config;
@@ -71,21 +71,21 @@ final class KafkaLifecycle implements SourceLifecycle {
   private @Nullable KafkaSource source;
   private @Nullable KafkaGroupOffsets groups;
   private @Nullable LagPoller lagPoller;
-  private Runnable unwatch = () -> {};
-  private Runnable unwatchDownloads = () -> {};
-  private Runnable unwatchCluster = () -> {};
+  private Runnable removeSourceGauges = () -> {};
+  private Runnable removeDownloadGauges = () -> {};
+  private Runnable removeClusterGauges = () -> {};
 
   /**
-   * Performs no I/O.
+   * Performs no I/O; {@link #open} connects to Kafka.
    *
-   * @param directory stores the replicas
+   * @param directory the directory for the local replicas
    */
   KafkaLifecycle(
       String name,
       KafkaConfig config,
       Path directory,
       GroupsConfig groupsConfig,
-      Following shared,
+      SharedKafkaResources shared,
       Optional<ClusterOptions> membership) {
     this.membership = membership;
     this.name = name;
@@ -110,7 +110,10 @@ final class KafkaLifecycle implements SourceLifecycle {
             shared.memory());
   }
 
-  /** Uses the transactional IDs of another source on the same cluster, to fence its commits. */
+  /**
+   * Makes this source use the transactional IDs of another source on the same Kafka cluster, so
+   * that the conditional commits of the two sources fence each other.
+   */
   KafkaLifecycle committingAs(String otherSource) {
     commitName = otherSource;
     return this;
@@ -134,8 +137,8 @@ final class KafkaLifecycle implements SourceLifecycle {
             directory,
             client,
             new KafkaOptions.Topics(
-                config.topics().map(Pattern::compile).orElse(ALL),
-                config.exclude().map(Pattern::compile).orElse(NONE)),
+                config.topics().map(Pattern::compile).orElse(MATCH_ALL),
+                config.exclude().map(Pattern::compile).orElse(MATCH_NONE)),
             StartSetting.parse(config.start()),
             new KafkaOptions.Timing(
                 config.refresh(),
@@ -148,14 +151,14 @@ final class KafkaLifecycle implements SourceLifecycle {
             config.writable());
     KafkaSource opened = KafkaSource.open(name, options, membership, eventIndex());
     source = opened;
-    unwatch = metrics.watch(name, opened::hasMetadata, opened::health);
-    unwatchDownloads =
+    removeSourceGauges = metrics.watch(name, opened::hasMetadata, opened::health);
+    removeDownloadGauges =
         metrics.watchDownloads(name, opened.statistics().orElseThrow()::lastDayBytes);
     opened
         .cluster()
         .ifPresent(
             cluster ->
-                unwatchCluster =
+                removeClusterGauges =
                     metrics.watchCluster(
                         name, cluster, membership.orElseThrow().replicationFactor()));
     KafkaGroupOffsets offsets =
@@ -176,25 +179,30 @@ final class KafkaLifecycle implements SourceLifecycle {
 
   private LagPoller lagPoller(KafkaSource opened, KafkaGroupOffsets offsets) {
     // Group IDs can contain line breaks.
-    Pattern wanted = Pattern.compile(config.lagGroups().orElse(".*"), Pattern.DOTALL);
-    Predicate<String> owned =
+    Pattern groupPattern = Pattern.compile(config.lagGroups().orElse(".*"), Pattern.DOTALL);
+    Predicate<String> isOwnedByThisNode =
         group -> opened.cluster().map(cluster -> cluster.owns(group)).orElse(true);
     LagSurvey survey =
         new LagSurvey(
             opened,
-            () -> offsets.groups(wanted.asMatchPredicate().and(owned)),
+            () -> offsets.groups(groupPattern.asMatchPredicate().and(isOwnedByThisNode)),
             offsets::describe,
             lag,
             () -> PeerReplicas.perSearch(peers));
     return LagPoller.start(
-        name, survey, metrics.lags(name, config.lagMaxSeries(), lagGauges()), config.lagInterval());
+        name,
+        survey,
+        metrics.lags(name, config.lagMaxSeries(), lagGaugeSelection()),
+        config.lagInterval());
   }
 
-  private LagBoard.Gauges lagGauges() {
+  private LagGauges.Selection lagGaugeSelection() {
     if (config.eventTime().isEmpty()) {
-      return LagBoard.Gauges.RECORD_TIME;
+      return LagGauges.Selection.RECORD_TIME;
     }
-    return commitName.equals(name) ? LagBoard.Gauges.EVENT_TIME : LagBoard.Gauges.ONLY_EVENT_TIME;
+    return commitName.equals(name)
+        ? LagGauges.Selection.EVENT_TIME
+        : LagGauges.Selection.ONLY_EVENT_TIME;
   }
 
   private Optional<EventTimeIndex> eventIndex() throws Exception {
@@ -244,7 +252,7 @@ final class KafkaLifecycle implements SourceLifecycle {
   /** The {@code client.*} settings override the client properties file. */
   private Map<String, Object> client() throws IOException {
     Map<String, Object> client = new HashMap<>();
-    // Retry an unresolvable bootstrap host, like an unreachable cluster.
+    // Keep retrying if the bootstrap host does not resolve, as for an unreachable Kafka cluster.
     client.put(CommonClientConfigs.BOOTSTRAP_RESOLVE_TIMEOUT_MS_CONFIG, Integer.MAX_VALUE);
     if (config.clientProperties().isPresent()) {
       client.putAll(ClientProperties.read(config.clientProperties().get()));
@@ -276,16 +284,16 @@ final class KafkaLifecycle implements SourceLifecycle {
   @Override
   public void close() throws IOException {
     try {
-      unwatch.run();
-      unwatchDownloads.run();
-      unwatchCluster.run();
+      removeSourceGauges.run();
+      removeDownloadGauges.run();
+      removeClusterGauges.run();
       LagPoller poller = lagPoller;
       if (poller != null) {
         poller.stop();
       }
       KafkaGroupOffsets offsets = groups;
       if (offsets != null) {
-        offsets.close(); // Also ends the waits of a running poll.
+        offsets.close(); // Also unblocks a lag poll that is waiting for a broker.
       }
       if (poller != null) {
         poller.close();

@@ -8,7 +8,7 @@ import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.FailureText;
 import io.whence.model.WhenceException;
-import io.whence.ops.LagBoard;
+import io.whence.ops.LagGauges;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -25,28 +25,28 @@ final class LagPoller implements AutoCloseable {
 
   private final String source;
   private final LagSurvey survey;
-  private final LagBoard board;
+  private final LagGauges gauges;
   private final ScheduledExecutorService scheduler;
   private volatile boolean closing;
 
   /** The last logged problem, or empty. */
   private String problem = "";
 
-  private LagPoller(String source, LagSurvey survey, LagBoard board) {
+  private LagPoller(String source, LagSurvey survey, LagGauges gauges) {
     this.source = source;
     this.survey = survey;
-    this.board = board;
+    this.gauges = gauges;
     scheduler = new PeriodicThread(new NamedThreads("whence-lag-" + source));
   }
 
   /**
    * Schedules the first poll after one interval.
    *
-   * @param board closed with the poller
+   * @param gauges receives the results, and is closed with the poller
    * @param interval the pause between polls
    */
-  static LagPoller start(String source, LagSurvey survey, LagBoard board, Duration interval) {
-    LagPoller poller = new LagPoller(source, survey, board);
+  static LagPoller start(String source, LagSurvey survey, LagGauges gauges, Duration interval) {
+    LagPoller poller = new LagPoller(source, survey, gauges);
     ScheduledFuture<?> unused =
         poller.scheduler.scheduleWithFixedDelay(
             poller::poll, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
@@ -63,25 +63,25 @@ final class LagPoller implements AutoCloseable {
         };
     long startNanos = System.nanoTime();
     try {
-      LagPollResult findings = survey.poll(cancellation);
-      board.show(findings, System.nanoTime() - startNanos);
-      logIfChanged(findings.problem());
+      LagPollResult result = survey.poll(cancellation);
+      gauges.update(result, System.nanoTime() - startNanos);
+      logIfChanged(result.problem());
     } catch (RuntimeException e) {
       if (!closing) {
-        board.failed();
+        gauges.recordFailedPoll();
         logIfChanged(FailureText.of(e));
         LOG.debug("lag poll failed", e);
       }
     }
   }
 
-  private void logIfChanged(String now) {
-    if (now.isEmpty() && !problem.isEmpty()) {
+  private void logIfChanged(String newProblem) {
+    if (newProblem.isEmpty() && !problem.isEmpty()) {
       LOG.infof("lag polling recovered: source=%s", source);
-    } else if (!now.equals(problem)) {
-      LOG.warnf("lag poll failed for some or all groups: source=%s: %s", source, now);
+    } else if (!newProblem.equals(problem)) {
+      LOG.warnf("lag poll failed for some or all groups: source=%s: %s", source, newProblem);
     }
-    problem = now;
+    problem = newProblem;
   }
 
   /** Stops polling and cancels the running poll, without waiting for it. */
@@ -90,7 +90,10 @@ final class LagPoller implements AutoCloseable {
     scheduler.shutdown();
   }
 
-  /** Stops and waits for the running poll, without an interrupt, which would close its files. */
+  /**
+   * Stops polling and waits for the running poll. The poll is not interrupted, because that would
+   * close the file channels that it is reading.
+   */
   @Override
   public void close() {
     stop();
@@ -101,6 +104,6 @@ final class LagPoller implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    board.close();
+    gauges.close();
   }
 }

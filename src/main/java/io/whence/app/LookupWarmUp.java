@@ -36,15 +36,19 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs lookups on the largest indexed topic before the server first reports ready, so that clients
- * find the code compiled. They use their own dispatcher, so they appear in no metric or audit log,
- * and they never contact a broker. Thread safety: thread-safe.
+ * Runs lookups on the largest indexed topic before the server first reports ready, so that the JIT
+ * compiler has optimized the lookup path when clients arrive. These lookups use a separate
+ * dispatcher, appear in no metric or audit log, and never contact a broker. Thread safety:
+ * thread-safe.
  */
 @Singleton
 final class LookupWarmUp {
   private static final Logger LOG = Logger.getLogger("io.whence");
 
-  /** Smaller lookups are fast enough in the interpreter to prefer a quick start. */
+  /**
+   * Topics with fewer partitions get no warm-up: their lookups are fast enough without it, and it
+   * would delay startup.
+   */
   private static final int MIN_PARTITIONS = 100;
 
   private static final int MAX_PARTITIONS = 1_000;
@@ -54,7 +58,7 @@ final class LookupWarmUp {
 
   private final PreloadConfig config;
   private final Sources sources;
-  private final Dispatcher shared;
+  private final Dispatcher mainDispatcher;
   private final Operations operations;
   private final WarmUpTransport transport;
   private final ServerReadiness readiness;
@@ -67,21 +71,21 @@ final class LookupWarmUp {
   LookupWarmUp(
       CheckedConfig config,
       Sources sources,
-      Dispatcher shared,
+      Dispatcher mainDispatcher,
       Operations operations,
       WarmUpTransport transport,
       ServerReadiness readiness) {
     this.readiness = readiness;
     this.config = config.values().preload();
     this.sources = sources;
-    this.shared = shared;
+    this.mainDispatcher = mainDispatcher;
     this.operations = operations;
     this.transport = transport;
   }
 
-  /** Call it before the sources open. */
+  /** Makes readiness wait for the warm-up. Must be called before the sources open. */
   void register() {
-    // In the other modes, these lookups would load indexes that no client asked for.
+    // In the other modes, these lookups would load indexes that no client has requested.
     if (config.mode() == PreloadOptions.Mode.ALL && config.warmUp().toMillis() > 0) {
       readiness.awaitWarmUp(this::startOrPoll);
     }
@@ -101,7 +105,10 @@ final class LookupWarmUp {
     return done || deadline().isOver();
   }
 
-  /** An on-demand source is ready before its stored replicas have caught up. */
+  /**
+   * Returns whether to delay the warm-up until the stored replicas have caught up, because an
+   * on-demand source reports ready earlier. The delay is at most half of the warm-up time.
+   */
   private boolean awaitsReplicas() {
     return deadline().remainingMs() > config.warmUp().toMillis() / 2
         && sources.healthByName().values().stream()
@@ -127,7 +134,7 @@ final class LookupWarmUp {
         List<Integer> local =
             IntStream.range(0, logs.count())
                 .filter(logs::isLocal)
-                .limit(Math.min(MAX_PARTITIONS, shared.limits().partitions()))
+                .limit(Math.min(MAX_PARTITIONS, mainDispatcher.limits().partitions()))
                 .boxed()
                 .toList();
         if (local.size() >= MIN_PARTITIONS) {
@@ -141,7 +148,7 @@ final class LookupWarmUp {
   }
 
   private void run(Topic topic) {
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     LOG.infof("warming up lookups before reporting ready: partitions=%d", topic.partitions.size());
     try (WarmUpServer server = startServer(topic.source)) {
       long oldestMs = timestampMs(topic, new Position.Earliest());
@@ -154,7 +161,7 @@ final class LookupWarmUp {
 
       LOG.infof(
           "lookup warm-up finished: calls=%d ms=%d",
-          calls, (System.nanoTime() - began) / 1_000_000);
+          calls, (System.nanoTime() - startNanos) / 1_000_000);
     } catch (IOException | RuntimeException e) {
       LOG.infof("lookup warm-up skipped: %s", e);
     } finally {
@@ -162,15 +169,18 @@ final class LookupWarmUp {
     }
   }
 
-  /** Returns a time from the first partition, or else the current time. */
+  /**
+   * Returns the timestamp of the record at a position in the first partition, or the current time
+   * if there is none.
+   */
   private static long timestampMs(Topic topic, Position position) {
     LogSnapshot log = topic.source.logs(topic.name).snapshot(topic.partitions.get(0));
-    PositionResult answer = new PositionResult();
+    PositionResult result = new PositionResult();
     try {
       if (new LogResolver()
-              .resolveFromMemory(log, position, IsolationLevel.READ_UNCOMMITTED, answer)
-          && answer.hasRecord()) {
-        return answer.recordMs();
+              .resolveFromMemory(log, position, IsolationLevel.READ_UNCOMMITTED, result)
+          && result.hasRecord()) {
+        return result.recordMs();
       }
     } catch (WhenceException e) {
       LOG.debugf("the warm-up uses the current time: %s", e.getMessage());
@@ -179,11 +189,16 @@ final class LookupWarmUp {
   }
 
   private WarmUpServer startServer(LogSource source) throws IOException {
-    OpenSources only =
+    OpenSources warmUpSources =
         new OpenSources(new SourceCatalog(List.of(new WarmUpSource(source))), Map.of());
     CallMetrics metrics = CallMetrics.unpublished();
     Dispatcher dispatcher =
-        new Dispatcher(shared.threads(), Clock.systemUTC(), shared.limits(), () -> only, metrics);
+        new Dispatcher(
+            mainDispatcher.threads(),
+            Clock.systemUTC(),
+            mainDispatcher.limits(),
+            () -> warmUpSources,
+            metrics);
     return new WarmUpServer(dispatcher, operations, transport.server(metrics), transport::client);
   }
 }

@@ -45,14 +45,14 @@ class PeerLifecycle {
     if (clustered) {
       var unused =
           scheduler.scheduleWithFixedDelay(
-              () -> open(sources).forEach(peers::refresh),
+              () -> openSources(sources).forEach(peers::refresh),
               0,
               PING_INTERVAL.toMillis(),
               TimeUnit.MILLISECONDS);
     }
   }
 
-  private static List<LogSource> open(Sources sources) {
+  private static List<LogSource> openSources(Sources sources) {
     try {
       return sources.sources().catalog().all();
     } catch (WhenceException e) {

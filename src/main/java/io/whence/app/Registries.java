@@ -9,17 +9,18 @@ import java.util.Map;
 import java.util.Optional;
 import org.jboss.logging.Logger;
 
-/** Creates a source's decoder from its settings, without contacting the registry. */
+/** Creates a source's record decoder from its settings, without contacting the Schema Registry. */
 final class Registries {
   private static final Logger LOG = Logger.getLogger(Registries.class);
 
   private Registries() {}
 
   /**
-   * Returns nothing if no registry is configured.
+   * Returns the decoder, or empty if no Schema Registry is configured.
    *
    * @param prefix the prefix of the source's settings, for errors
-   * @param kafkaClient the source's Kafka client properties, which can include the registry's
+   * @param kafkaClient the source's Kafka client properties, which can include Schema Registry
+   *     settings
    */
   static Optional<RecordDecoder> decoder(
       String prefix, RegistryConfig config, Map<String, ?> kafkaClient) throws Exception {
@@ -36,7 +37,8 @@ final class Registries {
       return settings.map(RecordDecoder::new);
     } catch (IOException | IllegalArgumentException e) {
       if (config.url().isEmpty() && config.clientProperties().isEmpty()) {
-        // A client file that is shared with applications must not keep the server from starting.
+        // The settings came from the Kafka client properties, which applications may share.
+        // Unsupported values there must not prevent startup.
         LOG.warnf("decoding is off for %s: %s", prefix, e.getMessage());
         return Optional.empty();
       }

@@ -27,9 +27,10 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders startup and shutdown. Sources open on a separate thread, so that liveness, readiness and
- * metrics respond meanwhile. Shutdown fails readiness, ends streams and watches, drains calls,
- * stops the workers and closes the sources. Thread safety: single-writer; Quarkus calls it.
+ * Runs the steps of startup and shutdown in order. Sources open on a separate thread, so that
+ * liveness, readiness and metrics respond meanwhile. Shutdown fails readiness, ends streams and
+ * watches, drains calls, stops the workers and closes the sources. Thread safety: single-writer;
+ * Quarkus calls it.
  */
 @Singleton
 class ServerLifecycle {
@@ -89,7 +90,7 @@ class ServerLifecycle {
         config.grpc().host(), server.port(), server.security());
     if (LaunchMode.current() == LaunchMode.NORMAL) {
       requireHttpPort();
-      StopSignals.install(() -> announceStop(http));
+      StopSignals.install(() -> prepareShutdown(http));
     }
     watches.start();
     warmUp.register();
@@ -97,7 +98,10 @@ class ServerLifecycle {
     starter.start();
   }
 
-  /** Quarkus binds the HTTP port next, and its error would not name the Whence setting. */
+  /**
+   * Checks that the HTTP port is free before Quarkus binds it, because the error from Quarkus would
+   * not name the Whence setting.
+   */
   private void requireHttpPort() {
     String host = config.http().host().orElse(config.grpc().host());
     int port = config.http().port();
@@ -133,7 +137,7 @@ class ServerLifecycle {
   }
 
   /** Fails readiness, and keeps serving until load balancers have had time to notice. */
-  private void announceStop(HttpApiServer http) {
+  private void prepareShutdown(HttpApiServer http) {
     stopServing();
     LOG.infof(
         "stopping: delay=%s grace=%s",

@@ -19,14 +19,16 @@ public interface SourceLifecycle extends AutoCloseable {
   LogSource open() throws Exception;
 
   /**
-   * Returns the source's committed offsets, if it stores any. They open after the source and close
-   * before it.
+   * Returns the source's committed offsets, if it stores any. They are opened after the source and
+   * closed before it.
    */
   default Optional<GroupOffsets> groupOffsets() {
     return Optional.empty();
   }
 
-  /** Creates the decoder of the opened source; nothing if it has no Schema Registry. */
+  /**
+   * Creates the record decoder of the opened source, or returns empty if it has no Schema Registry.
+   */
   default Optional<RecordDecoder> decoder() throws Exception {
     return Optional.empty();
   }

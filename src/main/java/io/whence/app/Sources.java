@@ -36,18 +36,18 @@ class Sources implements SourceStates {
 
   private final SourcePlan plan;
   private final LogMetrics metrics;
-  private final Preloading preloading;
+  private final IndexPreloader preloader;
   private final Deque<SourceLifecycle> opened = new ArrayDeque<>();
   private volatile List<String> names = List.of();
   private volatile boolean stopping;
   private volatile boolean preloaded;
   private volatile @Nullable OpenSources sources;
 
-  Sources(SourcePlan plan, LogMetrics metrics, Preloading preloading) {
+  Sources(SourcePlan plan, LogMetrics metrics, IndexPreloader preloader) {
     this.plan = plan;
     this.metrics = metrics;
-    this.preloading = preloading;
-    metrics.watchDamages(this::corruptRegionCount);
+    this.preloader = preloader;
+    metrics.watchCorruptRegions(this::corruptRegionCount);
   }
 
   public OpenSources sources() {
@@ -93,12 +93,12 @@ class Sources implements SourceStates {
       lifecycle.decoder().ifPresent(decoder -> decoders.put(lifecycle.name(), decoder));
     }
     sources = new OpenSources(new SourceCatalog(logs), groups, decoders);
-    preloading.start(logs);
+    preloader.start(logs);
     preloaded = true;
   }
 
   private LogSource open(SourceLifecycle lifecycle) throws Exception {
-    LogSource source = opened(lifecycle);
+    LogSource source = openOrExplain(lifecycle);
     LOG.infof(
         "source opened: source=%s kind=%s topics=%s",
         source.name(), source.kind(), source.isFollower() ? "pending" : source.topics().size());
@@ -106,7 +106,7 @@ class Sources implements SourceStates {
     return source;
   }
 
-  private static LogSource opened(SourceLifecycle lifecycle) throws Exception {
+  private static LogSource openOrExplain(SourceLifecycle lifecycle) throws Exception {
     try {
       return lifecycle.open();
     } catch (IOException | RuntimeException e) {
@@ -129,7 +129,7 @@ class Sources implements SourceStates {
   /** Closes all sources, even if some fail to close. */
   void close() {
     try {
-      preloading.close();
+      preloader.close();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

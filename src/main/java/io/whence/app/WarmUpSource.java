@@ -7,8 +7,9 @@ import io.whence.source.TopicInfo;
 import java.util.List;
 
 /**
- * A source as the warm-up sees it. Lookups take the same path as with default request options, but
- * every confirmation succeeds without a broker. The results must therefore be discarded.
+ * Wraps a source for the warm-up. Lookups take the same code path as with default request options,
+ * but the check for newer records on the partition leader is skipped. The results may be stale and
+ * must be discarded.
  */
 record WarmUpSource(LogSource source) implements LogSource {
   @Override

@@ -46,7 +46,7 @@ class Wiring {
   /** Bounds stored reset plans. A planned partition uses less than 1 KiB. */
   private static final int MAX_PLANS = 1_000;
 
-  private static final int SHARE_OF_HEAP = 4;
+  private static final int PRELOAD_HEAP_DIVISOR = 4;
 
   private static final long MAX_PLANNED_PARTITIONS = 100_000;
 
@@ -72,7 +72,7 @@ class Wiring {
         settings
             .memory()
             .map(MemorySize::asLongValue)
-            .orElse(Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP);
+            .orElse(Runtime.getRuntime().maxMemory() / PRELOAD_HEAP_DIVISOR);
     PreloadOptions options =
         new PreloadOptions(memoryBytes, settings.mode(), settings.recent().toMillis());
     return new Preload(options, metrics);
@@ -117,7 +117,7 @@ class Wiring {
 
   @Produces
   @Singleton
-  Following following(
+  SharedKafkaResources sharedKafkaResources(
       WhenceConfig config,
       InstantSource clock,
       LogEvents events,
@@ -125,7 +125,8 @@ class Wiring {
       KafkaMetrics metrics,
       Peers peers,
       LagMonitors lag) {
-    return new Following(clock, events, memory, metrics, peers, lag, config.access().readOnly());
+    return new SharedKafkaResources(
+        clock, events, memory, metrics, peers, lag, config.access().readOnly());
   }
 
   @Produces
@@ -142,7 +143,10 @@ class Wiring {
     return new CallThreads(workers, eventLoops, System::nanoTime);
   }
 
-  /** Runs first, because metrics are served while the sources load. */
+  /**
+   * Registers the worker gauges before other startup observers run, because metrics are served
+   * while the sources load.
+   */
   void watchWorkers(
       @Observes @Priority(1) StartupEvent event,
       Workers workers,
@@ -190,7 +194,8 @@ class Wiring {
       InstantSource clock,
       CallMetrics metrics) {
     LimitsConfig settings = config.values().limits();
-    Object owner = new Object(); // All watches are scheduled as one connection.
+    // The worker pool schedules all watches as if they came from one connection.
+    Object owner = new Object();
     Watches watches =
         new Watches(
             task -> workers.execute(WorkerPool.LOOKUPS, owner, task),

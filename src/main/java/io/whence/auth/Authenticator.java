@@ -50,7 +50,10 @@ public final class Authenticator {
     return new Authenticator(next, clock, executor, issuers);
   }
 
-  /** Starts the refreshes of signing keys that are due. Call it periodically. */
+  /**
+   * Starts a download of the signing keys of each issuer that is due for one. Must be called
+   * periodically.
+   */
   public void refreshKeys() {
     issuers.forEach(issuer -> issuer.keys().refreshIfDue());
   }
@@ -65,14 +68,14 @@ public final class Authenticator {
   }
 
   /**
-   * Completes immediately except for a new JWT. Invalid credentials fail with {@code
-   * UNAUTHENTICATED}.
+   * Returns the caller's principal, or fails with {@code UNAUTHENTICATED} if the credentials are
+   * invalid. The future is already complete unless a JWT has to be verified for the first time.
    */
   public CompletableFuture<Principal> authenticate(Credentials credentials) {
     try {
       return credentials.authorization().isEmpty()
           ? CompletableFuture.completedFuture(
-              unexpired(certificate(credentials), "client certificate"))
+              requireUnexpired(certificate(credentials), "client certificate"))
           : token(credentials.authorization());
     } catch (WhenceException e) {
       return CompletableFuture.failedFuture(e);
@@ -93,16 +96,16 @@ public final class Authenticator {
       throw rejected("the authorization header must be 'Bearer TOKEN'");
     }
     HashCode hash = Hashing.sha256().hashString(token, UTF_8);
-    Principal known = policy.identities().tokens().get(hash);
-    if (known != null) {
-      return CompletableFuture.completedFuture(known);
+    Principal staticPrincipal = policy.identities().tokens().get(hash);
+    if (staticPrincipal != null) {
+      return CompletableFuture.completedFuture(staticPrincipal);
     }
     if (issuers.isEmpty() || token.indexOf('.') < 0) {
       throw rejected("the token is not recognized; it may have been revoked");
     }
     return issuerOf(token, hash)
         .verify(token, hash)
-        .thenApply(principal -> unexpired(principal, "token"));
+        .thenApply(principal -> requireUnexpired(principal, "token"));
   }
 
   private OidcTokens issuerOf(String token, HashCode hash) {
@@ -111,14 +114,14 @@ public final class Authenticator {
         return issuer;
       }
     }
-    String claimed = OidcTokens.claimedIssuer(token);
+    String claimedIssuer = OidcTokens.claimedIssuer(token);
     return issuers.stream()
-        .filter(issuer -> issuer.settings().issuer().equals(claimed))
+        .filter(issuer -> issuer.settings().issuer().equals(claimedIssuer))
         .findFirst()
         .orElseThrow(() -> rejected("the token is from another issuer"));
   }
 
-  private Principal unexpired(Principal principal, String credential) {
+  private Principal requireUnexpired(Principal principal, String credential) {
     if (clock.millis() >= principal.expiresAtMs()) {
       throw rejected("the " + credential + " has expired; obtain a new one");
     }

@@ -22,7 +22,10 @@ public final class CertificateIdentity {
 
   private CertificateIdentity() {}
 
-  /** Returns the session's client, which is anonymous if it has no readable certificate. */
+  /**
+   * Returns the principal of the TLS session's client, or the anonymous principal if the client has
+   * no readable certificate.
+   */
   public static Principal of(@Nullable SSLSession session) {
     if (session == null) {
       return Principal.ANONYMOUS;
@@ -43,15 +46,16 @@ public final class CertificateIdentity {
   }
 
   /**
-   * Parses {@code x-forwarded-client-cert}. Only the last element counts, because the client can
-   * supply the earlier ones. Parsing is strict, so that an open quote cannot absorb that element.
+   * Parses {@code x-forwarded-client-cert}. Only the last element is used, because the proxy
+   * appends it and the client can forge the earlier ones. Parsing is strict, so that a client
+   * cannot hide the last element behind an unclosed quote.
    */
   static Principal forwarded(String header) {
     List<String> uris = new ArrayList<>();
     String subject = "";
     Matcher pair = PAIR.matcher(header);
-    for (int at = 0; at < header.length(); at = pair.end()) {
-      if (!pair.region(at, header.length()).lookingAt()) {
+    for (int position = 0; position < header.length(); position = pair.end()) {
+      if (!pair.region(position, header.length()).lookingAt()) {
         throw Authenticator.rejected("the x-forwarded-client-cert header is malformed");
       }
       String value = pair.group(2) != null ? pair.group(2) : pair.group(3);

@@ -2,7 +2,10 @@ package io.whence.auth;
 
 import java.util.Set;
 
-/** One entry of a policy's {@code grants}. {@code permissions} has the included ones too. */
+/**
+ * One entry of a policy's {@code grants}. {@code permissions} contains the listed permissions and
+ * those that they imply, such as {@code commit} for {@code reset}.
+ */
 record Grant(
     NamePatterns principals,
     Set<Permission> permissions,

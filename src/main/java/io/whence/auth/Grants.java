@@ -32,7 +32,10 @@ public final class Grants {
     return false;
   }
 
-  /** Returns whether every topic, or every group, of a source is visible. */
+  /**
+   * Returns whether the principal has {@code lookup} on every topic of a source, or on every group,
+   * depending on {@code type}.
+   */
   public boolean showsAll(Resource.Type type, String source) {
     return Stream.of(grants)
         .anyMatch(

@@ -33,13 +33,19 @@ final class IssuerKeys {
   private static final long RETRY_MS = TimeUnit.SECONDS.toMillis(30);
   private static final long MAX_AGE_MS = TimeUnit.HOURS.toMillis(1);
 
-  /** Keeps tokens with unknown key IDs from flooding the issuer. */
+  /**
+   * The minimum time between downloads. Without it, every token with an unknown key ID would cause
+   * a request to the issuer.
+   */
   private static final long MIN_INTERVAL_MS = 2_000;
 
   private static final int TIMEOUT_MS = 3_000;
   private static final int MAX_TOKENS = 10_000;
 
-  /** One download. {@code verified} caches the tokens that these keys signed, by SHA-256. */
+  /**
+   * The result of one key download. {@code verified} caches the principals of the tokens that were
+   * verified with these keys, keyed by the token's SHA-256 hash.
+   */
   record KeySet(
       String json, List<JsonWebKey> keys, long fetchedAtMs, Cache<HashCode, Principal> verified) {}
 
@@ -52,7 +58,7 @@ final class IssuerKeys {
   private final AtomicReference<@Nullable Download> lastDownload = new AtomicReference<>();
   private volatile @Nullable KeySet cached;
 
-  /** Why the latest download failed, or empty. */
+  /** The cause of the latest download's failure, or empty if it succeeded. */
   private volatile String problem = "";
 
   IssuerKeys(OidcSettings settings, InstantSource clock, Executor executor) {
@@ -83,27 +89,28 @@ final class IssuerKeys {
   }
 
   /**
-   * Keeps the keys and {@link #isFailing} current while no tokens arrive. An issuer is first
-   * contacted for its first token.
+   * Refreshes the keys periodically, so that they and {@link #isFailing} stay current while no
+   * tokens arrive. An issuer that uses discovery is not contacted before its first token arrives.
    */
   void refreshIfDue() {
-    Download last = lastDownload.get();
+    Download latest = lastDownload.get();
     long intervalMs = isFailing() ? RETRY_MS : REFRESH_MS;
-    if (file != null || (last != null && clock.millis() - last.startedAtMs() >= intervalMs)) {
+    if (file != null || (latest != null && clock.millis() - latest.startedAtMs() >= intervalMs)) {
       var unused = refresh();
     }
   }
 
   /** Starts a download, or returns the previous one if it is running or recent. */
   CompletableFuture<KeySet> refresh() {
-    Download last = lastDownload.get();
+    Download latest = lastDownload.get();
     long nowMs = clock.millis();
-    if (last != null
-        && (!last.result().isDone() || Math.abs(nowMs - last.startedAtMs()) < MIN_INTERVAL_MS)) {
-      return last.result();
+    if (latest != null
+        && (!latest.result().isDone()
+            || Math.abs(nowMs - latest.startedAtMs()) < MIN_INTERVAL_MS)) {
+      return latest.result();
     }
     CompletableFuture<KeySet> result = new CompletableFuture<>();
-    if (!lastDownload.compareAndSet(last, new Download(nowMs, result))) {
+    if (!lastDownload.compareAndSet(latest, new Download(nowMs, result))) {
       return refresh();
     }
     try {
@@ -117,10 +124,10 @@ final class IssuerKeys {
   private KeySet download() {
     try {
       String json = file == null ? discover() : KeysFile.read(file);
-      KeySet old = cached;
+      KeySet previous = cached;
       Cache<HashCode, Principal> verified =
-          old != null && old.json().equals(json)
-              ? old.verified()
+          previous != null && previous.json().equals(json)
+              ? previous.verified()
               : CacheBuilder.newBuilder().maximumSize(MAX_TOKENS).build();
       KeySet keys =
           new KeySet(json, new JsonWebKeySet(json).getJsonWebKeys(), clock.millis(), verified);

@@ -5,7 +5,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Literal names, and prefixes that end in {@code *}. Thread safety: immutable. */
+/**
+ * Matches a name against a list of literal names and of prefixes that end in {@code *}. Thread
+ * safety: immutable.
+ */
 final class NamePatterns {
   private final Set<String> literals = new HashSet<>();
   private final List<String> prefixes = new ArrayList<>();

@@ -19,7 +19,10 @@ record OidcSettings(
     String nameClaim,
     List<String> rolesClaims,
     @Nullable Path keysFile) {
-  /** Returns the URL if signing keys can safely be fetched from it. */
+  /**
+   * Returns the URL, or throws {@link IllegalArgumentException} unless it uses HTTPS (or HTTP on
+   * loopback) and contains no credentials.
+   */
   static String secureUrl(String url) {
     URI uri = URI.create(url);
     String host = uri.getHost();

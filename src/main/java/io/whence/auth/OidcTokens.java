@@ -23,19 +23,22 @@ final class OidcTokens {
     "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA"
   };
 
-  /** Applies to {@code nbf}. {@link Authenticator} enforces expiry without any allowance. */
+  /**
+   * The clock skew allowed for the {@code nbf} claim. {@link Authenticator} allows none for the
+   * token's expiry.
+   */
   private static final int CLOCK_SKEW_SECONDS = 30;
 
   private final OidcSettings settings;
   private final InstantSource clock;
   private final Executor executor;
-  private final IssuerKeys issuer;
+  private final IssuerKeys issuerKeys;
 
   OidcTokens(OidcSettings settings, InstantSource clock, Executor executor) {
     this.settings = settings;
     this.clock = clock;
     this.executor = executor;
-    issuer = new IssuerKeys(settings, clock, executor);
+    issuerKeys = new IssuerKeys(settings, clock, executor);
   }
 
   OidcSettings settings() {
@@ -43,18 +46,18 @@ final class OidcTokens {
   }
 
   IssuerKeys keys() {
-    return issuer;
+    return issuerKeys;
   }
 
   /** Completes immediately for a cached token. An unknown key triggers one refresh of the keys. */
   CompletableFuture<Principal> verify(String token, HashCode hash) {
-    return issuer
+    return issuerKeys
         .current()
         .thenCompose(keys -> verify(token, hash, keys))
         .exceptionallyCompose(
             failure ->
-                failure.getCause() instanceof UnknownKey
-                    ? issuer.refresh().thenCompose(keys -> verify(token, hash, keys))
+                failure.getCause() instanceof UnknownKeyException
+                    ? issuerKeys.refresh().thenCompose(keys -> verify(token, hash, keys))
                     : CompletableFuture.failedFuture(failure))
         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(clientError(failure)));
   }
@@ -65,14 +68,14 @@ final class OidcTokens {
         ? CompletableFuture.completedFuture(cached)
         : CompletableFuture.supplyAsync(
             () -> {
-              Principal principal = process(token, keys);
+              Principal principal = validate(token, keys);
               keys.verified().put(hash, principal);
               return principal;
             },
             executor);
   }
 
-  private Principal process(String token, IssuerKeys.KeySet keys) {
+  private Principal validate(String token, IssuerKeys.KeySet keys) {
     try {
       return principal(
           new JwtConsumerBuilder()
@@ -89,7 +92,7 @@ final class OidcTokens {
       // The exception quotes the token, so it must not be logged or chained.
       if (e.getCause() instanceof UnresolvableKeyException
           || e.hasErrorCode(ErrorCodes.SIGNATURE_INVALID)) {
-        throw new UnknownKey();
+        throw new UnknownKeyException();
       }
       throw Authenticator.rejected("the token " + problem(e));
     } catch (MalformedClaimException e) {
@@ -117,7 +120,10 @@ final class OidcTokens {
         .principal(claims.getExpirationTime().getValueInMillis());
   }
 
-  /** Reads the {@code iss} claim without verifying it, to select the issuer that verifies it. */
+  /**
+   * Reads the {@code iss} claim of an unverified token, so that the caller can select the issuer
+   * whose keys to verify it with.
+   */
   static String claimedIssuer(String token) {
     try {
       return String.valueOf(
@@ -133,7 +139,7 @@ final class OidcTokens {
   }
 
   private static Throwable clientError(Throwable failure) {
-    if (failure.getCause() instanceof UnknownKey) {
+    if (failure.getCause() instanceof UnknownKeyException) {
       return Authenticator.rejected("the token is not signed by a key of the configured issuer");
     }
     return failure.getCause() instanceof RejectedExecutionException
@@ -142,10 +148,10 @@ final class OidcTokens {
         : failure;
   }
 
-  private static final class UnknownKey extends RuntimeException {
+  private static final class UnknownKeyException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    UnknownKey() {
+    UnknownKeyException() {
       super(null, null, false, false);
     }
   }

@@ -8,11 +8,17 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A parsed policy file with its principals' rate limit state. Thread safety: thread-safe. */
+/**
+ * A parsed policy file, together with the rate limiter of each principal. Thread safety:
+ * thread-safe.
+ */
 public final class Policy {
   private static final int MAX_PRINCIPALS = 10_000;
 
-  /** The credentials to accept. {@code tokens} is keyed by SHA-256. */
+  /**
+   * The credentials that the server accepts. {@code tokens} is keyed by the SHA-256 hash of each
+   * static token.
+   */
   record Identities(
       Map<HashCode, Principal> tokens, List<OidcSettings> issuers, TrustedProxies proxies) {}
 
@@ -20,7 +26,10 @@ public final class Policy {
 
   private record Bucket(String principal, int perSecond) {}
 
-  /** What applies to one principal. {@code rateLimit} is null if it is unlimited. */
+  /**
+   * The grants and rate limit of one principal. {@code rateLimit} is null if the principal has no
+   * limit.
+   */
   public record Entitlements(Grants grants, @Nullable RateLimit rateLimit) {}
 
   private final Identities identities;
@@ -31,7 +40,9 @@ public final class Policy {
   private final Cache<Principal, Entitlements> byPrincipal =
       CacheBuilder.newBuilder().maximumSize(MAX_PRINCIPALS).build();
 
-  /** Keyed by name, so that a renewed token keeps its bucket. */
+  /**
+   * Rate limiters are keyed by principal name, so that renewing a token does not reset its limit.
+   */
   private final Cache<Bucket, RateLimit> buckets =
       CacheBuilder.newBuilder().maximumSize(MAX_PRINCIPALS).build();
 
@@ -62,7 +73,7 @@ public final class Policy {
   }
 
   public Entitlements entitlements(Principal principal, long nowNanos) {
-    // Unlike computeIfAbsent, a hit waits for no lock.
+    // Try getIfPresent first, because computeIfAbsent takes a lock even for a cached entry.
     Entitlements cached = byPrincipal.getIfPresent(principal);
     return cached != null
         ? cached

@@ -38,14 +38,14 @@ public final class PolicyParser {
     return Files.readAllBytes(file);
   }
 
-  /** Parses a policy whose relative paths start at the working directory. */
+  /** Parses a policy and resolves its relative paths against the working directory. */
   public static Policy parse(byte[] yaml) {
     return parse(yaml, Path.of("policy.yaml"));
   }
 
   /**
    * Returns the policy, or throws {@link InvalidPolicyException} for the first error. Relative
-   * paths start at the directory of {@code file}.
+   * paths are resolved against the directory of {@code file}.
    */
   public static Policy parse(byte[] yaml, Path file) {
     YamlValue root = YamlValue.parse(yaml);

@@ -9,9 +9,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Finds entries of a valid policy that have no effect or allow far more than is usual. */
+/**
+ * Finds entries of a valid policy that are probably mistakes, because they have no effect or grant
+ * unusually broad access.
+ */
 final class PolicyWarnings {
-  /** The manual's placeholder, and what the hashing command prints for an empty token. */
+  /**
+   * The placeholder hash from the documentation, and the hashes that result from hashing an empty
+   * token.
+   */
   private static final Set<String> PLACEHOLDER_HASHES =
       Set.of("0".repeat(64), sha256(""), sha256("\n"));
 
@@ -50,7 +56,10 @@ final class PolicyWarnings {
     }
   }
 
-  /** Only a warning, because a policy is often checked on another machine than the server's. */
+  /**
+   * An unreadable keys file is a warning rather than an error, because a policy is often validated
+   * on a different machine from the server.
+   */
   private void keyFiles(List<YamlValue> issuers) {
     for (int i = 0; i < issuers.size(); i++) {
       Path file = identities.issuers().get(i).keysFile();
@@ -151,17 +160,17 @@ final class PolicyWarnings {
   }
 
   private void rateLimits(List<YamlValue> limits) {
-    List<String> earlier = new ArrayList<>();
+    List<String> earlierPrincipals = new ArrayList<>();
     for (YamlValue limit : limits) {
-      NamePatterns covered = new NamePatterns(earlier);
+      NamePatterns earlierPatterns = new NamePatterns(earlierPrincipals);
       for (YamlValue principal : limit.items("principals")) {
         principal(principal);
         String name = PolicyParser.principal(principal);
         warnIf(
-            covered.matches(name),
+            earlierPatterns.matches(name),
             principal,
             "an earlier rate limit always matches first; move this one above it");
-        earlier.add(name);
+        earlierPrincipals.add(name);
       }
     }
   }

@@ -3,12 +3,13 @@ package io.whence.auth;
 import java.util.List;
 
 /**
- * An authenticated caller. Each kind of credential has its own name prefix, so that one kind cannot
- * impersonate another.
+ * An authenticated caller. Each kind of credential has its own name prefix, such as {@code token:}
+ * or {@code oidc:}, so that names from different kinds cannot collide.
  *
  * @param aliases other names that grants can match: OIDC roles, or a certificate's subject
  * @param expiresAtMs when the credential expires, in epoch milliseconds
- * @param denialHint why the credential may lack expected roles, or empty
+ * @param denialHint text for denial messages that explains why the credential may lack roles, or
+ *     empty
  */
 public record Principal(String name, List<String> aliases, long expiresAtMs, String denialHint) {
   static final long NEVER = Long.MAX_VALUE;

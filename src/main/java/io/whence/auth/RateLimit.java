@@ -8,7 +8,7 @@ public final class RateLimit {
 
   private final long intervalNanos;
 
-  /** When the bucket will be full again. */
+  /** The time at which the bucket will be full again. */
   private final AtomicLong fullAtNanos;
 
   public RateLimit(int perSecond, long nowNanos) {
@@ -20,11 +20,11 @@ public final class RateLimit {
   public long tryAcquire(long nowNanos) {
     while (true) {
       long fullAt = fullAtNanos.get();
-      long debt = Math.max(0, fullAt - nowNanos) + intervalNanos;
-      if (debt > SECOND_NANOS) {
-        return debt - SECOND_NANOS;
+      long refillNanos = Math.max(0, fullAt - nowNanos) + intervalNanos;
+      if (refillNanos > SECOND_NANOS) {
+        return refillNanos - SECOND_NANOS;
       }
-      if (fullAtNanos.compareAndSet(fullAt, nowNanos + debt)) {
+      if (fullAtNanos.compareAndSet(fullAt, nowNanos + refillNanos)) {
         return 0;
       }
     }

@@ -14,7 +14,7 @@ import javax.security.auth.x500.X500Principal;
  * IllegalArgumentException} for text that is not a distinguished name.
  */
 final class SubjectNames {
-  /** The attributes that OpenSSL and Envoy print by name, but RFC 2253 only by OID. */
+  /** The attributes that OpenSSL and Envoy print by name, whereas RFC 2253 prints their OID. */
   private static final Map<String, String> NAMES_BY_OID =
       Map.ofEntries(
           entry("2.5.4.4", "SN"),
@@ -49,7 +49,10 @@ final class SubjectNames {
 
   private SubjectNames() {}
 
-  /** Returns a name that ignores spacing, the case of keys and the ASN.1 type of strings. */
+  /**
+   * Returns a canonical principal name, which does not depend on spacing, the case of attribute
+   * keys or the ASN.1 type of strings.
+   */
   static String normalized(String subject) {
     return normalized(new X500Principal(subject, OIDS_BY_NAME));
   }
@@ -58,7 +61,10 @@ final class SubjectNames {
     return "cert:" + subject.getName(X500Principal.RFC2253, NAMES_BY_OID);
   }
 
-  /** Returns the RFC 2253 name, which audit events use, and the normalized one if it differs. */
+  /**
+   * Returns the subject's principal names: first the RFC 2253 form, which appears in audit events,
+   * and then the normalized form if it differs.
+   */
   static List<String> of(String subject) {
     X500Principal parsed = new X500Principal(subject, OIDS_BY_NAME);
     return Stream.of("cert:" + parsed.getName(), normalized(parsed)).distinct().toList();

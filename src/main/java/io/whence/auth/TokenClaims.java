@@ -30,7 +30,10 @@ record TokenClaims(OidcSettings settings, Map<String, Object> claims) {
         "oidc" + settings.qualifier() + ":" + name, roles, expiresAtMs, denialHint(roles));
   }
 
-  /** As in Kubernetes, the claim may be absent. Some issuers send it as a string. */
+  /**
+   * Accepts a token without an {@code email_verified} claim, as Kubernetes does. Some issuers send
+   * the claim as a string instead of a boolean.
+   */
   private void requireVerifiedEmail() {
     if (claims.containsKey(EMAIL_VERIFIED)
         && !String.valueOf(claims.get(EMAIL_VERIFIED)).equals("true")) {

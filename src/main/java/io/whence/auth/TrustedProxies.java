@@ -8,7 +8,10 @@ import java.net.SocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The proxies that may forward a client's certificate, by address or by their own certificate. */
+/**
+ * The proxies that may forward a client's certificate. A proxy is identified by its address or by
+ * its own certificate.
+ */
 record TrustedProxies(List<Subnet> subnets, NamePatterns certificates) {
   boolean contains(@Nullable SocketAddress address, Principal certificate) {
     return certificate.matches(certificates)

@@ -21,8 +21,8 @@ import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /**
- * A YAML node whose errors carry its line number. Scalars stay text, so {@code no} and {@code 007}
- * are valid names.
+ * A YAML node whose errors carry its line number. Scalars are never converted to booleans or
+ * numbers, so {@code no} and {@code 007} are valid names.
  *
  * @param label the key that the node belongs to
  */
@@ -48,7 +48,10 @@ record YamlValue(String label, Node node) {
     }
   }
 
-  /** Text pasted from a web page can contain them, and the parser then blames another line. */
+  /**
+   * Returns a hint if the file contains a non-breaking space, which is common in text pasted from a
+   * web page. The YAML parser reports such an error on the wrong line.
+   */
   private static String nonBreakingSpaceHint(byte[] bytes) {
     String text = new String(bytes, StandardCharsets.UTF_8);
     int index = text.indexOf('\u00A0');
@@ -62,7 +65,10 @@ record YamlValue(String label, Node node) {
     return new InvalidPolicyException(node.getStartMark().getLine() + 1, label + ": " + problem);
   }
 
-  /** Like an error, a warning quotes no value, so it gives the column too. */
+  /**
+   * Formats a warning with its line and column. It does not quote the value, which could be a
+   * misplaced secret.
+   */
   String warning(String problem) {
     Mark start = node.getStartMark();
     return "line %s, column %s: %s: %s"

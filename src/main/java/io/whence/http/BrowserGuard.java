@@ -10,9 +10,10 @@ import io.whence.service.access.AccessControl;
 import java.util.List;
 
 /**
- * Keeps other websites from using a visitor's network access or client certificate. The Host check
- * prevents DNS rebinding, which needs a name, and the Origin check prevents cross-site requests.
- * Immutable.
+ * Prevents other websites from calling the API through a visitor's browser, which may have network
+ * access or a client certificate. The Host check blocks DNS rebinding; it accepts IP addresses,
+ * because that attack needs a host name. The Origin check blocks cross-site requests. Thread
+ * safety: immutable.
  */
 record BrowserGuard(List<String> allowedHosts, AccessControl access) {
   private static final String POLICY =
@@ -54,12 +55,12 @@ record BrowserGuard(List<String> allowedHosts, AccessControl access) {
 
   /** A plaintext request can have an HTTPS origin if a proxy terminated TLS. */
   private static boolean isSameOrigin(HttpServerRequest request, HostAndPort authority) {
-    String own = authority.host() + (authority.port() < 0 ? "" : ":" + authority.port());
+    String hostAndPort = authority.host() + (authority.port() < 0 ? "" : ":" + authority.port());
     return request.headers().getAll("Origin").stream()
         .allMatch(
             origin ->
-                origin.equalsIgnoreCase("https://" + own)
-                    || (!request.isSSL() && origin.equalsIgnoreCase("http://" + own)));
+                origin.equalsIgnoreCase("https://" + hostAndPort)
+                    || (!request.isSSL() && origin.equalsIgnoreCase("http://" + hostAndPort)));
   }
 
   private static void reject(RoutingContext route, String message) {

@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
 /**
- * Runs one RPC and writes its response. Confined to the request's event loop, except that workers
- * convert JSON.
+ * Runs one RPC and writes its response. Thread safety: confined to the request's event loop, except
+ * for JSON conversion, which runs on worker threads.
  */
 final class ConnectCall {
   private static final Logger LOG = Logger.getLogger("io.whence");
@@ -34,7 +34,7 @@ final class ConnectCall {
   private final RequestContext context;
   private final HttpServerResponse response;
   private final HttpConnection socket;
-  private final Duration stall;
+  private final Duration stallTimeout;
   private final EventLoop loop;
   private Status.Code status = Status.Code.CANCELLED;
 
@@ -43,13 +43,13 @@ final class ConnectCall {
       Procedure procedure,
       RequestContext context,
       HttpServerRequest request,
-      Duration stall) {
+      Duration stallTimeout) {
     this.dispatcher = dispatcher;
     this.procedure = procedure;
     this.context = context;
     this.response = request.response();
     this.socket = request.connection();
-    this.stall = stall;
+    this.stallTimeout = stallTimeout;
     this.loop = dispatcher.threads().currentLoop().get();
   }
 
@@ -101,10 +101,13 @@ final class ConnectCall {
               return procedure.parse(body);
             })
         .onFailure(RejectedExecutionException.class)
-        .transform(full -> Overload.error("server overloaded: the worker queue is full", 0));
+        .transform(rejection -> Overload.error("server overloaded: the worker queue is full", 0));
   }
 
-  /** Stays on this thread if the pool is full, because a completed write must be acknowledged. */
+  /**
+   * Converts a response to JSON on a worker. If the worker queue is full, it does so on the current
+   * thread, because the client must receive the result of a change that was already applied.
+   */
   private Uni<Buffer> print(Object message) {
     Supplier<Buffer> json = () -> procedure.print(message);
     return onWorker(json).onFailure(RejectedExecutionException.class).recoverWithItem(json);
@@ -126,11 +129,14 @@ final class ConnectCall {
         : Uni.createFrom().voidItem();
   }
 
-  /** Counts bytes as unread until they are written, and disconnects a client that stops reading. */
+  /**
+   * Counts the bytes toward the connection's unread responses until the socket accepts them, and
+   * closes the connection if that takes longer than {@code stallTimeout}.
+   */
   private Future<Void> track(Future<Void> write, int bytes) {
     UnreadResponses unread = context.caller().connection().unread();
     unread.add(bytes);
-    Runnable cancelTimer = loop.schedule(socket::close, stall);
+    Runnable cancelTimer = loop.schedule(socket::close, stallTimeout);
     return write.onComplete(
         done -> {
           unread.add(-bytes);
@@ -155,7 +161,7 @@ final class ConnectCall {
       return;
     }
     WhenceException failure =
-        cause instanceof WhenceException known ? known : CallErrors.internal();
+        cause instanceof WhenceException whenceError ? whenceError : CallErrors.internal();
     status = GrpcErrors.code(failure.reason());
     ConnectErrors.send(response, procedure, failure);
   }

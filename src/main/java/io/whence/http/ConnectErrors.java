@@ -16,7 +16,9 @@ import java.util.Objects;
 final class ConnectErrors {
   private ConnectErrors() {}
 
-  /** A stream always has status 200, and reports its error in the end-of-stream message. */
+  /**
+   * A streaming RPC always has HTTP status 200, and reports its error in the end-of-stream message.
+   */
   static void send(HttpServerResponse response, Procedure procedure, WhenceException failure) {
     if (!procedure.isStream()) {
       send(response, failure);

@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the console from the class path, never from the working directory. Blocks. Thread-safe.
+ * Serves the console's static files from the class path, never from the working directory. It
+ * blocks on I/O, so it must not run on an event loop. Thread safety: thread-safe.
  */
 final class ConsoleFiles {
   private static final Pattern PATH =

@@ -15,14 +15,20 @@ import io.whence.service.access.CallerRights;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reports how the console signs in, and what its user may do. Thread-safe; never blocks. */
+/**
+ * Serves the console's sign-in settings and the caller's permissions. Thread safety: thread-safe;
+ * never blocks.
+ */
 record ConsoleSession(AccessControl access, HttpContexts contexts) {
   /** Sends the OAuth client's settings, which are public, or null if the policy has none. */
   void signIn(RoutingContext route) {
     send(route, access.consoleClient().map(client -> json(client).encode()).orElse("null"));
   }
 
-  /** Sends the caller's name and missing permissions on the named source, topic and group. */
+  /**
+   * Sends the caller's principal name, and the permissions that the caller lacks on the topic and
+   * group in the query parameters.
+   */
   void rights(RoutingContext route) {
     AccessRequest request =
         contexts
@@ -33,8 +39,8 @@ record ConsoleSession(AccessControl access, HttpContexts contexts) {
         .onSuccess(rights -> send(route, json(rights, resources).encode()))
         .onFailure(
             failure -> {
-              if (Failures.unwrap(failure) instanceof WhenceException known) {
-                ConnectErrors.send(route.response(), known);
+              if (Failures.unwrap(failure) instanceof WhenceException whenceError) {
+                ConnectErrors.send(route.response(), whenceError);
               } else {
                 route.fail(failure);
               }

@@ -26,19 +26,22 @@ public final class HttpApi {
 
   private final Dispatcher dispatcher;
   private final Listener listener;
-  private final Duration stall;
+  private final Duration stallTimeout;
   private final RequestBodies bodies;
   private final HttpContexts contexts = new HttpContexts();
   private final AtomicInteger unaryCalls = new AtomicInteger();
   private final CountDownLatch drained = new CountDownLatch(1);
   private volatile boolean draining;
 
-  /** {@code stall} limits the time to receive a request and to send each response message. */
-  public HttpApi(Dispatcher dispatcher, Listener listener, long maxBodyBytes, Duration stall) {
+  /**
+   * {@code stallTimeout} limits the time to receive a request and to send each response message.
+   */
+  public HttpApi(
+      Dispatcher dispatcher, Listener listener, long maxBodyBytes, Duration stallTimeout) {
     this.dispatcher = dispatcher;
     this.listener = listener;
-    this.stall = stall;
-    this.bodies = new RequestBodies(maxBodyBytes, stall);
+    this.stallTimeout = stallTimeout;
+    this.bodies = new RequestBodies(maxBodyBytes, stallTimeout);
   }
 
   /** Adds the routes without affecting any other path, such as health and metrics. */
@@ -92,9 +95,11 @@ public final class HttpApi {
 
   private void handle(RoutingContext route, Procedure procedure) {
     String expected = procedure.contentType();
-    String given = String.valueOf(route.request().getHeader("Content-Type"));
+    String contentType = String.valueOf(route.request().getHeader("Content-Type"));
     try {
-      if (given.replaceFirst("(?i) ?; ?charset=\"?utf-8\"?$", "").equalsIgnoreCase(expected)) {
+      if (contentType
+          .replaceFirst("(?i) ?; ?charset=\"?utf-8\"?$", "")
+          .equalsIgnoreCase(expected)) {
         checkProtocol(route.request(), procedure);
         start(route, procedure);
       } else {
@@ -126,13 +131,14 @@ public final class HttpApi {
   private void start(RoutingContext route, Procedure procedure) {
     long startNanos = System.nanoTime();
     ConnectCall call =
-        new ConnectCall(dispatcher, procedure, contexts.create(route), route.request(), stall);
-    int weight = procedure.isStream() ? 0 : 1;
-    unaryCalls.addAndGet(weight);
+        new ConnectCall(
+            dispatcher, procedure, contexts.create(route), route.request(), stallTimeout);
+    int unaryCount = procedure.isStream() ? 0 : 1;
+    unaryCalls.addAndGet(unaryCount);
     route.addEndHandler(
         ended -> {
           listener.ended(procedure.name(), call.status().name(), System.nanoTime() - startNanos);
-          if (unaryCalls.addAndGet(-weight) == 0 && draining) {
+          if (unaryCalls.addAndGet(-unaryCount) == 0 && draining) {
             drained.countDown();
           }
         });

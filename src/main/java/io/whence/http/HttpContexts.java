@@ -25,12 +25,15 @@ final class HttpContexts {
   private final AtomicLong unreadBytes = new AtomicLong();
   private final AtomicLong heldBytes = new AtomicLong();
 
-  /** Weak, because Quarkus owns the connections' close handlers. */
+  /**
+   * The keys are weak, because Quarkus sets each connection's only close handler, so this class
+   * cannot remove an entry on close.
+   */
   private final Map<HttpConnection, Connection> connections =
       Collections.synchronizedMap(new WeakHashMap<>());
 
   RequestContext create(RoutingContext route) {
-    Disconnect signal = new Disconnect();
+    DisconnectSignal signal = new DisconnectSignal();
     route.addEndHandler(ended -> signal.cancel());
     RequestContext context =
         new RequestContext(caller(route.request()), OptionalLong.empty(), signal);
@@ -46,7 +49,8 @@ final class HttpContexts {
   }
 
   Caller caller(HttpServerRequest request) {
-    // The socket's address, because forwarding headers must not make a client a trusted proxy.
+    // Use the socket's own address. Otherwise a client could pose as a trusted proxy by sending
+    // X-Forwarded-For.
     HttpConnection socket = request.connection();
     var remote = socket.remoteAddress(true);
     InetSocketAddress address =
@@ -69,7 +73,7 @@ final class HttpContexts {
     return String.join(",", request.headers().getAll(name));
   }
 
-  private static final class Disconnect implements RequestContext.Signal {
+  private static final class DisconnectSignal implements RequestContext.Signal {
     private final Queue<Runnable> actions = new ConcurrentLinkedQueue<>();
     private volatile boolean cancelled;
 

@@ -24,13 +24,16 @@ import java.util.Set;
 /**
  * Converts between messages and protobuf JSON. {@link JsonFormat} accepts malformed JSON and builds
  * an unbounded tree, so a streaming pass validates each request first. Unknown fields are errors,
- * because ignoring a misspelled {@code dryRun} would commit.
+ * because ignoring a misspelled {@code dryRun} would turn a dry run into a real commit.
  */
 final class JsonMessages {
   private static final int MAX_DEPTH = 32;
   private static final int MAX_VALUES = 250_000;
 
-  /** Parsing a number takes quadratic time, and protobuf allows numbers in quotes. */
+  /**
+   * Bounds the cost of parsing a number, which is quadratic in its length. It also applies to
+   * quoted numbers, which protobuf JSON allows.
+   */
   private static final int MAX_NUMBER_LENGTH = 100;
 
   private static final JsonFactory STRICT =

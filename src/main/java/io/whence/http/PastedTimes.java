@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Parses the console's time fields as the CLI would. It reads no data, so it needs no credentials.
- * Immutable.
+ * Parses the text of the console's time fields with the CLI's time formats. It reads no topic data,
+ * so it requires no credentials. Thread safety: immutable.
  */
 record PastedTimes(InstantSource clock) {
   private static final int MAX_LENGTH = 200;
@@ -51,7 +51,10 @@ record PastedTimes(InstantSource clock) {
     }
   }
 
-  /** The API's remedies name request fields, which the console's user cannot set. */
+  /**
+   * Rewrites an API error for the console. The original message recommends request fields that a
+   * console user cannot set.
+   */
   private static String withConsoleRemedy(WhenceException error, ParsedTime time) {
     String message = String.valueOf(error.getMessage()).replaceFirst("^time[\\w.]*: ", "");
     if (time instanceof ParsedTime.EpochMillis millis) {

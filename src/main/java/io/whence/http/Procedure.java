@@ -19,7 +19,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
 
-/** A public RPC and its operation. Immutable. */
+/** Pairs a public RPC with the operation that handles it. Thread safety: immutable. */
 record Procedure(MethodDescriptor<?, ?> method, Object operation) {
   /** Internal services must never be listed here. */
   private static final List<ServiceDescriptor> PUBLIC_SERVICES =

@@ -14,8 +14,11 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Buffers request bodies within limits on size, total memory and time. Thread-safe. */
 final class RequestBodies {
-  /** A parsed request is several times larger than its body. */
-  private static final int HEAP_SHARE = 32;
+  /**
+   * All buffered bodies together may use 1/32 of the heap. The share is small because a parsed
+   * request is several times larger than its body.
+   */
+  private static final int HEAP_DIVISOR = 32;
 
   private final AtomicLong totalBytes = new AtomicLong();
   private final long maxBytes;
@@ -24,11 +27,14 @@ final class RequestBodies {
 
   RequestBodies(long maxBytes, Duration timeout) {
     this.maxBytes = maxBytes;
-    this.maxTotalBytes = Math.max(maxBytes, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+    this.maxTotalBytes = Math.max(maxBytes, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
     this.timeout = timeout;
   }
 
-  /** Charges the body until the response ends. Discards the rest of a rejected body. */
+  /**
+   * Reads a request's body, which counts toward the memory limit until the response ends. If the
+   * body is rejected, its remaining bytes are discarded.
+   */
   Uni<Buffer> read(RoutingContext route) {
     CompletableFuture<Buffer> result = new CompletableFuture<>();
     HttpServerRequest request = route.request();

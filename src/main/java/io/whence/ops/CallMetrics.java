@@ -13,10 +13,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
 
-/** The metrics of the services; docs/metrics.md lists them. Thread safety: thread-safe. */
+/** Records the metrics of RPCs, which docs/metrics.md lists. Thread safety: thread-safe. */
 @Singleton
 public class CallMetrics implements CallListener {
-  /** The label for all other methods, because clients can send arbitrary names. */
+  /**
+   * The {@code rpc} label of every method that is not in {@link #RPCS}. Clients can send arbitrary
+   * method names, which must not create series.
+   */
   static final String OTHER = "other";
 
   static final List<String> RPCS =
@@ -47,7 +50,10 @@ public class CallMetrics implements CallListener {
           "PlanReset",
           "ApplyReset");
 
-  /** Common results. Others are registered on first use. */
+  /**
+   * The commit results whose counters are registered at startup. Others are registered on first
+   * use.
+   */
   static final List<String> COMMIT_RESULTS =
       List.of(
           "committed",
@@ -65,7 +71,10 @@ public class CallMetrics implements CallListener {
           "storage_error",
           "storage_full");
 
-  /** Common results. Others are registered on first use. */
+  /**
+   * The append results whose counters are registered at startup. Others are registered on first
+   * use.
+   */
   static final List<String> APPEND_RESULTS =
       List.of(
           "appended",
@@ -80,7 +89,7 @@ public class CallMetrics implements CallListener {
 
   private final MeterRegistry registry;
   private final Map<String, RpcMeters> byRpc;
-  private final RpcMeters other;
+  private final RpcMeters otherRpcs;
   private final Map<String, Counter> commits = new ConcurrentHashMap<>();
   private final Map<String, Counter> appends = new ConcurrentHashMap<>();
 
@@ -89,7 +98,7 @@ public class CallMetrics implements CallListener {
     // Register eagerly, or alerts on increase() would miss the first event.
     byRpc =
         RPCS.stream().collect(toUnmodifiableMap(rpc -> rpc, rpc -> new RpcMeters(registry, rpc)));
-    other = new RpcMeters(registry, OTHER);
+    otherRpcs = new RpcMeters(registry, OTHER);
     COMMIT_RESULTS.forEach(result -> commits.put(result, commitCounter(result)));
     APPEND_RESULTS.forEach(result -> appends.put(result, appendCounter(result)));
   }
@@ -99,8 +108,8 @@ public class CallMetrics implements CallListener {
     return new CallMetrics(new CompositeMeterRegistry().add(new SimpleMeterRegistry()));
   }
 
-  private RpcMeters of(String rpc) {
-    return byRpc.getOrDefault(rpc, other);
+  private RpcMeters meters(String rpc) {
+    return byRpc.getOrDefault(rpc, otherRpcs);
   }
 
   private Counter commitCounter(String result) {
@@ -111,24 +120,24 @@ public class CallMetrics implements CallListener {
     return CallMetric.APPENDS.counter(registry, result);
   }
 
-  /** Records a finished call with the status that its client saw. */
+  /** Records a finished call with the status that its client received. */
   public void ended(String rpc, String status, long nanos) {
-    of(rpc).ended(status, nanos);
+    meters(rpc).ended(status, nanos);
   }
 
   @Override
   public void onResults(String rpc, String position, String outcome, long count) {
-    of(rpc).answers(position, outcome, count);
+    meters(rpc).results(position, outcome, count);
   }
 
   @Override
   public void onLookups(String rpc, String path, long count) {
-    of(rpc).lookups(path, count);
+    meters(rpc).lookups(path, count);
   }
 
   @Override
   public void onPartitions(String rpc, int count) {
-    of(rpc).partitions(count);
+    meters(rpc).partitions(count);
   }
 
   @Override
@@ -143,17 +152,17 @@ public class CallMetrics implements CallListener {
 
   @Override
   public void onOverload(String rpc) {
-    of(rpc).overload();
+    meters(rpc).overload();
   }
 
   @Override
   public void onAbandoned(String rpc) {
-    of(rpc).abandoned();
+    meters(rpc).abandoned();
   }
 
   @Override
   public void onFault(String rpc) {
-    of(rpc).fault();
+    meters(rpc).fault();
   }
 
   /** Registers a worker pool's gauges under the {@code lane} label. */

@@ -11,16 +11,16 @@ import org.jboss.logging.Logger;
 public class GroupMetrics {
   private static final Logger LOG = Logger.getLogger("io.whence.commit");
 
-  private final Counter expired;
-  private final Counter compacted;
+  private final Counter expiredOffsets;
+  private final Counter compactedRecords;
   private final Counter warnings;
 
   /** Cached, so that a scrape does not iterate over all groups. */
   private volatile GroupFigures figures = new GroupFigures(0, 0, 0, 0);
 
   GroupMetrics(MeterRegistry registry) {
-    expired = GroupMetric.EXPIRED_OFFSETS.counter(registry);
-    compacted = GroupMetric.COMPACTED_RECORDS.counter(registry);
+    expiredOffsets = GroupMetric.EXPIRED_OFFSETS.counter(registry);
+    compactedRecords = GroupMetric.COMPACTED_RECORDS.counter(registry);
     warnings = GroupMetric.WARNINGS.counter(registry);
     GroupMetric.GROUPS.gauge(registry, () -> figures.groups());
     GroupMetric.OFFSETS.gauge(registry, () -> figures.offsets());
@@ -28,21 +28,21 @@ public class GroupMetrics {
     GroupMetric.REQUESTS.gauge(registry, () -> figures.requests());
   }
 
-  public void show(GroupFigures now) {
-    figures = now;
+  public void update(GroupFigures latest) {
+    figures = latest;
   }
 
   /** Counts offsets deleted on expiry. */
   public void expired(int offsetCount) {
     if (offsetCount > 0) {
-      expired.increment(offsetCount);
+      expiredOffsets.increment(offsetCount);
       LOG.infof("offsets expired: offsets=%d", offsetCount);
     }
   }
 
   /** Counts superseded commits that compaction removed. */
   public void compacted(long recordCount) {
-    compacted.increment((double) recordCount);
+    compactedRecords.increment((double) recordCount);
   }
 
   public void warned(String source, String warning) {

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Creates the metrics of Kafka sources. Only the bounded lag series have a topic label. Thread
- * safety: thread-safe.
+ * Creates the metrics of Kafka sources. To limit cardinality, only the lag metrics have a topic
+ * label, and their number of series is bounded. Thread safety: thread-safe.
  */
 @Singleton
 public class KafkaMetrics {
@@ -31,7 +31,7 @@ public class KafkaMetrics {
 
   /** Returns the listener that records and logs a source's replication events. */
   public KafkaEvents events(String source) {
-    return new FollowingMetrics(source, registry);
+    return new ReplicationMetrics(source, registry);
   }
 
   /**
@@ -51,22 +51,22 @@ public class KafkaMetrics {
                 KafkaMetric.OLDEST_STALENESS_MS,
                 source,
                 health,
-                partitions -> knownMs(partitions.oldestMs())),
+                partitions -> msOrNaN(partitions.oldestMs())),
             gauge(
                 KafkaMetric.OLDEST_STALENESS_SECONDS,
                 source,
                 health,
-                partitions -> knownMs(partitions.oldestMs()) / 1000),
+                partitions -> msOrNaN(partitions.oldestMs()) / 1000),
             gauge(
                 KafkaMetric.OLDEST_COMPACTION_CHECK_MS,
                 source,
                 health,
-                partitions -> knownMs(partitions.compactionCheckAgeMs())),
+                partitions -> msOrNaN(partitions.compactionCheckAgeMs())),
             gauge(
                 KafkaMetric.OLDEST_COMPACTION_CHECK_SECONDS,
                 source,
                 health,
-                partitions -> knownMs(partitions.compactionCheckAgeMs()) / 1000));
+                partitions -> msOrNaN(partitions.compactionCheckAgeMs()) / 1000));
     return () -> gauges.forEach(registry::remove);
   }
 
@@ -104,7 +104,7 @@ public class KafkaMetrics {
     return (double) cluster.nodes().stream().filter(node -> node.state() == state).count();
   }
 
-  private static double knownMs(long ms) {
+  private static double msOrNaN(long ms) {
     return ms < 0 ? Double.NaN : ms;
   }
 
@@ -117,7 +117,7 @@ public class KafkaMetrics {
   }
 
   /** Registers a source's lag metrics, with at most {@code maxSeries} group-topic pairs. */
-  public LagBoard lags(String source, int maxSeries, LagBoard.Gauges gauges) {
-    return new LagBoard(source, maxSeries, gauges, registry);
+  public LagGauges lags(String source, int maxSeries, LagGauges.Selection gauges) {
+    return new LagGauges(source, maxSeries, gauges, registry);
   }
 }

@@ -76,8 +76,8 @@ public class LogMetrics implements LogEvents {
   }
 
   /** Registers the gauge of known corrupt regions. */
-  public void watchDamages(IntSupplier damages) {
-    LogMetric.DAMAGES.gauge(registry, damages::getAsInt);
+  public void watchCorruptRegions(IntSupplier regionCount) {
+    LogMetric.DAMAGES.gauge(registry, regionCount::getAsInt);
   }
 
   public void warned(String source, String warning) {

@@ -125,7 +125,7 @@ interface Metric {
         .register(registry);
   }
 
-  /** Returns all metrics, in the order of the document. */
+  /** Returns all metrics, in the order of docs/metrics.md. */
   static List<Metric> all() {
     return Stream.<Metric[]>of(
             CallMetric.values(),

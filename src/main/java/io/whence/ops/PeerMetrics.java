@@ -13,7 +13,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Exports peer events. Only sources in a cluster have these metrics. Thread-safe. */
+/**
+ * Records the metrics of requests to other Whence nodes. Only the sources of a Whence cluster have
+ * them. Thread safety: thread-safe.
+ */
 @Singleton
 public class PeerMetrics implements PeerListener {
   private final MeterRegistry registry;
@@ -26,7 +29,7 @@ public class PeerMetrics implements PeerListener {
     this.registry = registry;
   }
 
-  private Meters of(String source) {
+  private Meters meters(String source) {
     return bySource.computeIfAbsent(source, this::register);
   }
 
@@ -46,21 +49,22 @@ public class PeerMetrics implements PeerListener {
 
   @Override
   public void onRequest(String source, String result, long nanos) {
-    Objects.requireNonNull(of(source).requests().get(result)).record(nanos, TimeUnit.NANOSECONDS);
+    Objects.requireNonNull(meters(source).requests().get(result))
+        .record(nanos, TimeUnit.NANOSECONDS);
   }
 
   @Override
   public void onHedge(String source) {
-    of(source).hedges().increment();
+    meters(source).hedges().increment();
   }
 
   @Override
   public void onUnserved(String source, int partitions) {
-    of(source).unserved().increment(partitions);
+    meters(source).unserved().increment(partitions);
   }
 
   @Override
   public void onUnreachable(String source, int members) {
-    of(source).unreachable().set(members);
+    meters(source).unreachable().set(members);
   }
 }

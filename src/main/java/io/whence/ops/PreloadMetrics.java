@@ -13,8 +13,7 @@ import java.util.function.ToDoubleFunction;
 import org.jboss.logging.Logger;
 
 /**
- * Metrics and log lines of the time indexes that are in memory; docs/metrics.md lists the metrics.
- * Thread safety: thread-safe.
+ * Records and logs the loading and eviction of in-memory time indexes. Thread safety: thread-safe.
  */
 @Singleton
 public class PreloadMetrics implements PreloadEvents {
@@ -40,7 +39,7 @@ public class PreloadMetrics implements PreloadEvents {
     gauge(PreloadMetric.SEGMENTS_UNLOADED, status, PreloadStatus::unloadedCount);
     gauge(PreloadMetric.BYTES, status, PreloadStatus::loadedBytes);
     gauge(PreloadMetric.BUDGET_BYTES, status, PreloadStatus::budgetBytes);
-    gauge(PreloadMetric.READY, status, now -> now.settled() ? 1 : 0);
+    gauge(PreloadMetric.READY, status, current -> current.settled() ? 1 : 0);
   }
 
   private void gauge(
@@ -49,8 +48,8 @@ public class PreloadMetrics implements PreloadEvents {
   }
 
   @Override
-  public void progressed(String source, int loaded, int wanted, long bytes) {
-    LOG.infof("preload: source=%s segments=%d/%d bytes=%d", source, loaded, wanted, bytes);
+  public void progressed(String source, int loaded, int total, long bytes) {
+    LOG.infof("preload: source=%s segments=%d/%d bytes=%d", source, loaded, total, bytes);
   }
 
   @Override
@@ -80,16 +79,16 @@ public class PreloadMetrics implements PreloadEvents {
   }
 
   /** Logs the result of the startup preload. */
-  public void settled(PreloadStatus status, String warning, long tookMs) {
-    String what = warning.isEmpty() ? "done" : "partial";
+  public void preloadFinished(PreloadStatus status, String warning, long elapsedMs) {
+    String outcome = warning.isEmpty() ? "done" : "partial";
     LOG.infof(
         "preload: %s segments=%d/%d bytes=%d budget=%d ms=%d",
-        what,
+        outcome,
         status.loadedCount(),
         status.loadedCount() + status.unloadedCount(),
         status.loadedBytes(),
         status.budgetBytes(),
-        tookMs);
+        elapsedMs);
     if (!warning.isEmpty()) {
       LOG.warnf("preload: %s", warning);
     }

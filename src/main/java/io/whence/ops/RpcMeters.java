@@ -23,7 +23,7 @@ final class RpcMeters {
   private final Map<String, Counter> lookups = new ConcurrentHashMap<>();
 
   /** By position, then by outcome. */
-  private final Map<String, Map<String, Counter>> answers = new ConcurrentHashMap<>();
+  private final Map<String, Map<String, Counter>> results = new ConcurrentHashMap<>();
 
   /** Registers meters with fixed labels eagerly, or alerts would miss their first event. */
   RpcMeters(MeterRegistry registry, String rpc) {
@@ -36,8 +36,8 @@ final class RpcMeters {
   }
 
   void ended(String status, long nanos) {
-    Timer known = calls.get(status);
-    Timer timer = known == null ? calls.computeIfAbsent(status, this::timer) : known;
+    Timer cached = calls.get(status);
+    Timer timer = cached == null ? calls.computeIfAbsent(status, this::timer) : cached;
     timer.record(nanos, TimeUnit.NANOSECONDS);
   }
 
@@ -45,12 +45,12 @@ final class RpcMeters {
     return CallMetric.CALLS.timer(registry, rpc, status);
   }
 
-  void answers(String position, String outcome, long count) {
-    Map<String, Counter> known = answers.get(position);
+  void results(String position, String outcome, long count) {
+    Map<String, Counter> cached = results.get(position);
     Map<String, Counter> byOutcome =
-        known == null
-            ? answers.computeIfAbsent(position, unused -> new ConcurrentHashMap<>())
-            : known;
+        cached == null
+            ? results.computeIfAbsent(position, unused -> new ConcurrentHashMap<>())
+            : cached;
     Counter counter = byOutcome.get(outcome);
     if (counter == null) {
       counter =
@@ -61,8 +61,8 @@ final class RpcMeters {
   }
 
   void lookups(String path, long count) {
-    Counter known = lookups.get(path);
-    Counter counter = known == null ? lookups.computeIfAbsent(path, this::lookups) : known;
+    Counter cached = lookups.get(path);
+    Counter counter = cached == null ? lookups.computeIfAbsent(path, this::lookups) : cached;
     counter.increment((double) count);
   }
 

@@ -27,7 +27,8 @@ public class ServerReadiness {
   }
 
   /**
-   * Delays the first readiness until {@code isDone}, which is polled once the sources are ready.
+   * Keeps the server from first becoming ready until {@code isDone} returns true. It is polled only
+   * after the sources are ready.
    */
   public void awaitWarmUp(BooleanSupplier isDone) {
     warmUp = isDone;
@@ -36,11 +37,11 @@ public class ServerReadiness {
   public Status check() {
     Map<String, SourceHealth> sources = states.healthByName();
     boolean serving = sources.values().stream().anyMatch(SourceHealth::isServing);
-    boolean loading = sources.values().stream().anyMatch(one -> one.state() == State.LOADING);
+    boolean loading = sources.values().stream().anyMatch(health -> health.state() == State.LOADING);
     boolean ready =
         states.isServing() && serving && (wasReady || (!loading && warmUp.getAsBoolean()));
     if (ready) {
-      wasReady = true; // Never reset, because checks run concurrently.
+      wasReady = true; // Only ever set to true, so that concurrent checks cannot undo it.
     }
     return new Status(ready, sources);
   }

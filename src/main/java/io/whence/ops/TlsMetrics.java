@@ -20,9 +20,9 @@ public class TlsMetrics {
   }
 
   /** Registers the expiry gauges of the server's chain and the client CAs. */
-  public void watch(DoubleSupplier secondsLeft, DoubleSupplier clientCaSecondsLeft) {
-    TlsMetric.CERTIFICATE_EXPIRES_SECONDS.gauge(registry, secondsLeft);
-    TlsMetric.CLIENT_CA_EXPIRES_SECONDS.gauge(registry, clientCaSecondsLeft);
+  public void watch(DoubleSupplier secondsUntilExpiry, DoubleSupplier clientCaSecondsUntilExpiry) {
+    TlsMetric.CERTIFICATE_EXPIRES_SECONDS.gauge(registry, secondsUntilExpiry);
+    TlsMetric.CLIENT_CA_EXPIRES_SECONDS.gauge(registry, clientCaSecondsUntilExpiry);
   }
 
   public void reloadFailed() {

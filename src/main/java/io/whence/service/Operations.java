@@ -99,8 +99,8 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
- * Declares every RPC with its permission, worker pool and handler. Transports pass these to the
- * dispatcher. Thread safety: thread-safe.
+ * Declares every RPC with its permission, worker pool and handler. The gRPC and HTTP transports
+ * pass these operations to the dispatcher. Thread safety: thread-safe.
  */
 public final class Operations {
   public final Operation<ResolveTimestampRequest, EncodedMessage> resolveTimestamp;
@@ -151,7 +151,9 @@ public final class Operations {
     this(resolver, watches, plans, new LagMonitors(clock), clock);
   }
 
-  /** Creates the operations of a server whose lag pollers use the same monitors. */
+  /**
+   * Creates the operations with the {@link LagMonitors} that the server's lag pollers also update.
+   */
   public Operations(
       PartitionResolver resolver,
       Watches watches,
@@ -194,7 +196,7 @@ public final class Operations {
             ApplyResetResponse::getPartitionsCount);
   }
 
-  /** Returns the methods that only other members of a cluster may call. */
+  /** Returns the methods that only other nodes of a Whence cluster may call. */
   public List<PeerRoute> peerRoutes() {
     return peerRoutes;
   }
@@ -219,7 +221,8 @@ public final class Operations {
 
   private static <Q, R> Operation<Q, R> lookup(
       String name, Permission permission, BiFunction<Q, CallScope, Uni<R>> handler) {
-    // Lookups complete on a worker, so their responses need no handoff.
+    // A lookup already completes on a worker thread, so a result count of 0 avoids dispatching its
+    // response to a worker again.
     return new Operation.Pooled<>(name, permission, WorkerPool.LOOKUPS, handler, response -> 0);
   }
 
@@ -258,7 +261,10 @@ public final class Operations {
     return handler.andThen(response -> Uni.createFrom().item(response));
   }
 
-  /** Runs as a lookup, because read-only nodes must learn of changes too. */
+  /**
+   * Registers a topic change notification as a lookup rather than a write, because read-only nodes
+   * must accept it too.
+   */
   private static <Q extends Message> PeerRoute route(ChangeBarrier<Q> barrier) {
     return route(barrier.method(), sync(barrier::receive));
   }

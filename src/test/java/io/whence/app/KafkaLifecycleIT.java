@@ -82,7 +82,7 @@ class KafkaLifecycleIT {
             config.kafka().get("prod"),
             directory,
             config.groups(),
-            new Following(
+            new SharedKafkaResources(
                 InstantSource.system(),
                 LogEvents.NOOP,
                 LogMemory.defaults(),
@@ -216,7 +216,7 @@ class KafkaLifecycleIT {
   }
 
   @Test
-  void brokerOutage_goesStaleThenNotServing_andRecovers() throws Exception {
+  void brokerOutage_makesSourceStaleThenNotServingUntilBrokerRestarts() throws Exception {
     awaitState(State.READY);
     commit("billing-1", 0, 90);
     awaitScraped(10, "whence_group_lag_messages", "group=\"billing-1\"");

@@ -52,7 +52,7 @@ class KafkaStopIT {
         config.kafka().get(name),
         directory.resolve(name),
         config.groups(),
-        new Following(
+        new SharedKafkaResources(
             InstantSource.system(),
             LogEvents.NOOP,
             LogMemory.defaults(),
@@ -84,16 +84,16 @@ class KafkaStopIT {
   }
 
   @Test
-  void hangingBrokers_delayShutdownOnce_notPerSource() throws Exception {
+  void closingTwoSourcesWhileBrokerHangs_finishesBeforeRequestTimeout() throws Exception {
     try (KafkaBroker broker = KafkaBroker.start(Map.of());
         Admin admin = broker.admin()) {
       KafkaTopics.create(admin, "orders", 24);
       WhenceConfig config = config(broker);
       KafkaMetrics metrics = new KafkaMetrics(registry);
-      List<SourceLifecycle> all =
+      List<SourceLifecycle> lifecycles =
           NAMES.stream().map(name -> lifecycle(name, config, metrics)).toList();
       List<LogSource> sources = new ArrayList<>();
-      for (SourceLifecycle lifecycle : all) {
+      for (SourceLifecycle lifecycle : lifecycles) {
         sources.add(lifecycle.open());
       }
       await()
@@ -105,12 +105,12 @@ class KafkaStopIT {
         // Give every fetcher and poller time to block on a request.
         await().pollDelay(Duration.ofSeconds(1)).until(() -> true);
         startNanos = System.nanoTime();
-        Sources.close(all);
+        Sources.close(lifecycles);
       } finally {
         broker.resume();
       }
-      Duration took = Duration.ofNanos(System.nanoTime() - startNanos);
-      assertThat(took).isLessThan(LIMIT);
+      Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
+      assertThat(elapsed).isLessThan(LIMIT);
     }
   }
 }

@@ -18,7 +18,8 @@ class RegistriesTest {
       implements RegistryConfig {}
 
   @Test
-  void unusableKeysOfAKafkaClientFile_onlyTurnDecodingOff() throws Exception {
+  void unsupportedRegistrySettingsInKafkaClientFile_disableDecodingWithoutFailing()
+      throws Exception {
     Settings none = new Settings(Optional.empty(), Optional.empty());
     assertThat(Registries.decoder("whence.kafka.k", none, UNSUPPORTED)).isEmpty();
     assertThat(Registries.decoder("whence.kafka.k", none, Map.of("schema.registry.url", URL)))
@@ -26,7 +27,7 @@ class RegistriesTest {
   }
 
   @Test
-  void unusableKeysOfAConfiguredRegistry_failStartup() {
+  void unsupportedSettingsForExplicitRegistryUrl_failStartup() {
     Settings explicit = new Settings(Optional.of(URL), Optional.empty());
     assertThatThrownBy(() -> Registries.decoder("whence.kafka.k", explicit, UNSUPPORTED))
         .hasMessageStartingWith("whence.kafka.k.schema-registry: basic.auth.credentials.source");

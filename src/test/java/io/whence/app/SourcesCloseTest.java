@@ -17,7 +17,7 @@ class SourcesCloseTest {
   private final List<String> closed = Collections.synchronizedList(new ArrayList<>());
 
   /** Returns a source whose close blocks until another source is closing too. */
-  private SourceLifecycle slow(String name) {
+  private SourceLifecycle blockingSource(String name) {
     return new SourceLifecycle() {
       @Override
       public String name() {
@@ -40,14 +40,15 @@ class SourcesCloseTest {
         if (closing.await(LIMIT_SECONDS, TimeUnit.SECONDS)) {
           closed.add(name);
         }
-        throw new IllegalStateException("what fails here doesn't keep the others open");
+        throw new IllegalStateException(
+            "a failed close must not prevent other sources from closing");
       }
     };
   }
 
   @Test
   void sources_areClosedInParallel() {
-    Sources.close(List.of(slow("east"), slow("west")));
+    Sources.close(List.of(blockingSource("east"), blockingSource("west")));
 
     assertThat(closed).containsExactlyInAnyOrder("east", "west");
   }

@@ -35,7 +35,8 @@ class ForwardedCertificateTest {
       127.0.0.6   | Subject="not a name";URI=spiffe://m/app                    | spiffe://m/app
       127.0.0.6   | Subject="not a name"                                       | rejected
       """)
-  void onlyTheLastElementFromATrustedProxyCounts(String address, String header, String expected) {
+  void forwardedCertificateHeader_identifiesClientByLastElementFromTrustedProxy(
+      String address, String header, String expected) {
     Credentials credentials = new Credentials("", header, null, new InetSocketAddress(address, 1));
     assertThat(
             authenticator
@@ -45,7 +46,10 @@ class ForwardedCertificateTest {
         .isCompletedWithValue(expected);
   }
 
-  /** The JDK prints such an attribute of a direct client as an OID and a DER value. */
+  /**
+   * Envoy forwards these attributes by name, whereas the JDK prints them as an OID and a DER value
+   * when the client connects directly.
+   */
   @ParameterizedTest
   @CsvSource({
     "x500UniqueIdentifier, 2.5.4.45",
@@ -55,7 +59,7 @@ class ForwardedCertificateTest {
     "GN, 2.5.4.42",
     "organizationIdentifier, 2.5.4.97"
   })
-  void opensslAttribute_matchesAGrantInEitherSpelling(String name, String oid) {
+  void subjectAttributeByNameOrOid_matchesGrantInEitherForm(String name, String oid) {
     List<String> spellings = List.of(name + "=ab,O=X", oid + "=#0c026162,O=X");
     for (String granted : spellings) {
       String yaml =

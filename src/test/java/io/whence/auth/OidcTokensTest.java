@@ -44,29 +44,29 @@ class OidcTokensTest {
   }
 
   @Test
-  void claims_becomeNameAndRoles() throws Exception {
+  void validToken_mapsConfiguredClaimsToPrincipalNameAndRoles() throws Exception {
     assertThat(verify(issuer.sign(claims()))).isEqualTo("oidc:alice [role:sre]");
 
     authenticator =
         authenticator.with(
             policy(issuer.policy().replace("}", ", name-claim: aud, roles-claim: realm.roles}")));
-    assertThat(verify(with("realm", Map.of("roles", List.of("x", "y")))))
+    assertThat(verify(tokenWith("realm", Map.of("roles", List.of("x", "y")))))
         .isEqualTo("oidc:whence [role:x, role:y]");
   }
 
   @Test
-  void invalidTokens_areRejected() throws Exception {
+  void tokenWithInvalidClaimsOrSignature_isRejectedAsUnauthenticated() throws Exception {
     long now = clock.millis() / 1000;
-    assertRejected(with("exp", now), "expired");
-    assertRejected(with("exp", now - 3600), "expired");
-    assertRejected(with("nbf", now + 45), "not valid yet");
-    assertRejected(with("aud", "kafka"), "another audience");
-    assertRejected(with("iss", issuer.url() + "/other"), "another issuer");
+    assertRejected(tokenWith("exp", now), "expired");
+    assertRejected(tokenWith("exp", now - 3600), "expired");
+    assertRejected(tokenWith("nbf", now + 45), "not valid yet");
+    assertRejected(tokenWith("aud", "kafka"), "another audience");
+    assertRejected(tokenWith("iss", issuer.url() + "/other"), "another issuer");
     for (String claim : List.of("exp", "aud", "iss", "sub")) {
-      assertRejected(with(claim, null), claim);
-      assertRejected(with(claim, Map.of()), "token");
+      assertRejected(tokenWith(claim, null), claim);
+      assertRejected(tokenWith(claim, Map.of()), "token");
     }
-    String signature = with("sub", "bob").split("\\.")[2];
+    String signature = tokenWith("sub", "bob").split("\\.")[2];
     assertRejected(issuer.unsigned("none", claims()) + ".", "signed");
     assertRejected(issuer.unsigned("RS256", claims()) + ".", "signed");
     assertRejected(issuer.unsigned("RS256", claims()) + "." + signature, "signed");
@@ -76,14 +76,14 @@ class OidcTokensTest {
   }
 
   @Test
-  void rotation_acceptsTheNewKey_andDropsCachedTokensOfTheOld() throws Exception {
-    String old = issuer.sign(claims());
-    assertThat(verify(old)).startsWith("oidc:alice");
+  void keyRotation_acceptsNewKeyAndRejectsTokensSignedWithOldKey() throws Exception {
+    String oldToken = issuer.sign(claims());
+    assertThat(verify(oldToken)).startsWith("oidc:alice");
     issuer.rotateKey();
     clock.advance(2_000);
 
     assertThat(verify(issuer.sign(claims()))).startsWith("oidc:alice");
-    assertRejected(old, "not signed by a key");
+    assertRejected(oldToken, "not signed by a key");
   }
 
   @Test
@@ -93,14 +93,14 @@ class OidcTokensTest {
     authenticator = authenticator.with(policy(issuer.policy()));
 
     clock.advance(59 * MINUTE);
-    assertThat(verify(with("sub", "bob"))).startsWith("oidc:bob");
+    assertThat(verify(tokenWith("sub", "bob"))).startsWith("oidc:bob");
     clock.advance(2 * MINUTE);
-    assertThat(verify(with("sub", "bob"))).startsWith("NOT_READY");
+    assertThat(verify(tokenWith("sub", "bob"))).startsWith("NOT_READY");
     assertThat(verify("secret-ci")).startsWith("token:ci");
   }
 
   @Test
-  void fullVerifierQueue_isRetriable() throws Exception {
+  void fullVerifierQueue_failsWithOverloadedAndRetrySucceeds() throws Exception {
     AtomicBoolean full = new AtomicBoolean(true);
     authenticator =
         new Authenticator(
@@ -119,7 +119,7 @@ class OidcTokensTest {
   }
 
   @Test
-  void emailAsName_isRejectedIfMarkedUnverified() throws Exception {
+  void unverifiedEmailUsedAsNameOrRole_rejectsToken() throws Exception {
     Map<String, Object> claims = claims();
     claims.putAll(Map.of("email", "a@example.com", "email_verified", false));
     assertThat(verify(issuer.sign(claims))).startsWith("oidc:alice");
@@ -150,7 +150,7 @@ class OidcTokensTest {
       'https://example.com/app.roles' | {'https://example.com/app': {roles: [a]}}          | role:a
       kubernetes.io.namespace         | {'kubernetes.io': {namespace: a}}                  | role:a
       """)
-  void roles_areFoundInEachIssuersClaimShape(String path, String json, String roles)
+  void nestedOrDottedRolesClaim_yieldsRoles(String path, String json, String roles)
       throws Exception {
     configure("roles-claim: " + path);
     Map<String, Object> claims = claims();
@@ -159,7 +159,7 @@ class OidcTokensTest {
   }
 
   @Test
-  void tokenWithoutRoles_explainsWhy() throws Exception {
+  void tokenWithoutRoles_hasDenialHintNamingTheCause() throws Exception {
     Map<String, Object> claims = claims();
     assertThat(principal(issuer.sign(claims)).denialHint()).isEmpty();
     claims.remove("groups");
@@ -170,7 +170,7 @@ class OidcTokensTest {
 
   @Test
   void severalIssuers_haveSeparateKeysAndPrincipals() throws Exception {
-    try (OidcIssuer other = new OidcIssuer()) {
+    try (OidcIssuer otherIssuer = new OidcIssuer()) {
       authenticator =
           authenticator.with(
               policy(
@@ -179,45 +179,46 @@ class OidcTokensTest {
                     - {issuer: '%s', audience: whence}
                     - {name: k8s, issuer: '%s', audience: [api, whence]}
                   """
-                      .formatted(issuer.url(), other.url())));
-      String workload = other.sign(other.claims(clock.millis() + MINUTE));
+                      .formatted(issuer.url(), otherIssuer.url())));
+      String workload = otherIssuer.sign(otherIssuer.claims(clock.millis() + MINUTE));
 
       for (int attempt = 0; attempt < 2; attempt++) {
         assertThat(verify(issuer.sign(claims()))).isEqualTo("oidc:alice [role:sre]");
         assertThat(verify(workload)).isEqualTo("oidc@k8s:alice [role@k8s:sre]");
       }
-      assertRejected(other.sign(claims()), "not signed by a key");
-      assertRejected(with("iss", issuer.url() + "/other"), "another issuer");
+      assertRejected(otherIssuer.sign(claims()), "not signed by a key");
+      assertRejected(tokenWith("iss", issuer.url() + "/other"), "another issuer");
       assertRejected("a.b.c", "signed");
     }
   }
 
   @Test
-  void keysFile_replacesDiscoveryAndIsReloaded(@TempDir Path directory) throws Exception {
+  void keysFile_verifiesTokensWithoutDiscoveryAndIsReloadedOnChange(@TempDir Path directory)
+      throws Exception {
     Path keys = Files.writeString(directory.resolve("keys.json"), "\uFEFF" + publishedKeys());
     String yaml = "oidc: {issuer: cluster, audience: whence, keys-file: keys.json}\ngrants: []";
     authenticator =
         authenticator.with(PolicyParser.parse(yaml.getBytes(UTF_8), directory.resolve("p.yaml")));
-    String old = with("iss", "cluster");
-    assertThat(verify(old)).startsWith("oidc:alice");
+    String oldToken = tokenWith("iss", "cluster");
+    assertThat(verify(oldToken)).startsWith("oidc:alice");
 
     for (String broken : List.of("{", "[]", "{\"keys\": []}", "{\"keys\": 1}")) {
       Files.writeString(keys, broken);
       refreshAfter(2_000);
       assertThat(authenticator.failingIssuers()).as(broken).isOne();
-      assertThat(verify(old)).startsWith("oidc:alice");
+      assertThat(verify(oldToken)).startsWith("oidc:alice");
     }
 
     issuer.rotateKey();
     Files.writeString(keys, publishedKeys());
     refreshAfter(2_000);
     assertThat(authenticator.failingIssuers()).isZero();
-    assertRejected(old, "not signed by a key");
-    assertThat(verify(with("iss", "cluster"))).startsWith("oidc:alice");
+    assertRejected(oldToken, "not signed by a key");
+    assertThat(verify(tokenWith("iss", "cluster"))).startsWith("oidc:alice");
   }
 
   @Test
-  void idleServer_refreshesKeysAndReportsAnOutage() throws Exception {
+  void periodicKeyRefresh_downloadsKeysAndReportsUnreachableIssuer() throws Exception {
     refreshAfter(0);
     assertThat(issuer.keyDownloads).hasValue(0);
     assertThat(verify(issuer.sign(claims()))).startsWith("oidc:alice");
@@ -257,7 +258,7 @@ class OidcTokensTest {
     return issuer.claims(clock.millis() + MINUTE);
   }
 
-  private String with(String claim, Object value) throws GeneralSecurityException {
+  private String tokenWith(String claim, Object value) throws GeneralSecurityException {
     Map<String, Object> claims = claims();
     claims.put(claim, value);
     return issuer.sign(claims);

@@ -27,7 +27,7 @@ class PolicyParserTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-  void windowsFile_grantsExactlyWhatItLists(String charset) throws IOException {
+  void policyWithBomAndCrlf_grantsExactlyTheListedResources(String charset) throws IOException {
     Grants grants =
         PolicyParser.parse(("\uFEFF" + VALID.replace("\n", "\r\n")).getBytes(charset))
             .entitlements(new Principal("cert:CN=app,O=Example", List.of(), 0), 0)
@@ -70,7 +70,8 @@ class PolicyParserTest {
       '# extra' | trusted-proxies: [127.0.0.1/33]                    | line 7: trusted-proxies: expected
       '# extra' | rate-limits: {requests-per-second: 0}              | line 7: requests-per-second: expected
       """)
-  void error_namesItsLine(String from, String to, String message) {
+  void invalidPolicy_failsWithLineNumberAndWithoutQuotingValues(
+      String from, String to, String message) {
     assertThatThrownBy(() -> PolicyParser.parse(VALID.replace(from, to).getBytes(UTF_8)))
         .isInstanceOf(InvalidPolicyException.class)
         .hasMessageStartingWith(message)
@@ -99,7 +100,8 @@ class PolicyParserTest {
       '# extra' | oidc: {keys-file: secret, issuer: a, audience: a} | line 7, column 19: keys-file: not a readable
       '# extra' | rate-limits: [{principals: "cert:*", requests-per-second: 1}, {principals: "cert:CN=a", requests-per-second: 9}] | line 7, column 76: principals: an earlier rate limit
       """)
-  void likelyMistake_isAWarningWithItsPosition(String from, String to, String message) {
+  void suspiciousPolicyEntry_producesWarningWithLineAndColumn(
+      String from, String to, String message) {
     assertThat(PolicyParser.parse(VALID.getBytes(UTF_8)).warnings()).isEmpty();
     String yaml = VALID.replace(from, to.replace("HASH", "a".repeat(64)));
     assertThat(PolicyParser.parse(yaml.getBytes(UTF_8)).warnings())
@@ -110,7 +112,7 @@ class PolicyParserTest {
   }
 
   @Test
-  void consoleClient_requestsOpenidAndAllowsOnlyTheIssuersOrigins() {
+  void consoleSection_addsOpenidScopeAndListsIssuerAndTokenEndpointOrigins() {
     String oidc =
         """
         oidc:
@@ -137,7 +139,7 @@ class PolicyParserTest {
   }
 
   @Test
-  void documentedPolicyWithTwoIssuers_keepsTheirPrincipalsApart() throws IOException {
+  void documentedPolicyWithTwoIssuers_appliesEachGrantToOneIssuerOnly() throws IOException {
     String example =
         Files.readString(Path.of("docs/security.md")).split("```yaml")[2].split("```")[0];
     Policy policy = PolicyParser.parse(example.getBytes(UTF_8));
@@ -154,7 +156,7 @@ class PolicyParserTest {
   }
 
   @Test
-  void documentedPolicies_parse() throws IOException {
+  void documentedPolicy_grantsResetToSreWhileBasePolicyGrantsNothing() throws IOException {
     String example =
         Files.readString(Path.of("docs/security.md")).split("```yaml")[1].split("```")[0];
     Principal sre = new Principal("oidc:a", List.of("role:sre"), 0);

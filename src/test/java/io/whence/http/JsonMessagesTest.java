@@ -20,7 +20,7 @@ class JsonMessagesTest {
         "{'entries':[{'nextOffset':9007199254740993}]}",
         "\uFEFF{'entries':[{'next_offset':'9007199254740993'}],\r\n'group':null}\r\n"
       })
-  void largeOffset_staysExact(String json) {
+  void offsetAboveDoublePrecision_isParsedAndPrintedExactly(String json) {
     assertThat(JsonMessages.print(parse(json)))
         .contains("\"partition\":0,\"nextOffset\":\"9007199254740993\"");
   }
@@ -52,14 +52,14 @@ class JsonMessagesTest {
   }
 
   @Test
-  void otherEncoding_isRejected() {
+  void nonUtf8Body_isRejected() {
     byte[] latin1 = "{\"group\":\"é\"}".getBytes(StandardCharsets.ISO_8859_1);
     assertThatThrownBy(() -> JsonMessages.parse(latin1, CommitOffsetRequest.getDefaultInstance()))
         .hasMessageContaining("not UTF-8");
   }
 
   @Test
-  void expensiveJson_isRejectedBeforeConversion() {
+  void jsonAboveDepthSizeOrNumberLengthLimit_isRejected() {
     assertRejected("{'entries':" + "[".repeat(100_000), "32 levels");
     assertRejected("{'entries':[" + "{},".repeat(250_000) + "{}]}", "250000 values");
     assertRejected(
@@ -68,7 +68,7 @@ class JsonMessagesTest {
   }
 
   @Test
-  void mapKeys_areNotFieldNames() {
+  void mapFieldWithArbitraryKeys_isParsed() {
     var request = CreateTopicRequest.newBuilder().putConfig("a.b", "1").putConfig("c", "2").build();
     assertThat(JsonMessages.parse(JsonMessages.print(request).getBytes(UTF_8), request))
         .isEqualTo(request);

@@ -24,7 +24,7 @@ class PastedTimesTest {
         "2024-03-09 10:00:00 +08:00",
         "2024-03-09T01:59:59.9995Z"
       })
-  void everyKindOfTime_isResolved(String text) {
+  void eachSupportedTimeFormat_parsesToEpochMillis(String text) {
     assertThat(times.epochMs(text, "Europe/Berlin")).isEqualTo(1709949600000L);
   }
 
@@ -43,7 +43,7 @@ class PastedTimesTest {
         "1709949600000000 | divide it by 1000",
         "2024-10-27 02:30 | paste one of these, with its UTC offset"
       })
-  void rejectedTime_hasARemedyThatWorksInATextField(String text, String remedy) {
+  void rejectedTime_errorSuggestsCorrectedInputInsteadOfRequestField(String text, String remedy) {
     assertThatThrownBy(() -> times.epochMs(text, "Europe/Berlin")).hasMessageEndingWith(remedy);
   }
 }

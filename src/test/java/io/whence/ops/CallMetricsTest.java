@@ -27,7 +27,7 @@ class CallMetricsTest {
   }
 
   @Test
-  void appends_areCountedByResult_startingAtZero() {
+  void appendCounters_startAtZeroAndCountByResult() {
     assertThat(appends("appended")).isZero();
     assertThat(appends("storage_full")).isZero();
 
@@ -41,7 +41,7 @@ class CallMetricsTest {
   }
 
   @Test
-  void appendResultLabels_areRealErrorReasons() {
+  void appendFailureLabels_matchErrorReasonNames() {
     assertThat(CallMetrics.APPEND_RESULTS)
         .doesNotHaveDuplicates()
         .startsWith("appended")

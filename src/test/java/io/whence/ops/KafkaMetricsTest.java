@@ -61,7 +61,7 @@ class KafkaMetricsTest {
   }
 
   @Test
-  void failuresOfPartitions_areCountedByReason() {
+  void partitionFetchFailures_areCountedByReason() {
     KafkaEvents events = metrics.events("prod");
     for (int i = 0; i < 1_000; i++) {
       events.partitionFailed(
@@ -76,7 +76,7 @@ class KafkaMetricsTest {
   }
 
   @Test
-  void removedRecordAndFailedTaskCounters_startAtZero() {
+  void removedRecordAndTaskFailureCounters_startAtZeroAndIncrement() {
     KafkaEvents events = metrics.events("prod");
     assertThat(count("whence.kafka.removed.records")).isZero();
     assertThat(count("whence.kafka.task.failures")).isZero();
@@ -89,7 +89,7 @@ class KafkaMetricsTest {
   }
 
   @Test
-  void incompleteTopicRefreshes_areCounted() {
+  void failedTopicRefresh_incrementsRefreshFailures() {
     KafkaEvents events = metrics.events("prod");
     assertThat(count("whence.kafka.refresh.failures")).isZero();
 
@@ -101,7 +101,7 @@ class KafkaMetricsTest {
   }
 
   @Test
-  void repairs_areCounted() {
+  void replicaRepair_incrementsCounterWithoutTopicLabel() {
     KafkaEvents events = metrics.events("prod");
     assertThat(count("whence.kafka.repairs")).isZero();
 
@@ -112,19 +112,19 @@ class KafkaMetricsTest {
   }
 
   @Test
-  void listedGauge_isSetOnceTopicsAreListed_beforeReplicasOpen() {
-    AtomicBoolean told = new AtomicBoolean();
-    metrics.watch("prod", told::get, () -> SourceHealth.of(State.LOADING, "opening"));
+  void topicsListedWhileSourceIsLoading_setsListedGaugeToOne() {
+    AtomicBoolean listed = new AtomicBoolean();
+    metrics.watch("prod", listed::get, () -> SourceHealth.of(State.LOADING, "opening"));
     assertThat(registry.get("whence.kafka.listed").tag("source", "prod").gauge().value()).isZero();
 
-    told.set(true);
+    listed.set(true);
 
     assertThat(registry.get("whence.kafka.listed").tag("source", "prod").gauge().value())
         .isEqualTo(1);
   }
 
   @Test
-  void gauges_followTheSourcesHealth_untilRemoved() {
+  void partitionGauges_reportSourceHealthUntilRemoved() {
     AtomicReference<SourceHealth> health =
         new AtomicReference<>(SourceHealth.of(State.LOADING, ""));
     Runnable remove = metrics.watch("prod", () -> true, health::get);

@@ -13,7 +13,7 @@ class LogMetricsTest {
   private final LogMetrics metrics = new LogMetrics(registry);
 
   @Test
-  void corruptionFoundByAReader_countsAsAWarning() {
+  void corruptionFoundDuringRead_incrementsWarningCounter() {
     assertThat(registry.get("whence.log.warnings").counter().count()).isZero();
 
     metrics.damaged(Path.of("/d/t-0/0.log"), 42, "CRC-32C 0x1", "CRC-32C 0x2");
@@ -22,13 +22,13 @@ class LogMetricsTest {
   }
 
   @Test
-  void corruptionGauge_showsTheCurrentCount() {
-    AtomicInteger damages = new AtomicInteger();
-    metrics.watchDamages(damages::get);
+  void corruptRegionGauge_reportsTheCurrentCount() {
+    AtomicInteger regionCount = new AtomicInteger();
+    metrics.watchCorruptRegions(regionCount::get);
     assertThat(registry.get("whence.log.damages").gauge().value()).isZero();
-    damages.set(3);
+    regionCount.set(3);
     assertThat(registry.get("whence.log.damages").gauge().value()).isEqualTo(3);
-    damages.set(0);
+    regionCount.set(0);
     assertThat(registry.get("whence.log.damages").gauge().value()).isZero();
   }
 }

@@ -11,7 +11,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * docs/metrics.md matches the code. With {@code -Dwhence.docs.write=true} its table is regenerated.
+ * Checks that docs/metrics.md matches the code. With {@code -Dwhence.docs.write=true} its table is
+ * regenerated.
  */
 class MetricsDocTest {
   private static final Path DOCUMENT = Path.of("docs/metrics.md");

@@ -30,17 +30,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The dashboard and the alerts query only metrics, labels and label values that exist. */
+/**
+ * Checks that the dashboard and the alerts query only metrics, labels and label values that exist.
+ */
 class MonitoringTest {
   private static final Path MONITORING = Path.of("k8s/components/monitoring");
   private static final Path RUNBOOKS = Path.of("docs/runbooks.md");
   private static final Set<String> TARGET_LABELS = Set.of("instance", "job", "namespace");
   private static final Set<String> FUNCTIONS =
       Set.of("absent", "histogram_quantile", "increase", "max", "min", "rate", "sum", "topk");
-  private static final Set<String> WORDS = Set.of("and", "by", "on", "or", "without");
+  private static final Set<String> KEYWORDS = Set.of("and", "by", "on", "or", "without");
 
-  /** Counters that startup can raise before the first scrape, which increase() would miss. */
-  private static final Set<Metric> RAISED_AT_STARTUP =
+  /**
+   * Counters that can be incremented during startup, before the first scrape. Prometheus's
+   * increase() would miss those increments.
+   */
+  private static final Set<Metric> INCREMENTED_AT_STARTUP =
       Set.of(
           LogMetric.WARNINGS, PreloadMetric.FAILURES, PreloadMetric.REBUILDS, GroupMetric.WARNINGS);
 
@@ -91,8 +96,8 @@ class MonitoringTest {
     for (JsonNode panel : dashboard.get("panels")) {
       ids.add(panel.get("id").asInt());
       assertThat(panel.get("title").asText()).isNotBlank();
-      JsonNode place = panel.get("gridPos");
-      assertThat(place.get("x").asInt() + place.get("w").asInt()).isLessThanOrEqualTo(24);
+      JsonNode position = panel.get("gridPos");
+      assertThat(position.get("x").asInt() + position.get("w").asInt()).isLessThanOrEqualTo(24);
       if (!panel.get("type").asText().equals("row")) {
         assertThat(panel.get("description").asText()).endsWith(".");
         assertThat(panel.at("/datasource/uid").asText()).isEqualTo("${datasource}");
@@ -137,7 +142,7 @@ class MonitoringTest {
   }
 
   @Test
-  void linksInReleasedAlerts_leadToTheRunbooks() throws IOException {
+  void runbookAnchorsOfEarlierReleases_linkToCurrentRunbooks() throws IOException {
     String page = Files.readString(Path.of("docs/OPERATING.md"));
     for (String alert : runbooks()) {
       String anchor = alert.toLowerCase(Locale.ROOT);
@@ -147,43 +152,44 @@ class MonitoringTest {
   }
 
   @Test
-  void alertsOnCallRatios_excludeStreams() throws IOException {
-    Set<String> others = new TreeSet<>(Set.of(CallMetrics.OTHER));
+  void alertsOnCallMetrics_excludeStreamingRpcs() throws IOException {
+    Set<String> excluded = new TreeSet<>(Set.of(CallMetrics.OTHER));
     ResolverServiceGrpc.getServiceDescriptor().getMethods().stream()
         .filter(method -> method.getType() != MethodDescriptor.MethodType.UNARY)
-        .forEach(method -> others.add(method.getBareMethodName()));
-    assertThat(others).contains("WatchTimestamp", "StreamResolveTimestamp");
-    List<String> shares =
+        .forEach(method -> excluded.add(method.getBareMethodName()));
+    assertThat(excluded).contains("WatchTimestamp", "StreamResolveTimestamp");
+    List<String> callQueries =
         expressions().stream().filter(query -> query.contains("whence_calls_seconds_")).toList();
-    assertThat(shares).hasSizeGreaterThan(2);
-    for (String query : shares) {
+    assertThat(callQueries).hasSizeGreaterThan(2);
+    for (String query : callQueries) {
       CALLS
           .matcher(query)
           .results()
-          .forEach(calls -> assertThat(excludedRpcs(calls.group(1))).as(query).containsAll(others));
+          .forEach(
+              calls -> assertThat(excludedRpcs(calls.group(1))).as(query).containsAll(excluded));
     }
   }
 
   /** Returns the RPCs that the label matchers exclude. */
   private static Set<String> excludedRpcs(@Nullable String conditions) {
-    Set<String> out = new TreeSet<>(rpcs());
+    Set<String> excluded = new TreeSet<>(rpcs());
     Matcher condition = MATCHER.matcher(conditions == null ? "" : conditions);
     while (condition.find()) {
       List<String> values = List.of(condition.group(3).split("\\|"));
       if (condition.group(1).equals("rpc") && condition.group(2).equals("!~")) {
-        out.retainAll(values);
-        return out;
+        excluded.retainAll(values);
+        return excluded;
       }
       if (condition.group(1).equals("rpc") && condition.group(2).equals("=")) {
-        values.forEach(out::remove);
-        return out;
+        values.forEach(excluded::remove);
+        return excluded;
       }
     }
     return Set.of();
   }
 
   @Test
-  void alertsOnUp_alsoFireWithoutTargets() throws IOException {
+  void alertsOnUpMetric_alsoFireWhenNoTargetExists() throws IOException {
     List<String> scrapes =
         expressions().stream().filter(query -> query.matches(".*\\bup\\{.*")).toList();
     assertThat(scrapes)
@@ -196,8 +202,8 @@ class MonitoringTest {
   }
 
   @Test
-  void alertsOnStartupCounters_fireWithoutAnIncrease() throws IOException {
-    for (Metric metric : RAISED_AT_STARTUP) {
+  void alertsOnCountersIncrementedAtStartup_alsoFireWithoutAnIncrease() throws IOException {
+    for (Metric metric : INCREMENTED_AT_STARTUP) {
       String name = metric.spec().exposedName();
       assertThat(expressions())
           .filteredOn(query -> query.contains(name))
@@ -213,7 +219,7 @@ class MonitoringTest {
 
   /** Every server reports the lag of all groups, so alerts must aggregate over instances. */
   @Test
-  void alertsOnGroups_fireOnceForAllServers() throws IOException {
+  void groupLagAlerts_aggregateAcrossServerInstances() throws IOException {
     Pattern lag =
         Pattern.compile("((?:max|min) by \\(([^)]*)\\) \\()?(?:increase\\()?whence_group_lag_\\w+");
     List<MatchResult> selectors =
@@ -221,15 +227,15 @@ class MonitoringTest {
     assertThat(selectors)
         .hasSizeGreaterThan(4)
         .allSatisfy(
-            one ->
-                assertThat(String.valueOf(one.group(2)))
+            selector ->
+                assertThat(String.valueOf(selector.group(2)))
                     .startsWith("namespace, job, source")
                     .doesNotContain("instance"));
   }
 
   /** With a full disk, entries fail although their call's status is OK. */
   @Test
-  void storageAlert_coversCommitsAndAppends() throws IOException {
+  void storageFailureAlert_coversCommitsAndAppends() throws IOException {
     for (Metric metric : List.of(CallMetric.COMMITS, CallMetric.APPENDS)) {
       assertThat(expressions())
           .anySatisfy(
@@ -295,10 +301,10 @@ class MonitoringTest {
         .isEqualTo(query.chars().filter(c -> c == ')').count());
     List<MatchResult> selectors = selectors(query);
     assertThat(selectors).as(query).isNotEmpty();
-    Set<String> known = new TreeSet<>();
+    Set<String> knownLabels = new TreeSet<>();
     for (MatchResult selector : selectors) {
       Set<String> labels = series.get(selector.group(1));
-      known.addAll(labels);
+      knownLabels.addAll(labels);
       String conditions = selector.group(2) == null ? "" : selector.group(2);
       Matcher condition = MATCHER.matcher(conditions);
       int found = 0;
@@ -315,17 +321,17 @@ class MonitoringTest {
         .matcher(query)
         .results()
         .flatMap(grouping -> Stream.of(grouping.group(1).split(", ")))
-        .forEach(label -> assertThat(known).as(query).contains(label));
+        .forEach(label -> assertThat(knownLabels).as(query).contains(label));
   }
 
   /** Returns a query's series selectors, and fails on any unknown identifier. */
   private List<MatchResult> selectors(String query) {
-    String bare = GROUPING.matcher(query).replaceAll(" ").replaceAll("\\[\\w+]", " ");
+    String withoutGroupings = GROUPING.matcher(query).replaceAll(" ").replaceAll("\\[\\w+]", " ");
     List<MatchResult> selectors = new ArrayList<>();
     SELECTOR
-        .matcher(bare)
+        .matcher(withoutGroupings)
         .results()
-        .filter(match -> !FUNCTIONS.contains(match.group(1)) && !WORDS.contains(match.group(1)))
+        .filter(match -> !FUNCTIONS.contains(match.group(1)) && !KEYWORDS.contains(match.group(1)))
         .forEach(
             match -> {
               assertThat(TOKEN.matcher(match.group(1)).matches()).isTrue();

@@ -47,7 +47,7 @@ class SourcesReadinessTest {
   }
 
   @Test
-  void staleSource_staysReadyUntilItStopsServing() {
+  void staleSource_keepsServerReadyUntilItStopsServing() {
     set("prod", State.STALE);
     assertThat(isUp()).isTrue();
 
@@ -59,7 +59,7 @@ class SourcesReadinessTest {
   }
 
   @Test
-  void failedOrRecoveringSource_keepsTheServerReady() {
+  void failedOrReloadingSource_keepsServerReadyWhileAnotherServes() {
     set("embedded", State.READY);
     set("prod", State.NOT_SERVING);
     assertThat(isUp()).isTrue();
@@ -76,7 +76,7 @@ class SourcesReadinessTest {
   }
 
   @Test
-  void healthData_hasPartitionCountsAndTheReason() {
+  void readinessResponse_includesPartitionCountsAndFailureReason() {
     sources.put(
         "prod",
         new SourceHealth(

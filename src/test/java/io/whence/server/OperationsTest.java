@@ -22,7 +22,7 @@ import io.whence.model.TopicPartition;
 import io.whence.ops.CallMetrics;
 import io.whence.ops.GroupMetrics;
 import io.whence.ops.KafkaMetrics;
-import io.whence.ops.LagBoard;
+import io.whence.ops.LagGauges;
 import io.whence.ops.LogMetrics;
 import io.whence.ops.PeerMetrics;
 import io.whence.source.SourceHealth;
@@ -242,8 +242,8 @@ class OperationsTest {
     Runnable unused =
         kafkaMetrics.watch("prod", () -> true, () -> SourceHealth.of(State.READY, ""));
     kafkaMetrics
-        .lags("prod", 10, LagBoard.Gauges.RECORD_TIME)
-        .show(new LagPollResult(List.of(new TopicLag("g", "orders", 1, 1, 1)), 0, 0, ""), 1);
+        .lags("prod", 10, LagGauges.Selection.RECORD_TIME)
+        .update(new LagPollResult(List.of(new TopicLag("g", "orders", 1, 1, 1)), 0, 0, ""), 1);
   }
 
   private static Set<String> names(String text, String pattern) {

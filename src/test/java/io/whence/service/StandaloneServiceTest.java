@@ -63,7 +63,7 @@ class StandaloneServiceTest {
   private static final int MAX_BROKER_WAITS = 256;
 
   private final ManualEventLoop loop = new ManualEventLoop();
-  private final CompletableFuture<Void> broker = new CompletableFuture<>();
+  private final CompletableFuture<Void> brokerResponse = new CompletableFuture<>();
   private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
   private final Operations operations = GrpcCalls.operations(new LogResolver());
   @TempDir private Path directory;
@@ -86,7 +86,7 @@ class StandaloneServiceTest {
 
   @AfterEach
   void close() throws IOException {
-    broker.complete(null);
+    brokerResponse.complete(null);
     loop.runAll();
     leader.close();
     assertThat(dispatcher.callsInFlight()).isZero();
@@ -117,13 +117,16 @@ class StandaloneServiceTest {
   }
 
   @Test
-  void brokerWait_holdsNoThread_andResumesWithNewRecords() throws IOException {
+  void lookupWaitingForBroker_blocksNoThreadAndReturnsNewlyFetchedRecords() throws IOException {
     var window = window();
     var latest = latest();
     leader.append("t", 0, NOW);
 
-    broker.complete(null);
-    assertThat(window).as("continued on the broker's thread").isNotDone();
+    brokerResponse.complete(null);
+    assertThat(window)
+        .as(
+            "the call must resume on a worker, not on the thread that completes the broker response")
+        .isNotDone();
     assertThat(latest).isNotDone();
     loop.runAll();
 
@@ -152,12 +155,12 @@ class StandaloneServiceTest {
   }
 
   @Test
-  void fullWorkerQueue_failsOnlyCallsThatResumeOnAWorker() {
+  void fullWorkerQueueAfterBrokerResponse_failsResolveWindowButNotResolveTimestamp() {
     var window = window();
     var latest = latest();
     loop.workersAreFull = true;
 
-    broker.complete(null);
+    brokerResponse.complete(null);
     loop.runLoop();
 
     assertFailed(window, ErrorReason.OVERLOADED);
@@ -165,13 +168,13 @@ class StandaloneServiceTest {
   }
 
   @Test
-  void brokerWaits_areBounded_untilTheBrokerResponds() {
+  void tooManyCallsWaitingForBroker_failWithOverloadedUntilItResponds() {
     for (int i = 0; i < MAX_BROKER_WAITS; i++) {
       assertThat(window()).isNotDone();
     }
     assertFailed(window(), ErrorReason.OVERLOADED);
 
-    broker.complete(null);
+    brokerResponse.complete(null);
 
     assertThat(window()).isCompleted();
   }
@@ -248,7 +251,7 @@ class StandaloneServiceTest {
     @Override
     public Uni<Map<TopicPartition, WhenceException>> catchUp(
         Collection<TopicPartition> partitions, BrokerWait wait) {
-      return wait.await(Duration.ofHours(1), () -> broker, List::of).replaceWith(Map.of());
+      return wait.await(Duration.ofHours(1), () -> brokerResponse, List::of).replaceWith(Map.of());
     }
   }
 }

@@ -31,8 +31,8 @@ import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
 /**
- * Creates the server's access control. Without a policy it loads no parser, and starts no thread
- * before the first denial.
+ * Creates the server's access control. Without a policy, it does not load the YAML parser, and it
+ * starts no thread until a denial has to be audited.
  */
 @Singleton
 class AccessLifecycle {

@@ -25,29 +25,31 @@ final class AuditFile implements Consumer<String> {
 
   private final Path path;
   private final InstantSource clock;
-  private final Consumer<String> fallback;
+  private final Consumer<String> onWriteFailure;
 
   @GuardedBy("this")
   private boolean failing;
 
-  private AuditFile(Path path, InstantSource clock, Consumer<String> fallback) {
+  private AuditFile(Path path, InstantSource clock, Consumer<String> onWriteFailure) {
     this.path = path;
     this.clock = clock;
-    this.fallback = fallback;
+    this.onWriteFailure = onWriteFailure;
   }
 
-  /** Creates the file if needed. {@code fallback} receives the events that cannot be written. */
-  static AuditFile open(Path path, InstantSource clock, Consumer<String> fallback)
+  /**
+   * Creates the file if needed. {@code onWriteFailure} receives the events that cannot be written.
+   */
+  static AuditFile open(Path path, InstantSource clock, Consumer<String> onWriteFailure)
       throws IOException {
     new FileOutputStream(path.toFile(), true).close();
-    return new AuditFile(path, clock, fallback);
+    return new AuditFile(path, clock, onWriteFailure);
   }
 
   /** {@code event} is a JSON object with at least one field. */
   @Override
   public synchronized void accept(String event) {
     String line = "{\"time\":\"" + TIME.format(clock.instant()) + "\"," + event.substring(1);
-    // Unlike a channel, this stream also works on an interrupted thread.
+    // A FileOutputStream, unlike a FileChannel, also works on an interrupted thread.
     try (OutputStream out = new FileOutputStream(path.toFile(), true)) {
       // A failed write may have left a partial line, which must not corrupt this event.
       String separator = failing && path.toFile().length() > 0 ? "\n" : "";
@@ -58,7 +60,7 @@ final class AuditFile implements Consumer<String> {
         LOG.errorf("cannot write the audit file; events go to this log: %s", e.getMessage());
       }
       failing = true;
-      fallback.accept(line);
+      onWriteFailure.accept(line);
     }
   }
 }

@@ -13,8 +13,9 @@ import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
 /**
- * Holds the last valid version of a policy file. It compares contents, because Kubernetes updates a
- * mounted file by swapping a symlink. Thread safety: one thread reloads; any may read.
+ * Holds the last valid version of a policy file. It detects changes by comparing contents rather
+ * than modification times, because Kubernetes updates a mounted file by swapping a symlink. Thread
+ * safety: one thread reloads; any may read.
  */
 final class PolicyFile implements Supplier<Authenticator> {
   private static final Logger LOG = Logger.getLogger("io.whence.access");

@@ -13,13 +13,18 @@ import java.util.stream.Stream;
 
 /** Finds boolean settings whose value is neither true nor false. */
 final class BooleanChecks {
-  /** SmallRye Config would read any other word that is not true as false. */
+  /**
+   * The accepted spellings of false. Without this check, SmallRye Config would silently read a typo
+   * such as "ture" as false.
+   */
   private static final Set<String> FALSE = Set.of("false", "no", "n", "off", "0");
 
   private BooleanChecks() {}
 
-  /** Returns the problems, each starting with its key. {@code given} has the raw values. */
-  static List<String> problems(SmallRyeConfig given, WhenceConfig values) {
+  /**
+   * Returns the problems, each starting with its key. {@code rawConfig} has the unconverted values.
+   */
+  static List<String> problems(SmallRyeConfig rawConfig, WhenceConfig values) {
     return ConfigMappings.getProperties(ConfigClass.configClass(WhenceConfig.class))
         .entrySet()
         .stream()
@@ -28,7 +33,7 @@ final class BooleanChecks {
         .flatMap(key -> withNames(key, values.archive().keySet(), "whence.archive.*"))
         .flatMap(key -> withNames(key, values.kafka().keySet(), "whence.kafka.*"))
         .sorted()
-        .flatMap(key -> problem(given, key).stream())
+        .flatMap(key -> problem(rawConfig, key).stream())
         .toList();
   }
 
@@ -42,10 +47,10 @@ final class BooleanChecks {
         : Stream.of(key);
   }
 
-  private static Optional<String> problem(SmallRyeConfig given, String key) {
-    return Optional.ofNullable(given.getConfigValue(key).getValue())
+  private static Optional<String> problem(SmallRyeConfig rawConfig, String key) {
+    return Optional.ofNullable(rawConfig.getConfigValue(key).getValue())
         .filter(value -> !FALSE.contains(value.toLowerCase(Locale.ROOT)))
-        .filter(value -> !Boolean.TRUE.equals(given.convert(value, Boolean.class)))
+        .filter(value -> !Boolean.TRUE.equals(rawConfig.convert(value, Boolean.class)))
         .map(value -> key + ": '" + value + "' is neither true nor false");
   }
 }

@@ -16,24 +16,27 @@ import org.jboss.logging.Logger;
 public class CheckedConfig {
   private final WhenceConfig values;
 
-  CheckedConfig(WhenceConfig values, Config given) {
+  CheckedConfig(WhenceConfig values, Config rawConfig) {
     List<String> problems =
-        new ArrayList<>(BooleanChecks.problems(given.unwrap(SmallRyeConfig.class), values));
+        new ArrayList<>(BooleanChecks.problems(rawConfig.unwrap(SmallRyeConfig.class), values));
     problems.addAll(ConfigChecks.problems(values));
-    emptyPolicy(values, given).ifPresent(problems::add);
+    emptyPolicy(values, rawConfig).ifPresent(problems::add);
     if (!problems.isEmpty()) {
       throw StartupFailure.of(String.join("; ", problems));
     }
     Logger log = Logger.getLogger("io.whence");
-    QuarkusSettings.warnings(given).forEach(log::warn);
-    UnusedSettings.warnings(values, given, System.getenv()).forEach(log::warn);
+    QuarkusSettings.warnings(rawConfig).forEach(log::warn);
+    UnusedSettings.warnings(values, rawConfig, System.getenv()).forEach(log::warn);
     this.values = values;
   }
 
-  /** An empty value maps to an absent one, which would silently disable access control. */
-  static Optional<String> emptyPolicy(WhenceConfig values, Config given) {
+  /**
+   * Reports an empty policy setting. SmallRye Config treats an empty value as unset, which would
+   * silently disable access control.
+   */
+  static Optional<String> emptyPolicy(WhenceConfig values, Config rawConfig) {
     String key = "whence.access.policy";
-    return values.access().policy().isEmpty() && given.getConfigValue(key).getRawValue() != null
+    return values.access().policy().isEmpty() && rawConfig.getConfigValue(key).getRawValue() != null
         ? Optional.of(key + ": is empty; specify a policy file or remove the setting")
         : Optional.empty();
   }

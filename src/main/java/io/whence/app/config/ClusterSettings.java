@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 public final class ClusterSettings {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");
 
-  /** Requiring "whence" keeps a mistaken setting from writing to an application's topic. */
+  /**
+   * The name must contain "whence", so that a wrong setting cannot make Whence write to an
+   * application's topic.
+   */
   private static final Pattern STATE_TOPIC = Pattern.compile("(?=.*whence)[A-Za-z0-9._-]{1,249}");
 
   private static final Pattern LABEL = Pattern.compile("[A-Za-z0-9._:\\[\\]-]{1,255}");
@@ -30,7 +33,10 @@ public final class ClusterSettings {
 
   private ClusterSettings() {}
 
-  /** Returns how a Kafka source joins the cluster; empty without one. */
+  /**
+   * Returns the options with which a Kafka source joins the Whence cluster, or empty if no cluster
+   * is configured.
+   */
   public static Optional<ClusterOptions> options(
       WhenceConfig config, String source, KafkaConfig kafka) {
     ClusterConfig cluster = config.cluster();

@@ -25,7 +25,7 @@ final class ConfigChecks {
   private static final int MAX_METADATA_CHARS = Short.MAX_VALUE / 3;
 
   private static final int MIN_SEGMENT_BYTES = 1 << 20;
-  private static final Duration LONGEST_REQUEST = Duration.ofHours(1);
+  private static final Duration MAX_REQUEST_TIMEOUT = Duration.ofHours(1);
   static final Pattern SOURCE_NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,62}");
 
   private final List<String> problems = new ArrayList<>();
@@ -162,7 +162,7 @@ final class ConfigChecks {
     between(key + ".lanes", 1, MAX_FETCHERS, kafka.lanes());
     positive(key + ".refresh", kafka.refresh());
     positive(key + ".request-timeout", kafka.requestTimeout());
-    if (kafka.requestTimeout().compareTo(LONGEST_REQUEST) > 0) {
+    if (kafka.requestTimeout().compareTo(MAX_REQUEST_TIMEOUT) > 0) {
       problems.add(key + ".request-timeout: must be at most 1h");
     }
     positive(key + ".max-staleness", kafka.maxStaleness());
@@ -175,13 +175,13 @@ final class ConfigChecks {
   private void indexLimits(String key, KafkaConfig kafka) {
     if (kafka
         .indexRetention()
-        .filter(age -> age.toSeconds() < 1 || age.compareTo(StartSetting.LONGEST) > 0)
+        .filter(age -> age.toSeconds() < 1 || age.compareTo(StartSetting.MAX_AGE) > 0)
         .isPresent()) {
       problems.add(key + ".index-retention: must be between 1s and 36500d");
     }
     positive(key + ".index-after", kafka.indexAfter());
     Duration idle = kafka.indexIdle();
-    if (!idle.isZero() && (idle.toSeconds() < 1 || idle.compareTo(StartSetting.LONGEST) > 0)) {
+    if (!idle.isZero() && (idle.toSeconds() < 1 || idle.compareTo(StartSetting.MAX_AGE) > 0)) {
       problems.add(key + ".index-idle: must be between 1s and 36500d, or 0");
     }
     if (kafka.maxBackfill().asBigInteger().bitLength() >= Long.SIZE) {
@@ -242,9 +242,9 @@ final class ConfigChecks {
     between(key, 0, MAX_PORT, port);
   }
 
-  private void between(String key, long lowest, long highest, long value) {
-    if (value < lowest || value > highest) {
-      problems.add(key + ": " + value + " is not between " + lowest + " and " + highest);
+  private void between(String key, long min, long max, long value) {
+    if (value < min || value > max) {
+      problems.add(key + ": " + value + " is not between " + min + " and " + max);
     }
   }
 

@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 /** Finds {@code WHENCE_*} environment variables that match no setting. */
 public final class EnvironmentChecks {
   private static final String PREFIX = "WHENCE_";
-  private static final Pattern NAMED = Pattern.compile("WHENCE_(ARCHIVE|KAFKA)_.*");
+  private static final Pattern SOURCE_VARIABLE = Pattern.compile("WHENCE_(ARCHIVE|KAFKA)_.*");
   private static final String ANY_ARCHIVE = "whence.archive.*.";
-  private static final String ANY_CLUSTER = "whence.kafka.*.";
+  private static final String ANY_KAFKA_SOURCE = "whence.kafka.*.";
 
   /** The variables that Kubernetes injects into pods for a service named "whence". */
   private static final Pattern SERVICE_LINK =
@@ -39,18 +39,18 @@ public final class EnvironmentChecks {
 
   /**
    * Returns one problem per unknown variable. Quarkus checks the other configuration sources. A
-   * variable alone cannot define a source with a dash in its name, because an underscore could also
-   * be a dot.
+   * source whose name contains a dash cannot be defined by environment variables alone, because an
+   * underscore in a variable could stand for a dash or a dot.
    *
    * @param archives the names of all configured archives
-   * @param clusters the names of all configured Kafka sources
+   * @param kafkaSources the names of all configured Kafka sources
    */
   public static List<String> problems(
-      Map<String, String> environment, Set<String> archives, Set<String> clusters) {
-    List<Pattern> known =
+      Map<String, String> environment, Set<String> archives, Set<String> kafkaSources) {
+    List<Pattern> knownVariables =
         ConfigMappings.getProperties(ConfigClass.configClass(WhenceConfig.class)).keySet().stream()
             .flatMap(key -> withNames(key, ANY_ARCHIVE, archives))
-            .flatMap(key -> withNames(key, ANY_CLUSTER, clusters))
+            .flatMap(key -> withNames(key, ANY_KAFKA_SOURCE, kafkaSources))
             .map(EnvironmentChecks::pattern)
             .toList();
     return environment.entrySet().stream()
@@ -58,7 +58,7 @@ public final class EnvironmentChecks {
         .filter(entry -> !isServiceLink(entry))
         .filter(entry -> !CLI_VARIABLES.contains(entry.getKey()))
         .map(Map.Entry::getKey)
-        .filter(name -> matching(known, name).findAny().isEmpty())
+        .filter(name -> matching(knownVariables, name).findAny().isEmpty())
         .sorted()
         .map(EnvironmentChecks::problem)
         .toList();
@@ -71,11 +71,11 @@ public final class EnvironmentChecks {
   }
 
   private static String problem(String variable) {
-    Matcher named = NAMED.matcher(variable);
-    return named.matches()
+    Matcher sourceVariable = SOURCE_VARIABLE.matcher(variable);
+    return sourceVariable.matches()
         ? variable
             + ": unknown setting or unconfigured "
-            + (named.group(1).equals("KAFKA") ? "cluster" : "archive")
+            + (sourceVariable.group(1).equals("KAFKA") ? "cluster" : "archive")
             + "; a source defined only in the environment cannot have a dash in its"
             + " name"
         : variable + ": unknown setting";
@@ -86,8 +86,8 @@ public final class EnvironmentChecks {
         && (!variable.getKey().equals("WHENCE_PORT") || variable.getValue().contains("://"));
   }
 
-  private static Stream<Pattern> matching(List<Pattern> known, String name) {
-    return known.stream().filter(pattern -> pattern.matcher(name).matches());
+  private static Stream<Pattern> matching(List<Pattern> knownVariables, String name) {
+    return knownVariables.stream().filter(pattern -> pattern.matcher(name).matches());
   }
 
   private static Pattern pattern(String property) {

@@ -20,7 +20,7 @@ public final class EventTimeSettings {
 
   private EventTimeSettings() {}
 
-  /** Returns nothing for a source that indexes record timestamps. */
+  /** Returns a source's event-time setting, or empty if it indexes record timestamps. */
   public static Optional<EventTimeSetting> of(KafkaConfig kafka) {
     Map<String, EventTimeSpec> overrides = new HashMap<>();
     kafka
@@ -39,7 +39,10 @@ public final class EventTimeSettings {
     return findCommitName(sources, name).orElseThrow();
   }
 
-  /** Returns nothing if the bootstrap addresses do not identify the cluster's other source. */
+  /**
+   * Returns empty if the bootstrap addresses do not show which other source uses the same Kafka
+   * cluster.
+   */
   private static Optional<String> findCommitName(Map<String, KafkaConfig> sources, String name) {
     KafkaConfig source = Optional.ofNullable(sources.get(name)).orElseThrow();
     if (source.eventTime().isEmpty() || source.commitAs().isPresent()) {
@@ -67,8 +70,9 @@ public final class EventTimeSettings {
   }
 
   /**
-   * Returns text to append to the {@code start} value that cluster nodes compare. Nodes ignore a
-   * setting that only one of them knows, so a separate key would admit a node of an older release.
+   * Returns the event-time settings as a suffix for the {@code start} value, which the nodes of a
+   * Whence cluster compare when they join. A separate key would not work: nodes ignore keys that
+   * only one of them has, so a node of an older release could join.
    */
   static String sharedText(WhenceConfig config, String name, KafkaConfig kafka) {
     return of(kafka)
@@ -90,9 +94,9 @@ public final class EventTimeSettings {
     List<String> problems = new ArrayList<>();
     sources.forEach(
         (name, kafka) -> {
-          List<String> own =
+          List<String> sourceProblems =
               kafka.eventTime().isPresent() ? problems(sources, name, kafka) : unused(kafka);
-          own.forEach(problem -> problems.add("whence.kafka." + name + "." + problem));
+          sourceProblems.forEach(problem -> problems.add("whence.kafka." + name + "." + problem));
         });
     return problems;
   }

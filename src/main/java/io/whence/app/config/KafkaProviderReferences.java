@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Escapes references to a source's Kafka config providers in its {@code client.*} settings.
  * SmallRye Config would expand <code>${env:PW}</code> as the property "env" with the default "PW".
  */
-@Priority(Priorities.LIBRARY + 290) // Sees values before expression expansion, which is at 300.
+@Priority(Priorities.LIBRARY + 290) // Runs before expression expansion, whose priority is 300.
 public final class KafkaProviderReferences implements ConfigSourceInterceptor {
   private static final long serialVersionUID = 1L;
   private static final String PROVIDERS = "config.providers";
@@ -43,14 +43,16 @@ public final class KafkaProviderReferences implements ConfigSourceInterceptor {
   }
 
   private static String[] providers(ConfigSourceInterceptorContext context, String client) {
-    return lookUp(context, client + "." + PROVIDERS)
-        .or(() -> lookUp(context, client + ".\"" + PROVIDERS + "\""))
-        .or(() -> lookUp(context, client + "-properties").flatMap(KafkaProviderReferences::inFile))
+    return findValue(context, client + "." + PROVIDERS)
+        .or(() -> findValue(context, client + ".\"" + PROVIDERS + "\""))
+        .or(
+            () ->
+                findValue(context, client + "-properties").flatMap(KafkaProviderReferences::inFile))
         .map(names -> names.split(",", -1))
         .orElse(new String[0]);
   }
 
-  private static Optional<String> lookUp(ConfigSourceInterceptorContext context, String name) {
+  private static Optional<String> findValue(ConfigSourceInterceptorContext context, String name) {
     return Optional.ofNullable(context.restart(name)).map(ConfigValue::getValue);
   }
 

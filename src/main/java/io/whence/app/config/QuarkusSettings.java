@@ -11,7 +11,10 @@ import org.eclipse.microprofile.config.ConfigValue;
 
 /** Finds Quarkus settings that do not work as usual, because Whence builds its own gRPC server. */
 final class QuarkusSettings {
-  /** The ordinal of the packaged application.properties. An operator's sources rank higher. */
+  /**
+   * The ordinal of the packaged application.properties. Configuration sources that the operator
+   * provides have higher ordinals.
+   */
   private static final int PACKAGED_ORDINAL = 250;
 
   // Each dot also matches a dash, or the underscore of an environment variable.

@@ -11,11 +11,13 @@ public final class StartSetting {
 
   private static final String LATEST = "latest";
 
-  static final Duration LONGEST = Duration.ofDays(36_500);
+  static final Duration MAX_AGE = Duration.ofDays(36_500);
 
   private StartSetting() {}
 
-  /** Throws an {@link IllegalArgumentException} that lists the valid values for other text. */
+  /**
+   * Parses the setting, or throws an {@link IllegalArgumentException} that lists the valid values.
+   */
   public static StartPoint parse(String text) {
     return switch (text) {
       case EARLIEST -> new StartPoint.Earliest();
@@ -29,7 +31,7 @@ public final class StartSetting {
   private static Duration span(String text) {
     try {
       Duration span = DurationConverter.parseDuration(text);
-      if (span != null && !span.isNegative() && !span.isZero() && span.compareTo(LONGEST) <= 0) {
+      if (span != null && !span.isNegative() && !span.isZero() && span.compareTo(MAX_AGE) <= 0) {
         return span;
       }
     } catch (IllegalArgumentException e) {

@@ -13,18 +13,19 @@ import org.eclipse.microprofile.config.ConfigValue;
 final class UnusedSettings {
   private final List<String> warnings = new ArrayList<>();
   private final WhenceConfig values;
-  private final Config given;
+  private final Config rawConfig;
   private final Map<String, String> environment;
 
-  private UnusedSettings(WhenceConfig values, Config given, Map<String, String> environment) {
+  private UnusedSettings(WhenceConfig values, Config rawConfig, Map<String, String> environment) {
     this.values = values;
-    this.given = given;
+    this.rawConfig = rawConfig;
     this.environment = environment;
   }
 
-  /** Each warning starts with the key or variable. */
-  static List<String> warnings(WhenceConfig values, Config given, Map<String, String> environment) {
-    UnusedSettings checks = new UnusedSettings(values, given, environment);
+  /** Returns the warnings, each starting with the name of its setting or variable. */
+  static List<String> warnings(
+      WhenceConfig values, Config rawConfig, Map<String, String> environment) {
+    UnusedSettings checks = new UnusedSettings(values, rawConfig, environment);
     checks.listeners();
     checks.features();
     values.kafka().forEach(checks::kafka);
@@ -34,19 +35,20 @@ final class UnusedSettings {
 
   private void listeners() {
     boolean tls = values.grpc().tls().certificate().isPresent();
-    unless(tls, "without whence.grpc.tls.certificate", "grpc.tls.", "reload", "peer-name");
-    unless(!tls || inCluster(), "without whence.cluster.name", "grpc.tls.", "peer-name");
-    emptyMeans("whence.grpc.tls.client-ca", "clients need no certificate");
-    emptyMeans("whence.access.audit-file", "audit events go to the server log");
+    warnUnless(tls, "without whence.grpc.tls.certificate", "grpc.tls.", "reload", "peer-name");
+    warnUnless(!tls || inCluster(), "without whence.cluster.name", "grpc.tls.", "peer-name");
+    warnIfEmpty("whence.grpc.tls.client-ca", "clients need no certificate");
+    warnIfEmpty("whence.access.audit-file", "audit events go to the server log");
     String httpHost =
-        given.getOptionalValue("quarkus.http.host", String.class).orElse(values.grpc().host());
+        rawConfig.getOptionalValue("quarkus.http.host", String.class).orElse(values.grpc().host());
     HttpExposure api = HttpExposure.of(values.grpc(), values.http(), httpHost);
-    unless(api == HttpExposure.TLS_PORT, "without TLS and whence.http.api=on", "http.", "tls-port");
-    unless(api != HttpExposure.NONE, "without whence.http.api=on", "http.", "allowed-hosts");
+    warnUnless(
+        api == HttpExposure.TLS_PORT, "without TLS and whence.http.api=on", "http.", "tls-port");
+    warnUnless(api != HttpExposure.NONE, "without whence.http.api=on", "http.", "allowed-hosts");
   }
 
   private void features() {
-    unless(
+    warnUnless(
         inCluster(),
         "without whence.cluster.name",
         "cluster.",
@@ -55,14 +57,14 @@ final class UnusedSettings {
         "reassign-delay");
     boolean embedded = values.embedded().enabled();
     String disabled = "while the embedded source is disabled";
-    unless(
+    warnUnless(
         embedded,
         disabled,
         "embedded.",
         "flush-threads",
         "retention-interval",
         "file-delete-delay");
-    unless(
+    warnUnless(
         embedded,
         disabled,
         "groups.",
@@ -71,9 +73,9 @@ final class UnusedSettings {
         "segment-bytes",
         "compaction-interval");
     PreloadConfig preload = values.preload();
-    unless(
+    warnUnless(
         preload.mode() == Mode.RECENT, "without whence.preload.mode=recent", "preload.", "recent");
-    unless(
+    warnUnless(
         preload.mode() == Mode.ALL || preload.warmUp().isZero(),
         "without whence.preload.mode=all",
         "preload.",
@@ -82,26 +84,26 @@ final class UnusedSettings {
         values.traces().endpoint().isPresent()
             || isSet("OTEL_EXPORTER_OTLP_ENDPOINT")
             || isSet("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT");
-    unless(tracing, "without whence.traces.endpoint", "traces.", "ratio");
+    warnUnless(tracing, "without whence.traces.endpoint", "traces.", "ratio");
   }
 
   private void kafka(String name, KafkaConfig kafka) {
     String prefix = "kafka." + name + ".";
-    emptyMeans("whence." + prefix + "topics", "all topics are served");
-    emptyMeans("whence." + prefix + "event-time", "record timestamps are indexed");
-    unless(
+    warnIfEmpty("whence." + prefix + "topics", "all topics are served");
+    warnIfEmpty("whence." + prefix + "event-time", "record timestamps are indexed");
+    warnUnless(
         !kafka.lagInterval().isZero(),
         "with lag-interval=0",
         prefix,
         "lag-groups",
         "lag-max-series");
-    unless(
+    warnUnless(
         !kafka.start().equals("never"),
         "with start=never, which builds no index",
         prefix,
         "index-retention",
         "compaction-check");
-    unless(
+    warnUnless(
         kafka.start().equals("on-demand"),
         "without start=on-demand",
         prefix,
@@ -121,29 +123,32 @@ final class UnusedSettings {
           "WHENCE_TOKEN configures only the CLI, so this server requires no token; use --policy");
     }
     for (String variable : List.of("KAFKA_OPTS", "KAFKA_HEAP_OPTS")) {
-      if (isSet(variable) && !reachedJvm(environment.getOrDefault(variable, ""))) {
+      if (isSet(variable) && !areJvmArguments(environment.getOrDefault(variable, ""))) {
         warnings.add(variable + " is ignored by the server; move its options to WHENCE_JAVA_OPTS");
       }
     }
   }
 
-  private static boolean reachedJvm(String options) {
+  private static boolean areJvmArguments(String options) {
     List<String> arguments = ManagementFactory.getRuntimeMXBean().getInputArguments();
     return Stream.of(options.strip().split("\\s+")).allMatch(arguments::contains);
   }
 
-  private void unless(boolean effective, String condition, String prefix, String... names) {
+  private void warnUnless(boolean effective, String condition, String prefix, String... names) {
     for (String name : names) {
       String key = "whence." + prefix + name;
-      if (!effective && QuarkusSettings.isFromOperator(given.getConfigValue(key))) {
+      if (!effective && QuarkusSettings.isFromOperator(rawConfig.getConfigValue(key))) {
         warnings.add(key + " has no effect " + condition);
       }
     }
   }
 
-  /** An empty value, typically from an unset shell variable, is read as an absent one. */
-  private void emptyMeans(String key, String consequence) {
-    ConfigValue value = given.getConfigValue(key);
+  /**
+   * Warns if a setting is empty, which typically results from an unset shell variable. SmallRye
+   * Config treats such a setting as unset.
+   */
+  private void warnIfEmpty(String key, String consequence) {
+    ConfigValue value = rawConfig.getConfigValue(key);
     if (value.getRawValue() != null && (value.getValue() == null || value.getValue().isEmpty())) {
       warnings.add(key + " is empty, so " + consequence + "; give it a value or remove it");
     }

@@ -44,16 +44,16 @@ final class CallSpan implements CallTrace {
   /** Ends the span. Later events are ignored. */
   void end(Status.Code code) {
     if (ended.compareAndSet(false, true)) {
-      describe();
+      setResultAttributes();
       span.setAttribute("rpc.grpc.status_code", code.value());
-      if (isFault(code)) {
+      if (isServerError(code)) {
         span.setStatus(StatusCode.ERROR, code.name());
       }
       span.end();
     }
   }
 
-  private synchronized void describe() {
+  private synchronized void setResultAttributes() {
     if (partitions > 0) {
       span.setAttribute("whence.partitions", partitions);
     }
@@ -61,7 +61,7 @@ final class CallSpan implements CallTrace {
   }
 
   /** The codes that OpenTelemetry's conventions treat as server errors. */
-  private static boolean isFault(Status.Code code) {
+  private static boolean isServerError(Status.Code code) {
     return switch (code) {
       case UNKNOWN, DEADLINE_EXCEEDED, UNIMPLEMENTED, INTERNAL, UNAVAILABLE, DATA_LOSS -> true;
       case OK,

@@ -8,8 +8,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the status of each call as its client saw it. A stream tracer also sees calls that never
- * reach a service. Thread safety: thread-safe.
+ * Records the status that the client received for each call. It is a stream tracer rather than an
+ * interceptor, so that it also observes calls that never reach a service. Thread safety:
+ * thread-safe.
  */
 final class CallStatuses extends ServerStreamTracer.Factory {
   private final CallMetrics metrics;

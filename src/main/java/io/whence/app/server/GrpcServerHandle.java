@@ -33,11 +33,11 @@ public class GrpcServerHandle {
     this.healthWatches = healthWatches;
   }
 
-  void built(Server built) {
-    server = built;
+  void setServer(Server server) {
+    this.server = server;
   }
 
-  void intercepted(ServerInterceptor interceptor) {
+  void addInterceptor(ServerInterceptor interceptor) {
     interceptors.add(interceptor);
   }
 
@@ -46,7 +46,7 @@ public class GrpcServerHandle {
     return List.copyOf(interceptors);
   }
 
-  void secured(String mode) {
+  void setSecurity(String mode) {
     security = mode;
   }
 
@@ -55,7 +55,7 @@ public class GrpcServerHandle {
     return security;
   }
 
-  void failed(Throwable cause) {
+  void setFailure(Throwable cause) {
     failure = cause;
   }
 
@@ -71,8 +71,8 @@ public class GrpcServerHandle {
 
   /** Returns the bound port, or a negative number if the server is not listening. */
   public int port() {
-    Server listening = server;
-    return listening == null ? -1 : listening.getPort();
+    Server grpcServer = server;
+    return grpcServer == null ? -1 : grpcServer.getPort();
   }
 
   /**
@@ -80,19 +80,20 @@ public class GrpcServerHandle {
    * cancels them and closes the connections.
    */
   public void drain(Duration grace) throws InterruptedException {
-    healthWatches.drain(); // Clients never close them.
-    Server listening = server;
-    if (listening == null
-        || listening.shutdown().awaitTermination(grace.toMillis(), TimeUnit.MILLISECONDS)) {
+    healthWatches.drain(); // Clients never end health watches, so these would block the drain.
+    Server grpcServer = server;
+    if (grpcServer == null
+        || grpcServer.shutdown().awaitTermination(grace.toMillis(), TimeUnit.MILLISECONDS)) {
       return;
     }
     // Cancels the remaining calls. Clients that are reading receive the status.
-    if (listening.shutdownNow().awaitTermination(CANCEL_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
+    if (grpcServer.shutdownNow().awaitTermination(CANCEL_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
       return;
     }
     LOG.infof("closed remaining connections: connections=%d", connections.closeAll());
-    // Otherwise Quarkus would block the event loop that has to close these connections.
-    if (!listening.awaitTermination(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
+    // Wait here, because the shutdown of Quarkus would otherwise block the event loop that has to
+    // close these connections.
+    if (!grpcServer.awaitTermination(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
       LOG.warn("exiting with connections still open");
     }
   }

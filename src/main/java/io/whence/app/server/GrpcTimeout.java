@@ -23,8 +23,8 @@ final class GrpcTimeout {
     if (timeout == null) {
       return false;
     }
-    long given = parse(timeout);
-    return nanos >= given - Math.max(MIN_TOLERANCE_NANOS, given / TOLERANCE_DIVISOR);
+    long timeoutNanos = parse(timeout);
+    return nanos >= timeoutNanos - Math.max(MIN_TOLERANCE_NANOS, timeoutNanos / TOLERANCE_DIVISOR);
   }
 
   /** Returns nanoseconds, or {@link Long#MAX_VALUE} for a malformed header. */

@@ -32,16 +32,16 @@ class GrpcTls {
   private @Nullable TlsCertificateUpdater updater;
 
   GrpcTls(
-      CheckedConfig checked,
+      CheckedConfig checkedConfig,
       TlsConfigurationRegistry registry,
       Vertx vertx,
       InstantSource clock,
       TlsMetrics metrics) {
-    TlsConfig config = checked.values().grpc().tls();
+    TlsConfig config = checkedConfig.values().grpc().tls();
     this.reload = config.reload();
     this.vertx = vertx;
     this.configuration = config.certificate().isPresent() ? open(config, clock, metrics) : null;
-    metrics.watch(this::secondsLeft, this::clientCaSecondsLeft);
+    metrics.watch(this::secondsUntilExpiry, this::clientCaSecondsUntilExpiry);
     if (configuration != null) {
       registry.register(GrpcTlsConfiguration.NAME, configuration);
     }
@@ -70,14 +70,14 @@ class GrpcTls {
     return Optional.ofNullable(configuration).map(GrpcTlsConfiguration::peerContext);
   }
 
-  private double secondsLeft() {
+  private double secondsUntilExpiry() {
     return configuration == null ? Double.NaN : configuration.validity().toSeconds();
   }
 
-  private double clientCaSecondsLeft() {
-    Optional<Duration> left =
+  private double clientCaSecondsUntilExpiry() {
+    Optional<Duration> validity =
         Optional.ofNullable(configuration).flatMap(GrpcTlsConfiguration::clientCaValidity);
-    return left.isEmpty() ? Double.NaN : left.get().toSeconds();
+    return validity.isEmpty() ? Double.NaN : validity.get().toSeconds();
   }
 
   /** Returns the security mode for the startup log. */

@@ -25,23 +25,23 @@ public class HealthTicker {
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
   private final ServerReadiness readiness;
-  private final HealthSwitch health;
+  private final GrpcHealthStatus health;
   private final ScheduledExecutorService thread =
       new PeriodicThread(new NamedThreads("whence-health"));
-  private long begunNanos;
+  private long startNanos;
   private boolean serving;
-  private boolean served;
+  private boolean wasServing;
   private boolean stopped;
 
-  HealthTicker(ServerReadiness readiness, HealthSwitch health) {
+  HealthTicker(ServerReadiness readiness, GrpcHealthStatus health) {
     this.readiness = readiness;
     this.health = health;
   }
 
   /** Sets the initial status, NOT_SERVING. */
   public synchronized void begin() {
-    begunNanos = System.nanoTime();
-    health.serve(false);
+    startNanos = System.nanoTime();
+    health.setServing(false);
   }
 
   /** Checks readiness immediately and then periodically. */
@@ -69,7 +69,7 @@ public class HealthTicker {
     }
   }
 
-  /** Checks readiness, and publishes and logs a change. */
+  /** Checks readiness. If it has changed, updates the gRPC health status and logs the change. */
   Status check() {
     Status status = readiness.check();
     publish(status);
@@ -81,16 +81,16 @@ public class HealthTicker {
       return;
     }
     serving = status.ready();
-    health.serve(serving);
+    health.setServing(serving);
     if (!serving) {
       LOG.warnf("readiness lost: sources=%s", states(status));
-    } else if (served) {
+    } else if (wasServing) {
       LOG.infof("ready again: sources=%s", states(status));
     } else {
-      served = true;
+      wasServing = true;
       LOG.infof(
           "ready: sources=%s ms=%d",
-          status.sources().keySet(), (System.nanoTime() - begunNanos) / 1_000_000);
+          status.sources().keySet(), (System.nanoTime() - startNanos) / 1_000_000);
     }
   }
 
@@ -107,6 +107,6 @@ public class HealthTicker {
   public synchronized void stop() {
     stopped = true;
     thread.shutdownNow();
-    health.serve(false);
+    health.setServing(false);
   }
 }

@@ -35,14 +35,14 @@ import org.eclipse.microprofile.config.Config;
 import org.jboss.logging.Logger;
 
 /**
- * Serves the HTTP API and the console, either beside health and metrics or on a separate port with
- * gRPC's TLS context. Thread-safe.
+ * Serves the HTTP API and the console, either on the port for health and metrics or on a separate
+ * port with gRPC's TLS context. Thread-safe.
  */
 @Singleton
 public class HttpApiServer implements HttpServerOptionsCustomizer {
   private static final Logger LOG = Logger.getLogger("io.whence");
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(3);
-  private static final String NOT_HERE =
+  private static final String NOT_SERVED_MESSAGE =
       "The console is not served on this port. See the setting whence.http.api.\n";
 
   private final GrpcConfig grpc;
@@ -52,10 +52,14 @@ public class HttpApiServer implements HttpServerOptionsCustomizer {
   private final HttpApi api;
 
   HttpApiServer(
-      CheckedConfig config, Config raw, Vertx vertx, Dispatcher dispatcher, CallMetrics metrics) {
+      CheckedConfig config,
+      Config rawConfig,
+      Vertx vertx,
+      Dispatcher dispatcher,
+      CallMetrics metrics) {
     this.grpc = config.values().grpc();
     this.http = config.values().http();
-    String httpHost = raw.getValue("quarkus.http.host", String.class);
+    String httpHost = rawConfig.getValue("quarkus.http.host", String.class);
     this.exposure = HttpExposure.of(grpc, http, httpHost);
     if (exposure == HttpExposure.NEEDS_TLS) {
       throw StartupFailure.of(
@@ -75,17 +79,17 @@ public class HttpApiServer implements HttpServerOptionsCustomizer {
   }
 
   void onRouter(
-      @Observes Router plain,
+      @Observes Router httpRouter,
       Operations operations,
       AccessControl access,
       GrpcTls tls,
       InstantSource clock) {
     List<String> hosts = http.allowedHosts().orElse(List.of());
     if (exposure == HttpExposure.HTTP_PORT) {
-      api.mount(plain, operations, access, hosts, clock);
+      api.mount(httpRouter, operations, access, hosts, clock);
       return;
     }
-    plain
+    httpRouter
         .get("/")
         .handler(
             route ->
@@ -93,11 +97,11 @@ public class HttpApiServer implements HttpServerOptionsCustomizer {
                     .response()
                     .setStatusCode(404)
                     .putHeader("Content-Type", "text/plain")
-                    .end(NOT_HERE));
+                    .end(NOT_SERVED_MESSAGE));
     if (exposure == HttpExposure.TLS_PORT) {
-      Router secure = Router.router(vertx);
-      api.mount(secure, operations, access, hosts, clock);
-      listen(secure, tls);
+      Router httpsRouter = Router.router(vertx);
+      api.mount(httpsRouter, operations, access, hosts, clock);
+      listen(httpsRouter, tls);
     }
   }
 
@@ -110,7 +114,7 @@ public class HttpApiServer implements HttpServerOptionsCustomizer {
     http2.setMaxHeaderListSize(Math.max(bytes, http2.getMaxHeaderListSize()));
   }
 
-  /** Lets running calls finish. Call it before Quarkus closes the HTTP connections. */
+  /** Lets running calls finish. Must be called before Quarkus closes the HTTP connections. */
   public void drain() throws InterruptedException {
     if (!api.drain(DRAIN_TIMEOUT)) {
       LOG.info("stopping with HTTP calls still running");
@@ -161,7 +165,10 @@ public class HttpApiServer implements HttpServerOptionsCustomizer {
     }
   }
 
-  /** Forces a new handshake, so that a replaced client CA takes effect as it does for gRPC. */
+  /**
+   * Closes a connection at the maximum connection age. The client must then repeat the TLS
+   * handshake, so a replaced client CA takes effect as it does for gRPC.
+   */
   private void limitAge(HttpConnection connection) {
     long graceMs = Math.max(1, grpc.maxConnectionAgeGrace().toMillis());
     long timer =
@@ -170,14 +177,17 @@ public class HttpApiServer implements HttpServerOptionsCustomizer {
             id -> {
               try {
                 connection.shutdown(graceMs, TimeUnit.MILLISECONDS);
-              } catch (UnsupportedOperationException http1) {
-                vertx.setTimer(graceMs, later -> connection.close());
+              } catch (UnsupportedOperationException unsupportedOnHttp1) {
+                vertx.setTimer(graceMs, timerId -> connection.close());
               }
             });
     connection.closeHandler(closed -> vertx.cancelTimer(timer));
   }
 
-  /** Shares gRPC's certificates, client authentication and reloads. */
+  /**
+   * Makes the HTTPS port use the gRPC server's TLS context, including its certificates, client
+   * authentication and reloading.
+   */
   private static final class SharedContext extends JdkSSLEngineOptions {
     private final SslContext context;
 

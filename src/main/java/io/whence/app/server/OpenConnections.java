@@ -17,21 +17,21 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 @Singleton
 class OpenConnections {
-  private final Set<Channel> open = ConcurrentHashMap.newKeySet();
+  private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
 
   /** Wraps a factory of listening sockets so that their accepted connections are tracked. */
   ChannelFactory<ServerChannel> tracking(ChannelFactory<? extends ServerChannel> factory) {
     return () -> {
-      ServerChannel listening = factory.newChannel();
-      listening.pipeline().addLast(new Accepting());
-      return listening;
+      ServerChannel serverChannel = factory.newChannel();
+      serverChannel.pipeline().addLast(new AcceptHandler());
+      return serverChannel;
     };
   }
 
   /** Closes all connections, discarding unwritten data, and returns their number. */
   int closeAll() {
     int count = 0;
-    for (Channel connection : open) {
+    for (Channel connection : connections) {
       count++;
       connection.eventLoop().execute(() -> close(connection));
     }
@@ -47,12 +47,12 @@ class OpenConnections {
   }
 
   /** Registers each accepted connection before gRPC receives it. */
-  private final class Accepting extends ChannelInboundHandlerAdapter {
+  private final class AcceptHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
       Channel connection = (Channel) accepted;
-      open.add(connection);
-      connection.closeFuture().addListener(closed -> open.remove(connection));
+      connections.add(connection);
+      connection.closeFuture().addListener(closed -> connections.remove(connection));
       context.fireChannelRead(connection);
     }
   }

@@ -19,13 +19,16 @@ import java.net.InetSocketAddress;
 class PeerChannels implements PeerChannel.Factory {
   private final GrpcConfig config;
 
-  /** Lazy, so that the server provider is the first to report unusable certificates. */
+  /**
+   * Resolved lazily, so that {@link WhenceServerProvider} is the first to load the certificates and
+   * report any error.
+   */
   private final Provider<GrpcTls> tls;
 
   private final VertxInternal vertx;
 
-  PeerChannels(CheckedConfig checked, Provider<GrpcTls> tls, Vertx vertx) {
-    this.config = checked.values().grpc();
+  PeerChannels(CheckedConfig checkedConfig, Provider<GrpcTls> tls, Vertx vertx) {
+    this.config = checkedConfig.values().grpc();
     this.tls = tls;
     this.vertx = (VertxInternal) vertx;
   }

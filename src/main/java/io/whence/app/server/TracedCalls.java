@@ -31,7 +31,8 @@ final class TracedCalls {
   }
 
   /**
-   * The class does not implement ServerInterceptor, because Quarkus would warn that it is unused.
+   * Intercepts a call. This class does not implement {@code ServerInterceptor}, because Quarkus
+   * would then warn about an unused interceptor.
    */
   <Q, R> ServerCall.Listener<Q> intercept(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {

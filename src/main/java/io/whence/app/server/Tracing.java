@@ -52,8 +52,8 @@ class Tracing {
           AutoConfiguredOpenTelemetrySdk.builder()
               .disableShutdownHook()
               .addPropertiesSupplier(() -> sampler(1))
-              .addPropertiesCustomizer(given -> overrides(traces))
-              .addResourceCustomizer((resource, given) -> withDefaults(resource))
+              .addPropertiesCustomizer(properties -> overrides(traces))
+              .addResourceCustomizer((resource, properties) -> withDefaults(resource))
               .build()
               .getOpenTelemetrySdk()
               .getSdkTracerProvider();
@@ -62,7 +62,8 @@ class Tracing {
           traces.endpoint().map(URI::toString).orElse("(from OTEL_* variables)"));
       return Optional.of(provider);
     } catch (ConfigurationException e) {
-      // Platforms inject these variables, so they must not prevent startup. Values can be secret.
+      // Platforms often set OTEL_* variables automatically, so an invalid one must not prevent
+      // startup. Its value can be a secret, so only the text before "=" is logged.
       LOG.warnf(
           "tracing is disabled; check the OTEL_* variables: %s",
           String.valueOf(e.getMessage()).split("=", 2)[0]);

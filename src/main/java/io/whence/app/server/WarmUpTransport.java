@@ -13,8 +13,8 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 
 /**
- * Gives the warm-up a loopback socket with the settings and interceptors of the real server, except
- * for TLS and tracing. Thread safety: thread-safe.
+ * Builds the loopback gRPC server and client for the lookup warm-up. The server has the settings
+ * and interceptors of the real one, except for TLS and tracing. Thread safety: thread-safe.
  */
 @Singleton
 public final class WarmUpTransport {

@@ -31,11 +31,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Builds the gRPC server for Quarkus: grpc-java with Netty on the Vert.x event loops, with the
- * options that Quarkus does not expose, and with a handle for draining. It is loaded by
- * ServiceLoader, so it looks up its beans itself. Thread safety: immutable.
+ * Builds the gRPC server for Quarkus, using grpc-java with Netty on the Vert.x event loops. A
+ * custom builder is needed to set options that Quarkus does not expose, and to drain the server at
+ * shutdown. ServiceLoader creates this class, so it looks up its CDI beans itself. Thread safety:
+ * immutable.
  */
-public final class WhenceServerProvider implements GrpcBuilderProvider<WatchedServerBuilder> {
+public final class WhenceServerProvider implements GrpcBuilderProvider<RegisteringServerBuilder> {
   private static final int RESET_WINDOW_SECONDS = 30;
   private static final int HANDSHAKE_SECONDS = 20;
 
@@ -45,7 +46,7 @@ public final class WhenceServerProvider implements GrpcBuilderProvider<WatchedSe
   }
 
   @Override
-  public ServerBuilder<WatchedServerBuilder> createServerBuilder(
+  public ServerBuilder<RegisteringServerBuilder> createServerBuilder(
       Vertx vertx, GrpcServerConfiguration configuration, LaunchMode launchMode) {
     GrpcServerHandle handle = Arc.container().instance(GrpcServerHandle.class).get();
     VertxInternal internal = (VertxInternal) vertx;
@@ -66,10 +67,10 @@ public final class WhenceServerProvider implements GrpcBuilderProvider<WatchedSe
       addPeerService(builder);
       GrpcTls tls = Arc.container().instance(GrpcTls.class).get();
       tls.context().ifPresent(builder::sslContext);
-      handle.secured(tls.mode());
-      return new WatchedServerBuilder(builder, handle);
+      handle.setSecurity(tls.mode());
+      return new RegisteringServerBuilder(builder, handle);
     } catch (RuntimeException e) {
-      handle.failed(e);
+      handle.setFailure(e);
       throw e;
     }
   }
@@ -78,8 +79,8 @@ public final class WhenceServerProvider implements GrpcBuilderProvider<WatchedSe
   static NettyServerBuilder builder(
       InetSocketAddress address, GrpcConfig grpc, CallMetrics metrics, VertxInternal vertx) {
     NettyServerBuilder builder = NettyServerBuilder.forAddress(address);
-    limit(builder, grpc);
-    keepAlive(builder, grpc);
+    configureLimits(builder, grpc);
+    configureKeepAlive(builder, grpc);
     EventLoopExecutor executor = Arc.container().instance(EventLoopExecutor.class).get();
     return builder
         .bossEventLoopGroup(vertx.getAcceptorEventLoopGroup())
@@ -102,7 +103,7 @@ public final class WhenceServerProvider implements GrpcBuilderProvider<WatchedSe
     }
   }
 
-  private static void limit(NettyServerBuilder builder, GrpcConfig grpc) {
+  private static void configureLimits(NettyServerBuilder builder, GrpcConfig grpc) {
     builder
         .maxInboundMessageSize((int) grpc.maxInboundMessageSize().asLongValue())
         .maxInboundMetadataSize((int) grpc.maxInboundMetadataSize().asLongValue())
@@ -112,7 +113,7 @@ public final class WhenceServerProvider implements GrpcBuilderProvider<WatchedSe
         .maxRstFramesPerWindow(grpc.maxResetsPerConnection(), RESET_WINDOW_SECONDS);
   }
 
-  private static void keepAlive(NettyServerBuilder builder, GrpcConfig grpc) {
+  private static void configureKeepAlive(NettyServerBuilder builder, GrpcConfig grpc) {
     builder
         .keepAliveTime(grpc.keepAliveTime().toMillis(), TimeUnit.MILLISECONDS)
         .keepAliveTimeout(grpc.keepAliveTimeout().toMillis(), TimeUnit.MILLISECONDS)

@@ -14,9 +14,15 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a call may start. Thread safety: thread-safe; never blocks. */
+/**
+ * Authenticates and authorizes each call before it starts. Thread safety: thread-safe; never
+ * blocks.
+ */
 public final class AccessControl {
-  /** Allows everything and audits nothing, for a service layer that runs inside its only client. */
+  /**
+   * Allows everything and audits nothing, for a service layer that runs in the client's own
+   * process.
+   */
   public static final AccessControl NONE = new AccessControl(null, false, AuditLog.NONE, () -> 0);
 
   private final @Nullable Supplier<Authenticator> policy;
@@ -24,7 +30,10 @@ public final class AccessControl {
   private final AuditLog audit;
   private final LongSupplier nanoClock;
 
-  /** {@code policy} supplies the current version, or is null if the server has no policy. */
+  /**
+   * {@code policy} supplies the authenticator of the current policy, or is null if the server has
+   * no policy.
+   */
   public AccessControl(
       @Nullable Supplier<Authenticator> policy,
       boolean readOnly,
@@ -42,7 +51,7 @@ public final class AccessControl {
 
   /**
    * Authenticates the caller, and requires the operation's permission on at least one resource. The
-   * result checks each resource that the call then uses.
+   * returned {@link CallAccess} then checks each resource that the call uses.
    */
   public CompletableFuture<CallAccess> authorize(AccessRequest request) {
     return authenticate(request).thenApply(access -> admit(request, access));
@@ -62,8 +71,8 @@ public final class AccessControl {
     if (policy == null) {
       return CompletableFuture.completedFuture(new CallAccess(request, null, null, audit));
     }
-    Authenticator current = policy.get();
-    return current
+    Authenticator authenticator = policy.get();
+    return authenticator
         .authenticate(request.credentials())
         .exceptionallyCompose(failure -> unauthenticated(request, failure))
         .thenApply(
@@ -71,7 +80,7 @@ public final class AccessControl {
                 new CallAccess(
                     request,
                     principal,
-                    current.policy().entitlements(principal, nanoClock.getAsLong()),
+                    authenticator.policy().entitlements(principal, nanoClock.getAsLong()),
                     audit));
   }
 
@@ -99,7 +108,10 @@ public final class AccessControl {
                             "the peer service accepts only current members of the same cluster and source")));
   }
 
-  /** Returns the rules for peer calls, which the entry node has already authorized and audited. */
+  /**
+   * Returns the access control for calls from peers. It has no policy or audit log, because the
+   * node that received the client's request has already authorized and audited it.
+   */
   public AccessControl forPeers() {
     return new AccessControl(null, readOnly, AuditLog.NONE, nanoClock);
   }
@@ -107,8 +119,9 @@ public final class AccessControl {
   private CompletableFuture<Principal> unauthenticated(AccessRequest request, Throwable failure) {
     Throwable cause = Failures.unwrap(failure);
     return CompletableFuture.failedFuture(
-        cause instanceof WhenceException known && known.reason() == ErrorReason.UNAUTHENTICATED
-            ? new CallAccess(request, Principal.ANONYMOUS, null, audit).denied(known)
+        cause instanceof WhenceException whenceError
+                && whenceError.reason() == ErrorReason.UNAUTHENTICATED
+            ? new CallAccess(request, Principal.ANONYMOUS, null, audit).denied(whenceError)
             : failure);
   }
 

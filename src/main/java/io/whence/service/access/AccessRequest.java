@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 /**
  * A call to authorize.
  *
- * @param address formats the remote address, which only audit events need
+ * @param address supplies the remote address as text; it is lazy because only audit events need it
  * @param requestId the {@code x-request-id} header, or empty
  */
 public record AccessRequest(

@@ -15,8 +15,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Writes each audit event as one line of JSON. Denials are rate-limited per principal and queued,
- * because any client can cause them; other events never are. Thread safety: thread-safe.
+ * Writes each audit event as one line of JSON. Because any client can cause denials, they are
+ * rate-limited per principal and written asynchronously. All other events are written synchronously
+ * and are never dropped. Thread safety: thread-safe.
  */
 public final class AuditLog {
   /** Discards all events. */
@@ -28,7 +29,7 @@ public final class AuditLog {
   private final Consumer<String> sink;
   private final LongSupplier nanoClock;
   private final Executor denialWriter;
-  private final Cache<String, RateLimit> budgets =
+  private final Cache<String, RateLimit> rateLimits =
       CacheBuilder.newBuilder().maximumSize(MAX_PRINCIPALS).build();
   private final AtomicLong suppressed = new AtomicLong();
 
@@ -39,12 +40,17 @@ public final class AuditLog {
     this.nanoClock = nanoClock;
   }
 
-  /** Queues a denial, or counts it as suppressed if it exceeds the budget or the queue is full. */
+  /**
+   * Queues a denial event. If the principal's rate limit is exceeded or the queue is full, the
+   * event is dropped and counted in {@code suppressed_denials}.
+   */
   void writeDenial(String principal, Supplier<Event> denial) {
     long now = nanoClock.getAsLong();
-    RateLimit budget =
-        budgets.asMap().computeIfAbsent(principal, key -> new RateLimit(DENIALS_PER_SECOND, now));
-    if (budget.tryAcquire(now) > 0) {
+    RateLimit rateLimit =
+        rateLimits
+            .asMap()
+            .computeIfAbsent(principal, key -> new RateLimit(DENIALS_PER_SECOND, now));
+    if (rateLimit.tryAcquire(now) > 0) {
       suppressed.incrementAndGet();
       return;
     }

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one call may do. Checks use only names, so a denial is the same whether or not the resource
- * exists. Thread safety: thread-safe.
+ * Checks and audits the permissions of one call. Checks use only names, so a denial is the same
+ * whether or not the resource exists. Thread safety: thread-safe.
  */
 public final class CallAccess {
   /** Bounds client-supplied text in errors and audit events. */
@@ -39,11 +39,11 @@ public final class CallAccess {
   private final Policy.@Nullable Entitlements entitlements;
   private final AuditLog log;
 
-  /** Each distinct denial is audited once per call. */
+  /** Caches the denials of this call, so that each distinct one is audited only once. */
   private final Map<Check, WhenceException> denials;
 
-  /** The checks that a stream has passed, to repeat after a policy change. */
-  private final Set<Check> passed;
+  /** The checks that a streaming call has passed. They are repeated after a policy change. */
+  private final Set<Check> passedChecks;
 
   private final Set<Resource> partlyHiddenGroups;
 
@@ -60,18 +60,22 @@ public final class CallAccess {
     // Without a policy, no resource is denied or hidden.
     denials = entitlements == null ? Map.of() : new ConcurrentHashMap<>();
     partlyHiddenGroups = entitlements == null ? Set.of() : ConcurrentHashMap.newKeySet();
-    passed = request.kind() == AccessRequest.Kind.STREAM ? ConcurrentHashMap.newKeySet() : Set.of();
+    passedChecks =
+        request.kind() == AccessRequest.Kind.STREAM ? ConcurrentHashMap.newKeySet() : Set.of();
   }
 
-  /** Charges the principal's rate limit. Returns 0, or the nanoseconds to wait before a retry. */
+  /**
+   * Takes a permit from the principal's rate limit. Returns 0 on success, or else the nanoseconds
+   * to wait before a retry.
+   */
   public long throttle(LongSupplier nanoClock) {
     RateLimit limit = entitlements == null ? null : entitlements.rateLimit();
     return limit == null ? 0 : limit.tryAcquire(nanoClock.getAsLong());
   }
 
   /**
-   * Returns views of the visible sources. Without a policy, only topic changes need views, for
-   * auditing.
+   * Returns a catalog of the sources that the caller may see, each wrapped in a {@link SourceView}.
+   * Without a policy, sources are wrapped only for admin calls, whose changes must be audited.
    */
   public SourceCatalog view(SourceCatalog catalog) {
     if (!isRestricted() && request.permission() != Permission.ADMIN) {
@@ -111,17 +115,23 @@ public final class CallAccess {
     }
   }
 
-  /** Rejects an operation on a whole group if this call's views omitted any of its offsets. */
+  /**
+   * Rejects an operation on a whole group if the group has offsets for topics that the caller may
+   * not see. The call must have read the group first.
+   */
   public void requireNoHiddenOffsets(String source, String group) {
     if (partlyHiddenGroups.contains(Resource.group(source, group))) {
       throw lacks("some topics of " + describe(Resource.group(source, group)));
     }
   }
 
-  /** Repeats the checks that a running stream has passed, with this call's newer grants. */
+  /**
+   * Repeats the checks that a running stream has passed, using this instance's grants from a newer
+   * policy or credential.
+   */
   public void requireAllOf(CallAccess stream) {
     if (!Objects.equals(entitlements, stream.entitlements)) {
-      stream.passed.forEach(check -> require(check.permission(), check.resource()));
+      stream.passedChecks.forEach(check -> require(check.permission(), check.resource()));
     }
   }
 
@@ -163,7 +173,10 @@ public final class CallAccess {
     return entitlements == null || entitlements.grants().showsAll(type, source);
   }
 
-  /** Warnings can name any topic or group, so restricted callers learn only that there are some. */
+  /**
+   * Replaces the warnings with a generic one unless the caller may see all topics and groups,
+   * because a warning can name any of them.
+   */
   List<String> redact(String source, List<String> warnings) {
     return warnings.isEmpty()
             || (showsAll(Resource.Type.TOPIC, source) && showsAll(Resource.Type.GROUP, source))
@@ -191,7 +204,7 @@ public final class CallAccess {
                   shorten(resource.name())));
     }
     if (request.kind() == AccessRequest.Kind.STREAM) {
-      passed.add(new Check(permission, resource));
+      passedChecks.add(new Check(permission, resource));
     }
     return null;
   }

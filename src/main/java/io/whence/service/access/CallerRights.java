@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Predicts access checks for one caller, so that the console can disable a control before it is
- * used. A prediction is not audited and grants nothing. Thread safety: thread-safe.
+ * Reports which permissions a caller has, so that the console can disable controls that would be
+ * denied. These queries are not audited, and every actual call is still authorized separately.
+ * Thread safety: thread-safe.
  */
 public final class CallerRights {
   private final CallAccess access;
@@ -27,7 +28,10 @@ public final class CallerRights {
     return readOnly;
   }
 
-  /** Returns the reason unless the policy grants the permission on all of the resources. */
+  /**
+   * Returns the denial message for the first resource on which the caller lacks the permission, or
+   * empty if there is none.
+   */
   public Optional<String> denial(Permission permission, List<Resource> resources) {
     return resources.stream()
         .filter(resource -> !access.allows(permission, resource))

@@ -13,10 +13,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Removes hidden names from group errors. Thread safety: thread-safe. */
+/**
+ * Removes the names of groups and topics that the caller may not see from group errors. Thread
+ * safety: thread-safe.
+ */
 record GroupErrors(String source, CallAccess access) {
   /**
-   * A listing can fail because of any group, and {@code GROUP_ACTIVE} lists the members' topics.
+   * Redacts two kinds of error: a failed group listing can name any group, and {@code GROUP_ACTIVE}
+   * names the topics that the group's members consume.
    */
   WhenceException redact(WhenceException failure) {
     String group = failure.metadata().get("group");
@@ -45,7 +49,7 @@ record GroupErrors(String source, CallAccess access) {
         failure -> {
           Throwable cause = Failures.unwrap(failure);
           return CompletableFuture.failedFuture(
-              cause instanceof WhenceException known ? redact(known) : failure);
+              cause instanceof WhenceException whenceError ? redact(whenceError) : failure);
         });
   }
 

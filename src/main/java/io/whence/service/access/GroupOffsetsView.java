@@ -37,8 +37,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Group offsets restricted to one call's groups and topics, with audited changes. It must override
- * every method, including default ones. Thread safety: thread-safe.
+ * Restricts group offsets to the groups and topics that one call may access, and audits changes. It
+ * must override every method, including default ones, so that none bypasses the checks. Thread
+ * safety: thread-safe.
  */
 final class GroupOffsetsView implements GroupOffsets {
   private final String source;
@@ -62,13 +63,19 @@ final class GroupOffsetsView implements GroupOffsets {
     return access.redact(source, offsets.warnings());
   }
 
-  /** Only peers can reach this, and the sending node has authorized and audited the commit. */
+  /**
+   * Needs no check: only peers call this method, and the sending node has already authorized and
+   * audited the commit.
+   */
   @Override
   public CompletionStage<byte[]> serveForwarded(byte[] message, Cancellation cancellation) {
     return offsets.serveForwarded(message, cancellation);
   }
 
-  /** Handlers authorize what they read from it. */
+  /**
+   * Needs no check here, because handlers authorize each entry that they read from the shared
+   * state.
+   */
   @Override
   public Optional<SharedState> sharedState() {
     return offsets.sharedState();
@@ -153,15 +160,18 @@ final class GroupOffsetsView implements GroupOffsets {
   public Function<TopicPartition, List<OffsetChange>> histories(
       String group, int limit, Cancellation cancellation) {
     access.require(Permission.LOOKUP, Resource.group(source, group));
-    Function<TopicPartition, List<OffsetChange>> all =
+    Function<TopicPartition, List<OffsetChange>> histories =
         offsets.histories(group, limit, cancellation);
     return partition -> {
       access.require(Permission.LOOKUP, Resource.topic(source, partition.topic()));
-      return all.apply(partition);
+      return histories.apply(partition);
     };
   }
 
-  /** Checks precede the request ID lookup, so a replay is authorized again. */
+  /**
+   * Checks permissions before the request ID is looked up, so that a retried commit is authorized
+   * again.
+   */
   @Override
   public CommitReply commit(CommitRequest request, Cancellation cancellation) {
     Map<TopicPartition, WhenceException> denied =
@@ -219,13 +229,16 @@ final class GroupOffsetsView implements GroupOffsets {
         group, partitions, errors.redact(offsets.deleteOffsets(group, partitions, cancellation)));
   }
 
-  /** Reads the group first, to check its topics and to record the offsets that are lost. */
+  /**
+   * Reads the group before deleting it, to check the permission on its topics and to audit the
+   * deleted offsets.
+   */
   @Override
   public CompletionStage<Integer> deleteGroup(String group, Cancellation cancellation) {
     access.requireOffsets(source, group, Stream.empty());
     return fetch(List.of(group), brokerWait)
         .map(fetched -> fetched.group(group).orElseGet(() -> Group.empty(group)))
-        .onFailure(this::mayDeleteUnread)
+        .onFailure(this::mayDeleteAfterFailedRead)
         .recoverWithItem(Group.empty(group))
         .subscribeAsCompletionStage()
         .thenCompose(
@@ -237,11 +250,15 @@ final class GroupOffsetsView implements GroupOffsets {
             });
   }
 
-  /** Without a policy the read serves only the audit log, so the deletion reports its own error. */
-  private boolean mayDeleteUnread(Throwable failure) {
+  /**
+   * Returns whether to attempt the deletion although reading the group failed. Without a policy,
+   * the read is needed only for the audit event, and the deletion will report a permanent error
+   * itself.
+   */
+  private boolean mayDeleteAfterFailedRead(Throwable failure) {
     return !access.isRestricted()
-        && failure instanceof WhenceException known
-        && !known.reason().isRetriable();
+        && failure instanceof WhenceException whenceError
+        && !whenceError.reason().isRetriable();
   }
 
   private FetchedGroups restrict(FetchedGroups fetched) {
@@ -265,7 +282,7 @@ final class GroupOffsetsView implements GroupOffsets {
     access.markOffsetsHidden(source, group.name());
     List<TopicPartition> hidden =
         group.partitions().stream().filter(partition -> !showsTopic(partition.topic())).toList();
-    return Optional.of(group.without(hidden)).filter(rest -> !rest.isEmpty());
+    return Optional.of(group.without(hidden)).filter(visibleGroup -> !visibleGroup.isEmpty());
   }
 
   private Membership withoutHiddenAssignments(Membership membership) {

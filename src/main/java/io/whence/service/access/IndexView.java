@@ -56,7 +56,7 @@ record IndexView(String source, OnDemandIndex index, CallAccess access) implemen
     return fields;
   }
 
-  /** Notices cover all topics, so a call never receives them. */
+  /** Returns no notices, because they can name any topic and are not meant for clients. */
   @Override
   public List<Notice> takeNotices() {
     return List.of();

@@ -23,9 +23,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Audits resets, rewinds, commits without a range check and deletions. Events follow the write
- * rather than the call, so they precede the response and survive a cancellation. Thread safety:
- * thread-safe.
+ * Audits resets, rewinds, commits without a range check and deletions. An event is written when the
+ * change completes, so it is logged before the response is sent, and even if the call was
+ * cancelled. Thread safety: thread-safe.
  */
 record OffsetAudit(String source, CallAccess access) {
   CommitReply commit(CommitRequest request, CommitReply reply) {
@@ -38,9 +38,9 @@ record OffsetAudit(String source, CallAccess access) {
             .whenComplete(
                 (done, failure) -> {
                   if (failure == null) {
-                    committed(request, reply);
+                    auditCommitted(request, reply);
                   } else if (mayBeApplied(failure)) {
-                    unknownOutcome(request, request.entries());
+                    auditUnknownOutcome(request, request.entries());
                   }
                 });
     return reply.isForeseen()
@@ -57,10 +57,10 @@ record OffsetAudit(String source, CallAccess access) {
     return false;
   }
 
-  private void committed(CommitRequest request, CommitReply reply) {
+  private void auditCommitted(CommitRequest request, CommitReply reply) {
     Map<TopicPartition, Long> before = new LinkedHashMap<>();
     Map<TopicPartition, Long> after = new LinkedHashMap<>();
-    List<CommitEntry> uncertain = new ArrayList<>();
+    List<CommitEntry> entriesWithUnknownOutcome = new ArrayList<>();
     boolean rewound = false;
     List<CommitResult> results = reply.results();
     for (int i = 0; i < results.size(); i++) {
@@ -74,24 +74,28 @@ record OffsetAudit(String source, CallAccess access) {
         result.offsetBefore().ifPresent(offset -> before.put(entry.partition(), offset));
         after.put(entry.partition(), result.now());
       } else if (result.failure().filter(WhenceException::isOutcomeUnknown).isPresent()) {
-        uncertain.add(entry);
+        entriesWithUnknownOutcome.add(entry);
       }
     }
     if (!after.isEmpty()) {
-      // A replay against Kafka retries the entries that failed, so it can be the actual change.
+      // Audit a retried request too: on a Kafka source it resends the entries that failed before,
+      // so it can be the attempt that changes the offsets.
       event(request, rewound)
           .with("before", before)
           .with("after", after)
           .with("replayed", reply.replayed())
           .write();
     }
-    if (!uncertain.isEmpty()) {
-      unknownOutcome(request, uncertain);
+    if (!entriesWithUnknownOutcome.isEmpty()) {
+      auditUnknownOutcome(request, entriesWithUnknownOutcome);
     }
   }
 
-  /** If a guarded commit was applied, it replaced the offsets that it expected. */
-  private void unknownOutcome(CommitRequest request, List<CommitEntry> entries) {
+  /**
+   * Audits a commit that may or may not have been applied. The expected offsets are logged as
+   * {@code before}, because a conditional commit succeeds only if they were current.
+   */
+  private void auditUnknownOutcome(CommitRequest request, List<CommitEntry> entries) {
     Map<TopicPartition, Long> before = new LinkedHashMap<>();
     Map<TopicPartition, Long> after = new LinkedHashMap<>();
     for (CommitEntry entry : entries) {
@@ -144,11 +148,11 @@ record OffsetAudit(String source, CallAccess access) {
   private static void writeDeletion(AuditLog.Event event, @Nullable Throwable failure) {
     if (failure == null) {
       event.with("after", Map.of()).write();
-    } else if (Failures.unwrap(failure) instanceof WhenceException known
-        && !PartialDeletion.deleted(known).isEmpty()) {
+    } else if (Failures.unwrap(failure) instanceof WhenceException whenceError
+        && !PartialDeletion.deleted(whenceError).isEmpty()) {
       event
-          .with("before", PartialDeletion.deleted(known))
-          .with("outcome", mayBeApplied(known) ? "unknown" : "partial")
+          .with("before", PartialDeletion.deleted(whenceError))
+          .with("outcome", mayBeApplied(whenceError) ? "unknown" : "partial")
           .write();
     } else if (mayBeApplied(failure)) {
       event.with("outcome", "unknown").write();
@@ -163,8 +167,8 @@ record OffsetAudit(String source, CallAccess access) {
   }
 
   private static boolean mayBeApplied(Throwable failure) {
-    return !(Failures.unwrap(failure) instanceof WhenceException known)
-        || known.isOutcomeUnknown()
-        || known.reason() == ErrorReason.INTERNAL;
+    return !(Failures.unwrap(failure) instanceof WhenceException whenceError)
+        || whenceError.isOutcomeUnknown()
+        || whenceError.reason() == ErrorReason.INTERNAL;
   }
 }

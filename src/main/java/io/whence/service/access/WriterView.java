@@ -79,11 +79,11 @@ final class WriterView implements SourceWriter {
   @Override
   public List<CompletableFuture<Long>> trim(List<Trim> trims, Cancellation cancellation) {
     Map<Trim, WhenceException> denials = new HashMap<>();
-    Map<TopicPartition, Map<TopicPartition, Long>> starts = new HashMap<>();
+    Map<TopicPartition, Map<TopicPartition, Long>> logStarts = new HashMap<>();
     for (Trim trim : trims) {
       try {
         access.require(Permission.ADMIN, resource(trim.partition().topic()));
-        starts.computeIfAbsent(trim.partition(), this::logStart);
+        logStarts.computeIfAbsent(trim.partition(), this::logStart);
       } catch (WhenceException e) {
         denials.put(trim, e);
       }
@@ -97,7 +97,7 @@ final class WriterView implements SourceWriter {
       WhenceException denial = denials.get(trim);
       results.add(
           denial == null
-              ? audited(trim, applied.next(), starts)
+              ? audited(trim, applied.next(), logStarts)
               : CompletableFuture.failedFuture(denial));
     }
     return results;
@@ -106,12 +106,12 @@ final class WriterView implements SourceWriter {
   private CompletableFuture<Long> audited(
       Trim trim,
       CompletableFuture<Long> result,
-      Map<TopicPartition, Map<TopicPartition, Long>> starts) {
+      Map<TopicPartition, Map<TopicPartition, Long>> logStarts) {
     TopicPartition partition = trim.partition();
     try {
       Map<TopicPartition, Long> after = Map.of(partition, result.join());
-      audit("trim", partition.topic(), starts.getOrDefault(partition, Map.of()), after);
-      starts.put(partition, after);
+      audit("trim", partition.topic(), logStarts.getOrDefault(partition, Map.of()), after);
+      logStarts.put(partition, after);
     } catch (CompletionException e) {
       auditIfUnknown(
           "trim", partition.topic(), Map.of(partition, trim.beforeOffset()), e.getCause());
@@ -121,7 +121,7 @@ final class WriterView implements SourceWriter {
 
   private void auditIfUnknown(
       String event, String topic, Map<?, ?> after, @Nullable Throwable failure) {
-    if (failure instanceof WhenceException known && known.isOutcomeUnknown()) {
+    if (failure instanceof WhenceException whenceError && whenceError.isOutcomeUnknown()) {
       access
           .audit(event, resource(topic))
           .with("after", after)
@@ -138,7 +138,7 @@ final class WriterView implements SourceWriter {
     try {
       return Map.of(partition, source.snapshot(partition).logStartOffset());
     } catch (WhenceException e) {
-      return Map.of(); // The trim reports its own error.
+      return Map.of(); // The trim will fail with the same error and report it.
     }
   }
 

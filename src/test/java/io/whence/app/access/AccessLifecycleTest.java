@@ -16,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class AccessLifecycleTest {
   @Test
-  void reload_keepsThePolicyUntilTheFileIsValidAgain(@TempDir Path directory) throws IOException {
+  void reloadOfInvalidPolicyFile_keepsPreviousPolicyUntilFileIsValid(@TempDir Path directory)
+      throws IOException {
     Path path = Files.writeString(directory.resolve("policy.yaml"), "grants: []");
     PolicyFile file = PolicyFile.load(path, new ManualClock(0), Runnable::run);
     Authenticator first = file.get();
@@ -39,11 +40,11 @@ class AccessLifecycleTest {
   }
 
   @Test
-  void auditFile_survivesRotationAndFallsBackWhileUnwritable(@TempDir Path directory)
+  void auditFile_isRecreatedAfterRotationAndReportsEventsItCannotWrite(@TempDir Path directory)
       throws IOException {
     Path path = directory.resolve("audit.jsonl");
-    List<String> fallback = new ArrayList<>();
-    AuditFile file = AuditFile.open(path, new ManualClock(1_000), fallback::add);
+    List<String> unwritten = new ArrayList<>();
+    AuditFile file = AuditFile.open(path, new ManualClock(1_000), unwritten::add);
     String line = "{\"time\":\"1970-01-01T00:00:01.000Z\",\"n\":%s}";
 
     file.accept("{\"n\":1}");
@@ -55,12 +56,12 @@ class AccessLifecycleTest {
     file.accept("{\"n\":4}");
 
     assertThat(Files.readAllLines(rotated)).containsExactly(line.formatted(1), line.formatted(2));
-    assertThat(fallback).containsExactly(line.formatted(3));
+    assertThat(unwritten).containsExactly(line.formatted(3));
     assertThat(Files.readAllLines(path)).containsExactly(line.formatted(4));
   }
 
   @Test
-  void exposedServer_warnsUnlessItHasAPolicyAndTls() {
+  void nonLoopbackAddress_warnsUnlessPolicyAndTlsAreSet() {
     assertThat(AccessLifecycle.exposure("127.0.0.1", false, false)).isEmpty();
     assertThat(AccessLifecycle.exposure("0.0.0.0", true, true)).isEmpty();
     assertThat(AccessLifecycle.exposure("0.0.0.0", false, true).orElseThrow()).contains("--policy");

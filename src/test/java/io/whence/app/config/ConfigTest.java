@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigTest {
   @Test
-  void defaults_haveNoProblems() {
+  void defaultSettings_passValidation() {
     WhenceConfig config = config(Map.of());
     assertThat(ConfigChecks.problems(config)).isEmpty();
     assertThat(config.grpc().port()).isEqualTo(9000);
@@ -41,9 +41,10 @@ class ConfigTest {
         .allSatisfy(
             value -> {
               Map<String, String> settings = Map.of("whence.access.policy", value);
-              assertThat(CheckedConfig.emptyPolicy(config(settings), given(settings))).isPresent();
+              assertThat(CheckedConfig.emptyPolicy(config(settings), rawConfig(settings)))
+                  .isPresent();
             });
-    assertThat(CheckedConfig.emptyPolicy(config(Map.of()), given(Map.of()))).isEmpty();
+    assertThat(CheckedConfig.emptyPolicy(config(Map.of()), rawConfig(Map.of()))).isEmpty();
   }
 
   private static WhenceConfig clustered(String key, String value) {
@@ -70,7 +71,7 @@ class ConfigTest {
     "session-timeout, 0s",
     "reassign-delay, 2h"
   })
-  void badClusterSetting_namedByKey(String key, String value) {
+  void invalidClusterSetting_isReportedWithItsKey(String key, String value) {
     assertThat(ConfigChecks.problems(clustered("cluster." + key, value)))
         .singleElement()
         .asString()
@@ -78,7 +79,7 @@ class ConfigTest {
   }
 
   @Test
-  void incompleteCluster_namesWhatIsMissing() {
+  void incompleteClusterSettings_errorNamesTheMissingSetting() {
     assertThat(ConfigChecks.problems(clustered("grpc.port", "0")))
         .singleElement()
         .asString()
@@ -107,7 +108,7 @@ class ConfigTest {
   }
 
   @Test
-  void archive_readByName() {
+  void archiveSettings_areMappedBySourceName() {
     WhenceConfig config =
         config(Map.of("whence.archive.old.dirs", "/a,/b", "whence.archive.old.salvage", "true"));
     assertThat(config.archive().get("old").dirs()).hasSize(2);
@@ -150,7 +151,7 @@ class ConfigTest {
     "whence.archive.Bad_Name.dirs, /a",
     "whence.archive.embedded.dirs, /a",
   })
-  void badValue_namedByKey(String key, String value) {
+  void outOfRangeSetting_isReportedWithItsKey(String key, String value) {
     assertThat(ConfigChecks.problems(config(Map.of(key, value))))
         .singleElement()
         .asString()
@@ -163,7 +164,7 @@ class ConfigTest {
     "whence.kafka.prod.lag-groups, (",
     "whence.kafka.prod.lag-max-series, 0",
   })
-  void badValueOfAKafkaSource_namedByKey(String key, String value) {
+  void invalidKafkaSourceSetting_isReportedWithItsKey(String key, String value) {
     assertThat(
             ConfigChecks.problems(
                 config(Map.of("whence.kafka.prod.bootstrap", "127.0.0.1:1", key, value))))
@@ -187,12 +188,12 @@ class ConfigTest {
     "-1h, false",
     "7 days, false",
   })
-  void kafkaStart_acceptsAKeywordOrADuration(String start, boolean good) {
+  void kafkaStart_acceptsAKeywordOrADuration(String start, boolean isValid) {
     List<String> problems =
         ConfigChecks.problems(
             config(
                 Map.of("whence.kafka.prod.bootstrap", "a:9092", "whence.kafka.prod.start", start)));
-    assertThat(problems).hasSize(good ? 0 : 1);
+    assertThat(problems).hasSize(isValid ? 0 : 1);
     assertThat(problems)
         .allSatisfy(
             problem ->
@@ -215,7 +216,7 @@ class ConfigTest {
     "index-retention, 0s, 1",
     "index-retention, 99999d, 1"
   })
-  void kafkaIndexLimits_rejectedOutsideTheirRange(String name, String value, int problems) {
+  void kafkaIndexLimitOutOfRange_isRejected(String name, String value, int problems) {
     String key = "whence.kafka.prod." + name;
     assertThat(
             ConfigChecks.problems(
@@ -225,7 +226,7 @@ class ConfigTest {
   }
 
   @Test
-  void noSource_isRejected() {
+  void configWithoutAnySource_isRejected() {
     assertThat(ConfigChecks.problems(config(Map.of("whence.embedded.enabled", "false"))))
         .singleElement()
         .asString()
@@ -237,7 +238,7 @@ class ConfigTest {
   }
 
   @Test
-  void badPattern_namedByKey() {
+  void invalidTopicRegex_isReportedWithItsKey() {
     assertThat(
             ConfigChecks.problems(
                 config(Map.of("whence.archive.a.dirs", "/a", "whence.archive.a.topics", "("))))
@@ -295,7 +296,7 @@ class ConfigTest {
   }
 
   @Test
-  void permittedPingInterval_isHalfOfTheClientMinimum() {
+  void defaultPermitKeepAliveTime_isHalfOfGrpcClientMinimum() {
     // gRPC clients ping at most every 10 s, and jitter must not get them disconnected.
     assertThat(config(Map.of()).grpc().permitKeepAliveTime()).isEqualTo(Duration.ofSeconds(5));
   }
@@ -330,11 +331,11 @@ class ConfigTest {
     "WHENCE_KAFKA_OTHER_BOOTSTRAP, 1, false",
     "WHENCE_KAFKA_OLD_DIRS, 1, false",
   })
-  void unknownEnvironmentVariable_isReportedByName(String name, String value, boolean good) {
+  void unknownEnvironmentVariable_isReportedByName(String name, String value, boolean isValid) {
     List<String> problems =
         EnvironmentChecks.problems(
             Map.of(name, value), Set.of("old", "very-old"), Set.of("prod", "very-big"));
-    assertThat(problems).hasSize(good ? 0 : 1);
+    assertThat(problems).hasSize(isValid ? 0 : 1);
     assertThat(problems)
         .allSatisfy(problem -> assertThat(problem).startsWith(name + ": unknown setting"));
   }
@@ -353,7 +354,7 @@ class ConfigTest {
     "ture, false",
     "2, false",
   })
-  void invalidBoolean_isReportedWithItsKey(String value, boolean good) {
+  void invalidBoolean_isReportedWithItsKey(String value, boolean isValid) {
     for (String key :
         List.of(
             "whence.log.json",
@@ -361,12 +362,13 @@ class ConfigTest {
             "whence.grpc.allow-plaintext",
             "whence.http.allow-plaintext",
             "whence.archive.very-old.salvage")) {
-      SmallRyeConfig given = given(Map.of(key, value, "whence.archive.very-old.dirs", "/a"));
+      SmallRyeConfig rawConfig =
+          rawConfig(Map.of(key, value, "whence.archive.very-old.dirs", "/a"));
       List<String> problems =
-          BooleanChecks.problems(given, given.getConfigMapping(WhenceConfig.class));
+          BooleanChecks.problems(rawConfig, rawConfig.getConfigMapping(WhenceConfig.class));
       assertThat(problems)
           .isEqualTo(
-              good ? List.of() : List.of(key + ": '" + value + "' is neither true nor false"));
+              isValid ? List.of() : List.of(key + ": '" + value + "' is neither true nor false"));
     }
   }
 
@@ -382,7 +384,8 @@ class ConfigTest {
     "0.0.0.0, http.api=on http.allow-plaintext=true, NEEDS_TLS",
     "0.0.0.0, http.api=on grpc.allow-plaintext=true grpc.tls.certificate=a, TLS_PORT"
   })
-  void httpApi_followsTheTlsRulesOfGrpc(String httpHost, String settings, HttpExposure expected) {
+  void httpApiMode_selectsPortAccordingToGrpcTlsSettings(
+      String httpHost, String settings, HttpExposure expected) {
     WhenceConfig config =
         config(
             Stream.of(settings.split(" "))
@@ -410,7 +413,8 @@ class ConfigTest {
     "grpc.tls.client-ca=, '', grpc.tls.client-ca=a",
     "kafka.p.topics=${unset:}, '', kafka.p.topics=a"
   })
-  void settingWithoutEffect_warnsUntilItHasOne(String setting, String context, String remedy) {
+  void ineffectiveSetting_warnsUnlessItsPrerequisiteIsSet(
+      String setting, String context, String remedy) {
     assertThat(unused(Map.of(), context)).isEmpty();
     assertThat(unused(Map.of(), context, setting))
         .singleElement()
@@ -420,7 +424,7 @@ class ConfigTest {
   }
 
   @Test
-  void variablesOfOtherTools_warnWithoutTheirValues() {
+  void cliOrKafkaEnvironmentVariable_warnsWithoutLoggingItsValue() {
     Map<String, String> variables =
         Map.of("WHENCE_TLS_CERT", "secret", "WHENCE_TOKEN", "secret", "KAFKA_OPTS", "-Dx=secret");
     assertThat(unused(variables)).hasSize(3).noneMatch(warning -> warning.contains("secret"));
@@ -435,14 +439,14 @@ class ConfigTest {
         .filter(setting -> !setting.isEmpty())
         .map(setting -> setting.split("=", 2))
         .forEach(pair -> all.put("whence." + pair[0], pair[1]));
-    return UnusedSettings.warnings(config(all), given(all), variables);
+    return UnusedSettings.warnings(config(all), rawConfig(all), variables);
   }
 
   private static WhenceConfig config(Map<String, String> settings) {
-    return given(settings).getConfigMapping(WhenceConfig.class);
+    return rawConfig(settings).getConfigMapping(WhenceConfig.class);
   }
 
-  private static SmallRyeConfig given(Map<String, String> settings) {
+  private static SmallRyeConfig rawConfig(Map<String, String> settings) {
     return new SmallRyeConfigBuilder()
         .addDefaultInterceptors()
         .withConverter(Duration.class, 200, new DurationConverter())

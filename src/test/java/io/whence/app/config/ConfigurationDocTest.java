@@ -33,8 +33,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * docs/configuration.md matches the code. With {@code -Dwhence.docs.write=true} its tables are
- * regenerated; only the server setting descriptions are kept from the document.
+ * Checks that docs/configuration.md matches the code. With {@code -Dwhence.docs.write=true}, its
+ * tables are regenerated, keeping only the descriptions of the server settings.
  */
 class ConfigurationDocTest {
   private static final Path DOCUMENT = Path.of("docs/configuration.md");
@@ -59,8 +59,8 @@ class ConfigurationDocTest {
   void documentedSettings_matchTheCode() throws IOException {
     String document = Files.readString(DOCUMENT);
     String expected =
-        replaced(
-            replaced(document, "settings", settings(meanings(document))),
+        replaceSection(
+            replaceSection(document, "settings", settings(descriptions(document))),
             "topics",
             topicSettings());
     if (Boolean.getBoolean("whence.docs.write")) {
@@ -78,24 +78,25 @@ class ConfigurationDocTest {
             section(Files.readString(DOCUMENT), "flags"),
             "(?m)^\\| `(--[a-z-]+)[^`]*` \\| `(\\S+?)` ")
         .forEach(row -> documented.put(row.group(1), row.group(2)));
-    Map<String, String> real = new TreeMap<>();
+    Map<String, String> actual = new TreeMap<>();
     for (OptionSpec option :
         new CommandLine(new ServeOptions((key, value) -> {})).getCommandSpec().options()) {
       String flag = option.longestName();
       if (flag.startsWith("--") && !option.usageHelp()) {
         // "7" is valid as a port, a path and a source name.
         String argument = option.paramLabel().contains("=") ? "=7=x" : "=7";
-        new CommandLine(new ServeOptions((key, value) -> real.put(flag, key.replace("7", "NAME"))))
+        new CommandLine(
+                new ServeOptions((key, value) -> actual.put(flag, key.replace("7", "NAME"))))
             .parseArgs(option.arity().max() == 0 ? flag : flag + argument);
       }
     }
-    assertThat(documented).isEqualTo(real);
+    assertThat(documented).isEqualTo(actual);
   }
 
   @Test
-  void readme_namesRealKeys() throws IOException {
+  void settingsNamedInReadme_allExist() throws IOException {
     Set<String> keys = new TreeSet<>();
-    properties().keySet().forEach(key -> keys.add(written(key)));
+    properties().keySet().forEach(key -> keys.add(documentedName(key)));
     assertThat(matches(Files.readString(Path.of("README.md")), "`(whence\\.[a-zA-Z.-]+)`"))
         .isNotEmpty()
         .allSatisfy(key -> assertThat(keys).contains(key.group(1)));
@@ -114,16 +115,16 @@ class ConfigurationDocTest {
     return leaves;
   }
 
-  private static String written(String key) {
+  private static String documentedName(String key) {
     return key.replace(".*.", ".NAME.");
   }
 
-  private static List<String> settings(Map<String, String> meanings) {
+  private static List<String> settings(Map<String, String> descriptions) {
     Map<String, List<String>> tables = new TreeMap<>();
     properties()
         .forEach(
             (key, property) -> {
-              String name = written(key);
+              String name = documentedName(key);
               tables
                   .computeIfAbsent(heading(name), heading -> new ArrayList<>())
                   .add(
@@ -131,7 +132,7 @@ class ConfigurationDocTest {
                           "`" + name + "`",
                           type(property.getMethod().getGenericReturnType()),
                           property.hasDefaultValue() ? "`" + property.getDefaultValue() + "`" : "–",
-                          meanings.getOrDefault(name, "")));
+                          descriptions.getOrDefault(name, "")));
             });
     List<String> lines = new ArrayList<>();
     tables.forEach(
@@ -174,11 +175,11 @@ class ConfigurationDocTest {
     return rows;
   }
 
-  private static Map<String, String> meanings(String document) {
-    Map<String, String> meanings = new TreeMap<>();
+  private static Map<String, String> descriptions(String document) {
+    Map<String, String> descriptions = new TreeMap<>();
     matches(section(document, "settings"), "(?m)^\\| `([^`]+)` \\|.* \\| ([^|]*) \\|$")
-        .forEach(row -> meanings.put(row.group(1), row.group(2)));
-    return meanings;
+        .forEach(row -> descriptions.put(row.group(1), row.group(2)));
+    return descriptions;
   }
 
   private static String row(String... cells) {
@@ -194,7 +195,7 @@ class ConfigurationDocTest {
     return document.substring(start + begin.length(), end);
   }
 
-  private static String replaced(String document, String name, List<String> rows) {
+  private static String replaceSection(String document, String name, List<String> rows) {
     return document.replace(
         begin(name) + section(document, name) + end(name),
         begin(name) + "\n\n" + String.join("\n", rows) + "\n\n" + end(name));

@@ -35,7 +35,7 @@ class EventTimeSettingsTest {
           p.bootstrap=a:1 p.commit-as=e                | p.commit-as: requires event-time
           p.bootstrap=a:1 p.event-time-topics.t=key:/t | p.event-time-topics: requires
           """)
-  void invalidSetting_isReportedByKey(String settings, String problem) {
+  void invalidEventTimeSetting_isReportedWithItsKey(String settings, String problem) {
     assertThat(ConfigChecks.problems(config(EVENTS + settings)))
         .singleElement()
         .asString()
@@ -53,14 +53,15 @@ class EventTimeSettingsTest {
           d.bootstrap=a:1 d.event-time=key:/t                | d
           f.bootstrap=a:1 f.event-time=key:/t f.commit-as=p  | p
           """)
-  void commitName_isSharedWithTheClustersOtherSource(String settings, String expected) {
+  void eventTimeSource_usesTransactionalIdsOfOtherSourceOnSameKafkaCluster(
+      String settings, String expected) {
     WhenceConfig config = config(EVENTS + settings);
     assertThat(ConfigChecks.problems(config)).isEmpty();
     assertThat(EventTimeSettings.commitName(config.kafka(), "e")).isEqualTo(expected);
   }
 
   @Test
-  void override_appliesToATopicWithDotsInItsName() {
+  void perTopicEventTime_appliesToTopicNameWithDots() {
     WhenceConfig config = config(EVENTS + "e.event-time-topics.db.Orders=header:at,unit=s");
     var setting = EventTimeSettings.of(config.kafka().get("e")).orElseThrow();
     assertThat(setting.of("db.Orders")).hasToString("header:at,unit=s");
@@ -68,7 +69,7 @@ class EventTimeSettingsTest {
   }
 
   @Test
-  void eventTime_changesASharedSettingThatEveryReleaseCompares() {
+  void eventTimeSettings_arePartOfStartValueThatClusterNodesCompare() {
     assertThat(sharedStart("e.bootstrap=a:1")).isEqualTo("earliest");
     assertThat(sharedStart(EVENTS)).contains("value:/t");
     assertThat(sharedStart(EVENTS + "e.event-time-topics.t=key:/t")).contains("t=key:/t");

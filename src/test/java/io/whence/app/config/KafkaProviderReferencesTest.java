@@ -21,19 +21,19 @@ class KafkaProviderReferencesTest {
     "${file:/${user}:b}, ${file:/alice:b}",
     "${other:default}, default"
   })
-  void onlyDeclaredProviders_areLeftToKafka(String given, String expected, @TempDir Path directory)
-      throws IOException {
+  void referenceToDeclaredKafkaConfigProvider_isNotExpanded(
+      String configured, String expected, @TempDir Path directory) throws IOException {
     Path file = Files.writeString(directory.resolve("client"), "config.providers=env, file");
 
-    assertThat(read(given, "client.config.providers", "env, file")).isEqualTo(expected);
-    assertThat(read(given, "client.\"config.providers\"", "env,file")).isEqualTo(expected);
-    assertThat(read(given, "client-properties", file.toString())).isEqualTo(expected);
+    assertThat(read(configured, "client.config.providers", "env, file")).isEqualTo(expected);
+    assertThat(read(configured, "client.\"config.providers\"", "env,file")).isEqualTo(expected);
+    assertThat(read(configured, "client-properties", file.toString())).isEqualTo(expected);
   }
 
-  private static String read(String given, String key, String value) {
+  private static String read(String configured, String key, String value) {
     String name = "whence.kafka.p.client.ssl.key.password";
     Map<String, String> settings =
-        Map.of(name, given, "whence.kafka.p." + key, value, "user", "alice");
+        Map.of(name, configured, "whence.kafka.p." + key, value, "user", "alice");
     return new SmallRyeConfigBuilder()
         .addDefaultInterceptors()
         .withInterceptors(new KafkaProviderReferences())

@@ -34,7 +34,7 @@ class HealthTickerTest {
                   return sources;
                 }
               }),
-          new HealthSwitch(storage));
+          new GrpcHealthStatus(storage));
 
   @BeforeEach
   void begin() {
@@ -66,7 +66,7 @@ class HealthTickerTest {
   }
 
   @Test
-  void loadingSource_isNotServingUntilItIsReady() {
+  void loadingSource_keepsGrpcHealthNotServingUntilReady() {
     set("embedded", State.READY);
     set("prod", State.LOADING);
     ticker.start();
@@ -82,14 +82,14 @@ class HealthTickerTest {
   }
 
   @Test
-  void readySource_isServingImmediately() {
+  void readySourceAtStart_setsGrpcHealthServingImmediately() {
     set("embedded", State.READY);
     ticker.start();
     assertThat(isServing()).isTrue();
   }
 
   @Test
-  void failedSource_keepsServingWhileAnotherSourceServes() {
+  void oneFailedSource_keepsGrpcHealthServingWhileAnotherIsReady() {
     set("embedded", State.READY);
     set("prod", State.READY);
     assertThat(isServingAfterCheck()).isTrue();
@@ -106,7 +106,7 @@ class HealthTickerTest {
   }
 
   @Test
-  void stop_setsNotServingPermanently() {
+  void stop_setsGrpcHealthNotServingPermanently() {
     set("embedded", State.READY);
     ticker.start();
 

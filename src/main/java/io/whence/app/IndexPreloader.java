@@ -18,11 +18,12 @@ import org.jboss.logging.Logger;
 
 /**
  * Loads time indexes at startup. A background thread then keeps as many in memory as the budget
- * allows. Thread safety: single-writer; one thread starts it, then one closes it.
+ * allows. Thread safety: single-writer; {@link #start} and {@link #close} must not run
+ * concurrently.
  */
 @Singleton
-class Preloading implements AutoCloseable {
-  private static final Logger LOG = Logger.getLogger(Preloading.class);
+class IndexPreloader implements AutoCloseable {
+  private static final Logger LOG = Logger.getLogger("io.whence.app.Preloading");
   private static final int STOP_TIMEOUT_SECONDS = 5;
   private static final int POLL_INTERVAL_MS = 1000;
 
@@ -34,7 +35,7 @@ class Preloading implements AutoCloseable {
 
   private volatile boolean closed;
 
-  Preloading(Preload preload, PreloadMetrics metrics, InstantSource clock) {
+  IndexPreloader(Preload preload, PreloadMetrics metrics, InstantSource clock) {
     this.preload = preload;
     this.metrics = metrics;
     this.clock = clock;
@@ -50,7 +51,7 @@ class Preloading implements AutoCloseable {
     }
     long startNanos = System.nanoTime();
     load();
-    metrics.settled(
+    metrics.preloadFinished(
         preload.status(),
         preload.warning().orElse(""),
         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
@@ -73,16 +74,19 @@ class Preloading implements AutoCloseable {
   /** A failed pass is retried after the interval. */
   private void poll() {
     try {
-      boolean more = true;
-      while (more && !closed) {
-        more = preload.loadNext(clock.millis());
+      boolean hasMore = true;
+      while (hasMore && !closed) {
+        hasMore = preload.loadNext(clock.millis());
       }
     } catch (RuntimeException e) {
       LOG.error("preload failed, retrying", e);
     }
   }
 
-  /** Waits for a running load before interrupting it, because an interrupt closes its file. */
+  /**
+   * Waits for a running load before interrupting it, because an interrupt closes the file channel
+   * that it is reading.
+   */
   @Override
   public void close() throws InterruptedException {
     closed = true;

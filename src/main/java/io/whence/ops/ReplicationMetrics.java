@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
 /** Records and logs the replication events of one Kafka source. Thread safety: thread-safe. */
-final class FollowingMetrics implements KafkaEvents {
+final class ReplicationMetrics implements KafkaEvents {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
   private static final long LARGE_DOWNLOAD_BYTES = 1L << 30;
 
@@ -33,7 +33,7 @@ final class FollowingMetrics implements KafkaEvents {
   /** The last logged kind of replication failure per partition, to avoid repeating it. */
   private final Map<TopicPartition, String> loggedFailures = new ConcurrentHashMap<>();
 
-  FollowingMetrics(String source, MeterRegistry registry) {
+  ReplicationMetrics(String source, MeterRegistry registry) {
     this.source = source;
     this.registry = registry;
     // Register eagerly, or alerts on increase() would miss the first event.
@@ -43,7 +43,9 @@ final class FollowingMetrics implements KafkaEvents {
     this.taskFailures = KafkaMetric.TASK_FAILURES.counter(registry, source);
   }
 
-  /** One fetcher's meters, cached because it can handle thousands of responses per second. */
+  /**
+   * One fetcher's meters, cached because a fetcher can handle thousands of responses per second.
+   */
   private record FetcherMeters(
       Counter requests,
       Counter metadataRequests,
@@ -57,8 +59,8 @@ final class FollowingMetrics implements KafkaEvents {
       Counter fetcherFailures) {}
 
   private FetcherMeters meters(String name) {
-    FetcherMeters known = fetchers.get(name);
-    return known == null ? fetchers.computeIfAbsent(name, this::register) : known;
+    FetcherMeters cached = fetchers.get(name);
+    return cached == null ? fetchers.computeIfAbsent(name, this::register) : cached;
   }
 
   /** Registers all meters together, or alerts on increase() would miss the first event. */
@@ -116,13 +118,13 @@ final class FollowingMetrics implements KafkaEvents {
 
   @Override
   public void feedFailed(
-      String fetcher, TopicPartition partition, int consecutive, RuntimeException failure) {
+      String fetcher, TopicPartition partition, int consecutiveFailures, RuntimeException failure) {
     meters(fetcher).feedFailures().increment();
     String kind =
-        failure instanceof WhenceException known
-            ? known.reason().name()
+        failure instanceof WhenceException whenceError
+            ? whenceError.reason().name()
             : failure.getClass().getName();
-    if (!kind.equals(loggedFailures.put(partition, kind)) || consecutive <= 1) {
+    if (!kind.equals(loggedFailures.put(partition, kind)) || consecutiveFailures <= 1) {
       LOG.warnf(
           "replication failed, retrying: partition=%s: %s", partition, FailureText.of(failure));
     }

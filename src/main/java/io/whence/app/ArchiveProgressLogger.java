@@ -6,7 +6,7 @@ import io.whence.source.archive.ArchiveProgress;
 import org.jboss.logging.Logger;
 
 /** Logs the progress of loading an archive. Thread safety: thread-safe. */
-final class LoggedProgress implements ArchiveProgress {
+final class ArchiveProgressLogger implements ArchiveProgress {
   private static final Logger LOG = Logger.getLogger("io.whence.archive");
 
   /** The approximate number of progress lines per archive. */
@@ -14,7 +14,7 @@ final class LoggedProgress implements ArchiveProgress {
 
   private final String source;
 
-  LoggedProgress(String source) {
+  ArchiveProgressLogger(String source) {
     this.source = source;
   }
 

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reports a startup failure to the handle. Quarkus would only log it and continue without gRPC.
- * Thread safety: thread-safe.
+ * Wraps the gRPC server to report a startup failure to the {@link GrpcServerHandle}. Quarkus would
+ * only log the failure and continue without gRPC. Thread safety: thread-safe.
  */
-final class WatchedServer extends Server {
+final class FailureReportingServer extends Server {
   private final Server server;
   private final GrpcServerHandle handle;
 
-  WatchedServer(Server server, GrpcServerHandle handle) {
+  FailureReportingServer(Server server, GrpcServerHandle handle) {
     this.server = server;
     this.handle = handle;
   }
@@ -26,7 +26,7 @@ final class WatchedServer extends Server {
       server.start();
       return this;
     } catch (IOException | RuntimeException e) {
-      handle.failed(e);
+      handle.setFailure(e);
       throw e;
     }
   }

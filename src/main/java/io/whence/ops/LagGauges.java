@@ -21,11 +21,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Publishes one source's group lag as a bounded number of series. A group-topic pair keeps its
- * series while it exists, and pairs beyond the limit are aggregated under {@code _other}. Thread
- * safety: single-writer, except for {@link #close}; any thread may scrape.
+ * Publishes one source's consumer lag as gauges, with a bounded number of series. A group-topic
+ * pair keeps its series for as long as the pair exists, and pairs beyond the limit are aggregated
+ * under the label value {@code _other}. Thread safety: single-writer, except for {@link #close};
+ * any thread may scrape.
  */
-public final class LagBoard implements AutoCloseable {
+public final class LagGauges implements AutoCloseable {
   private static final String OTHER = "_other";
   private static final Series OVERFLOW = new Series(OTHER, OTHER);
   private static final double MS_PER_SECOND = 1_000;
@@ -33,14 +34,14 @@ public final class LagBoard implements AutoCloseable {
   /** The value of each gauge that has a series per group and topic. NaN removes the series. */
   private static final Map<LagMetric, ToDoubleFunction<TopicLag>> VALUES =
       Map.of(
-          LagMetric.OFFSETS, lag -> known(lag.offsets()),
-          LagMetric.MESSAGES, lag -> known(lag.messages()),
+          LagMetric.OFFSETS, lag -> valueOrNaN(lag.offsets()),
+          LagMetric.MESSAGES, lag -> valueOrNaN(lag.messages()),
           LagMetric.SECONDS, lag -> seconds(lag.stalenessMs()),
           LagMetric.EVENT_SECONDS, lag -> seconds(lag.stalenessMs()),
           LagMetric.TREND, lag -> trend(lag.forecast().trend()),
           LagMetric.CATCH_UP, lag -> seconds(lag.forecast().catchUpMs()),
           LagMetric.RETENTION_MARGIN, lag -> seconds(lag.forecast().retentionMarginMs()),
-          LagMetric.ASSIGNED_PARTITIONS, lag -> known(lag.assignment().partitions()),
+          LagMetric.ASSIGNED_PARTITIONS, lag -> valueOrNaN(lag.assignment().partitions()),
           LagMetric.UNCOMMITTED_PARTITIONS,
               lag -> ifUncommitted(lag, lag.assignment().uncommitted()),
           LagMetric.UNCOMMITTED_OFFSETS,
@@ -54,19 +55,22 @@ public final class LagBoard implements AutoCloseable {
   private final List<Meter> meters;
 
   /** The published series, oldest first. */
-  private Map<Series, Values> published = new LinkedHashMap<>();
+  private Map<Series, LagHolder> published = new LinkedHashMap<>();
 
-  private volatile int folded;
+  private volatile int aggregatedPairs;
   private volatile int unknownPartitions;
   private volatile int unreadablePartitions;
   private volatile int failedGroups;
   private boolean closed;
 
-  /** Selects the gauges per group and topic. */
-  public enum Gauges {
+  /** Selects which of the gauges with group and topic labels a source publishes. */
+  public enum Selection {
     RECORD_TIME,
     EVENT_TIME,
-    /** For a second source on one cluster, whose other gauges would be duplicates. */
+    /**
+     * For an event-time source on a Kafka cluster whose other lag gauges are already published by
+     * another source.
+     */
     ONLY_EVENT_TIME;
 
     private boolean includes(LagMetric metric) {
@@ -85,21 +89,22 @@ public final class LagBoard implements AutoCloseable {
   }
 
   /**
-   * A series keeps one instance across polls, because a scrape could miss a re-registered gauge.
+   * Holds the latest lag of a series. The holder is reused across polls, because a scrape could
+   * miss a gauge while it is being registered again.
    */
-  private static final class Values {
+  private static final class LagHolder {
     private volatile TopicLag lag;
 
-    Values(TopicLag lag) {
+    LagHolder(TopicLag lag) {
       this.lag = lag;
     }
   }
 
-  LagBoard(String source, int maxSeries, MeterRegistry registry) {
-    this(source, maxSeries, Gauges.RECORD_TIME, registry);
+  LagGauges(String source, int maxSeries, MeterRegistry registry) {
+    this(source, maxSeries, Selection.RECORD_TIME, registry);
   }
 
-  LagBoard(String source, int maxSeries, Gauges selected, MeterRegistry registry) {
+  LagGauges(String source, int maxSeries, Selection selected, MeterRegistry registry) {
     if (maxSeries < 1) {
       throw new IllegalArgumentException("maxSeries: " + maxSeries);
     }
@@ -114,13 +119,13 @@ public final class LagBoard implements AutoCloseable {
         List.of(
             polls,
             failedPolls,
-            LagMetric.FOLDED.gauge(registry, () -> folded, source),
+            LagMetric.FOLDED.gauge(registry, () -> aggregatedPairs, source),
             LagMetric.UNKNOWN_PARTITIONS.gauge(registry, () -> unknownPartitions, source),
             LagMetric.UNREADABLE_PARTITIONS.gauge(registry, () -> unreadablePartitions, source),
             LagMetric.FAILED_GROUPS.gauge(registry, () -> failedGroups, source));
   }
 
-  /** Each row adds the group and topic labels. */
+  /** Creates a gauge with the source label. Each of its rows adds the group and topic labels. */
   private MultiGauge multiGauge(LagMetric metric, String source) {
     return MultiGauge.builder(metric.spec().name())
         .description(metric.spec().meaning())
@@ -129,44 +134,44 @@ public final class LagBoard implements AutoCloseable {
   }
 
   /**
-   * Publishes a poll's results and removes the series that it lacks.
+   * Publishes a poll's results and removes the series that are no longer in them.
    *
    * @param nanos the duration of the poll
    */
-  public void show(LagPollResult findings, long nanos) {
+  public void update(LagPollResult result, long nanos) {
     polls.record(nanos, TimeUnit.NANOSECONDS);
-    unknownPartitions = findings.unknownPartitions();
-    unreadablePartitions = findings.unreadablePartitions();
-    failedGroups = findings.failedGroups();
-    show(findings.lags());
+    unknownPartitions = result.unknownPartitions();
+    unreadablePartitions = result.unreadablePartitions();
+    failedGroups = result.failedGroups();
+    update(result.lags());
   }
 
   /** Counts a failed poll and removes all series, because their lag is now unknown. */
-  public void failed() {
+  public void recordFailedPoll() {
     failedPolls.increment();
     unknownPartitions = 0;
     unreadablePartitions = 0;
     failedGroups = 0;
-    show(List.of());
+    update(List.of());
   }
 
-  private synchronized void show(List<TopicLag> lags) {
+  private synchronized void update(List<TopicLag> lags) {
     if (closed) {
       return; // A poll outlasted the shutdown timeout.
     }
-    Map<Series, TopicLag> now = new LinkedHashMap<>();
-    lags.forEach(lag -> now.put(new Series(lag.group(), lag.topic()), lag));
-    List<Series> named = named(now);
-    Map<Series, Values> next = new LinkedHashMap<>();
-    for (Series series : named) {
-      TopicLag lag = now.remove(series);
+    Map<Series, TopicLag> current = new LinkedHashMap<>();
+    lags.forEach(lag -> current.put(new Series(lag.group(), lag.topic()), lag));
+    List<Series> individualSeries = individualSeries(current);
+    Map<Series, LagHolder> next = new LinkedHashMap<>();
+    for (Series series : individualSeries) {
+      TopicLag lag = current.remove(series);
       if (lag != null) {
-        set(next, series, lag);
+        putSeries(next, series, lag);
       }
     }
-    folded = now.size();
-    if (!now.isEmpty()) {
-      set(next, OVERFLOW, now.values().stream().reduce(LagBoard::sum).orElseThrow());
+    aggregatedPairs = current.size();
+    if (!current.isEmpty()) {
+      putSeries(next, OVERFLOW, current.values().stream().reduce(LagGauges::sum).orElseThrow());
     }
     published = next;
     gauges.forEach((metric, gauge) -> publish(gauge, Objects.requireNonNull(VALUES.get(metric))));
@@ -176,30 +181,34 @@ public final class LagBoard implements AutoCloseable {
    * Returns the pairs that get their own series: existing ones first, then new ones up to the
    * limit.
    */
-  private List<Series> named(Map<Series, TopicLag> now) {
-    boolean fits = now.size() <= maxSeries && !now.containsKey(OVERFLOW);
+  private List<Series> individualSeries(Map<Series, TopicLag> current) {
+    boolean fits = current.size() <= maxSeries && !current.containsKey(OVERFLOW);
     int capacity = fits ? maxSeries : maxSeries - 1;
-    List<Series> named = new ArrayList<>();
+    List<Series> individualSeries = new ArrayList<>();
     for (Series series : published.keySet()) {
-      if (named.size() < capacity && now.containsKey(series) && !series.equals(OVERFLOW)) {
-        named.add(series);
+      if (individualSeries.size() < capacity
+          && current.containsKey(series)
+          && !series.equals(OVERFLOW)) {
+        individualSeries.add(series);
       }
     }
-    for (Series series : now.keySet()) {
-      if (named.size() < capacity && !published.containsKey(series) && !series.equals(OVERFLOW)) {
-        named.add(series);
+    for (Series series : current.keySet()) {
+      if (individualSeries.size() < capacity
+          && !published.containsKey(series)
+          && !series.equals(OVERFLOW)) {
+        individualSeries.add(series);
       }
     }
-    return named;
+    return individualSeries;
   }
 
-  private void set(Map<Series, Values> next, Series series, TopicLag lag) {
-    Values values = published.getOrDefault(series, new Values(lag));
-    values.lag = lag;
-    next.put(series, values);
+  private void putSeries(Map<Series, LagHolder> next, Series series, TopicLag lag) {
+    LagHolder holder = published.getOrDefault(series, new LagHolder(lag));
+    holder.lag = lag;
+    next.put(series, holder);
   }
 
-  private static double known(long value) {
+  private static double valueOrNaN(long value) {
     return value < 0 ? Double.NaN : (double) value;
   }
 
@@ -207,7 +216,7 @@ public final class LagBoard implements AutoCloseable {
     return ms.isPresent() ? (double) ms.getAsLong() / MS_PER_SECOND : Double.NaN;
   }
 
-  /** Uses the numbers of the API's LagTrend. */
+  /** Maps a trend to its number in the API's {@code LagTrend} enum. */
   private static double trend(LagTrend trend) {
     return switch (trend) {
       case UNKNOWN -> Double.NaN;
@@ -222,13 +231,16 @@ public final class LagBoard implements AutoCloseable {
     return lag.assignment().uncommitted() == 0 ? Double.NaN : (double) value;
   }
 
-  /** A pair without any committed offset contributes only its assignment. */
+  /**
+   * Aggregates two group-topic pairs. A pair without any committed offset contributes only its
+   * partition assignment.
+   */
   private static TopicLag sum(TopicLag a, TopicLag b) {
     TopicLag.Assignment assignment =
         new TopicLag.Assignment(
-            (int) knownSum(a.assignment().partitions(), b.assignment().partitions()),
+            (int) sumIfKnown(a.assignment().partitions(), b.assignment().partitions()),
             a.assignment().uncommitted() + b.assignment().uncommitted(),
-            knownSum(a.assignment().uncommittedOffsets(), b.assignment().uncommittedOffsets()));
+            sumIfKnown(a.assignment().uncommittedOffsets(), b.assignment().uncommittedOffsets()));
     if (a.offsets() < 0 || b.offsets() < 0) {
       TopicLag lag = a.offsets() < 0 ? b : a;
       return new TopicLag(
@@ -237,15 +249,15 @@ public final class LagBoard implements AutoCloseable {
     return new TopicLag(
         OTHER,
         OTHER,
-        knownSum(a.offsets(), b.offsets()),
-        knownSum(a.messages(), b.messages()),
+        sumIfKnown(a.offsets(), b.offsets()),
+        sumIfKnown(a.messages(), b.messages()),
         Math.max(a.waitingMs(), b.waitingMs()),
         a.forecast().worst(b.forecast()),
         assignment);
   }
 
   /** Returns -1 if either value is unknown, and saturates instead of overflowing. */
-  private static long knownSum(long a, long b) {
+  private static long sumIfKnown(long a, long b) {
     return a < 0 || b < 0 ? -1 : LongMath.saturatedAdd(a, b);
   }
 
@@ -253,9 +265,9 @@ public final class LagBoard implements AutoCloseable {
   private void publish(MultiGauge gauge, ToDoubleFunction<TopicLag> value) {
     List<MultiGauge.Row<?>> rows = new ArrayList<>();
     published.forEach(
-        (series, values) -> {
-          if (!Double.isNaN(value.applyAsDouble(values.lag))) {
-            rows.add(MultiGauge.Row.of(series.tags(), values, row -> value.applyAsDouble(row.lag)));
+        (series, holder) -> {
+          if (!Double.isNaN(value.applyAsDouble(holder.lag))) {
+            rows.add(MultiGauge.Row.of(series.tags(), holder, row -> value.applyAsDouble(row.lag)));
           }
         });
     gauge.register(rows, false);
@@ -264,7 +276,7 @@ public final class LagBoard implements AutoCloseable {
   /** Removes all meters. */
   @Override
   public synchronized void close() {
-    show(List.of());
+    update(List.of());
     closed = true;
     meters.forEach(registry::remove);
   }

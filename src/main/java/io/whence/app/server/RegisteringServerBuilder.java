@@ -8,12 +8,16 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.whence.grpc.SafeParsing;
 
-/** Registers the built server with the handle. Thread safety: single-writer. */
-public final class WatchedServerBuilder extends ForwardingServerBuilder<WatchedServerBuilder> {
+/**
+ * Wraps the Netty server builder to register the server and its interceptors with the {@link
+ * GrpcServerHandle}. Thread safety: single-writer.
+ */
+public final class RegisteringServerBuilder
+    extends ForwardingServerBuilder<RegisteringServerBuilder> {
   private final NettyServerBuilder builder;
   private final GrpcServerHandle handle;
 
-  WatchedServerBuilder(NettyServerBuilder builder, GrpcServerHandle handle) {
+  RegisteringServerBuilder(NettyServerBuilder builder, GrpcServerHandle handle) {
     this.builder = builder;
     this.handle = handle;
   }
@@ -24,22 +28,22 @@ public final class WatchedServerBuilder extends ForwardingServerBuilder<WatchedS
   }
 
   @Override
-  public WatchedServerBuilder addService(ServerServiceDefinition service) {
+  public RegisteringServerBuilder addService(ServerServiceDefinition service) {
     builder.addService(SafeParsing.of(service));
     return this;
   }
 
   @Override
-  public WatchedServerBuilder intercept(ServerInterceptor interceptor) {
+  public RegisteringServerBuilder intercept(ServerInterceptor interceptor) {
     builder.intercept(interceptor);
-    handle.intercepted(interceptor);
+    handle.addInterceptor(interceptor);
     return this;
   }
 
   @Override
   public Server build() {
-    Server server = new WatchedServer(builder.build(), handle);
-    handle.built(server);
+    Server server = new FailureReportingServer(builder.build(), handle);
+    handle.setServer(server);
     return server;
   }
 }

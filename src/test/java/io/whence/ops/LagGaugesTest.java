@@ -17,25 +17,28 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class LagBoardTest {
+class LagGaugesTest {
   private final MeterRegistry registry = new SimpleMeterRegistry();
 
   private static TopicLag lag(String group, String topic, long messages, long waitingMs) {
     return new TopicLag(group, topic, messages, messages, waitingMs);
   }
 
-  private static void show(LagBoard board, TopicLag... lags) {
-    board.show(new LagPollResult(List.of(lags), 0, 0, ""), 1);
+  private static void update(LagGauges gauges, TopicLag... lags) {
+    gauges.update(new LagPollResult(List.of(lags), 0, 0, ""), 1);
   }
 
   /** Returns the values of a metric by group and topic. */
   private Map<String, Double> values(String metric) {
     Map<String, Double> values = new TreeMap<>();
-    registry.find(metric).gauges().forEach(gauge -> values.put(place(gauge), gauge.value()));
+    registry
+        .find(metric)
+        .gauges()
+        .forEach(gauge -> values.put(groupAndTopic(gauge), gauge.value()));
     return values;
   }
 
-  private static String place(Meter meter) {
+  private static String groupAndTopic(Meter meter) {
     return meter.getId().getTag("group") + "/" + meter.getId().getTag("topic");
   }
 
@@ -47,26 +50,26 @@ class LagBoardTest {
     return values("whence.group.lag.seconds");
   }
 
-  private double folded() {
+  private double aggregatedPairs() {
     return registry.get("whence.group.lag.folded").gauge().value();
   }
 
-  private static TopicLag running(
+  private static TopicLag lagWithForecast(
       String group, LagTrend trend, OptionalLong catchUpMs, long marginMs) {
     var forecast = new LagForecast(trend, OptionalLong.of(1), catchUpMs, OptionalLong.of(marginMs));
     return new TopicLag(group, "t", 5, 5, 1, forecast, new TopicLag.Assignment(2, 0, 0));
   }
 
   @Test
-  void forecastsAndUncommittedPartitions_areAbsentUntilKnown_andFoldToTheWorst() {
-    LagBoard board = new LagBoard("prod", 3, registry);
+  void forecastGauges_omitUnknownValuesAndAggregateToTheWorst() {
+    LagGauges gauges = new LagGauges("prod", 3, registry);
 
-    show(
-        board,
+    update(
+        gauges,
         lag("a", "t", 5, 1),
-        running("b", LagTrend.CATCHING_UP, OptionalLong.of(90_000), 7_000),
-        running("c", LagTrend.STALLED, OptionalLong.empty(), 3_000),
-        running("d", LagTrend.CATCHING_UP, OptionalLong.of(1), 2_000),
+        lagWithForecast("b", LagTrend.CATCHING_UP, OptionalLong.of(90_000), 7_000),
+        lagWithForecast("c", LagTrend.STALLED, OptionalLong.empty(), 3_000),
+        lagWithForecast("d", LagTrend.CATCHING_UP, OptionalLong.of(1), 2_000),
         new TopicLag("e", "t", -1, -1, -1, LagForecast.UNKNOWN, new TopicLag.Assignment(3, 3, 40)));
 
     String other = "_other/_other";
@@ -81,22 +84,22 @@ class LagBoardTest {
   }
 
   @Test
-  void pairsWithinTheLimit_haveTheirOwnSeries() {
-    LagBoard board = new LagBoard("prod", 2, registry);
+  void groupTopicPairsWithinSeriesLimit_eachHaveASeries() {
+    LagGauges gauges = new LagGauges("prod", 2, registry);
 
-    show(board, lag("a", "orders", 5, 1_500), lag("b", "orders", 0, 0));
+    update(gauges, lag("a", "orders", 5, 1_500), lag("b", "orders", 0, 0));
 
     assertThat(messages()).isEqualTo(Map.of("a/orders", 5.0, "b/orders", 0.0));
     assertThat(seconds()).isEqualTo(Map.of("a/orders", 1.5, "b/orders", 0.0));
-    assertThat(folded()).isZero();
+    assertThat(aggregatedPairs()).isZero();
   }
 
   @Test
-  void pairsBeyondTheLimit_areAggregatedAndCounted() {
-    LagBoard board = new LagBoard("prod", 3, registry);
+  void groupTopicPairsBeyondSeriesLimit_areAggregatedUnderOtherLabel() {
+    LagGauges gauges = new LagGauges("prod", 3, registry);
 
-    show(
-        board,
+    update(
+        gauges,
         lag("a", "t", 1, 100),
         lag("b", "t", 2, 200),
         lag("c", "t", 3, 9_000),
@@ -106,62 +109,63 @@ class LagBoardTest {
     assertThat(messages())
         .isEqualTo(Map.of("a/t", 1.0, "b/t", 2.0, "_other/_other", (double) Long.MAX_VALUE));
     assertThat(seconds()).isEqualTo(Map.of("a/t", 0.1, "b/t", 0.2, "_other/_other", 9.0));
-    assertThat(folded()).isEqualTo(3);
+    assertThat(aggregatedPairs()).isEqualTo(3);
   }
 
   @Test
   void newGroups_doNotEvictExistingSeries() {
-    LagBoard board = new LagBoard("prod", 3, registry);
-    show(board, lag("m", "t", 1, 0), lag("n", "t", 2, 0));
+    LagGauges gauges = new LagGauges("prod", 3, registry);
+    update(gauges, lag("m", "t", 1, 0), lag("n", "t", 2, 0));
 
-    show(board, lag("a", "t", 7, 0), lag("b", "t", 8, 0), lag("m", "t", 3, 0), lag("n", "t", 4, 0));
+    update(
+        gauges, lag("a", "t", 7, 0), lag("b", "t", 8, 0), lag("m", "t", 3, 0), lag("n", "t", 4, 0));
 
     assertThat(messages()).isEqualTo(Map.of("m/t", 3.0, "n/t", 4.0, "_other/_other", 15.0));
   }
 
   @Test
-  void deletedGroup_freesItsSeries() {
-    LagBoard board = new LagBoard("prod", 2, registry);
-    show(board, lag("a", "t", 1, 0), lag("b", "t", 2, 0), lag("c", "t", 3, 0));
+  void deletedGroup_releasesItsSeriesToAnAggregatedGroup() {
+    LagGauges gauges = new LagGauges("prod", 2, registry);
+    update(gauges, lag("a", "t", 1, 0), lag("b", "t", 2, 0), lag("c", "t", 3, 0));
     assertThat(messages()).containsOnlyKeys("a/t", "_other/_other");
 
-    show(board, lag("b", "t", 2, 0), lag("c", "t", 3, 0));
+    update(gauges, lag("b", "t", 2, 0), lag("c", "t", 3, 0));
 
     assertThat(messages()).isEqualTo(Map.of("b/t", 2.0, "c/t", 3.0));
     assertThat(seconds()).containsOnlyKeys("b/t", "c/t");
-    assertThat(folded()).isZero();
+    assertThat(aggregatedPairs()).isZero();
   }
 
   @Test
   void existingSeries_keepsItsMeterAcrossPolls() {
-    LagBoard board = new LagBoard("prod", 5, registry);
-    show(board, lag("a", "t", 1, 10));
+    LagGauges gauges = new LagGauges("prod", 5, registry);
+    update(gauges, lag("a", "t", 1, 10));
     Gauge before = registry.get("whence.group.lag.messages").gauge();
 
-    show(board, lag("a", "t", 2, 10), lag("b", "t", 1, 10));
+    update(gauges, lag("a", "t", 2, 10), lag("b", "t", 1, 10));
 
     assertThat(registry.get("whence.group.lag.messages").tag("group", "a").gauge())
-        .as("a scrape in between must not miss it")
+        .as("the gauge must stay registered, or a concurrent scrape could miss it")
         .isSameAs(before);
     assertThat(before.value()).isEqualTo(2);
   }
 
   @Test
-  void groupNamedOther_joinsTheAggregate() {
-    LagBoard board = new LagBoard("prod", 5, registry);
+  void groupNamedLikeTheOtherLabel_isAggregated() {
+    LagGauges gauges = new LagGauges("prod", 5, registry);
 
-    show(board, lag("_other", "_other", 1, 5_000), lag("a", "t", 2, 0));
+    update(gauges, lag("_other", "_other", 1, 5_000), lag("a", "t", 2, 0));
 
     assertThat(messages()).isEqualTo(Map.of("_other/_other", 1.0, "a/t", 2.0));
-    assertThat(folded()).isEqualTo(1);
+    assertThat(aggregatedPairs()).isEqualTo(1);
   }
 
   @Test
-  void recordsWithoutTimestamp_haveNoSeconds() {
-    LagBoard board = new LagBoard("prod", 5, registry);
-    show(board, lag("a", "t", 1, 1_000));
+  void unreadRecordWithoutTimestamp_hasNoLagSecondsSeries() {
+    LagGauges gauges = new LagGauges("prod", 5, registry);
+    update(gauges, lag("a", "t", 1, 1_000));
 
-    show(board, lag("a", "t", 1, -1));
+    update(gauges, lag("a", "t", 1, -1));
 
     assertThat(messages()).containsOnlyKeys("a/t");
     assertThat(seconds()).isEmpty();
@@ -169,12 +173,12 @@ class LagBoardTest {
 
   @Test
   void failedPoll_removesOutdatedSeries() {
-    LagBoard board = new LagBoard("prod", 5, registry);
-    board.show(new LagPollResult(List.of(lag("a", "t", 1, 1)), 3, 2, "a problem"), 1);
+    LagGauges gauges = new LagGauges("prod", 5, registry);
+    gauges.update(new LagPollResult(List.of(lag("a", "t", 1, 1)), 3, 2, "a problem"), 1);
     assertThat(registry.get("whence.group.lag.unknown.partitions").gauge().value()).isEqualTo(3);
     assertThat(registry.get("whence.group.lag.failed.groups").gauge().value()).isEqualTo(2);
 
-    board.failed();
+    gauges.recordFailedPoll();
 
     assertThat(messages()).isEmpty();
     assertThat(registry.get("whence.group.lag.unknown.partitions").gauge().value()).isZero();
@@ -185,17 +189,18 @@ class LagBoardTest {
   @Test
   void seriesCount_neverExceedsTheLimit() {
     for (int max = 1; max <= 4; max++) {
-      MeterRegistry own = new SimpleMeterRegistry();
-      LagBoard board = new LagBoard("prod", max, own);
+      MeterRegistry freshRegistry = new SimpleMeterRegistry();
+      LagGauges gauges = new LagGauges("prod", max, freshRegistry);
       for (int round = 0; round < 20; round++) {
         List<TopicLag> lags = new ArrayList<>();
         for (int i = 0; i < round % 7; i++) {
           lags.add(lag("g" + (i * round) % 11, "t" + i, 1, 1));
         }
-        board.show(new LagPollResult(lags, 0, 0, ""), 1);
-        assertThat(own.find("whence.group.lag.messages").gauges()).hasSizeLessThanOrEqualTo(max);
+        gauges.update(new LagPollResult(lags, 0, 0, ""), 1);
+        assertThat(freshRegistry.find("whence.group.lag.messages").gauges())
+            .hasSizeLessThanOrEqualTo(max);
         assertThat(
-                own.find("whence.group.lag.messages").gauges().stream()
+                freshRegistry.find("whence.group.lag.messages").gauges().stream()
                     .mapToDouble(Gauge::value)
                     .sum())
             .isEqualTo(lags.size());
@@ -205,19 +210,19 @@ class LagBoardTest {
 
   @Test
   void close_removesOnlyThatSourcesMeters() {
-    LagBoard board = new LagBoard("prod", 5, registry);
-    LagBoard other = new LagBoard("test", 5, registry);
-    show(board, lag("a", "t", 1, 1));
-    show(other, lag("a", "t", 2, 1));
+    LagGauges gauges = new LagGauges("prod", 5, registry);
+    LagGauges other = new LagGauges("test", 5, registry);
+    update(gauges, lag("a", "t", 1, 1));
+    update(other, lag("a", "t", 2, 1));
 
-    board.close();
+    gauges.close();
 
     assertThat(registry.getMeters())
         .isNotEmpty()
         .allSatisfy(meter -> assertThat(meter.getId().getTag("source")).isEqualTo("test"));
     assertThat(messages()).isEqualTo(Map.of("a/t", 2.0));
     other.close();
-    show(other, lag("a", "t", 3, 1));
+    update(other, lag("a", "t", 3, 1));
     assertThat(registry.getMeters()).isEmpty();
   }
 }

@@ -17,8 +17,8 @@ import org.jboss.logging.Logger;
  * Periodically expires the embedded source's group offsets and compacts its offsets log, on a
  * dedicated thread. Thread safety: single-writer.
  */
-final class GroupUpkeep implements AutoCloseable {
-  private static final Logger LOG = Logger.getLogger(GroupUpkeep.class);
+final class GroupMaintenance implements AutoCloseable {
+  private static final Logger LOG = Logger.getLogger("io.whence.app.GroupUpkeep");
   private static final int STOP_TIMEOUT_SECONDS = 5;
 
   private final String source;
@@ -27,24 +27,24 @@ final class GroupUpkeep implements AutoCloseable {
   private final ScheduledExecutorService scheduler =
       new PeriodicThread(new NamedThreads("whence-groups"));
 
-  private GroupUpkeep(String source, EmbeddedGroupOffsets groups, GroupMetrics metrics) {
+  private GroupMaintenance(String source, EmbeddedGroupOffsets groups, GroupMetrics metrics) {
     this.source = source;
     this.groups = groups;
     this.metrics = metrics;
   }
 
   /** Schedules both tasks. Each first runs after one interval. */
-  static GroupUpkeep start(
+  static GroupMaintenance start(
       String source, EmbeddedGroupOffsets groups, GroupsConfig config, GroupMetrics metrics) {
-    GroupUpkeep upkeep = new GroupUpkeep(source, groups, metrics);
+    GroupMaintenance maintenance = new GroupMaintenance(source, groups, metrics);
     groups.warnings().forEach(warning -> metrics.warned(source, warning));
-    metrics.show(groups.figures());
-    upkeep.every(config.expiryInterval(), "expire", upkeep::expire);
-    upkeep.every(config.compactionInterval(), "compact", upkeep::compact);
-    return upkeep;
+    metrics.update(groups.figures());
+    maintenance.schedule(config.expiryInterval(), "expire", maintenance::expire);
+    maintenance.schedule(config.compactionInterval(), "compact", maintenance::compact);
+    return maintenance;
   }
 
-  private void every(Duration interval, String name, Task task) {
+  private void schedule(Duration interval, String name, Task task) {
     ScheduledFuture<?> unused =
         scheduler.scheduleWithFixedDelay(
             () -> run(name, task), interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
@@ -55,11 +55,11 @@ final class GroupUpkeep implements AutoCloseable {
     try {
       task.run();
     } catch (IOException | RuntimeException e) {
-      failed(name, e);
+      reportFailure(name, e);
     }
   }
 
-  private void failed(String name, Throwable failure) {
+  private void reportFailure(String name, Throwable failure) {
     metrics.warned(source, name + " failed, retrying: " + failure.getMessage());
     LOG.debug("group offset maintenance failed", failure);
   }
@@ -73,14 +73,14 @@ final class GroupUpkeep implements AutoCloseable {
                   if (failure == null) {
                     metrics.expired(count);
                   } else {
-                    failed("expire", failure);
+                    reportFailure("expire", failure);
                   }
                 });
   }
 
   private void compact() throws IOException {
     metrics.compacted(groups.compact());
-    metrics.show(groups.figures());
+    metrics.update(groups.figures());
   }
 
   /**

@@ -16,7 +16,7 @@ import java.util.TreeSet;
  * Sets the grpc.health.v1 status of the server and all its services. Thread safety: thread-safe.
  */
 @Singleton
-class HealthSwitch {
+class GrpcHealthStatus {
   private static final List<String> NAMES =
       List.of(
           GrpcHealthStorage.DEFAULT_SERVICE_NAME,
@@ -29,11 +29,11 @@ class HealthSwitch {
 
   private final GrpcHealthStorage storage;
 
-  HealthSwitch(GrpcHealthStorage storage) {
+  GrpcHealthStatus(GrpcHealthStorage storage) {
     this.storage = storage;
   }
 
-  void serve(boolean serving) {
+  void setServing(boolean serving) {
     TreeSet<String> names = new TreeSet<>(NAMES);
     names.addAll(storage.getStatuses().keySet());
     for (String name : names) {

@@ -10,9 +10,9 @@ import java.time.InstantSource;
 /**
  * The resources that all Kafka sources share. Thread safety: immutable.
  *
- * @param peers the other nodes of the cluster
+ * @param peers the other nodes of the Whence cluster
  */
-record Following(
+record SharedKafkaResources(
     InstantSource clock,
     LogEvents events,
     LogMemory memory,
