@@ -85,8 +85,7 @@ final class ExportPlanner {
     ResolveWindowRequest.Builder located = request.toBuilder();
     WindowQueryResult window = null;
     if (otherClock || latenessMs.isPresent()) {
-      // local_only converts the times without downloading records.
-      window = resolve(request.toBuilder().clearMaxStalenessMs().setLocalOnly(true)).get(0);
+      window = resolveTimes();
       long fromMs = window.getFromMs();
       long marginMs = latenessMs.orElse(Long.MAX_VALUE);
       setTimes(
@@ -109,6 +108,18 @@ final class ExportPlanner {
     retry(searched, plan);
     useWholeLogs(ExportPlan.isUnbounded(searched.getFromMs(), searched.getToMs()), plan);
     return plan;
+  }
+
+  /**
+   * Has the server validate the window's times and convert them to epoch milliseconds. The query
+   * names a partition that cannot exist, so that it downloads nothing. A {@code local_only} query
+   * would do the same, but it can start an on-demand index.
+   */
+  private WindowQueryResult resolveTimes() {
+    WindowQuery.Builder query =
+        request.getQueries(0).toBuilder().clearPartitions().addPartitions(Integer.MAX_VALUE);
+    return resolve(request.toBuilder().clearMaxStalenessMs().clearQueries().addQueries(query))
+        .get(0);
   }
 
   /** Returns whether --event-time names a field that the source's lookups do not use. */

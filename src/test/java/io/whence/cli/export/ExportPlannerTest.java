@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 
 class ExportPlannerTest extends CommandFixture {
   @Test
@@ -55,14 +56,30 @@ class ExportPlannerTest extends CommandFixture {
         .containsExactly(1L, 2L);
   }
 
-  private ExportPlan plan() throws InterruptedException {
+  @Test
+  void planWithMaxLateness_extendsTheWindowEndWithoutALocalOnlyLookup() throws Exception {
+    server.answer(DescribeTopicResponse.getDefaultInstance());
+    respond(failed(Integer.MAX_VALUE));
+    respond(found(0));
+
+    ExportPlan plan = plan("--max-lateness", "1s");
+
+    assertThat(text(plan.ranges)).isEqualTo("0:10-20");
+    assertThat(plan.tally.hasFailures()).isFalse();
+    List<ResolveWindowRequest> requests = server.requests(ResolveWindowRequest.class);
+    // A local_only lookup starts the backfill of an on-demand topic that was queried before.
+    assertThat(requests).noneMatch(ResolveWindowRequest::getLocalOnly);
+    assertThat(requests.get(1).getQueries(0).getTo().getEpochMs()).isEqualTo(1_002);
+  }
+
+  private ExportPlan plan(String... options) throws InterruptedException {
     try (Client client = Client.open(server.address(), Duration.ofMinutes(1))) {
       return new ExportPlanner(
               client,
               ResolveWindowRequest.newBuilder()
                   .addQueries(WindowQuery.newBuilder().setTopic("t"))
                   .build(),
-              new SearchOptions())
+              CommandLine.populateCommand(new SearchOptions(), options))
           .plan();
     }
   }
