@@ -145,7 +145,7 @@ public final class ExportCommand implements Callable<Integer> {
       sorter.drainTo(printer);
       printer.finish();
       reader.reportOmissions(filters, output());
-      return reader.records();
+      return Math.min(reader.records(), limit); // With --merge, the sorter applies the limit.
     }
   }
 

@@ -113,6 +113,17 @@ class ExportCommandTest {
   }
 
   @Test
+  void exportWithMergeAndLimit_reportsTheNumberOfPrintedRecords() {
+    String topic = Fixtures.load("disordered").partitions().get(0).topicPartition().topic();
+    Path logs = Fixtures.unpack("disordered", directory);
+
+    CliRun run = CliRun.of("export " + topic + " --merge --limit 3 --dir " + logs);
+
+    assertThat(run.lines()).hasSize(3);
+    assertThat(run.err()).contains("exported 3 records");
+  }
+
+  @Test
   void serverThatIgnoresNewFilters_isRejected() {
     var request = ExportRecordsRequest.newBuilder().setDecode(true);
     assertThatThrownBy(() -> readWithFailures(Status.UNAVAILABLE, request.build()))
