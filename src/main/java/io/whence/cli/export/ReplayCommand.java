@@ -86,7 +86,7 @@ public final class ReplayCommand implements Callable<Integer> {
           ReplayState.Identity.of(hash(input), destination.topic, clusters(client, destination));
       ReplayState state =
           resume != null && Files.exists(resume)
-              ? ReplayState.load(resume, identity)
+              ? load(resume, identity)
               : input.plan(identity, destination);
       long total = apply ? copy(input, state, destination) : preview(input, state, destination);
       return total == 0 ? ExitCode.NOTHING_FOUND : ExitCode.ANSWERED;
@@ -97,6 +97,14 @@ public final class ReplayCommand implements Callable<Integer> {
       output().warn("the replay failed: " + e.getMessage());
       return ExitCode.SOME_FAILED;
     }
+  }
+
+  private ReplayState load(Path resumeFile, ReplayState.Identity identity) {
+    ReplayState state = ReplayState.load(resumeFile, identity);
+    if (state.isBounded()) {
+      output().warn("bounded result: this replay does not search all offsets for late records");
+    }
+    return state;
   }
 
   private void rejectUnusedOptions() {

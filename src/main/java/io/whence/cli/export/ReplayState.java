@@ -67,6 +67,7 @@ final class ReplayState {
       long fromMs,
       long toMs,
       long copied,
+      boolean bounded,
       @Nullable List<Range> remaining) {}
 
   final long fromMs;
@@ -77,6 +78,7 @@ final class ReplayState {
   private final Map<ExportRange, ExportRange> remaining = new LinkedHashMap<>();
 
   private long copied;
+  private boolean bounded;
   private @Nullable Path file;
   private long savedNanos;
 
@@ -119,6 +121,7 @@ final class ReplayState {
               + "; repeat the original command, or name a new file");
     }
     state.copied = saved.copied();
+    state.bounded = saved.bounded();
     return state;
   }
 
@@ -164,6 +167,15 @@ final class ReplayState {
     return new BadInputException("--resume", "--resume " + file + " " + problem);
   }
 
+  /** Records that the ranges omit offsets that can hold late records. */
+  synchronized void markBounded() {
+    bounded = true;
+  }
+
+  synchronized boolean isBounded() {
+    return bounded;
+  }
+
   synchronized List<ExportRange> remaining() {
     return List.copyOf(remaining.values());
   }
@@ -207,7 +219,8 @@ final class ReplayState {
     Path temporary = Path.of(target + ".tmp");
     try {
       Files.writeString(
-          temporary, JSON.toJson(new Document(VERSION, identity, fromMs, toMs, copied, ranges)));
+          temporary,
+          JSON.toJson(new Document(VERSION, identity, fromMs, toMs, copied, bounded, ranges)));
       fsync(temporary);
       Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
       fsync(target.toAbsolutePath().resolveSibling("."));

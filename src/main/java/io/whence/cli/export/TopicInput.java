@@ -59,7 +59,11 @@ record TopicInput(
     }
     selection.announceSearch(
         plan, Stream.concat(plan.earlier.stream(), plan.later.stream()).toList());
-    return new ReplayState(identity, plan.fromMs, plan.toMs, spans);
+    ReplayState state = new ReplayState(identity, plan.fromMs, plan.toMs, spans);
+    if (!plan.skipped.isEmpty()) {
+      state.markBounded();
+    }
+    return state;
   }
 
   /** The copies keep their bytes, so only a filter needs decoding. */

@@ -175,6 +175,21 @@ class EventTimeExportIT {
   }
 
   @Test
+  void resumedReplayWithMaxLateness_isStillMarkedAsBounded() {
+    cluster.create("resumed", 3, Map.of());
+    String replay =
+        "replay changes --event-time header:at --max-lateness 1h --to-topic resumed --apply --resume "
+            + directory.resolve("bounded.json")
+            + window();
+    assertThat(serverless(replay).err()).contains("bounded result");
+
+    CliRun resumed = serverless(replay);
+
+    assertThat(resumed.out()).contains("in earlier runs");
+    assertThat(resumed.err()).contains("bounded result");
+  }
+
+  @Test
   void exportWithoutAWindow_keepsRecordsWithoutATime_andCanBeReplayed() throws IOException {
     CliRun run = serverless("export changes --event-time header:at");
     Path file = Files.writeString(directory.resolve("all.jsonl"), run.out());
