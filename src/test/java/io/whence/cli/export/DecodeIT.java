@@ -183,6 +183,40 @@ class DecodeIT {
   }
 
   @Test
+  void describeWithEventTime_decodesWithTheRegistryOption() throws IOException {
+    Path tokenOnly = Files.writeString(directory.resolve("token"), "bearer.auth.token=s3cret");
+    String describe = "describe mixed --event-time value:/placed_at --format json";
+    String serverless =
+        " --bootstrap-server " + cluster.address() + " --command-config " + tokenOnly;
+    String registryOption = " --schema-registry " + registry.url();
+
+    JsonObject sample = eventTimeSample(describe + serverless + registryOption);
+
+    assertThat(sample.get("sampledCount").getAsInt()).isEqualTo(SAMPLES.size());
+    // The Protobuf fixture's placed_at is 123 ms after its record timestamp.
+    assertThat(sample.get("minDifferenceMs").getAsLong()).isEqualTo(-123);
+    assertThat(eventTimeSample(describe + direct())).isEqualTo(sample);
+    assertThat(eventTimeSample(describe + served("k"))).isEqualTo(sample);
+    assertThat(eventTimeSample(describe + serverless).toString())
+        .contains("configure the Schema Registry")
+        .doesNotContain("minDifferenceMs");
+    run("describe mixed --event-time value:/placed_at" + registryOption)
+        .assertFailed(2, "a server uses the registry in its configuration");
+    CliRun.of("describe mixed" + serverless + registryOption)
+        .assertFailed(2, "requires --event-time");
+  }
+
+  /** Runs describe, and returns the event time sample of the first partition. */
+  private static JsonObject eventTimeSample(String command) {
+    return JsonParser.parseString(String.join("\n", CliRun.of(command).lines()))
+        .getAsJsonObject()
+        .getAsJsonObject("eventTimeSample")
+        .getAsJsonArray("partitions")
+        .get(0)
+        .getAsJsonObject();
+  }
+
+  @Test
   void readBeyondOneResponse_continuesOrWarns() {
     assertThat(run("read large:0 --max 4 --format jsonl --base64").offsets())
         .containsExactly(0L, 1L, 2L, 3L);
