@@ -82,6 +82,8 @@ final class DescribeCommand implements Callable<Integer> {
       } else {
         new DescribeTables(output, times).print(response);
         clocks.ifPresent(report -> report.print(output));
+        clocks.ifPresent(
+            report -> RecordFields.printHint(client, response.getTopic(), report, output));
       }
       boolean failed =
           response.getPartitionsList().stream()

@@ -18,8 +18,10 @@ import io.whence.v1.WindowQuery;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -123,6 +125,9 @@ final class Selection {
       window.statement(plan.fromMs, plan.toMs, times.display()).ifPresent(output()::warn);
     }
     plan.clip(partition -> startOffset(), toOffset);
+    if (plan.otherClock) {
+      validateEventTime(client, request(source, isolation, plan.fromMs, plan.toMs), plan);
+    }
     reportGaps(plan, window);
     if (last != null) {
       ExportRecordsRequest matches = request(source, isolation, plan.fromMs, plan.toMs);
@@ -147,6 +152,17 @@ final class Selection {
       request.setFromMs(fromMs).setToMs(toMs);
     }
     return request.build();
+  }
+
+  /** Exports one offset, so that the server rejects a bad --event-time before any cost is shown. */
+  private void validateEventTime(Client client, ExportRecordsRequest request, ExportPlan plan)
+      throws IOException, InterruptedException {
+    List<ExportRange> oneOffset =
+        Stream.concat(plan.ranges.stream(), plan.skipped.stream())
+            .limit(1)
+            .map(range -> range.toBuilder().setEndOffset(range.getStartOffset() + 1).build())
+            .toList();
+    scan(client, request, oneOffset, (range, record) -> {}, 1);
   }
 
   private void reportGaps(ExportPlan plan, Window window) {
@@ -223,6 +239,40 @@ final class Selection {
           (range, record) -> filters.mismatch(record).ifPresent(hints::add),
           SAMPLE_RECORDS);
       hints.stream().findFirst().ifPresent(output()::warn);
+    }
+    if (!request.getEventTime().isEmpty() && request.hasToMs()) {
+      reportSampledEventTimes(client, request, ranges);
+    }
+  }
+
+  /** Shows the event times of a few records, which reveals a wrong unit or a wrong field. */
+  private void reportSampledEventTimes(
+      Client client, ExportRecordsRequest request, List<ExportRange> ranges)
+      throws IOException, InterruptedException {
+    LongSummaryStatistics timesMs = new LongSummaryStatistics();
+    scan(
+        client,
+        request.toBuilder()
+            .clearKey()
+            .clearContains()
+            .clearHeaders()
+            .clearFromMs()
+            .clearToMs()
+            .build(),
+        ranges,
+        (range, record) -> {
+          if (record.hasEventTimeMs()) {
+            timesMs.accept(record.getEventTimeMs());
+          }
+        },
+        SAMPLE_RECORDS);
+    if (timesMs.getCount() > 0) {
+      output()
+          .warn(
+              "the first records read have event times from %s to %s; if that is unexpected, check the field and its unit"
+                  .formatted(
+                      times.display().text(timesMs.getMin()),
+                      times.display().text(timesMs.getMax())));
     }
   }
 

@@ -205,8 +205,11 @@ class EventTimeExportIT {
 
   @Test
   void unusableSetup_namesTheRemedy() {
-    serverless("export changes --event-time value:at")
-        .assertFailed(2, "--event-time", "JSON Pointer");
+    CliRun badPointer = serverless("export changes --event-time value:at" + window());
+    badPointer.assertFailed(2, "--event-time", "JSON Pointer");
+    assertThat(badPointer.err()).doesNotContain("reading all");
+    serverless("export changes --event-time header:at,unit=us" + window())
+        .assertFailed(4, "have event times from 1970-01-20");
     serverless("export changes --event-time header:other" + window())
         .assertFailed(4, "left out " + RECORDS + " records");
     registry.failure = 503;
@@ -219,6 +222,27 @@ class EventTimeExportIT {
     } finally {
       registry.failure = 0;
     }
+  }
+
+  @Test
+  void describeWithAWrongEventTimeField_listsTheFieldsOfARecord() {
+    cluster.create("fields", 2, Map.of());
+    byte[] json = "{\"source\":{\"ts/ms\":1,\"ok\":true}}".getBytes(UTF_8);
+    byte[] avro = {0, 0, 0, 0, SCHEMA_ID, 2};
+    var withHeader = new ProducerRecord<byte[], byte[]>("fields", 0, null, json);
+    withHeader.headers().add("sent", null);
+    cluster.send(List.of(withHeader, new ProducerRecord<>("fields", 1, null, avro)));
+
+    assertThat(serverless("describe fields:0 --event-time value:/wrong").out())
+        .contains("fields include value:/source/ts~1ms\n");
+    assertThat(serverless("describe fields:0 --event-time header:wrong").out())
+        .contains("fields include header:sent\n");
+    String describeAvro = "describe fields:1 --event-time value:/wrong";
+    assertThat(serverless(describeAvro + " --schema-registry " + registry.url()).out())
+        .contains("fields include value:/at\n");
+    assertThat(serverless(describeAvro).out())
+        .contains("configure the Schema Registry")
+        .doesNotContain("fields include");
   }
 
   @Test

@@ -1,0 +1,104 @@
+package io.whence.cli;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import io.whence.cli.options.Client;
+import io.whence.cli.output.CallFailedException;
+import io.whence.cli.output.DisplayText;
+import io.whence.cli.output.OutputOptions;
+import io.whence.v1.ReadRecord;
+import io.whence.v1.ReadRequest;
+import io.whence.v1.TopicSummary;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Lists the fields of one record as --event-time values, to help correct a wrong field name. */
+final class RecordFields {
+  private static final int MAX_FIELDS = 20;
+  private static final int MAX_DEPTH = 4;
+  private static final int MAX_COLUMNS = 80;
+
+  private RecordFields() {}
+
+  /** Prints the fields of one record if no sampled record has a usable event time. */
+  static void printHint(
+      Client client, TopicSummary topic, ClockReport report, OutputOptions output) {
+    List<ClockSample> samples = report.samples();
+    if (samples.isEmpty() || samples.stream().anyMatch(each -> !each.differences().isEmpty())) {
+      return;
+    }
+    ReadRequest firstRecord =
+        ReadRequest.newBuilder()
+            .setSource(topic.getSource())
+            .setTopic(topic.getTopic())
+            .setPartition(samples.get(0).partition())
+            .setMaxRecords(1)
+            .build();
+    List<String> fields = list(client, firstRecord, report.spec());
+    if (!fields.isEmpty()) {
+      output.note("the first record's fields include " + String.join(", ", fields));
+    }
+  }
+
+  /**
+   * Reads a record and lists its headers, key fields or value fields, according to the prefix of
+   * {@code spec}. The list is empty if the record cannot be read as JSON.
+   */
+  private static List<String> list(Client client, ReadRequest request, String spec) {
+    String prefix = spec.strip().replaceFirst("(?s):.*", ":");
+    List<String> fields = new ArrayList<>();
+    read(client, request).ifPresent(record -> addFields(record, prefix, fields));
+    if (fields.isEmpty() && !prefix.equals("header:")) {
+      ReadRequest decoding =
+          request.toBuilder().setDecode(true).setKeepRawKeys(!prefix.equals("key:")).build();
+      read(client, decoding).ifPresent(record -> addFields(record, prefix, fields));
+    }
+    return fields.stream()
+        .distinct()
+        .limit(MAX_FIELDS)
+        .map(field -> DisplayText.cut(field, MAX_COLUMNS))
+        .toList();
+  }
+
+  private static Optional<ReadRecord> read(Client client, ReadRequest request) {
+    try {
+      return client.log(log -> log.read(request)).getRecordsList().stream().findFirst();
+    } catch (CallFailedException e) {
+      return Optional.empty(); // The list is only a hint, and decoding fails without a registry.
+    }
+  }
+
+  private static void addFields(ReadRecord record, String prefix, List<String> fields) {
+    if (prefix.equals("header:")) {
+      record.getHeadersList().forEach(header -> fields.add(prefix + header.getKey()));
+      return;
+    }
+    boolean inKey = prefix.equals("key:");
+    String decoded = (inKey ? record.getDecodedKey() : record.getDecodedValue()).getJson();
+    String json =
+        decoded.isEmpty() ? (inKey ? record.getKey() : record.getValue()).toStringUtf8() : decoded;
+    try {
+      if (JsonParser.parseString(json) instanceof JsonObject document) {
+        addPointers(document, prefix, 0, fields);
+      }
+    } catch (JsonParseException e) {
+      // Data that is not JSON has no fields.
+    }
+  }
+
+  /** Adds the JSON Pointer of each string and number. */
+  private static void addPointers(
+      JsonElement element, String pointer, int depth, List<String> fields) {
+    if (element instanceof JsonObject object && depth < MAX_DEPTH) {
+      for (String name : object.keySet()) {
+        String segment = name.replace("~", "~0").replace("/", "~1");
+        addPointers(object.get(name), pointer + "/" + segment, depth + 1, fields);
+      }
+    } else if (element.isJsonPrimitive() && !element.getAsJsonPrimitive().isBoolean()) {
+      fields.add(pointer);
+    }
+  }
+}
