@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
 
 /**
  * Appends one record, or one per line of standard input. Sends batches sequentially and stops at
- * the first rejected one. Single-writer.
+ * the first rejected one. Not thread-safe.
  */
 @Command(
     name = "append",
@@ -82,7 +82,7 @@ final class AppendCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    AppendEntry.Builder batch = entry();
+    AppendEntry.Builder batch = newBatch();
     RecordData.Builder record = RecordData.newBuilder();
     if (key != null) {
       record.setKey(ByteString.copyFromUtf8(key));
@@ -109,11 +109,11 @@ final class AppendCommand implements Callable<Integer> {
 
   private void sendLines(Client client, RecordData.Builder record, AppendResponse.Builder results)
       throws IOException {
-    // Sending a record takes several copies of it.
+    // Sending a record copies it several times, so a line may use only a fraction of the heap.
     long heapMebibytes = Runtime.getRuntime().maxMemory() >> 20;
     InputLines lines =
         new InputLines(System.in, (int) Math.min(MAX_LINE_MEBIBYTES, heapMebibytes / 8));
-    AppendEntry.Builder batch = entry();
+    AppendEntry.Builder batch = newBatch();
     int bytes = 0;
     for (Optional<ByteString> line = lines.next(); line.isPresent(); line = lines.next()) {
       ByteString contents = line.get();
@@ -123,7 +123,7 @@ final class AppendCommand implements Callable<Integer> {
         if (!send(client, batch, results)) {
           return;
         }
-        batch = entry();
+        batch = newBatch();
         bytes = 0;
       }
       batch.addRecords(record.setValue(contents));
@@ -134,7 +134,7 @@ final class AppendCommand implements Callable<Integer> {
     }
   }
 
-  private AppendEntry.Builder entry() {
+  private AppendEntry.Builder newBatch() {
     return AppendEntry.newBuilder()
         .setTopic(target.topic())
         .setPartition(target.partition())
@@ -142,6 +142,7 @@ final class AppendCommand implements Callable<Integer> {
             Compression.valueOf("COMPRESSION_" + compression.name().toUpperCase(Locale.ROOT)));
   }
 
+  /** Sends a batch, and returns whether the server accepted it. */
   private boolean send(Client client, AppendEntry.Builder batch, AppendResponse.Builder results) {
     AppendRequest request =
         AppendRequest.newBuilder().setSource(server.source()).addEntries(batch).build();
@@ -170,12 +171,12 @@ final class AppendCommand implements Callable<Integer> {
         appended += result.getRange().getEndOffset() - result.getRange().getStartOffset();
       }
     }
-    output.echo("appended " + TopicWords.count(appended, "record") + offsets(results));
+    output.echo("appended " + TopicWords.count(appended, "record") + describeOffsets(results));
     failures.printFailures(output);
   }
 
   /** Reports only the first and last offset, because other producers may write in between. */
-  private String offsets(AppendResponse.Builder results) {
+  private String describeOffsets(AppendResponse.Builder results) {
     long first = -1;
     long end = -1;
     for (AppendResult result : results.getResultsList()) {

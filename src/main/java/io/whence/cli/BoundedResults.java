@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Finds and explains the results whose scan stopped early. */
+/**
+ * Collects and describes bounded results, whose scan stopped before it had searched every offset.
+ */
 final class BoundedResults {
   private BoundedResults() {}
 

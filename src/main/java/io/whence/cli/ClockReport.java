@@ -25,16 +25,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Shows how far record timestamps are from event times. The distribution across ranges reveals a
- * single producer with a wrong clock, which a median would hide. Immutable.
+ * Reports the differences between record timestamps and event times. The report includes their
+ * distribution, which reveals a single producer with a wrong clock that the median would hide.
+ * Immutable.
  */
 record ClockReport(String spec, List<ClockSample> samples) {
   private static final long MINUTE_MS = Duration.ofMinutes(1).toMillis();
   private static final long HOUR_MS = Duration.ofHours(1).toMillis();
 
   /**
-   * The lower bounds of the ranges, relative to the sample's median. None is near one day, so such
-   * a shift stays in one range.
+   * The lower bounds of the distribution's ranges, relative to the sample's median. No bound is
+   * near 24 hours, so the records of a producer whose clock is one day off fall into a single
+   * range.
    */
   private static final List<Long> BOUNDS_MS =
       List.of(
@@ -47,10 +49,9 @@ record ClockReport(String spec, List<ClockSample> samples) {
           12 * HOUR_MS,
           72 * HOUR_MS);
 
-  /** A sampled record, for the reader to inspect. */
+  /** A sampled record that the report can cite as an example. */
   private record Example(int partition, Difference difference) {}
 
-  /** Samples a topic. */
   static ClockReport of(Client client, DescribeTopicResponse topic, String spec) {
     if (spec.isBlank()) {
       throw new BadInputException(
@@ -109,7 +110,7 @@ record ClockReport(String spec, List<ClockSample> samples) {
     return ms >= -MINUTE_MS && ms < MINUTE_MS ? Cell.of(text) : new Cell(text, Ink.YELLOW);
   }
 
-  /** Groups the records by the index of their range, each group in ascending order. */
+  /** Groups the records by range of {@link #BOUNDS_MS}, and sorts each group by time difference. */
   private Map<Integer, List<Example>> ranges() {
     long[] all =
         samples.stream()
@@ -120,9 +121,11 @@ record ClockReport(String spec, List<ClockSample> samples) {
     Map<Integer, List<Example>> ranges = new TreeMap<>();
     for (ClockSample sample : samples) {
       for (Difference difference : sample.differences()) {
-        int found = Collections.binarySearch(BOUNDS_MS, difference.ms() - all[all.length / 2]);
+        int searchResult =
+            Collections.binarySearch(BOUNDS_MS, difference.ms() - all[all.length / 2]);
         ranges
-            .computeIfAbsent(found >= 0 ? found : -found - 2, key -> new ArrayList<>())
+            .computeIfAbsent(
+                searchResult >= 0 ? searchResult : -searchResult - 2, key -> new ArrayList<>())
             .add(new Example(sample.partition(), difference));
       }
     }

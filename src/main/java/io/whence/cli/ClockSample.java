@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 /**
  * The differences between the record timestamps and the event times in a sample of one partition.
  * The sample consists of short runs at evenly spaced offsets, from the first record to the last.
- * Single-writer.
+ * Not thread-safe.
  */
 final class ClockSample {
   /** Each read downloads at least one batch, so this limits the cost of sampling a topic. */
@@ -39,13 +39,13 @@ final class ClockSample {
     this.partition = partition;
   }
 
-  /** Samples the described partitions, or evenly spaced ones if there are too many. */
+  /** Samples the non-empty partitions, or an evenly spaced subset if there are too many. */
   static List<ClockSample> take(Client client, DescribeTopicResponse topic, String spec) {
-    List<PartitionDescription> filled =
+    List<PartitionDescription> nonEmpty =
         topic.getPartitionsList().stream()
-            .filter(each -> each.getHighWatermark() > each.getLogStartOffset())
+            .filter(description -> description.getHighWatermark() > description.getLogStartOffset())
             .toList();
-    int count = Math.min(filled.size(), MAX_READS / MIN_READS_PER_PARTITION);
+    int count = Math.min(nonEmpty.size(), MAX_READS / MIN_READS_PER_PARTITION);
     int reads = Math.min(MAX_READS_PER_PARTITION, MAX_READS / Math.max(1, count));
     ReadRequest request =
         ReadRequest.newBuilder()
@@ -56,21 +56,21 @@ final class ClockSample {
             .setMaxBytes(BYTES_PER_READ)
             .build();
     return IntStream.range(0, count)
-        .mapToObj(i -> take(client, request, filled.get(i * filled.size() / count), reads))
+        .mapToObj(i -> take(client, request, nonEmpty.get(i * nonEmpty.size() / count), reads))
         .toList();
   }
 
   private static ClockSample take(
       Client client, ReadRequest template, PartitionDescription log, int reads) {
     ClockSample sample = new ClockSample(log.getPartition());
-    long next = log.getLogStartOffset();
-    long span = Math.max(0, log.getHighWatermark() - RECORDS_PER_READ - next);
-    for (int i = 0; i < reads && next < log.getHighWatermark(); i++) {
+    long nextOffset = log.getLogStartOffset();
+    long span = Math.max(0, log.getHighWatermark() - RECORDS_PER_READ - nextOffset);
+    for (int i = 0; i < reads && nextOffset < log.getHighWatermark(); i++) {
       long offset = log.getLogStartOffset() + Math.round((double) span * i / (reads - 1));
       ReadRequest request =
           template.toBuilder()
               .setPartition(log.getPartition())
-              .setOffset(Math.max(next, offset))
+              .setOffset(Math.max(nextOffset, offset))
               .build();
       ReadResponse response = client.log(service -> service.read(request));
       if (response.getEventTime().isEmpty()) {
@@ -78,7 +78,7 @@ final class ClockSample {
             "--event-time", "the server does not support --event-time; upgrade it");
       }
       response.getRecordsList().forEach(sample::add);
-      next = response.getNextOffset();
+      nextOffset = response.getNextOffset();
     }
     return sample;
   }
@@ -103,7 +103,7 @@ final class ClockSample {
     return differences.stream().sorted(Comparator.comparingLong(Difference::ms)).toList();
   }
 
-  /** Counts the records that lack either time, by cause. */
+  /** Returns the number of records without a timestamp or an event time, by cause. */
   Map<String, Integer> unusable() {
     return unusable;
   }

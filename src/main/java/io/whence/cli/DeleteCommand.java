@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Deletes a topic after confirmation. Single-writer. */
+/** Deletes a topic after confirmation. Not thread-safe. */
 @Command(
     name = "delete",
     description = "Delete a topic and all its records.",

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Describes one topic and its partitions. Single-writer. */
+/** Describes one topic and its partitions. Not thread-safe. */
 @Command(
     name = "describe",
     description = "Show a topic's configuration, offsets, timestamp range and corruption.",
@@ -93,19 +93,22 @@ final class DescribeCommand implements Callable<Integer> {
     }
   }
 
-  /** The sample needs no index, so with --event-time a missing one is not a failure. */
+  /**
+   * With --event-time, removes the timestamp reports that failed because the partition has no
+   * index. Sampling event times works without an index, so the command should still succeed.
+   */
   private DescribeTopicResponse withAvailableReports(DescribeTopicResponse response) {
     if (eventTime == null) {
       return response;
     }
-    DescribeTopicResponse.Builder available = response.toBuilder();
-    available.getPartitionsBuilderList().stream()
+    DescribeTopicResponse.Builder filtered = response.toBuilder();
+    filtered.getPartitionsBuilderList().stream()
         .filter(
             partition ->
                 partition.getTimestampReport().getError().getReason()
                     == ErrorReason.ERROR_REASON_NOT_FOLLOWED)
         .forEach(partition -> partition.clearTimestampReport());
-    return available.build();
+    return filtered.build();
   }
 
   private void useRegistry(Client client) {

@@ -140,8 +140,10 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
     if (partition.getTimestamps().getFuture()) {
       return new Cell("future", Ink.YELLOW);
     }
-    long without = partition.getTimestamps().getWithoutTimestampCount();
-    return without == 0 ? Cell.of("") : new Cell(without + " without timestamp", Ink.YELLOW);
+    long withoutTimestampCount = partition.getTimestamps().getWithoutTimestampCount();
+    return withoutTimestampCount == 0
+        ? Cell.of("")
+        : new Cell(withoutTimestampCount + " without timestamp", Ink.YELLOW);
   }
 
   private void printCorruption(PartitionDescription partition, DamagedRange damage) {

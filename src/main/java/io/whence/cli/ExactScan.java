@@ -26,7 +26,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Repeats lookups with their resume tokens until no result is bounded. Immutable. */
+/**
+ * Implements {@code --exact}: resends a lookup with its resume tokens until no result is bounded by
+ * the scan budget. Immutable.
+ */
 record ExactScan(Client client, OutputOptions output) {
   private static final int MAX_STALLED_STEPS = 5;
   private static final int BAR_WIDTH = 20;
@@ -37,8 +40,8 @@ record ExactScan(Client client, OutputOptions output) {
     for (int i = 0; i < first.getResultsCount(); i++) {
       TimestampQueryResult.Builder result = response.getResultsBuilder(i);
       Position position =
-          pinned(request.getQueries(i).getPosition(), result.getTargetTimestampMs());
-      repeat(
+          withAbsoluteTime(request.getQueries(i).getPosition(), result.getTargetTimestampMs());
+      resumeUntilExact(
           result.getTopic(),
           () -> BoundedResults.of(result.build()),
           () -> overBudget(result.build()),
@@ -74,7 +77,7 @@ record ExactScan(Client client, OutputOptions output) {
   ResolveWindowResponse complete(ResolveWindowRequest request, ResolveWindowResponse first) {
     ResolveWindowResponse.Builder response = first.toBuilder();
     for (WindowQueryResult.Builder result : response.getResultsBuilderList()) {
-      repeat(
+      resumeUntilExact(
           result.getTopic(),
           () -> BoundedResults.of(result.build()),
           () -> overBudget(result.build()),
@@ -107,7 +110,7 @@ record ExactScan(Client client, OutputOptions output) {
     return response.build();
   }
 
-  private void repeat(
+  private void resumeUntilExact(
       String topic,
       Supplier<Map<Integer, BoundedResult>> bounded,
       Supplier<List<Integer>> overBudget,
@@ -115,16 +118,16 @@ record ExactScan(Client client, OutputOptions output) {
       BiConsumer<List<Integer>, ScanOptions> step) {
     ScanOptions scan = retryOverBudget(overBudget, initial, step);
     long total = 1;
-    long least = Long.MAX_VALUE;
-    int stalled = 0;
+    long minRemaining = Long.MAX_VALUE;
+    int stalledSteps = 0;
     try {
       for (Map<Integer, BoundedResult> pending = bounded.get();
           !pending.isEmpty();
           pending = bounded.get()) {
         long remaining =
             pending.values().stream().mapToLong(BoundedResult::getRemainingOffsets).sum();
-        stalled = remaining < least ? 0 : stalled + 1;
-        if (stalled == MAX_STALLED_STEPS) {
+        stalledSteps = remaining < minRemaining ? 0 : stalledSteps + 1;
+        if (stalledSteps == MAX_STALLED_STEPS) {
           throw new CallFailedException(
               client.server(),
               Status.RESOURCE_EXHAUSTED
@@ -134,7 +137,7 @@ record ExactScan(Client client, OutputOptions output) {
                           + " is not progressing; raise --scan-budget or --timeout")
                   .asRuntimeException());
         }
-        least = Math.min(least, remaining);
+        minRemaining = Math.min(minRemaining, remaining);
         total = Math.max(total, remaining);
         showProgress(topic, remaining, total);
         int failed = overBudget.get().size();
@@ -149,8 +152,8 @@ record ExactScan(Client client, OutputOptions output) {
   }
 
   /**
-   * A probe cannot be resumed, so it needs a larger budget, in later steps too. Returns the options
-   * for those steps.
+   * Retries with the maximum scan budget the partitions that failed for exceeding the budget,
+   * because an error has no resume token. Returns the scan options for subsequent requests.
    */
   private static ScanOptions retryOverBudget(
       Supplier<List<Integer>> overBudget,
@@ -169,8 +172,8 @@ record ExactScan(Client client, OutputOptions output) {
   }
 
   private void showProgress(String topic, long remaining, long total) {
-    int done = (int) (BAR_WIDTH * (1 - (double) remaining / total));
-    String bar = "#".repeat(done) + "-".repeat(BAR_WIDTH - done);
+    int filledColumns = (int) (BAR_WIDTH * (1 - (double) remaining / total));
+    String bar = "#".repeat(filledColumns) + "-".repeat(BAR_WIDTH - filledColumns);
     output.progress("[" + bar + "] " + remaining + " offsets left in " + topic);
   }
 
@@ -203,8 +206,11 @@ record ExactScan(Client client, OutputOptions output) {
         .toList();
   }
 
-  /** Keeps a relative time from moving between requests. */
-  private static Position pinned(Position position, long epochMs) {
+  /**
+   * Replaces the position's time with an absolute one, so that every request uses the same
+   * timestamp.
+   */
+  private static Position withAbsoluteTime(Position position, long epochMs) {
     if (position.hasAtOrBefore()) {
       return position.toBuilder().setAtOrBefore(epoch(epochMs)).build();
     }

@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
     footerHeading = HelpLayout.EXAMPLE,
     footer = "  whence index start orders --from '2d ago'")
 final class IndexCommand {
-  /** Shows the estimated download and starts the index. Single-writer. */
+  /** Shows the estimated download and starts the index. Not thread-safe. */
   @Command(
       name = "start",
       description = "Show the estimated download, then index a topic until it is dropped.",
@@ -77,19 +77,19 @@ final class IndexCommand {
               .setEstimateFromMs(fromMs)
               .build();
       try (Client client = server.connect()) {
-        DescribeTopicResponse described = client.log(log -> log.describeTopic(describe));
-        if (!described.hasIndex()) {
+        DescribeTopicResponse description = client.log(log -> log.describeTopic(describe));
+        if (!description.hasIndex()) {
           throw new BadInputException(
               "--source",
               "this source does not index on demand, or the server is too old; use a server whose"
                   + " Kafka source has start=on-demand");
         }
         if (dryRun && output.json()) {
-          output.document(described.getIndex());
+          output.document(description.getIndex());
         } else if (dryRun) {
-          output.line(estimate(described.getIndex()));
+          output.line(estimate(description.getIndex()));
         } else {
-          confirm(described.getIndex());
+          confirm(description.getIndex());
           start(client, fromMs);
         }
         return ExitCode.ANSWERED;
@@ -106,11 +106,11 @@ final class IndexCommand {
 
     private void confirm(TopicIndex index) {
       DownloadEstimate estimate = index.getEstimate();
-      boolean small =
+      boolean isSmallDownload =
           index.hasEstimate()
               && estimate.getUnsizedPartitionCount() == 0
               && estimate.getSizeBytes() <= LARGE_BYTES;
-      if (small || confirmed) {
+      if (isSmallDownload || confirmed) {
         if (!output.json()) {
           output.line(estimate(index));
         }
@@ -145,7 +145,7 @@ final class IndexCommand {
     }
   }
 
-  /** Drops an index. Single-writer. */
+  /** Drops an index. Not thread-safe. */
   @Command(
       name = "drop",
       description = "Stop indexing a topic and delete its index. The topic in Kafka is unchanged.",

@@ -15,9 +15,9 @@ import java.util.TreeMap;
 /** Prints the index coverage and download progress of a Kafka topic, unless it is fully indexed. */
 record IndexTable(OutputOptions output, TimeDisplay times) {
   void print(List<PartitionDescription> partitions) {
-    List<PartitionDescription> known =
+    List<PartitionDescription> withIndexStatus =
         partitions.stream().filter(PartitionDescription::hasIndex).toList();
-    if (known.stream()
+    if (withIndexStatus.stream()
         .allMatch(
             p ->
                 p.getIndex().getState() == IndexState.INDEX_STATE_FOLLOWING
@@ -32,7 +32,7 @@ record IndexTable(OutputOptions output, TimeDisplay times) {
             TextTable.left("complete from (" + times.zoneName() + ")"),
             TextTable.right("progress"),
             TextTable.right("time left"));
-    for (PartitionDescription partition : known) {
+    for (PartitionDescription partition : withIndexStatus) {
       IndexStatus index = partition.getIndex();
 
       table.add(
@@ -41,7 +41,7 @@ record IndexTable(OutputOptions output, TimeDisplay times) {
           coverage(partition),
           index.hasCompleteFromMs() ? times.text(index.getCompleteFromMs()) : "",
           progress(index),
-          index.hasRemainingMs() ? timeLeft(index.getRemainingMs()) : "");
+          index.hasRemainingMs() ? remainingTime(index.getRemainingMs()) : "");
     }
     output.line("");
     output.table(table);
@@ -50,7 +50,7 @@ record IndexTable(OutputOptions output, TimeDisplay times) {
     output.note("coverage: indexed share of the offsets; progress: of the running download");
   }
 
-  /** Prints the state of each replica in a cluster. */
+  /** Prints the state of the partition's replica on each Whence node. */
   void printReplicas(List<PartitionDescription> partitions) {
     if (partitions.stream().allMatch(partition -> partition.getReplicasCount() == 0)) {
       return;
@@ -90,13 +90,17 @@ record IndexTable(OutputOptions output, TimeDisplay times) {
     return remaining > 0 ? percent(fetched, fetched + remaining) : "";
   }
 
-  /** Rounds the estimate up to whole seconds, or to whole minutes from two minutes on. */
-  private static String timeLeft(long ms) {
+  /**
+   * Formats the remaining time, rounded up to seconds, or to minutes if it is two minutes or more.
+   */
+  private static String remainingTime(long ms) {
     long seconds = Math.max(1, (ms + 999) / 1000);
     return seconds < 120 ? seconds + " s" : (seconds + 59) / 60 + " min";
   }
 
-  /** Returns whether the partition has only its leader's offsets and no statistics. */
+  /**
+   * Returns whether the partition has no index, so that only its start and end offsets are known.
+   */
   static boolean isUnindexed(PartitionDescription partition) {
     return partition.hasIndex() && partition.getSegmentCount() == 0;
   }

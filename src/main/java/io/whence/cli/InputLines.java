@@ -22,8 +22,8 @@ final class InputLines {
   }
 
   /**
-   * Returns the next line, or empty at the end. Rejects an oversized line without reading all of
-   * it.
+   * Returns the next line, or empty at the end of the stream. An oversized line is rejected before
+   * it has been read completely.
    */
   Optional<ByteString> next() throws IOException {
     lineNumber++;

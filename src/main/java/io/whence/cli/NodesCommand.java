@@ -20,7 +20,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Lists the nodes that serve each source. */
+/** Lists the Whence nodes that serve each source. */
 @Command(
     name = "nodes",
     description = "List cluster nodes with their replicas, lag and warm-up.",

@@ -30,7 +30,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Looks up the record timestamps at given offsets. Single-writer. */
+/** Looks up the record timestamps at given offsets. Not thread-safe. */
 @Command(
     name = "offset-time",
     description = "Look up the record timestamps at given offsets.",
@@ -74,7 +74,7 @@ final class OffsetTimeCommand implements Callable<Integer> {
       } else if (output.format() == Format.csv) {
         new LookupCsv(output, times).print(response);
       }
-      output.warnOfRetention(trimmed(response));
+      output.warnOfRetention(partitionsWithDeletedRecords(response));
       staleness(response).print(output);
       tally.printFailures(output);
       return tally.exitCode();
@@ -116,7 +116,7 @@ final class OffsetTimeCommand implements Callable<Integer> {
                 + answer.getOffset(),
             answer.getError());
       }
-      boolean moved = answer.hasRecord() && !answer.getExact();
+      boolean isLaterOffset = answer.hasRecord() && !answer.getExact();
       table.add(
           answer.getOffset(),
           Cells.outcome(answer.getOutcome()),
@@ -126,7 +126,7 @@ final class OffsetTimeCommand implements Callable<Integer> {
               answer.getRecord(),
               answer.getStartCut(),
               answer.getFutureTimestamp(),
-              moved ? "next visible record" : ""));
+              isLaterOffset ? "next visible record" : ""));
     }
     return table;
   }
@@ -161,13 +161,13 @@ final class OffsetTimeCommand implements Callable<Integer> {
     return notes;
   }
 
-  private static PartitionSet trimmed(ResolveOffsetResponse response) {
-    PartitionSet trimmed = new PartitionSet();
+  private static PartitionSet partitionsWithDeletedRecords(ResolveOffsetResponse response) {
+    PartitionSet partitions = new PartitionSet();
     for (OffsetQueryResult result : response.getResultsList()) {
       result.getAnswersList().stream()
           .filter(OffsetAnswer::getStartCut)
-          .forEach(answer -> trimmed.add(result.getTopic(), result.getPartition()));
+          .forEach(answer -> partitions.add(result.getTopic(), result.getPartition()));
     }
-    return trimmed;
+    return partitions;
   }
 }

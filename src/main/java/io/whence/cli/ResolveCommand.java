@@ -30,7 +30,10 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Resolves one position in many partitions. Single-writer. */
+/**
+ * Resolves a timestamp or another log position to an offset in each selected partition. Not
+ * thread-safe.
+ */
 @Command(
     name = "resolve",
     description = "Resolve a timestamp to an offset in each partition.",
@@ -70,7 +73,10 @@ final class ResolveCommand implements Callable<Integer> {
     }
   }
 
-  /** A lookup does not wait for a current partition list unless its request sets a limit. */
+  /**
+   * Sends the lookup. If the server used an outdated partition list, repeats the lookup with {@code
+   * max_staleness_ms}, which makes the server refresh the list first.
+   */
   private ResolveTimestampResponse resolve(Client client, ResolveTimestampRequest request) {
     ResolveTimestampResponse first = client.resolver(r -> r.resolveTimestamp(request));
     List<TimestampQueryResult> outdated =
@@ -81,11 +87,12 @@ final class ResolveCommand implements Callable<Integer> {
     if (outdated.isEmpty()) {
       return first;
     }
-    ResolveTimestampRequest limited =
+    ResolveTimestampRequest withStalenessLimit =
         request.toBuilder().setMaxStalenessMs(StalenessNotes.MAX_LIST_AGE_MS).build();
     try {
-      ResolveTimestampResponse second = client.resolver(r -> r.resolveTimestamp(limited));
-      if (failures(second) <= failures(first)) {
+      ResolveTimestampResponse second =
+          client.resolver(r -> r.resolveTimestamp(withStalenessLimit));
+      if (failureCount(second) <= failureCount(first)) {
         return second;
       }
     } catch (CallFailedException e) {
@@ -96,7 +103,7 @@ final class ResolveCommand implements Callable<Integer> {
     return first;
   }
 
-  private static long failures(ResolveTimestampResponse response) {
+  private static long failureCount(ResolveTimestampResponse response) {
     return response.getResultsList().stream()
         .mapToLong(
             result ->
@@ -126,7 +133,7 @@ final class ResolveCommand implements Callable<Integer> {
       }
     }
     BoundedResults.printCaveat(response.getResultsList().stream().map(BoundedResults::of), output);
-    output.warnOfRetention(trimmed(response));
+    output.warnOfRetention(partitionsWithDeletedRecords(response));
     for (TimestampQueryResult result : response.getResultsList()) {
       result.getAnswersList().stream()
           .filter(TimestampAnswer::hasCompactionCheckAgeMs)
@@ -157,13 +164,13 @@ final class ResolveCommand implements Callable<Integer> {
     return request.build();
   }
 
-  private static PartitionSet trimmed(ResolveTimestampResponse response) {
-    PartitionSet trimmed = new PartitionSet();
+  private static PartitionSet partitionsWithDeletedRecords(ResolveTimestampResponse response) {
+    PartitionSet partitions = new PartitionSet();
     for (TimestampQueryResult result : response.getResultsList()) {
       result.getAnswersList().stream()
           .filter(TimestampAnswer::getStartCut)
-          .forEach(answer -> trimmed.add(result.getTopic(), answer.getPartition()));
+          .forEach(answer -> partitions.add(result.getTopic(), answer.getPartition()));
     }
-    return trimmed;
+    return partitions;
   }
 }

@@ -16,7 +16,7 @@ import io.whence.v1.UnusualRecords;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Prints which records of a topic have unusual timestamps. Immutable. */
+/** Prints a topic's records with future, missing or out-of-order timestamps. Immutable. */
 record TimestampTable(OutputOptions output, TimeDisplay times) {
 
   /** Prints the timestamp reports, and adds the failed ones to the tally. */
@@ -63,9 +63,9 @@ record TimestampTable(OutputOptions output, TimeDisplay times) {
             TextTable.left("effect"));
     for (PartitionDescription partition : reported) {
       TimestampReport report = partition.getTimestampReport();
-      row(table, partition, "in the future", report.getFuture(), future(report));
-      row(table, partition, "no timestamp", report.getMissing(), missing(report));
-      row(table, partition, "out of order", report.getDisordered(), disorder(report));
+      row(table, partition, "in the future", report.getFuture(), futureEffect(report));
+      row(table, partition, "no timestamp", report.getMissing(), missingEffect(report));
+      row(table, partition, "out of order", report.getDisordered(), disorderEffect(report));
     }
     return table;
   }
@@ -73,13 +73,13 @@ record TimestampTable(OutputOptions output, TimeDisplay times) {
   private void row(
       TextTable table,
       PartitionDescription partition,
-      String what,
+      String category,
       UnusualRecords records,
       String effect) {
     if (records.getCount() > 0) {
       table.add(
           partition.getPartition(),
-          new Cell(what, Ink.YELLOW),
+          new Cell(category, Ink.YELLOW),
           records.getCount(),
           partition.getTimestampReport().getRecordCount(),
           records.getFirst().getOffset(),
@@ -94,20 +94,20 @@ record TimestampTable(OutputOptions output, TimeDisplay times) {
     return info.hasTimestampMs() ? Cell.of(times.text(info.getTimestampMs())) : Cells.none();
   }
 
-  private static String future(TimestampReport report) {
-    return "lookups match too early" + (hasFutureHold(report) ? held(report) : "");
+  private static String futureEffect(TimestampReport report) {
+    return "lookups match too early" + (hasFutureRecords(report) ? retentionEffect(report) : "");
   }
 
-  private static String missing(TimestampReport report) {
-    boolean holds = !hasFutureHold(report);
-    return "skipped by timestamp lookups" + (holds ? held(report) : "");
+  private static String missingEffect(TimestampReport report) {
+    boolean blocksRetention = !hasFutureRecords(report);
+    return "skipped by timestamp lookups" + (blocksRetention ? retentionEffect(report) : "");
   }
 
-  private static boolean hasFutureHold(TimestampReport report) {
+  private static boolean hasFutureRecords(TimestampReport report) {
     return report.getFuture().getCount() > 0;
   }
 
-  private static String held(TimestampReport report) {
+  private static String retentionEffect(TimestampReport report) {
     return report.getEffectsList().contains(TimestampEffect.TIMESTAMP_EFFECT_RETENTION_HELD)
         ? "; segments from offset "
             + report.getRetentionHeldFromOffset()
@@ -115,7 +115,7 @@ record TimestampTable(OutputOptions output, TimeDisplay times) {
         : "";
   }
 
-  private static String disorder(TimestampReport report) {
+  private static String disorderEffect(TimestampReport report) {
     return "window ranges include other records; up to "
         + TimeDisplay.span(report.getMaxDisorderMs())
         + " late";

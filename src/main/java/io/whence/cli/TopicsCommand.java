@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Lists sources and topics. Single-writer. */
+/** Lists sources and topics. Not thread-safe. */
 @Command(
     name = "topics",
     description = "List sources and topics.",

@@ -17,7 +17,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Raises a log start offset. Single-writer. */
+/**
+ * Deletes the records before an offset by advancing the partition's log start offset. Not
+ * thread-safe.
+ */
 @Command(
     name = "trim",
     description = "Permanently delete the records before an offset.",

@@ -48,8 +48,9 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
 /**
- * Runs common commands against an in-process server with fixed responses, so that the launcher can
- * archive the classes that they load. The archive halves the startup time.
+ * Runs common commands against an in-process server with fixed responses. The launcher stores the
+ * classes that they load in a class data sharing (CDS) archive, which halves the CLI's startup
+ * time.
  */
 @Command(name = "warm-up", hidden = true, description = "Load classes for the CDS archive.")
 final class WarmUpCommand implements Callable<Integer> {

@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Waits until every selected partition reaches a timestamp. Single-writer. */
+/** Waits until every selected partition reaches a timestamp. Not thread-safe. */
 @Command(
     name = "watch",
     description = "Wait until each partition reaches a timestamp, and print its offset.",
@@ -36,11 +36,11 @@ import picocli.CommandLine.Option;
       "--format json prints one document per line for each event."
     })
 final class WatchCommand implements Callable<Integer> {
-  private static final Duration LONGEST = Duration.ofDays(365);
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration MAX_DURATION = Duration.ofDays(365);
+  private static final Duration RECONNECT_DELAY = Duration.ofSeconds(1);
 
   /** The limit on consecutive reconnects that deliver no new result. */
-  private static final int MAX_TRIES = 30;
+  private static final int MAX_RECONNECTS = 30;
 
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
@@ -71,9 +71,9 @@ final class WatchCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     TimeText time = TimeText.parse("--at", at, times);
-    Duration longest = limit == null ? LONGEST : span("--for", limit, Duration.ofMillis(1));
+    Duration maxWait = limit == null ? MAX_DURATION : span("--for", limit, Duration.ofMillis(1));
     TimeDisplay display = times.display();
-    long endNanos = System.nanoTime() + longest.toNanos();
+    long endNanos = System.nanoTime() + maxWait.toNanos();
     if (!time.note().isEmpty()) {
       output.echo(time.note());
     }
@@ -83,26 +83,26 @@ final class WatchCommand implements Callable<Integer> {
     try (Client client = server.connect()) {
       WatchSession session =
           new WatchSession(request(client, time), output, display, query.isolationWords());
-      int tries = 0;
+      int reconnects = 0;
       while (true) {
-        long reported = session.reportedCount();
+        long reportedBefore = session.reportedCount();
         try {
-          Duration left = Duration.ofNanos(Math.max(1, endNanos - System.nanoTime()));
-          client.watch(session.request(), left, session::accept);
+          Duration remaining = Duration.ofNanos(Math.max(1, endNanos - System.nanoTime()));
+          client.watch(session.request(), remaining, session::accept);
           return session.exitCode();
         } catch (CallFailedException e) {
-          tries = session.reportedCount() > reported ? 1 : tries + 1;
+          reconnects = session.reportedCount() > reportedBefore ? 1 : reconnects + 1;
           if (hasTimedOut(e, endNanos)) {
             return session.reportTimeout();
           }
-          if (!session.hasStarted() || !isDisconnect(e) || tries > MAX_TRIES) {
+          if (!session.hasStarted() || !isDisconnect(e) || reconnects > MAX_RECONNECTS) {
             throw e;
           }
-          if (tries == 1) {
+          if (reconnects == 1) {
             session.reportDisconnect(e);
           }
         }
-        pause.await(PAUSE);
+        pause.await(RECONNECT_DELAY);
       }
     }
   }
@@ -130,9 +130,9 @@ final class WatchCommand implements Callable<Integer> {
     return request.build();
   }
 
-  private static Duration span(String option, String text, Duration shortest) {
+  private static Duration span(String option, String text, Duration minimum) {
     return DurationText.parse(text)
-        .filter(span -> span.compareTo(shortest) >= 0 && span.compareTo(LONGEST) <= 0)
+        .filter(span -> span.compareTo(minimum) >= 0 && span.compareTo(MAX_DURATION) <= 0)
         .orElseThrow(
             () ->
                 new BadInputException(
@@ -141,11 +141,14 @@ final class WatchCommand implements Callable<Integer> {
                         + " '"
                         + text
                         + "': expected a duration from "
-                        + TimeDisplay.span(shortest.toMillis())
+                        + TimeDisplay.span(minimum.toMillis())
                         + " to 365d, such as 10s"));
   }
 
-  /** A shutdown, a crash or the maximum connection age ended the call, so reconnecting may help. */
+  /**
+   * Returns whether the connection was lost, as after a server shutdown, a crash or the maximum
+   * connection age.
+   */
   private static boolean isDisconnect(CallFailedException e) {
     return e.failure().getStatus().getCode() == Status.Code.UNAVAILABLE;
   }

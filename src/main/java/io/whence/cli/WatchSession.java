@@ -24,7 +24,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** The state of one watch across reconnects, which prints each partition once. Single-writer. */
+/**
+ * Tracks one watch across reconnects, so that each partition's result is printed only once. Not
+ * thread-safe.
+ */
 final class WatchSession {
   private final OutputOptions output;
   private final TimeDisplay times;
@@ -44,7 +47,10 @@ final class WatchSession {
     this.isolation = isolation;
   }
 
-  /** Returns the request. After the first event, its times are absolute. */
+  /**
+   * Returns the request to send. Once the watch has started, its relative times are replaced by
+   * absolute ones.
+   */
   WatchTimestampRequest request() {
     return request;
   }
@@ -60,23 +66,23 @@ final class WatchSession {
   /** Prints an event, and returns whether standard output is still open. */
   boolean accept(WatchTimestampResponse event) {
     switch (event.getEventCase()) {
-      case STARTED -> started(event);
-      case PARTITION -> partition(event);
-      case PROGRESS -> progress(event);
-      case DONE -> done(event);
+      case STARTED -> onStarted(event);
+      case PARTITION -> onPartition(event);
+      case PROGRESS -> onProgress(event);
+      case DONE -> onDone(event);
       case EVENT_NOT_SET -> {} // An event type from a newer server.
     }
     return !output.out().checkError();
   }
 
-  private void started(WatchTimestampResponse event) {
+  private void onStarted(WatchTimestampResponse event) {
     WatchStarted started = event.getStarted();
     partitionCount = started.getPartitionCount();
     if (hasStarted) {
       return;
     }
     hasStarted = true;
-    pinTimes(started);
+    useAbsoluteTimes(started);
     if (output.json()) {
       output.documentLine(event);
       return;
@@ -95,25 +101,29 @@ final class WatchSession {
         Ink.DIM);
   }
 
-  /** Keeps a relative time from moving when the client reconnects. */
-  private void pinTimes(WatchStarted started) {
-    WatchTimestampRequest.Builder fixed = request.toBuilder().setAllowUnusualTime(true);
-    for (int i = 0; i < started.getTargetTimestampMsCount() && i < fixed.getQueriesCount(); i++) {
-      fixed
+  /**
+   * Stores the timestamps that the server resolved, so that a reconnect waits for the same ones.
+   */
+  private void useAbsoluteTimes(WatchStarted started) {
+    WatchTimestampRequest.Builder absolute = request.toBuilder().setAllowUnusualTime(true);
+    for (int i = 0;
+        i < started.getTargetTimestampMsCount() && i < absolute.getQueriesCount();
+        i++) {
+      absolute
           .getQueriesBuilder(i)
           .setTime(TimePoint.newBuilder().setEpochMs(started.getTargetTimestampMs(i)));
     }
-    request = fixed.build();
+    request = absolute.build();
   }
 
-  private void partition(WatchTimestampResponse event) {
+  private void onPartition(WatchTimestampResponse event) {
     WatchedPartition partition = event.getPartition();
     TimestampAnswer answer = partition.getAnswer();
     if (!reported.add(new PartitionKey(partition.getQueryIndex(), answer.getPartition()))) {
       return;
     }
     tally.add(answer.getOutcome());
-    String where = partition.getTopic() + " partition " + answer.getPartition();
+    String partitionName = partition.getTopic() + " partition " + answer.getPartition();
     if (answer.hasError()) {
       tally.failed(partition.getTopic(), answer.getPartition(), answer.getError());
     }
@@ -123,13 +133,16 @@ final class WatchSession {
       output.line(
           times.text(event.getServerTimeMs())
               + "  "
-              + DisplayText.printable(where)
+              + DisplayText.printable(partitionName)
               + ": offset "
               + answer.getOffset()
               + record(answer));
     } else {
       output.line(
-          times.text(event.getServerTimeMs()) + "  " + DisplayText.printable(where) + ": failed",
+          times.text(event.getServerTimeMs())
+              + "  "
+              + DisplayText.printable(partitionName)
+              + ": failed",
           Ink.RED);
     }
   }
@@ -149,7 +162,7 @@ final class WatchSession {
         + (answer.getStartCut() ? ", older records deleted" : "");
   }
 
-  private void progress(WatchTimestampResponse event) {
+  private void onProgress(WatchTimestampResponse event) {
     WatchProgress progress = event.getProgress();
     if (output.json()) {
       output.documentLine(event);
@@ -167,13 +180,13 @@ final class WatchSession {
     }
   }
 
-  private void done(WatchTimestampResponse event) {
+  private void onDone(WatchTimestampResponse event) {
     unwatchedCount = event.getDone().getUnwatchedCount();
     if (output.json()) {
       WatchDone totals =
           event.getDone().toBuilder()
               .setReachedCount(tally.found())
-              .setFailedCount(tally.answers() - tally.found())
+              .setFailedCount(tally.resultCount() - tally.found())
               .build();
       output.documentLine(event.toBuilder().setDone(totals).build());
     } else {
@@ -204,7 +217,7 @@ final class WatchSession {
         .err()
         .println(
             "whence: --for elapsed; "
-                + (partitionCount - tally.answers())
+                + (partitionCount - tally.resultCount())
                 + " of "
                 + partitionCount
                 + " partitions have not reached the timestamp");

@@ -84,7 +84,10 @@ import picocli.CommandLine.Spec;
       "{\"error\": ...} if the whole request failed. 'watch' prints one document per event."
     })
 public final class Whence implements Runnable {
-  /** Referenced so that its level is not garbage collected. Failed calls report gRPC's errors. */
+  /**
+   * A strong reference, because the logger would lose its level if it were garbage collected. gRPC
+   * logging is disabled because commands print gRPC errors themselves.
+   */
   private static final Logger GRPC_LOG = Logger.getLogger("io.grpc");
 
   @Spec private @Nullable CommandSpec spec;
@@ -119,15 +122,15 @@ public final class Whence implements Runnable {
       description = "Run example queries on a temporary server with sample data.",
       mixinStandardHelpOptions = true)
   int demo() {
-    throw startedByLauncher("demo");
+    throw launcherRequired("demo");
   }
 
   @Command(name = "serve", description = "Start the server.", mixinStandardHelpOptions = true)
   int serve() {
-    throw startedByLauncher("serve");
+    throw launcherRequired("serve");
   }
 
-  private static BadInputException startedByLauncher(String command) {
+  private static BadInputException launcherRequired(String command) {
     return new BadInputException(
         command, "this command requires the launcher script; run: whence " + command);
   }
@@ -174,7 +177,7 @@ public final class Whence implements Runnable {
     return new CommandLine(command);
   }
 
-  /** Ignores the locale, because tables contain characters outside ASCII. */
+  /** Writes UTF-8 regardless of the locale, because tables contain non-ASCII characters. */
   private static PrintWriter utf8(PrintStream stream) {
     return new PrintWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8));
   }

@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Finds the offset ranges of a time window. Single-writer. */
+/** Finds the offset ranges of a time window. Not thread-safe. */
 @Command(
     name = "window",
     description = "Find the offset range and record count of a time window.",
@@ -105,7 +105,7 @@ final class WindowCommand implements Callable<Integer> {
       }
     }
     BoundedResults.printCaveat(response.getResultsList().stream().map(BoundedResults::of), output);
-    output.warnOfRetention(trimmed(response));
+    output.warnOfRetention(partitionsWithDeletedRecords(response));
     tally.printFailures(output);
     return tally.exitCode();
   }
@@ -131,13 +131,13 @@ final class WindowCommand implements Callable<Integer> {
     return request.build();
   }
 
-  private static PartitionSet trimmed(ResolveWindowResponse response) {
-    PartitionSet trimmed = new PartitionSet();
+  private static PartitionSet partitionsWithDeletedRecords(ResolveWindowResponse response) {
+    PartitionSet partitions = new PartitionSet();
     for (WindowQueryResult result : response.getResultsList()) {
       result.getAnswersList().stream()
           .filter(WindowAnswer::getStartCut)
-          .forEach(answer -> trimmed.add(result.getTopic(), answer.getPartition()));
+          .forEach(answer -> partitions.add(result.getTopic(), answer.getPartition()));
     }
-    return trimmed;
+    return partitions;
   }
 }

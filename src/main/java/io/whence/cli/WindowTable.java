@@ -60,7 +60,7 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
   private TextTable table(WindowQueryResult result) {
     boolean oneDay =
         times.isOneDay(result.getFromMs(), Math.max(result.getFromMs(), result.getToMs() - 1));
-    String where = oneDay ? times.day(result.getFromMs()) : times.zoneName();
+    String dayOrZone = oneDay ? times.day(result.getFromMs()) : times.zoneName();
     TextTable table =
         new TextTable(
             TextTable.right("partition"),
@@ -69,7 +69,7 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
             TextTable.right("end"),
             TextTable.right("in window"),
             TextTable.right("outside"),
-            TextTable.left("first (" + where + ")"),
+            TextTable.left("first (" + dayOrZone + ")"),
             TextTable.left("last by offset"),
             TextTable.left("notes"));
     Tally tally = new Tally();
@@ -81,7 +81,7 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
       outside += answer.getOutsideCount();
       addRow(table, answer, oneDay);
     }
-    String found = tally.found() + " of " + tally.answers() + " found";
+    String found = tally.found() + " of " + tally.resultCount() + " found";
     boolean unknown =
         result.getAnswersList().stream()
             .anyMatch(answer -> answer.getBounded().getCountsUnknown() || answer.hasError());
@@ -118,7 +118,7 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
             BoundedResults.note(answer.getBounded())));
   }
 
-  /** Returns the number of records that an export of the window prints. */
+  /** Returns the number of records in the offset range whose timestamps fall within the window. */
   private static long inWindow(WindowAnswer answer) {
     return answer.getRecordCount() - answer.getOutsideCount();
   }

@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * This node's view of the nodes that share a Kafka source. The view can be outdated, so it may only
- * decide where to send a request, never whether a result is correct. Thread-safe; no method blocks.
+ * This node's view of the Whence nodes that share a Kafka source. The view can be outdated, so use
+ * it only to route requests, never to decide whether a result is correct. Thread-safe; no method
+ * blocks.
  */
 public interface Cluster {
-  /** Followed by the cluster name, this is the default name of the state topic. */
+  /** The state topic's default name is this prefix followed by the Whence cluster's name. */
   String STATE_TOPIC_PREFIX = "__whence-state-";
 
   String name();
@@ -25,16 +26,20 @@ public interface Cluster {
   List<Member> members();
 
   /**
-   * Returns the live members that host a partition, best first. The list includes previous owners
-   * during a handover, and may contain this node or be empty. Repeated calls do not lock or
-   * allocate.
+   * Returns the live members that host a partition, in order of preference. The list includes
+   * previous owners while the partition is being reassigned, and may contain this node or be empty.
+   * Repeated calls do not lock or allocate.
    */
   List<Member> replicas(TopicId topic, int partition);
 
-  /** Returns all live members in rendezvous order; the first one owns the consumer group. */
+  /**
+   * Returns all live members in rendezvous hashing order; the first one owns the consumer group.
+   */
   List<Member> owners(String group);
 
-  /** Returns a credential of this process that only {@code recipient} accepts. */
+  /**
+   * Returns a token that authenticates this node to {@code recipient}. No other node accepts it.
+   */
   String token(Member recipient);
 
   /** Returns the live member that a token belongs to. */
@@ -45,7 +50,7 @@ public interface Cluster {
     return members().stream().map(member -> new Node(member, Node.State.WARM)).toList();
   }
 
-  /** Returns why this node is not an active member of the group; empty if it is. */
+  /** Returns why this node is not an active member of the Whence cluster, or empty if it is. */
   default Optional<String> problem() {
     return Optional.empty();
   }
@@ -55,7 +60,10 @@ public interface Cluster {
     return owners(group).indexOf(self()) == 0;
   }
 
-  /** Returns whether previous owners may still have more complete replicas than this node. */
+  /**
+   * Returns whether this node is still catching up, so that previous owners may have more complete
+   * replicas.
+   */
   default boolean isWarming() {
     return nodes().contains(new Node(self(), Node.State.WARMING));
   }

@@ -32,7 +32,9 @@ public final class BatchStripper {
   private ByteBuffer view = ByteBuffer.wrap(bytes);
   private int size;
 
-  /** The limit applies to each batch. */
+  /**
+   * Creates a stripper. {@code maxDecompressedBytes} limits the decompressed size of each batch.
+   */
   public BatchStripper(int maxDecompressedBytes) {
     records = new RecordCursor(maxDecompressedBytes);
   }
@@ -66,7 +68,7 @@ public final class BatchStripper {
   }
 
   /**
-   * Points a view at a stripped batch.
+   * Points {@code batch} at a stripped batch in the output buffer, and returns it.
    *
    * @param position the value of {@link #sizeInBytes} before the batch was stripped
    */
@@ -77,8 +79,7 @@ public final class BatchStripper {
   /**
    * Appends a stripped copy of a batch to the output. Does not verify the CRC.
    *
-   * @param fromOffset records below it are dropped and the copy starts there; at most the batch's
-   *     last offset
+   * @param fromOffset the first offset to keep, which must not exceed the batch's last offset
    * @param sink receives the remaining records, with offsets relative to the copy's base offset
    * @throws InvalidBatchException if the records contradict the header; the output is unchanged
    */
@@ -86,7 +87,10 @@ public final class BatchStripper {
     strip(batch, fromOffset, batch.lastOffset(), sink);
   }
 
-  /** Strips a batch and also drops the records after {@code lastOffset}, which lies within it. */
+  /**
+   * Strips a batch and also drops the records after {@code lastOffset}, which must be within the
+   * batch.
+   */
   public void strip(RecordBatch batch, long fromOffset, long lastOffset, RecordSink sink) {
     int start = size;
     long baseOffset = Math.max(batch.baseOffset(), fromOffset);
@@ -132,8 +136,8 @@ public final class BatchStripper {
       }
       ByteBuffer out = writeHeader(batch, start, batch.baseOffset(), batch.lastOffset(), count);
       // A delete horizon is stored in place of the base timestamp.
-      int cleared = BatchFormat.LOG_APPEND_TIME_BIT | BatchFormat.DELETE_HORIZON_BIT;
-      int attributes = out.getShort(start + BatchFormat.ATTRIBUTES) & ~cleared;
+      int clearedFlags = BatchFormat.LOG_APPEND_TIME_BIT | BatchFormat.DELETE_HORIZON_BIT;
+      int attributes = out.getShort(start + BatchFormat.ATTRIBUTES) & ~clearedFlags;
       out.putShort(start + BatchFormat.ATTRIBUTES, (short) attributes);
       out.putLong(start + BatchFormat.BASE_TIMESTAMP, baseMs);
       out.putLong(start + BatchFormat.MAX_TIMESTAMP, maxMs);
@@ -206,7 +210,7 @@ public final class BatchStripper {
       int offsetDelta, long timestampDelta, byte @Nullable [] key, byte @Nullable [] value) {
     int fieldBytes = sizeOf(key) + sizeOf(value);
     reserve(2 * MAX_RECORD_BYTES + fieldBytes);
-    // Write the body after the longest possible length prefix, then move it next to the real one.
+    // Write the body after the longest possible length prefix, then close the unused gap.
     int bodyStart = size + 5;
     int at = bodyStart;
     bytes[at++] = 0;
@@ -272,10 +276,10 @@ public final class BatchStripper {
   }
 
   private void reserve(int count) {
-    int needed = Math.addExact(size, count);
-    if (needed > bytes.length) {
+    int requiredBytes = Math.addExact(size, count);
+    if (requiredBytes > bytes.length) {
       long doubled = Math.min(2L * bytes.length, Integer.MAX_VALUE - 8);
-      resize((int) Math.max(doubled, needed));
+      resize((int) Math.max(doubled, requiredBytes));
     }
   }
 

@@ -10,8 +10,8 @@ import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 /**
  * Encodes records into batches that pass Kafka's validation. Stateless.
  *
- * <p>A new batch has base offset 0 and no leader epoch. The CRC covers neither, so both can be set
- * later under the lock that assigns offsets.
+ * <p>A new batch has base offset 0 and no leader epoch. The CRC does not cover these fields, so
+ * they can be set later, while the log assigns offsets.
  */
 public final class RecordBatchBuilder {
   private static final int NO_EPOCH = -1;
@@ -30,20 +30,20 @@ public final class RecordBatchBuilder {
    */
   public static ByteBuffer createTime(
       List<SourceRecord> records, CompressionCodec codec, long defaultTimestampMs) {
-    long baseTimestampMs = timestampOf(requireSome(records).get(0), defaultTimestampMs);
+    long baseTimestampMs = timestampOf(requireNonEmpty(records).get(0), defaultTimestampMs);
     long maxTimestampMs = NO_TIMESTAMP;
     RecordEncoder encoder = new RecordEncoder(sizeOf(records));
     for (int i = 0; i < records.size(); i++) {
       SourceRecord record = records.get(i);
       long timestampMs = timestampOf(record, defaultTimestampMs);
       maxTimestampMs = Math.max(maxTimestampMs, timestampMs);
-      // May wrap around; adding it to the base wraps back.
+      // The delta may overflow, but adding it to the base timestamp still gives the right value.
       encoder.append(i, timestampMs - baseTimestampMs, record);
     }
     ByteBuffer batch = compressed(encoder.array(), encoder.size(), codec);
     batch.putLong(BatchFormat.BASE_TIMESTAMP, baseTimestampMs);
     batch.putLong(BatchFormat.MAX_TIMESTAMP, maxTimestampMs);
-    return finished(batch, codec.id(), records.size());
+    return completeHeader(batch, codec.id(), records.size());
   }
 
   /**
@@ -58,14 +58,14 @@ public final class RecordBatchBuilder {
     if (appendTimestampMs < 0) {
       throw new IllegalArgumentException("append timestamp " + appendTimestampMs + " is negative");
     }
-    RecordEncoder encoder = new RecordEncoder(sizeOf(requireSome(records)));
+    RecordEncoder encoder = new RecordEncoder(sizeOf(requireNonEmpty(records)));
     for (int i = 0; i < records.size(); i++) {
       encoder.append(i, 0, records.get(i));
     }
     ByteBuffer batch = compressed(encoder.array(), encoder.size(), codec);
     batch.putLong(BatchFormat.BASE_TIMESTAMP, appendTimestampMs);
     batch.putLong(BatchFormat.MAX_TIMESTAMP, appendTimestampMs);
-    return finished(batch, codec.id() | BatchFormat.LOG_APPEND_TIME_BIT, records.size());
+    return completeHeader(batch, codec.id() | BatchFormat.LOG_APPEND_TIME_BIT, records.size());
   }
 
   /**
@@ -79,7 +79,7 @@ public final class RecordBatchBuilder {
     batch.putInt(BatchFormat.PARTITION_LEADER_EPOCH, leaderEpoch);
   }
 
-  /** Sets the fields by which a broker detects a retried batch, and updates the CRC. */
+  /** Sets the producer ID, epoch and base sequence for idempotent writes, and updates the CRC. */
   public static void assignProducer(
       ByteBuffer batch, long producerId, short epoch, int baseSequence) {
     batch.putLong(BatchFormat.PRODUCER_ID, producerId);
@@ -88,7 +88,7 @@ public final class RecordBatchBuilder {
     batch.putInt(BatchFormat.CRC, new RecordBatch().wrap(batch, 0).computeCrc());
   }
 
-  private static List<SourceRecord> requireSome(List<SourceRecord> records) {
+  private static List<SourceRecord> requireNonEmpty(List<SourceRecord> records) {
     if (records.isEmpty()) {
       throw new IllegalArgumentException("records: a batch needs at least one record");
     }
@@ -131,8 +131,8 @@ public final class RecordBatchBuilder {
     int recordBytes = size - BatchFormat.RECORDS;
     ByteBufferOutputStream out = new ByteBufferOutputStream(BatchFormat.RECORDS + recordBytes / 2);
     out.position(BatchFormat.RECORDS);
-    try (OutputStream compressing = codec.compression().wrapForOutput(out, BatchFormat.MAGIC_V2)) {
-      compressing.write(bytes, BatchFormat.RECORDS, recordBytes);
+    try (OutputStream compressor = codec.compression().wrapForOutput(out, BatchFormat.MAGIC_V2)) {
+      compressor.write(bytes, BatchFormat.RECORDS, recordBytes);
     } catch (IOException e) {
       throw new UncheckedIOException("compressing to memory failed", e);
     } catch (RuntimeException | LinkageError e) {
@@ -142,7 +142,7 @@ public final class RecordBatchBuilder {
     return out.buffer().flip();
   }
 
-  private static ByteBuffer finished(ByteBuffer batch, int attributes, int recordCount) {
+  private static ByteBuffer completeHeader(ByteBuffer batch, int attributes, int recordCount) {
     assignOffsets(batch, 0, NO_EPOCH);
     batch.putInt(BatchFormat.LENGTH, batch.limit() - BatchFormat.UNCOUNTED_BYTES);
     batch.put(BatchFormat.MAGIC, BatchFormat.MAGIC_V2);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecordEncoder {
   private static final int MAX_VARINT_BYTES = 5;
-  private static final int MAX_HEAD_BYTES = 1 + 10 + MAX_VARINT_BYTES;
+  private static final int MAX_ATTRIBUTES_AND_DELTAS_BYTES = 1 + 10 + MAX_VARINT_BYTES;
 
   private byte[] bytes;
   private int size = BatchFormat.RECORDS;
@@ -36,7 +36,7 @@ final class RecordEncoder {
     // the body if it is not.
     int start = size;
     int bodyStart = start + prefixBytes;
-    ensureCapacity(MAX_VARINT_BYTES + MAX_HEAD_BYTES);
+    ensureCapacity(MAX_VARINT_BYTES + MAX_ATTRIBUTES_AND_DELTAS_BYTES);
     size = bodyStart;
     bytes[size++] = 0; // Attributes (unused).
     writeVarlong(timestampDelta);
@@ -89,10 +89,10 @@ final class RecordEncoder {
   }
 
   private void ensureCapacity(int count) {
-    int needed = Math.addExact(size, count);
-    if (needed > bytes.length) {
+    int requiredBytes = Math.addExact(size, count);
+    if (requiredBytes > bytes.length) {
       long doubled = Math.min(2L * bytes.length, Integer.MAX_VALUE - 8);
-      bytes = Arrays.copyOf(bytes, (int) Math.max(doubled, needed));
+      bytes = Arrays.copyOf(bytes, (int) Math.max(doubled, requiredBytes));
     }
   }
 }

@@ -30,9 +30,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A view that uses the local snapshot where that suffices, and otherwise reads the unindexed
- * offsets from the leader, which can throw {@link io.whence.remote.ResponsePending}. Reads files.
- * Thread safety: one thread at a time.
+ * A log view that uses the local index if it covers the lookup, and otherwise fetches the unindexed
+ * offsets from the partition leader. Methods may read files, and throw {@link
+ * io.whence.remote.ResponsePending} while a broker request is in flight. Thread safety: one thread
+ * at a time.
  */
 public final class CombinedView implements LogView {
   private static final LogResolver RESOLVER = new LogResolver();
@@ -46,9 +47,9 @@ public final class CombinedView implements LogView {
   private boolean neededIndex;
 
   /**
-   * Creates a view with at least one part.
+   * Creates a view. At least one of {@code local} and {@code remote} must be non-null.
    *
-   * @param local null if the partition has no usable replica
+   * @param local the local snapshot, or null if the partition has no usable replica
    * @param remote searches the offsets that {@code local} lacks; null to fail lookups that need
    *     them
    */
@@ -69,15 +70,18 @@ public final class CombinedView implements LogView {
   }
 
   /**
-   * Returns the earliest time that lookups needed and the index lacked: {@link Long#MAX_VALUE} if
-   * they named no time, and empty if the index sufficed or could not be built for lack of the Read
-   * ACL.
+   * Returns the earliest timestamp that a lookup needed but the index did not cover, or {@link
+   * Long#MAX_VALUE} if those lookups had no timestamp. Returns empty if the index covered every
+   * lookup, or cannot be built because the Read ACL is missing.
    */
   public OptionalLong missedFromMs() {
     return remote != null && remote.lacksReadAcl() ? OptionalLong.empty() : missedFromMs;
   }
 
-  /** Returns whether the brokers could not replace the index, as for a histogram or a long scan. */
+  /**
+   * Returns whether a lookup could not be completed without an index, as with a histogram or a scan
+   * that exceeds its budget.
+   */
   public boolean neededIndex() {
     return neededIndex;
   }
@@ -92,7 +96,7 @@ public final class CombinedView implements LogView {
     return lookup(
         log -> new Bounded<>(RESOLVER.resolve(log, position, isolation, cancellation), null),
         search -> {
-          missed(targetMs(position));
+          recordIndexMiss(targetMs(position));
           return search.mark(combinedPosition(search, position));
         });
   }
@@ -106,8 +110,8 @@ public final class CombinedView implements LogView {
           || (e.reason() != ErrorReason.LEADER_UNAVAILABLE && !RemoteSearch.isReadDenied(e))) {
         throw e;
       }
-      // The oldest record may be in slow remote storage or need the Read ACL, but its offset is
-      // known.
+      // Fetching the oldest record can fail if it is in slow tiered storage or the Read ACL is
+      // missing. The log start offset is still known, so return it without the record.
       return new Resolution(
           Outcome.FOUND, bounds.logStartOffset(), null, 0, bounds, false, Origin.BROKER);
     }
@@ -118,7 +122,7 @@ public final class CombinedView implements LogView {
     return lookup(
         log -> new Bounded<>(resolver.resolveWindow(log, window, isolation, cancellation), null),
         search -> {
-          missed(window.fromMs());
+          recordIndexMiss(window.fromMs());
           return search.mark(new WindowResolver(search, window).resolve());
         });
   }
@@ -130,7 +134,7 @@ public final class CombinedView implements LogView {
             ? Histogram.withoutIndex(buckets, remote().bounds())
             : RESOLVER.histogram(local, buckets, isolation, cancellation);
     if (local == null || result.unindexedBuckets() > 0) {
-      missed(buckets.fromMs());
+      recordIndexMiss(buckets.fromMs());
       neededIndex = true;
     }
     return result;
@@ -172,17 +176,17 @@ public final class CombinedView implements LogView {
         log -> RESOLVER.times(log, range(from, to), isolation, cancellation),
         search -> {
           if (from < to) {
-            search.firstAtOrAfter(from, 0).ifPresent(first -> missed(first.timestampMs()));
+            search.firstAtOrAfter(from, 0).ifPresent(first -> recordIndexMiss(first.timestampMs()));
           }
           return combinedTimes(from, to);
         });
   }
 
   private RecordTimes combinedTimes(long from, long to) {
-    RecordTimes head = remote().summarize(from, to).times();
+    RecordTimes unindexedPart = remote().summarize(from, to).times();
     return local == null
-        ? head
-        : head.with(
+        ? unindexedPart
+        : unindexedPart.with(
             RESOLVER.times(
                 local, range(Math.max(from, local.firstOffset()), to), isolation, cancellation));
   }
@@ -204,23 +208,26 @@ public final class CombinedView implements LogView {
     if (unreadSearch == null) {
       unreadSearch = new UnreadSearch(remote());
     }
-    UnreadRecords head = unreadSearch.unread(from, cache);
-    UnreadRecords tail =
+    UnreadRecords unindexedPart = unreadSearch.unread(from, cache);
+    UnreadRecords indexedPart =
         local == null
             ? UnreadRecords.NONE
             : RESOLVER.unread(local, Math.max(from, local.firstOffset()), isolation, cancellation);
-    RecordStamp first = head.first() == null ? tail.first() : head.first();
-    if (head.recordCount() != UnreadRecords.UNCOUNTED) {
+    RecordStamp first = unindexedPart.first() == null ? indexedPart.first() : unindexedPart.first();
+    if (unindexedPart.recordCount() != UnreadRecords.UNCOUNTED) {
       return new UnreadRecords(
-          head.recordCount() + tail.recordCount(),
+          unindexedPart.recordCount() + indexedPart.recordCount(),
           first,
-          Math.max(head.maxTimestampMs(), tail.maxTimestampMs()));
+          Math.max(unindexedPart.maxTimestampMs(), indexedPart.maxTimestampMs()));
     }
     return new UnreadRecords(
         UnreadRecords.UNCOUNTED, first, remote().mayScan() ? largestUnreadMs(search, from) : -1);
   }
 
-  /** The log's largest timestamp is cheap to find, and usually belongs to an unread record. */
+  /**
+   * Returns the log's largest timestamp if it belongs to an unread record, as it usually does, and
+   * otherwise -1. This avoids scanning the unread records.
+   */
   private long largestUnreadMs(CombinedSearch search, long from) {
     try {
       return search
@@ -249,7 +256,7 @@ public final class CombinedView implements LogView {
         }
       }
     }
-    missed(Long.MAX_VALUE);
+    recordIndexMiss(Long.MAX_VALUE);
     try {
       return combined.apply(
           new CombinedSearch(
@@ -271,7 +278,7 @@ public final class CombinedView implements LogView {
     }
   }
 
-  private void missed(long timestampMs) {
+  private void recordIndexMiss(long timestampMs) {
     missedFromMs = OptionalLong.of(Math.min(timestampMs, missedFromMs.orElse(Long.MAX_VALUE)));
   }
 

@@ -18,9 +18,9 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request's view of a partition at one isolation level. A method that needs a broker or a peer
- * throws {@link io.whence.remote.ResponsePending}. May read files. Thread safety: one thread at a
- * time.
+ * One request's view of a partition at one isolation level. A method throws {@link
+ * io.whence.remote.ResponsePending} if it must wait for a broker or another Whence node. Methods
+ * may read files. Thread safety: one thread at a time.
  */
 public interface LogView {
   /** Returns the local snapshot, if the view uses one. */
@@ -40,8 +40,8 @@ public interface LogView {
   OffsetResolution offset(PartitionResolver resolver, long offset);
 
   /**
-   * Counts indexed records per bucket. It needs the leader only for the bounds of a missing
-   * replica.
+   * Counts indexed records per bucket. The leader is contacted only to get the log bounds if there
+   * is no local replica.
    */
   Histogram histogram(TimeBuckets buckets);
 
@@ -54,7 +54,10 @@ public interface LogView {
   /** Summarizes the timestamps of {@code [from, to)}. Fails if that exceeds the scan budget. */
   RecordTimes times(long from, long to);
 
-  /** Summarizes the records from an offset. Beyond the scan budget, they are not counted. */
+  /**
+   * Summarizes the records at or after an offset. The count is omitted if it would exceed the scan
+   * budget.
+   */
   UnreadRecords unread(long from);
 
   /** Like {@link #unread(long)}, with a cache for a view that fetches from the brokers. */
@@ -62,6 +65,6 @@ public interface LogView {
     return unread(from);
   }
 
-  /** Returns the end offset of a leader epoch, if a replica knows it. */
+  /** Returns the end offset of a leader epoch, or empty if no replica has that information. */
   OptionalLong epochEnd(int leaderEpoch);
 }

@@ -34,13 +34,13 @@ final class Answers {
         .setOffset(offset);
   }
 
-  static WindowAnswer window(int partition, long start, long end, long records, long out) {
+  static WindowAnswer window(int partition, long start, long end, long records, long outsideCount) {
     return WindowAnswer.newBuilder()
         .setPartition(partition)
         .setOutcome(Outcome.OUTCOME_FOUND)
         .setRange(OffsetRange.newBuilder().setStartOffset(start).setEndOffset(end))
         .setRecordCount(records)
-        .setOutsideCount(out)
+        .setOutsideCount(outsideCount)
         .setFirstRecord(RecordInfo.newBuilder().setOffset(start).setTimestampMs(1_709_964_001_000L))
         .setLastRecord(
             RecordInfo.newBuilder().setOffset(end - 1).setTimestampMs(1_709_967_599_000L))

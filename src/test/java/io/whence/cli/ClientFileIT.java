@@ -46,7 +46,7 @@ class ClientFileIT {
           "SECURE", "SASL_SSL",
           "MUTUAL", "SSL");
   private static final Map<String, String> ADDRESSES = new HashMap<>();
-  private static final String CLOSED = "127.0.0.1:" + FreePorts.next();
+  private static final String UNREACHABLE_ADDRESS = "127.0.0.1:" + FreePorts.next();
 
   @TempDir private static Path directory;
   private static KafkaBroker broker;
@@ -83,7 +83,7 @@ class ClientFileIT {
         "listeners",
         listeners + ",CONTROLLER://" + controller,
         "advertised.listeners",
-        listeners.toString().replace(ADDRESSES.get("DOCKER"), CLOSED),
+        listeners.toString().replace(ADDRESSES.get("DOCKER"), UNREACHABLE_ADDRESS),
         "listener.security.protocol.map",
         protocols.toString(),
         "controller.quorum.voters",
@@ -138,7 +138,8 @@ class ClientFileIT {
     "read_uncommitted, --read-committed, 2",
     "read_uncommitted, '', 0"
   })
-  void isolationLevelInTheFile_isTheDefault(String level, String flag, int firstOffset) {
+  void isolationLevelInClientFile_appliesUnlessAnOptionOverridesIt(
+      String level, String flag, int firstOffset) {
     // The commit marker is written after commitTransaction returns.
     await()
         .atMost(Duration.ofMinutes(1))
@@ -158,7 +159,8 @@ class ClientFileIT {
           SECURE | security.protocol=sasl_ssl sasl.mechanisms=PLAIN sasl.username=admin sasl.password=admin-secret ssl.ca.location=DIR/broker.pem
           MUTUAL | security.protocol=ssl ssl.ca.location=DIR/broker.pem ssl.certificate.location=DIR/broker.pem ssl.key.location=DIR/key.pem ssl.endpoint.identification.algorithm=none
           """)
-  void librdkafkaFile_connectsWithoutWarnings(String listener, String lines) throws IOException {
+  void clientFileInLibrdkafkaFormat_connectsWithoutWarnings(String listener, String lines)
+      throws IOException {
     assertThat(run("topics", listener, lines)).as("%s", err).isZero();
 
     assertThat(out.toString()).contains("ledger");
@@ -181,24 +183,24 @@ class ClientFileIT {
           OPEN | group.id=g acks=1 client.rack=a | 0 | settings: acks, group.id
           OPEN | bootstrap.servers=elsewhere.invalid:9092 | 0 | ignoring bootstrap.servers
           """)
-  void wrongSettings_areNamed(String listener, String lines, int exitCode, String message)
-      throws IOException {
+  void wrongClientSetting_printsAMessageNamingTheSetting(
+      String listener, String lines, int exitCode, String message) throws IOException {
     assertThat(run("topics", listener, lines)).as("%s", err).isEqualTo(exitCode);
 
     assertThat(err.toString()).contains(message).doesNotContain("timed out", "admin-secret");
   }
 
   @Test
-  void unreachableAdvertisedListener_isNamed() throws IOException {
+  void unreachableAdvertisedListener_errorNamesItsAddress() throws IOException {
     assertThat(run("topics", "DOCKER", "")).isEqualTo(3);
 
     assertThat(err.toString())
-        .contains("at " + CLOSED, "advertised.listeners")
+        .contains("at " + UNREACHABLE_ADDRESS, "advertised.listeners")
         .doesNotContain("TLS");
   }
 
   @Test
-  void histogram_isRejectedInOneLine() throws IOException {
+  void histogramWithBootstrapServer_isRejectedAndSuggestsWindow() throws IOException {
     assertThat(run("histogram ledger --from -6h", "OPEN", "")).isEqualTo(2);
 
     assertThat(out.toString()).isEmpty();
@@ -206,7 +208,7 @@ class ClientFileIT {
   }
 
   @Test
-  void launcher_takesAJaasFileFromKafkaOpts_andLeavesOutAgents() throws IOException {
+  void launcherWithKafkaOpts_usesJaasFileAndIgnoresJavaAgent() throws IOException {
     Path jaas =
         Files.writeString(
             directory.resolve("jaas.conf"),
@@ -224,7 +226,8 @@ class ClientFileIT {
   }
 
   @Test
-  void launcher_withASmallHeap_namesMissingTlsInsteadOfRunningOutOfMemory() throws IOException {
+  void plaintextToTlsListenerWithSmallHeap_reportsMissingTlsInsteadOfOutOfMemory()
+      throws IOException {
     assertThat(launch("KAFKA_HEAP_OPTS=-Xmx128M", arguments("topics", "MUTUAL", "")))
         .contains("security.protocol=SSL")
         .doesNotContain("OutOfMemory", "ignoring")
@@ -246,7 +249,10 @@ class ClientFileIT {
         new PrintWriter(err));
   }
 
-  /** Spaces separate the lines of the client file, and a tilde stands for a space. */
+  /**
+   * Writes a client file and returns the command line. In {@code lines}, a space separates
+   * properties and a tilde stands for a literal space.
+   */
   private static String arguments(String command, String listener, String lines)
       throws IOException {
     String text =

@@ -11,7 +11,7 @@ public abstract class CommandFixture {
   /** The system property that marks standard input as a terminal. */
   public static final String ASKS = "whence.asks";
 
-  private final InputStream console = System.in;
+  private final InputStream originalStdin = System.in;
   public final StringWriter out = new StringWriter();
   public final StringWriter err = new StringWriter();
   public FakeServer server;
@@ -23,12 +23,12 @@ public abstract class CommandFixture {
 
   @AfterEach
   void stopServer() {
-    System.setIn(console);
+    System.setIn(originalStdin);
     System.clearProperty(ASKS);
     server.close();
   }
 
-  /** Returns the exit code. */
+  /** Runs a command against the fake server, and returns its exit code. */
   public int run(String... args) {
     return Invocation.run(server.address(), out, err, args);
   }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 class CommandsTest extends CommandFixture {
   @Test
-  void someFound_exit0AndTableShowsInstantInUtcAndZone() {
+  void resolveWithSomeMatches_exits0AndShowsTimeInUtcAndZone() {
     server.answer(
         Answers.timestamps(
             TimestampAnswer.newBuilder()
@@ -60,7 +60,7 @@ class CommandsTest extends CommandFixture {
   }
 
   @Test
-  void resultsFromBrokers_areMarked() {
+  void resolveServedByBrokers_notesTheOriginInEachRow() {
     server.answer(
         Answers.timestamps(
             Answers.found(0, 42).setOrigin(Origin.ORIGIN_BROKER),
@@ -79,7 +79,7 @@ class CommandsTest extends CommandFixture {
   }
 
   @Test
-  void requestOptions_sentAsGiven() {
+  void resolveOptions_areCopiedToTheRequest() {
     server.answer(Answers.timestamps(Answers.found(0, 1)));
 
     run(
@@ -107,7 +107,7 @@ class CommandsTest extends CommandFixture {
   }
 
   @Test
-  void negativeTime_isLeftForTheServerToReject() {
+  void negativeTimestamp_isSentAndTheServerErrorIsPrinted() {
     server.fail(
         FakeServer.failure(
             Code.INVALID_ARGUMENT, "INVALID_TIME", "-5 is negative", Map.of("field", "epoch_ms")));
@@ -119,7 +119,7 @@ class CommandsTest extends CommandFixture {
   }
 
   @Test
-  void explicitUnit_echoesTheInterpretedTime() {
+  void resolveWithUnitOption_printsTheInterpretedTime() {
     server.answer(Answers.timestamps(Answers.found(0, 1)));
 
     run("resolve", "--topic", "t", "--at-or-after", "1622505600", "--unit", "s");
@@ -128,7 +128,7 @@ class CommandsTest extends CommandFixture {
   }
 
   @Test
-  void window_sumsRecordsAndShowsClockTimesOfOneDay() {
+  void windowWithinOneDay_printsRecordTotalsAndTimesWithoutDate() {
     server.answer(
         ResolveWindowResponse.newBuilder()
             .setSource("embedded")
@@ -166,7 +166,7 @@ class CommandsTest extends CommandFixture {
   }
 
   @Test
-  void offsetTime_keepsTheOrderAndMarksInexactOffsets() {
+  void offsetTime_sendsOffsetsInOrderAndNotesWhenALaterRecordIsShown() {
     server.answer(
         ResolveOffsetResponse.newBuilder()
             .addResults(
@@ -190,7 +190,7 @@ class CommandsTest extends CommandFixture {
   @Test
   void appendFromStdin_sendsBatchesAndReportsOffsets() {
     server.answer(Answers.appended(0, 1_000)).answer(Answers.appended(1_000, 1_001));
-    InputStream console = System.in;
+    InputStream originalStdin = System.in;
     try {
       System.setIn(
           new ByteArrayInputStream("line ü\n".repeat(1_001).getBytes(StandardCharsets.UTF_8)));
@@ -208,7 +208,7 @@ class CommandsTest extends CommandFixture {
                   "2024-03-09T14:00:00Z"))
           .isEqualTo(0);
     } finally {
-      System.setIn(console);
+      System.setIn(originalStdin);
     }
     List<AppendRequest> requests = server.requests(AppendRequest.class);
     assertThat(requests)

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ExitCodesTest extends CommandFixture {
   @Test
-  void topicsListed_exit0() {
+  void successfulTopicsCommand_exits0() {
     server.answer(
         ListTopicsResponse.newBuilder()
             .addTopics(
@@ -39,7 +39,7 @@ class ExitCodesTest extends CommandFixture {
   }
 
   @Test
-  void nothingFoundAnywhere_exit4() {
+  void resolveWithoutMatchInAnyPartition_exits4() {
     server.answer(
         Answers.timestamps(
             TimestampAnswer.newBuilder().setOutcome(Outcome.OUTCOME_EMPTY),
@@ -50,7 +50,7 @@ class ExitCodesTest extends CommandFixture {
   }
 
   @Test
-  void onePartitionFailed_exit1AndOthersPrinted() {
+  void resolveWithOneFailedPartition_exits1AndPrintsTheOthers() {
     server.answer(
         Answers.timestamps(
             Answers.found(0, 17),
@@ -69,7 +69,7 @@ class ExitCodesTest extends CommandFixture {
   }
 
   @Test
-  void queryFailed_exit1() {
+  void resolveOfUnknownTopic_exits1() {
     server.answer(
         ResolveTimestampResponse.newBuilder()
             .addResults(
@@ -107,7 +107,7 @@ class ExitCodesTest extends CommandFixture {
     "DEADLINE_EXCEEDED, DEADLINE_EXCEEDED, 5",
     "INTERNAL, INTERNAL, 5"
   })
-  void failedCall_exitCodeIndicatesWhetherToRetry(Code code, String reason, int exitCode) {
+  void failedRpc_exits5IfRetriableAnd2Otherwise(Code code, String reason, int exitCode) {
     server.fail(FakeServer.failure(code, reason, "it did not work", Map.of("topic", "t")));
 
     assertThat(run("topics")).isEqualTo(exitCode);
@@ -140,14 +140,14 @@ class ExitCodesTest extends CommandFixture {
   }
 
   @Test
-  void emptyRead_exits4() {
+  void readWithoutRecords_exits4() {
     server.answer(ReadResponse.getDefaultInstance());
 
     assertThat(run("read", "--topic", "t", "--partition", "0")).isEqualTo(4);
   }
 
   @Test
-  void statusWithoutDetails_stillShown() {
+  void grpcStatusWithoutErrorInfo_printsItsDescription() {
     server.fail(Status.UNIMPLEMENTED.withDescription("Method not found").asRuntimeException());
 
     assertThat(run("topics")).isEqualTo(2);
@@ -163,7 +163,7 @@ class ExitCodesTest extends CommandFixture {
           UNIMPLEMENTED | HTTP status code 404 invalid content-type: text/html | 3 | not gRPC
           RESOURCE_EXHAUSTED | gRPC message exceeds maximum size 4194304: 30000000 | 2 | less data
           """)
-  void transportError_namesTheRemedy(
+  void httpResponseOrOversizedMessage_printsTheRemedy(
       Status.Code code, String description, int exitCode, String remedy) {
     server.fail(code.toStatus().withDescription(description).asRuntimeException());
 

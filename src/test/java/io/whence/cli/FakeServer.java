@@ -74,11 +74,11 @@ import java.util.function.UnaryOperator;
 
 /** A loopback gRPC server that returns queued responses and records the requests. */
 public final class FakeServer implements AutoCloseable {
-  private final Deque<Supplier<Object>> answers = new ArrayDeque<>();
+  private final Deque<Supplier<Object>> queuedResponses = new ArrayDeque<>();
   private final List<Object> requests = new CopyOnWriteArrayList<>();
   private final List<Long> deadlineHours = new CopyOnWriteArrayList<>();
   private final Server server;
-  private UnaryOperator<Object> fallback;
+  private UnaryOperator<Object> defaultResponder;
 
   private FakeServer(ServerCredentials credentials) throws IOException {
     server =
@@ -123,13 +123,13 @@ public final class FakeServer implements AutoCloseable {
 
   /** Queues a response. */
   public synchronized FakeServer answer(Object response) {
-    answers.add(() -> response);
+    queuedResponses.add(() -> response);
     return this;
   }
 
-  /** Computes the response to every call that has no queued one. */
-  synchronized FakeServer answerAll(UnaryOperator<Object> responses) {
-    fallback = responses;
+  /** Sets a function that computes the response whenever the queue is empty. */
+  synchronized FakeServer answerAll(UnaryOperator<Object> responder) {
+    defaultResponder = responder;
     return this;
   }
 
@@ -140,7 +140,7 @@ public final class FakeServer implements AutoCloseable {
 
   /** Queues a failure. */
   public synchronized FakeServer fail(RuntimeException failure) {
-    answers.add(
+    queuedResponses.add(
         () -> {
           throw failure;
         });
@@ -173,9 +173,9 @@ public final class FakeServer implements AutoCloseable {
   @SuppressWarnings("unchecked")
   private synchronized <T> void reply(Object request, StreamObserver<T> observer) {
     record(request);
-    Supplier<Object> answer = answers.poll();
+    Supplier<Object> answer = queuedResponses.poll();
     if (answer == null) {
-      throw new AssertionError("no answer for " + request);
+      throw new AssertionError("no queued response for " + request);
     }
     try {
       observer.onNext((T) answer.get());
@@ -190,7 +190,9 @@ public final class FakeServer implements AutoCloseable {
   private synchronized <T> void stream(Object request, StreamObserver<T> observer) {
     record(request);
     try {
-      for (Supplier<Object> answer = answers.poll(); answer != null; answer = answers.poll()) {
+      for (Supplier<Object> answer = queuedResponses.poll();
+          answer != null;
+          answer = queuedResponses.poll()) {
         observer.onNext((T) answer.get());
       }
       observer.onCompleted();
@@ -203,8 +205,8 @@ public final class FakeServer implements AutoCloseable {
     requests.add(request);
     Deadline deadline = Context.current().getDeadline();
     deadlineHours.add(deadline == null ? -1 : deadline.timeRemaining(TimeUnit.HOURS));
-    if (answers.isEmpty() && fallback != null) {
-      answer(fallback.apply(request));
+    if (queuedResponses.isEmpty() && defaultResponder != null) {
+      answer(defaultResponder.apply(request));
     }
   }
 

@@ -45,8 +45,8 @@ class GrammarTest extends CommandFixture {
           reset --reset-offsets --group g --all-topics --to-latest | reset g --to-latest
           reset g t:0 --to-datetime 1h --dry-run --export | reset g --topic t:0 --to-time 1h
           """)
-  void equivalentSpellings_sendTheSameRequest(String one, String other) {
-    for (String line : List.of(one, other)) {
+  void equivalentCommandLines_sendTheSameRequest(String firstLine, String secondLine) {
+    for (String line : List.of(firstLine, secondLine)) {
       server.fail(Status.NOT_FOUND.asRuntimeException());
       run(line.split(" "));
     }
@@ -69,7 +69,7 @@ class GrammarTest extends CommandFixture {
           --topic-partitions :2,t-eu:-1 | __consumer_offsets[2] t[2] t-eu[0]
           nope* | ~~
           """)
-  void patterns_selectEachPartitionOnce(String selection, String expected) {
+  void topicPatterns_selectEachMatchingPartitionOnce(String selection, String expected) {
     ListTopicsResponse.Builder topics = ListTopicsResponse.newBuilder();
     Map.of("t", 4, "t-eu", 2, "t-us", 1, "__consumer_offsets", 3)
         .forEach(
@@ -104,14 +104,15 @@ class GrammarTest extends CommandFixture {
           resolve t --latest --scan-budget 2G | at most 1G
           create t --format spark | does not support --format spark
           """)
-  void unclearCommand_sendsNothing(String line, String cause) {
+  void ambiguousOrInvalidArguments_exit2WithoutSendingARequest(String line, String cause) {
     assertThat(run(line.split(" "))).isEqualTo(2);
     assertThat(err.toString()).contains(cause);
     assertThat(server.requests(Object.class)).isEmpty();
   }
 
   @Test
-  void atSign_isStoredAsTyped(@TempDir Path directory) throws IOException {
+  void appendValueStartingWithAtSign_isNotExpandedAsArgumentFile(@TempDir Path directory)
+      throws IOException {
     String value = "@" + Files.writeString(directory.resolve("alice"), "contents");
     server.answer(Answers.appended(0, 1));
 
@@ -122,7 +123,7 @@ class GrammarTest extends CommandFixture {
   }
 
   @Test
-  void inputLines_keepTheirBytesUpToTheLimit() throws IOException {
+  void inputLines_preservesBytesAndRejectsAnOversizedLine() throws IOException {
     InputLines lines =
         new InputLines(
             new ByteArrayInputStream(
@@ -136,7 +137,7 @@ class GrammarTest extends CommandFixture {
   }
 
   @Test
-  void completion_completesOptionsInBash(@TempDir Path directory) throws Exception {
+  void completionScript_completesAnOptionInBash(@TempDir Path directory) throws Exception {
     assertThat(Whence.run(new String[] {"completion"}, new PrintWriter(out), new PrintWriter(err)))
         .isZero();
     Path script =

@@ -19,7 +19,7 @@ class HelpTest {
 
   @ParameterizedTest
   @MethodSource("commands")
-  void help_listsEachOptionOnce_andItsExampleParses(String command) {
+  void commandHelp_listsEachOptionOnceAndHasAValidExample(String command) {
     CommandLine parser = new CommandLine(new Whence()).setCaseInsensitiveEnumValuesAllowed(true);
     String help = help(command, "--help");
 
@@ -38,7 +38,7 @@ class HelpTest {
   }
 
   @Test
-  void resolve_showsTheExampleFirstAndConnectionOptionsLast() {
+  void resolveHelp_showsTheExampleFirstAndConnectionOptionsLast() {
     assertThat(help("resolve", "--help"))
         .containsSubsequence(
             "Example:",

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the command through the service layer against log directories. */
+/** Runs {@code histogram} through the service layer against log directories. */
 class HistogramCommandTest {
   private static final String PERIOD = " --from 1970-01-01T00:00:01Z --to 1970-01-01T00:00:04.5Z ";
 
@@ -51,7 +51,7 @@ class HistogramCommandTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"ordered-plain", "disordered", "transactions", "compacted", "delete-records"})
-  void brokerFiles_json_equalsBruteForce(String name) throws IOException {
+  void histogramOfBrokerLogFiles_matchesBruteForceCounts(String name) throws IOException {
     Path logs = Fixtures.unpack(name, directory);
     Fixture.Partition partition = Fixtures.load(name).partitions().get(0);
     BruteForce oracle = Fixtures.oracle(name, partition);
@@ -80,7 +80,7 @@ class HistogramCommandTest {
   }
 
   @Test
-  void lateRecord_chart_countsItAtItsOwnTime() throws IOException {
+  void outOfOrderRecord_isCountedInTheBucketOfItsTimestamp() throws IOException {
     assertThat(run("t" + PERIOD + "--bucket 1s --zone Asia/Tokyo")).as("%s", err).isZero();
     assertThat(out.toString().lines())
         .containsSequence(
@@ -92,7 +92,7 @@ class HistogramCommandTest {
   }
 
   @Test
-  void failedPartition_output_isMarkedAsIncomplete() throws IOException {
+  void failedPartition_marksCountsAsIncompleteAndExits1() throws IOException {
     assertThat(run("t:0,7" + PERIOD + "--bucket 2s --format csv")).isEqualTo(1);
     assertThat(out.toString().lines())
         .containsExactly(
@@ -108,7 +108,8 @@ class HistogramCommandTest {
 
   @ParameterizedTest
   @CsvSource({"5m, 15000", "24h, 3600000", "30d, 172800000", "5m --buckets 24, 12500"})
-  void bucketWidth_isRoundedOnlyByDefault(String period, long widthMs) throws IOException {
+  void bucketWidth_isRoundedUnlessBucketCountIsGiven(String period, long widthMs)
+      throws IOException {
     run("t --format json --from now-" + period);
     GetHistogramResponse.Builder response = GetHistogramResponse.newBuilder();
     JsonFormat.parser().merge(out.toString(), response);
@@ -116,7 +117,7 @@ class HistogramCommandTest {
   }
 
   @Test
-  void openEnds_coverEveryTimestamp() throws IOException {
+  void fromEarliestToLatest_countsEveryTimestampedRecord() throws IOException {
     assertThat(run("t --from earliest --to latest --format json")).as("%s", out).isZero();
 
     GetHistogramResponse.Builder response = GetHistogramResponse.newBuilder();
@@ -132,7 +133,8 @@ class HistogramCommandTest {
     "--zone Asia/Kolkata, :00:00.000",
     "--bucket 1d --zone Asia/Tokyo, 00:00:00.000"
   })
-  void relativeStart_chart_hasRoundBucketTimes(String options, String suffix) throws IOException {
+  void relativeStartTime_alignsBucketsToRoundTimes(String options, String suffix)
+      throws IOException {
     run("t --from now-13h " + options);
 
     assertThat(out.toString().lines().filter(line -> line.contains("│")))
@@ -141,12 +143,12 @@ class HistogramCommandTest {
   }
 
   @Test
-  void relativeStart_atTheBucketLimit_stillSucceeds() throws IOException {
+  void alignmentWouldExceedBucketLimit_requestIsNotRejected() throws IOException {
     assertThat(run("t --from now-10000s --bucket 1s")).as("%s", err).isEqualTo(4);
   }
 
   @Test
-  void periodWithoutRecords_exitsWithNoMatch() throws IOException {
+  void timeRangeWithoutRecords_exits4() throws IOException {
     assertThat(run("t --from now-1h")).isEqualTo(4);
   }
 
@@ -159,7 +161,8 @@ class HistogramCommandTest {
     "--bucket 1m --buckets 3, cannot be combined",
     "--to now-2h, is not after the start"
   })
-  void invalidOption_isRejected(String options, String message) throws IOException {
+  void invalidBucketOrTimeRange_exits2WithTheCause(String options, String message)
+      throws IOException {
     assertThat(run("t --from now-1h " + options)).isEqualTo(2);
     assertThat(err.toString()).contains(message);
   }

@@ -11,11 +11,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class JsonDocumentsTest extends CommandFixture {
-  private static final long BEYOND_DOUBLE = 9_007_199_254_740_993L;
+  private static final long OFFSET_ABOVE_DOUBLE_PRECISION = 9_007_199_254_740_993L;
 
   @Test
-  void json_isTheWholeResponseAndKeepsLargeOffsets() throws InvalidProtocolBufferException {
-    ResolveTimestampResponse response = Answers.timestamps(Answers.found(0, BEYOND_DOUBLE));
+  void jsonFormat_printsTheWholeResponseWithOffsetsAsStrings()
+      throws InvalidProtocolBufferException {
+    ResolveTimestampResponse response =
+        Answers.timestamps(Answers.found(0, OFFSET_ABOVE_DOUBLE_PRECISION));
     server.answer(response);
 
     assertThat(run("resolve", "--topic", "t", "--latest", "--format", "json")).isEqualTo(0);
@@ -28,7 +30,7 @@ class JsonDocumentsTest extends CommandFixture {
   }
 
   @Test
-  void failedCall_printsOneJsonDocument() throws InvalidProtocolBufferException {
+  void failedRpcWithJsonFormat_printsOneErrorDocument() throws InvalidProtocolBufferException {
     server.fail(
         FakeServer.failure(Code.NOT_FOUND, "UNKNOWN_TOPIC", "no \"x\"", Map.of("topic", "x")));
 
@@ -40,7 +42,8 @@ class JsonDocumentsTest extends CommandFixture {
   }
 
   @Test
-  void invalidCommandLine_printsOneJsonDocument() throws InvalidProtocolBufferException {
+  void invalidCommandLineWithJsonFormat_printsOneErrorDocument()
+      throws InvalidProtocolBufferException {
     int exitCode = run("topics", "--format", "json", "--nonsense");
 
     assertThat(exitCode).isEqualTo(2);

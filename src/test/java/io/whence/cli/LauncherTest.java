@@ -13,9 +13,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the distribution's launcher with a script in place of Java, which records its arguments. */
+/** Runs the distribution's launcher with a fake {@code java} script that records its arguments. */
 class LauncherTest {
-  /** An archive dump writes half its file, and finishes only when the test allows it. */
+  /**
+   * The fake {@code java}. When dumping a class data sharing archive, it writes a partial file and
+   * waits for the test to call {@link #finishDump}.
+   */
   private static final String JAVA =
       """
       #!/usr/bin/env bash
@@ -44,7 +47,7 @@ class LauncherTest {
   }
 
   @Test
-  void firstCommand_startsOnlyItsOwnJvm() throws IOException {
+  void firstLaunch_doesNotCreateAClassArchive() throws IOException {
     launch("", "topics --bootstrap-server b");
     launch("", "topics");
 
@@ -52,7 +55,7 @@ class LauncherTest {
   }
 
   @Test
-  void secondCommand_doesNotWaitForTheArchive_andOnlyAFinishedOneIsUsed() throws IOException {
+  void repeatedLaunch_createsClassArchiveInBackgroundAndUsesItOnceComplete() throws IOException {
     for (int i = 0; i < 3; i++) {
       launch("", "topics --bootstrap-server b");
     }
@@ -68,7 +71,7 @@ class LauncherTest {
   }
 
   @Test
-  void failedDump_leavesNoArchive() throws IOException {
+  void failedClassArchiveDump_leavesNoArchiveFile() throws IOException {
     launch("", "topics --bootstrap-server b");
     launch("", "topics --bootstrap-server b");
     finishDump(1);
@@ -80,7 +83,7 @@ class LauncherTest {
   }
 
   @Test
-  void kafkaVariables_areAppliedOrReported() throws IOException {
+  void kafkaEnvironmentVariables_areAppliedOrReportedAsIgnored() throws IOException {
     String output =
         launch(
             "KAFKA_OPTS='-Djava.security.krb5.conf=/k -Dglob=* -Dcom.sun.management.jmxremote.port=1"
@@ -98,13 +101,13 @@ class LauncherTest {
   }
 
   @Test
-  void kafkaVariables_applyToAReplayFromADirectory() throws IOException {
+  void replayFromDirectoryToKafka_appliesKafkaOpts() throws IOException {
     launch("KAFKA_OPTS=-Da=b", "replay t --dir d --to-bootstrap-server b");
     assertThat(calls().get(0)).contains("-Da=b");
   }
 
   @Test
-  void serve_reportsKafkaOpts() throws IOException {
+  void serveWithKafkaOpts_warnsThatItIsIgnored() throws IOException {
     assertThat(launch("KAFKA_OPTS=-Da=b", "serve")).contains("KAFKA_OPTS", "WHENCE_JAVA_OPTS");
     assertThat(calls().get(0)).doesNotContain("-Da=b");
   }

@@ -41,7 +41,8 @@ class LookupOutputTest extends CommandFixture {
           kafka | orders:0:17/
           spark | {"startingOffsets":{"orders":{"0":17,"1":99,"2":3}}}/
           """)
-  void unmatchedPartitions_followTheTargetTool(String format, String expected) {
+  void partitionWithoutMatch_isOmittedForKafkaFormatAndUsesLogBoundForSpark(
+      String format, String expected) {
     server.answer(
         Answers.timestamps(
             Answers.found(0, 17),
@@ -61,7 +62,7 @@ class LookupOutputTest extends CommandFixture {
   }
 
   @Test
-  void sparkWindow_hasEveryPartition() {
+  void windowInSparkFormat_includesPartitionsWithoutMatch() {
     respond(
         Answers.window(0, 10, 20, 10, 2),
         WindowAnswer.newBuilder()
@@ -79,7 +80,7 @@ class LookupOutputTest extends CommandFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"no leader", "t-%d has no leader", "no leader since epoch %d"})
-  void sharedError_isPrintedOnceAndSparkGetsNothing(String message) {
+  void sameErrorInManyPartitions_isPrintedOnceAndSuppressesSparkOutput(String message) {
     respond(
         IntStream.range(0, 64)
             .mapToObj(
@@ -99,7 +100,7 @@ class LookupOutputTest extends CommandFixture {
   }
 
   @Test
-  void budgetFailures_areMergedAndSuggestExact() {
+  void scanBudgetErrors_areMergedAndSuggestTheExactOption() {
     respond(
         IntStream.range(0, 2)
             .mapToObj(
@@ -120,7 +121,7 @@ class LookupOutputTest extends CommandFixture {
   }
 
   @Test
-  void table_optsInAndShowsUnknownCounts() {
+  void tableFormat_allowsBoundedResultsAndShowsCountsAsUnknown() {
     respond(bounded(0, 80), bounded(1, 80), Answers.window(2, 1, 2, 1, 0));
 
     assertThat(window("--scan-budget 1.5MiB")).isZero();
@@ -134,7 +135,7 @@ class LookupOutputTest extends CommandFixture {
   }
 
   @Test
-  void boundedCsv_leavesCountsEmptyAndWarnsOnStderr() {
+  void boundedResultInCsv_leavesCountsEmptyAndWarnsOnStderr() {
     respond(bounded(0, 80));
 
     assertThat(window("--format csv --allow-bounded")).isZero();
@@ -144,7 +145,7 @@ class LookupOutputTest extends CommandFixture {
   }
 
   @Test
-  void exactWindow_resumesBoundedPartitionsAtFixedTimes() {
+  void windowWithExact_resumesBoundedPartitionsWithAbsoluteTimes() {
     System.setProperty("whence.progress", "true");
     respond(Answers.window(0, 1, 2, 1, 0), bounded(1, 80));
     respond(bounded(1, 40));
@@ -163,7 +164,7 @@ class LookupOutputTest extends CommandFixture {
   }
 
   @Test
-  void exactPosition_keepsItsKind() {
+  void resolveAtOrBeforeWithExact_resumesWithTheSamePosition() {
     server.answer(Answers.timestamps(Answers.found(0, 19).setBounded(bounded(0, 80).getBounded())));
     server.answer(Answers.timestamps(Answers.found(0, 94)));
 
@@ -183,7 +184,7 @@ class LookupOutputTest extends CommandFixture {
   }
 
   @Test
-  void stalledExactScan_failsWithoutAResult() {
+  void exactScanWithoutProgress_exits5AndPrintsNoResult() {
     IntStream.range(0, 6).forEach(step -> respond(bounded(0, 80)));
 
     assertThat(window("--exact")).isEqualTo(5);
@@ -192,14 +193,14 @@ class LookupOutputTest extends CommandFixture {
   }
 
   @Test
-  void exactWindow_raisesTheBudgetForLongProbes() {
+  void windowWithExact_retriesOverBudgetPartitionsWithMaximumBudget() {
     WindowAnswer.Builder failed =
         WindowAnswer.newBuilder()
             .setError(PartitionError.newBuilder().putMetadata("unscanned_offsets", "9"));
-    WindowAnswer hopeless = failed.clone().setPartition(1).build();
-    respond(failed.build(), hopeless);
-    respond(bounded(0, 80), hopeless);
-    respond(hopeless);
+    WindowAnswer alwaysOverBudget = failed.clone().setPartition(1).build();
+    respond(failed.build(), alwaysOverBudget);
+    respond(bounded(0, 80), alwaysOverBudget);
+    respond(alwaysOverBudget);
     respond(Answers.window(0, 10, 95, 85, 74));
 
     assertThat(window("--exact --format kafka --scan-budget 1K")).isEqualTo(1);
@@ -211,7 +212,7 @@ class LookupOutputTest extends CommandFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"csv", "kafka", "spark"})
-  void startCut_warnsOnStderr(String format) {
+  void matchesPossiblyDeletedByRetention_warnsOnStderr(String format) {
     respond(Answers.window(2, 1, 2, 1, 0).toBuilder().setStartCut(true).build());
     server.answer(Answers.timestamps(Answers.found(0, 19).setStartCut(true)));
 
@@ -223,7 +224,7 @@ class LookupOutputTest extends CommandFixture {
   }
 
   @Test
-  void blankPartitions_stillMeansAllForLookups() {
+  void windowWithBlankPartitionsOption_selectsAllPartitions() {
     respond(Answers.window(0, 1, 2, 1, 0));
 
     assertThat(window("--partitions=")).isZero();

@@ -25,13 +25,14 @@ import picocli.CommandLine;
 
 /**
  * Runs the lookup and topic commands with and without each of their options, and requires a
- * difference in the requests or the output. A new option fails until it has a row in {@link #USES}.
+ * difference in the requests or the output. The test fails for a new option until it has a row in
+ * {@link #OPTION_CASES}.
  */
 class OptionEffectsTest extends CommandFixture {
   private static final String TIME = "2024-03-09T02:00Z";
 
-  /** Each command's shortest valid arguments, which stand for BASE in the rows below. */
-  private static final Map<String, String> BASES =
+  /** Each command's minimal valid arguments, which replace BASE in {@link #OPTION_CASES}. */
+  private static final Map<String, String> BASE_ARGUMENTS =
       Map.ofEntries(
           Map.entry("resolve", "TOPIC --at-or-after TIME"),
           Map.entry("window", "TOPIC --from TIME"),
@@ -47,10 +48,11 @@ class OptionEffectsTest extends CommandFixture {
           Map.entry("nodes", ""));
 
   /**
-   * [COMMAND] OPTION | arguments without it | arguments with it. A row may start with a value for
-   * TOPIC or TIME, and an empty second column means BASE.
+   * One row per option, in the format {@code [COMMAND] OPTION | arguments without it | arguments
+   * with it}. An argument list may start with {@code TOPIC=value} or {@code TIME=value} to override
+   * that placeholder. An empty second column means BASE.
    */
-  private static final String USES =
+  private static final String OPTION_CASES =
       """
       --source | | BASE --source s
       --format | | BASE --format json
@@ -106,8 +108,8 @@ class OptionEffectsTest extends CommandFixture {
       """;
 
   /**
-   * These need other servers: see ServerOptionsTest, TlsOptionsTest, TokenOptionsTest,
-   * ClientFileIT, DecodeIT.
+   * Options that need a different server setup. ServerOptionsTest, TlsOptionsTest, TokenOptionsTest
+   * and ClientFileIT cover them.
    */
   private static final Set<String> CONNECTION_OPTIONS =
       Set.of(
@@ -123,7 +125,8 @@ class OptionEffectsTest extends CommandFixture {
           "--schema-registry",
           "--dir");
 
-  private record Observation(int exitCode, String out, List<Object> requests, List<Long> hours) {}
+  private record Observation(
+      int exitCode, String out, List<Object> requests, List<Long> deadlineHours) {}
 
   @BeforeEach
   void useAColorTerminal() {
@@ -137,7 +140,7 @@ class OptionEffectsTest extends CommandFixture {
 
   static Stream<Arguments> options() {
     Map<String, CommandLine> commands = new CommandLine(new Whence()).getSubcommands();
-    return BASES.keySet().stream()
+    return BASE_ARGUMENTS.keySet().stream()
         .sorted()
         .flatMap(
             command ->
@@ -150,24 +153,25 @@ class OptionEffectsTest extends CommandFixture {
 
   @ParameterizedTest
   @MethodSource("options")
-  void option_changesTheRequestOrTheOutput(String command, String option) throws IOException {
+  void everyOption_changesTheRequestOrTheOutput(String command, String option) throws IOException {
     Map<String, String[]> rows =
-        USES.lines()
+        OPTION_CASES
+            .lines()
             .map(row -> row.split(" *\\| *", -1))
             .collect(Collectors.toMap(row -> row[0], row -> row));
     String[] row = rows.getOrDefault(command + " " + option, rows.get(option));
-    assertThat(row).as("a row in USES for %s %s", command, option).isNotNull();
+    assertThat(row).as("a row in OPTION_CASES for %s %s", command, option).isNotNull();
 
-    Observation without = observe(command, row[1].isEmpty() ? "BASE" : row[1]);
-    Observation with = observe(command, row[2]);
+    Observation withoutOption = observe(command, row[1].isEmpty() ? "BASE" : row[1]);
+    Observation withOption = observe(command, row[2]);
 
-    assertThat(with.exitCode()).as("%s", err).isIn(0, 4);
+    assertThat(withOption.exitCode()).as("%s", err).isIn(0, 4);
     if (option.equals("--no-color")) {
-      assertThat(with.out()).doesNotContain("\u001b");
+      assertThat(withOption.out()).doesNotContain("\u001b");
     } else if (command.equals("watch") && option.equals("--timeout")) {
       assertThat(err.toString()).contains("--timeout does not limit the wait");
     } else {
-      assertThat(with).isNotEqualTo(without);
+      assertThat(withOption).isNotEqualTo(withoutOption);
       assertThat(err.toString()).doesNotContain("no effect");
     }
   }
@@ -191,7 +195,7 @@ class OptionEffectsTest extends CommandFixture {
   }
 
   @Test
-  void sharedPartitionList_warnsInGroupCommandsToo() {
+  void offsetsCommandWithUnusedPartitionsOption_warns() {
     server.answer(FetchOffsetResponse.getDefaultInstance());
 
     run("offsets", "g", "t:0", "--partitions", "1");
@@ -200,8 +204,8 @@ class OptionEffectsTest extends CommandFixture {
   }
 
   @Test
-  void everyDeclaredFormat_differsFromTheOthers() throws IOException {
-    for (String command : BASES.keySet()) {
+  void everySupportedFormat_producesDistinctOutput() throws IOException {
+    for (String command : BASE_ARGUMENTS.keySet()) {
       Set<String> outputs = new HashSet<>();
       for (Format format : Format.values()) {
         Observation run = observe(command, "BASE --format " + format);
@@ -226,7 +230,7 @@ class OptionEffectsTest extends CommandFixture {
   }
 
   private static String expand(String command, String arguments) {
-    String text = arguments.replace("BASE", BASES.get(command));
+    String text = arguments.replace("BASE", BASE_ARGUMENTS.get(command));
     if (text.matches("(TOPIC|TIME)=.*")) {
       String[] assignment = text.split(" ", 2)[0].split("=", 2);
       text = text.split(" ", 2)[1].replace(assignment[0], assignment[1]);

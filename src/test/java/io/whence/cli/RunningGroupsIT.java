@@ -72,7 +72,7 @@ class RunningGroupsIT {
   }
 
   @Test
-  void memberWithoutCommit_isListedWithItsBacklogAndHost() {
+  void lagOfMemberWithoutCommit_showsItsBacklogAndHost() {
     try (var unused = join("fresh")) {
       assertThat(output("lag --all-groups --topic fresh"))
           .containsPattern("fresh +stable +1 +1 .*1 no commit \\(backlog 10\\)");
@@ -82,7 +82,7 @@ class RunningGroupsIT {
   }
 
   @Test
-  void sample_reportsAGroupThatDoesNotCommitAsStalled() {
+  void lagWithSampleOption_reportsANonCommittingGroupAsStalled() {
     try (var consumer = join("hung")) {
       commit(consumer, "hung", 4);
 
@@ -92,7 +92,7 @@ class RunningGroupsIT {
   }
 
   @Test
-  void onlyDescribeAcl_offsetLagIsShownAndTheReadAclIsNamed() throws Exception {
+  void lagWithOnlyDescribeAcl_showsOffsetLagAndNamesTheMissingReadAcl() throws Exception {
     try (var consumer = join("secret")) {
       commit(consumer, "secret", 4);
     }
@@ -112,7 +112,7 @@ class RunningGroupsIT {
   }
 
   @Test
-  void resetWait_appliesANewPlanAfterTheMemberLeaves() throws Exception {
+  void resetWithWait_appliesANewPlanAfterTheMemberLeaves() throws Exception {
     CompletableFuture<String> reset;
     try (var consumer = join("rewound")) {
       commit(consumer, "rewound", 4);
@@ -128,7 +128,7 @@ class RunningGroupsIT {
   }
 
   @Test
-  void resetWaitTimesOut_offsetsAndMemberAreUntouched() throws Exception {
+  void resetWithWaitTimesOut_leavesOffsetsAndMemberUnchanged() throws Exception {
     try (var consumer = join("busy")) {
       commit(consumer, "busy", 4);
 
@@ -141,7 +141,7 @@ class RunningGroupsIT {
   }
 
   @Test
-  void shareGroup_hasTheOffsetLagThatTheBrokerReports() {
+  void lagOfShareGroup_showsTheOffsetLagReportedByTheBroker() {
     KafkaTopics.create(admin, "jobs", 1);
     try (var consumer =
         new KafkaShareConsumer<>(

@@ -42,7 +42,8 @@ class ServerMessagesTest extends CommandFixture {
     "create --topic t, partition_count, --partitions",
     "topics, source, --source"
   })
-  void fieldPath_becomesTheArgument(String line, String field, String argument) {
+  void fieldPathInServerError_isReplacedByTheCliArgument(
+      String line, String field, String argument) {
     reject(field, "invalid");
 
     assertThat(run(line.split(" "))).isEqualTo(2);
@@ -78,8 +79,8 @@ class ServerMessagesTest extends CommandFixture {
     "create u, 'writing needs a server, selected with --server'",
     "describe missing, Pass it the same --dir."
   })
-  void realServerAdvice_namesWhatTheCommandAccepts(String line, String advice, @TempDir Path logs)
-      throws IOException {
+  void adviceFromServiceLayer_namesOptionsOfTheRunningCommand(
+      String line, String advice, @TempDir Path logs) throws IOException {
     new WrittenLog(Files.createDirectories(logs.resolve("t-0"))).write("0:1000");
 
     String[] args = (line + " --dir " + logs).split(" ", -1);
@@ -89,7 +90,7 @@ class ServerMessagesTest extends CommandFixture {
   }
 
   @Test
-  void fieldWithoutOption_isKept() {
+  void fieldWithoutCliOption_keepsItsNameInTheError() {
     reject("page_token", "invalid");
 
     assertThat(run("groups")).isEqualTo(2);
@@ -97,7 +98,7 @@ class ServerMessagesTest extends CommandFixture {
   }
 
   @Test
-  void json_keepsTheServerMessage() {
+  void errorInJsonFormat_keepsTheServerMessageUnchanged() {
     reject("queries[0].topic", "set allow_unusual_time");
 
     assertThat(run("resolve", "--topic", "t", "--latest", "--format", "json")).isEqualTo(2);
@@ -111,7 +112,7 @@ class ServerMessagesTest extends CommandFixture {
     "window t --from 1 --to 2 --exact, Raise --scan-budget",
     "reset g --to-max-timestamp, Raise --scan-budget"
   })
-  void scanRemedy_fitsTheCommand(String line, String remedy) {
+  void scanBudgetError_suggestsExactOnlyIfAvailableAndNotGiven(String line, String remedy) {
     reject("source", "Raise scan.max_bytes, set scan.allow_bounded for a window or at_or_before");
 
     assertThat(run(line.split(" "))).isEqualTo(2);

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StalenessOutputTest extends CommandFixture {
   @ParameterizedTest
   @ValueSource(strings = {"table", "csv"})
-  void compactedPartitions_areNamedWithTheirOldestCheck(String format) {
+  void lookupOnCompactedPartitions_warnsWithAgeOfOldestCompactionCheck(String format) {
     server.answer(
         Answers.timestamps(
             Answers.found(0, 1).setCompactionCheckAgeMs(45_000),
@@ -61,9 +61,9 @@ class StalenessOutputTest extends CommandFixture {
   }
 
   @Test
-  void oldPartitionList_isCheckedByASecondLookup() {
-    server.answer(aged(60_000, Answers.found(0, 1)));
-    server.answer(aged(5, Answers.found(0, 1), Answers.found(1, 2)));
+  void resolveWithOutdatedPartitionList_retriesWithAStalenessLimit() {
+    server.answer(withPartitionListAge(60_000, Answers.found(0, 1)));
+    server.answer(withPartitionListAge(5, Answers.found(0, 1), Answers.found(1, 2)));
 
     assertThat(run("resolve", "orders", "--ago", "1h", "--format", "kafka")).isZero();
 
@@ -75,8 +75,8 @@ class StalenessOutputTest extends CommandFixture {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void failedSecondLookup_printsTheFirstResultWithAWarning(boolean wholeCall) {
-    server.answer(aged(600_000, Answers.found(0, 1)));
+  void retryWithStalenessLimitFails_printsTheFirstResultWithAWarning(boolean wholeCall) {
+    server.answer(withPartitionListAge(600_000, Answers.found(0, 1)));
     ResolveTimestampResponse.Builder failed = ResolveTimestampResponse.newBuilder();
     failed.addResultsBuilder().getErrorBuilder().setMessage("no broker");
     if (wholeCall) {
@@ -92,7 +92,7 @@ class StalenessOutputTest extends CommandFixture {
   }
 
   @Test
-  void oldPartitionList_mattersOnlyForWholeTopics() {
+  void outdatedPartitionList_warnsOnlyIfTheWholeTopicIsQueried() {
     ResolveWindowResponse.Builder window = ResolveWindowResponse.newBuilder();
     window
         .addResultsBuilder()
@@ -100,7 +100,10 @@ class StalenessOutputTest extends CommandFixture {
         .setPartitionListAgeMs(600_000)
         .addAnswers(Answers.window(0, 0, 1, 1, 0));
     GetHistogramResponse histogram = histogram().setPartitionListAgeMs(600_000).build();
-    server.answer(aged(600_000, Answers.found(0, 1))).answer(window.build()).answer(histogram);
+    server
+        .answer(withPartitionListAge(600_000, Answers.found(0, 1)))
+        .answer(window.build())
+        .answer(histogram);
     run("resolve", "orders:0", "--ago", "1h");
     run("window", "w:0");
     run("histogram", "h:0", "--from", "1h", "--buckets", "1");
@@ -114,7 +117,7 @@ class StalenessOutputTest extends CommandFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"table", "json"})
-  void partitionsAddedDuringAWatch_failIt(String format) {
+  void partitionsAddedDuringWatch_warnsAndExits1(String format) {
     WatchTimestampResponse.Builder reached = WatchTimestampResponse.newBuilder();
     reached.getPartitionBuilder().setTopic("t").setAnswer(Answers.found(0, 1));
     WatchTimestampResponse.Builder done = WatchTimestampResponse.newBuilder();
@@ -136,7 +139,8 @@ class StalenessOutputTest extends CommandFixture {
         .addTotals(1);
   }
 
-  private static ResolveTimestampResponse aged(long ageMs, TimestampAnswer.Builder... answers) {
+  private static ResolveTimestampResponse withPartitionListAge(
+      long ageMs, TimestampAnswer.Builder... answers) {
     ResolveTimestampResponse.Builder response = Answers.timestamps(answers).toBuilder();
     response.getResultsBuilder(0).setPartitionListAgeMs(ageMs);
     return response.build();

@@ -30,12 +30,12 @@ class TimeTextTest {
     "2024-03-09 14:00:00 +08:00, 2024-03-09T14:00:00+08:00",
     "2024-03-09T14:00+0800, 2024-03-09T14:00:00+08:00"
   })
-  void textWithOffset_sentAsRfc3339(String text, String sent) {
-    assertThat(point(text).getRfc3339()).isEqualTo(sent);
+  void timeWithUtcOffset_isSentAsRfc3339(String text, String expected) {
+    assertThat(point(text).getRfc3339()).isEqualTo(expected);
   }
 
   @Test
-  void textWithOffset_ignoresZoneOption() {
+  void timeWithUtcOffset_ignoresZoneOption() {
     assertThat(point("2024-03-09T14:00:00Z", "--zone", "Asia/Shanghai").getRfc3339())
         .isEqualTo("2024-03-09T14:00:00Z");
   }
@@ -47,17 +47,17 @@ class TimeTextTest {
     "2024-03-09, 2024-03-09",
     "2024-03-09T14:00:00.5, 2024-03-09T14:00:00.500"
   })
-  void localText_sentWithZoneAndChoice(String text, String sent) {
+  void localTime_isSentWithZoneAndClockChangeChoice(String text, String expected) {
     TimePoint point = point(text, "--zone", "Asia/Shanghai", "--on-clock-change", "later");
 
-    assertThat(point.getLocalTime().getDateTime()).isEqualTo(sent);
+    assertThat(point.getLocalTime().getDateTime()).isEqualTo(expected);
     assertThat(point.getLocalTime().getZone()).isEqualTo("Asia/Shanghai");
     assertThat(point.getLocalTime().getChoice()).isEqualTo(LocalTimeChoice.LOCAL_TIME_CHOICE_LATER);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"2024-03-09T14:00:00", "2024-03-09", "2024-03-09 14:00"})
-  void localTextWithoutZone_isRejectedWithTheRemedy(String text) {
+  void localTimeWithoutZone_isRejectedAndSuggestsZoneOption(String text) {
     assertThatThrownBy(() -> point(text))
         .isInstanceOf(BadInputException.class)
         .hasMessageContaining("no time zone")
@@ -77,7 +77,7 @@ class TimeTextTest {
     "now, 0",
     "P1DT1H, 90000"
   })
-  void durations_areSentAsAgo(String text, long seconds) {
+  void duration_isSentAsRelativeTime(String text, long seconds) {
     TimePoint point = point(text);
 
     assertThat(point.hasAgo()).isTrue();
@@ -86,7 +86,7 @@ class TimeTextTest {
 
   @ParameterizedTest
   @CsvSource({"1709964000000", "1622505600", "-5", "0", "9223372036854775807"})
-  void digits_areSentAsEpochMillisForTheServerToValidate(long value) {
+  void numberWithoutUnit_isSentUnchangedAsEpochMillis(long value) {
     assertThat(point(String.valueOf(value)).getEpochMs()).isEqualTo(value);
     assertThat(point(String.valueOf(value)).hasEpochMs()).isTrue();
   }
@@ -99,7 +99,7 @@ class TimeTextTest {
     "ns, 1622505600123456789, 1622505600, 123456789, nanoseconds",
     "ns, -1, -1, 999999999, nanoseconds"
   })
-  void digitsWithUnit_convertedExactlyAndEchoed(
+  void numberWithUnit_isConvertedExactlyAndExplainedInANote(
       String unit, String digits, long seconds, int nanos, String plural) {
     TimeText time = TimeText.parse("--from", digits, options("--unit", unit));
 
@@ -123,14 +123,14 @@ class TimeTextTest {
         "99999999999999999999",
         "2024-03-09T14:00:00 CST"
       })
-  void invalidText_isRejectedWithTheOptionName(String text) {
+  void invalidTime_isRejectedWithTheOptionName(String text) {
     assertThatThrownBy(() -> point(text, "--zone", "UTC"))
         .isInstanceOf(BadInputException.class)
         .hasMessageStartingWith("--from");
   }
 
   @Test
-  void epochOutOfRange_isRejected() {
+  void epochTimeOutOfRange_isRejectedAndSuggestsUnitOption() {
     assertThatThrownBy(() -> point("1622505600123456789", "--unit", "s"))
         .isInstanceOf(BadInputException.class)
         .hasMessageContaining("check --unit");
@@ -143,7 +143,7 @@ class TimeTextTest {
     "1h ago, 2024-03-09T23:00:00Z",
     "1709964000000, 2024-03-09T06:00:00Z"
   })
-  void recordTime_isResolvedByTheClient(String text, Instant expected) {
+  void timestampOption_isConvertedToEpochMillisOnTheClient(String text, Instant expected) {
     long epochMs = ClientTime.epochMs("--timestamp", text, options("--zone", "Asia/Shanghai"), NOW);
 
     assertThat(epochMs).isEqualTo(expected.toEpochMilli());
@@ -156,7 +156,8 @@ class TimeTextTest {
     "2024-03-31T02:30, earlier, 2024-03-31T00:30:00Z",
     "2024-03-31T02:30, later, 2024-03-31T01:30:00Z"
   })
-  void recordTimeInClockChange_needsAChoice(String text, String choice, Instant expected) {
+  void timestampDuringDstChange_requiresOnClockChangeOption(
+      String text, String choice, Instant expected) {
     assertThatThrownBy(
             () -> ClientTime.epochMs("--timestamp", text, options("--zone", "Europe/Berlin"), NOW))
         .isInstanceOf(BadInputException.class)
@@ -167,7 +168,7 @@ class TimeTextTest {
   }
 
   @Test
-  void recordTimeInSeconds_isRejectedUnlessAllowed() {
+  void timestampInEpochSeconds_isRejectedWithoutAllowUnusualTime() {
     assertThatThrownBy(() -> ClientTime.epochMs("--timestamp", "1622505600", options(), NOW))
         .isInstanceOf(BadInputException.class)
         .hasMessageContaining("--unit");
@@ -187,7 +188,7 @@ class TimeTextTest {
     "180000000, +2 d 2 h",
     "-9223372036854775808, -106751991167 d 7 h"
   })
-  void distances_readableWithSign(long ms, String text) {
+  void timeDifference_isFormattedWithSignAndUnits(long ms, String text) {
     assertThat(TimeDisplay.distance(ms)).isEqualTo(text);
   }
 

@@ -34,10 +34,10 @@ class TopicCommandsTest extends CommandFixture {
           .build();
 
   /** 2024-03-09T07:00:00Z. */
-  private static final long LATE_MS = 1_709_967_600_000L;
+  private static final long FUTURE_MS = 1_709_967_600_000L;
 
   @Test
-  void create_sendsPartitionsAndSettings() {
+  void create_sendsPartitionCountAndConfig() {
     server.answer(CreateTopicResponse.newBuilder().setTopic(ORDERS).build());
 
     int exitCode =
@@ -63,7 +63,7 @@ class TopicCommandsTest extends CommandFixture {
   }
 
   @Test
-  void describe_showsTheFirstReplicatedOffset() {
+  void describePartiallyIndexedPartition_showsTheFirstIndexedOffset() {
     server.answer(
         DescribeTopicResponse.newBuilder()
             .setTopic(ORDERS)
@@ -91,7 +91,7 @@ class TopicCommandsTest extends CommandFixture {
   }
 
   @Test
-  void deleteWithoutTerminalAndYes_exit2AndNothingSent() {
+  void deleteWithoutTerminalOrYesOption_exits2AndSendsNoRequest() {
     assertThat(run("delete", "--topic", "orders")).isEqualTo(2);
     assertThat(err.toString())
         .contains(
@@ -101,7 +101,7 @@ class TopicCommandsTest extends CommandFixture {
   }
 
   @Test
-  void deleteWithoutConsentAsJson_oneDocument() {
+  void unconfirmedDeleteWithJsonFormat_printsAnErrorDocument() {
     assertThat(run("delete", "--topic", "orders", "--format", "json")).isEqualTo(2);
     assertThat(out.toString()).startsWith("{").contains("\"field\": \"--yes\"");
   }
@@ -117,7 +117,7 @@ class TopicCommandsTest extends CommandFixture {
   }
 
   @Test
-  void deleteDeclined_exit2AndNothingSent() {
+  void deleteDeclinedAtPrompt_exits2AndSendsNoRequest() {
     for (String answer : new String[] {"n\n", "\n", "", "yesterday\n"}) {
       type(answer);
       assertThat(run("delete", "--topic", "orders")).isEqualTo(2);
@@ -126,7 +126,7 @@ class TopicCommandsTest extends CommandFixture {
   }
 
   @Test
-  void trimWithYes_sendsOffsetAndPrintsNewStart() {
+  void trimWithYes_sendsOffsetAndPrintsNewLogStartOffset() {
     server.answer(
         TrimLogResponse.newBuilder()
             .addResults(TrimResult.newBuilder().setPartition(3).setLogStartOffset(42))
@@ -139,7 +139,7 @@ class TopicCommandsTest extends CommandFixture {
   }
 
   @Test
-  void trimFailed_exit1() {
+  void trimBeyondLogEnd_exits1WithTheError() {
     server.answer(
         TrimLogResponse.newBuilder()
             .addResults(
@@ -158,7 +158,7 @@ class TopicCommandsTest extends CommandFixture {
   }
 
   @Test
-  void trimWithoutTerminalAndYes_exit2AndNothingSent() {
+  void trimWithoutTerminalOrYesOption_exits2AndSendsNoRequest() {
     assertThat(run("trim", "--topic", "orders", "--partition", "3", "--before-offset", "42"))
         .isEqualTo(2);
     assertThat(err.toString())
@@ -188,12 +188,14 @@ class TopicCommandsTest extends CommandFixture {
   }
 
   @Test
-  void describeWithTimestamps_listsUnusualRecordsAndTheirEffects() {
+  void describeWithTimestamps_listsFutureAndMissingTimestampsWithTheirEffects() {
     server.answer(
         DescribeTopicResponse.newBuilder()
             .setTopic(ORDERS)
             .addPartitions(
-                PartitionDescription.newBuilder().setPartition(3).setTimestampReport(unusual()))
+                PartitionDescription.newBuilder()
+                    .setPartition(3)
+                    .setTimestampReport(unusualTimestampReport()))
             .addPartitions(
                 PartitionDescription.newBuilder()
                     .setPartition(4)
@@ -217,11 +219,13 @@ class TopicCommandsTest extends CommandFixture {
     assertThat(out + "" + err).contains("timestamps of orders partition 5").contains("is corrupt");
   }
 
-  private static TimestampReport unusual() {
-    RecordInfo late = RecordInfo.newBuilder().setOffset(7).setTimestampMs(LATE_MS).build();
+  private static TimestampReport unusualTimestampReport() {
+    RecordInfo futureRecord =
+        RecordInfo.newBuilder().setOffset(7).setTimestampMs(FUTURE_MS).build();
     return TimestampReport.newBuilder()
         .setRecordCount(200)
-        .setFuture(UnusualRecords.newBuilder().setCount(1).setFirst(late).setLast(late))
+        .setFuture(
+            UnusualRecords.newBuilder().setCount(1).setFirst(futureRecord).setLast(futureRecord))
         .setMissing(
             UnusualRecords.newBuilder()
                 .setCount(2)

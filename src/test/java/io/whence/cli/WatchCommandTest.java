@@ -25,7 +25,7 @@ class WatchCommandTest extends CommandFixture {
   private static final long NOW_MS = 1_709_964_000_000L;
 
   @Test
-  void reached_printsEachPartitionAndExit0() {
+  void allPartitionsReachTheTimestamp_printsEachOffsetAndExits0() {
     server
         .answer(started(2))
         .answer(reached(1, 42))
@@ -49,7 +49,7 @@ class WatchCommandTest extends CommandFixture {
   }
 
   @Test
-  void options_sentAsGiven() {
+  void watchOptions_areCopiedToTheRequest() {
     server.answer(started(0)).answer(done(0, 0));
 
     run(
@@ -90,18 +90,18 @@ class WatchCommandTest extends CommandFixture {
                                 .setError(
                                     PartitionError.newBuilder()
                                         .setReason(ErrorReason.ERROR_REASON_STALE_TOPIC)
-                                        .setMessage("made anew"))))
+                                        .setMessage("topic was recreated"))))
                 .build())
         .answer(done(1, 1));
 
     assertThat(run("watch", "orders", "--at", "now")).isEqualTo(1);
     assertThat(out.toString())
         .contains("1 of 2 partitions reached")
-        .contains("orders partition 1: made anew (STALE_TOPIC)");
+        .contains("orders partition 1: topic was recreated (STALE_TOPIC)");
   }
 
   @Test
-  void json_printsOneDocumentPerLine() throws InvalidProtocolBufferException {
+  void jsonFormat_printsOneLinePerEvent() throws InvalidProtocolBufferException {
     server.answer(started(1)).answer(reached(0, 7)).answer(done(1, 0));
 
     assertThat(run("watch", "orders", "--at", "now", "--format", "json")).isZero();
@@ -118,7 +118,7 @@ class WatchCommandTest extends CommandFixture {
     server
         .answer(started(2))
         .answer(reached(1, 42))
-        .fail(FakeServer.failure(Code.UNAVAILABLE, "DRAINING", "stops", Map.of()))
+        .fail(FakeServer.failure(Code.UNAVAILABLE, "DRAINING", "shutting down", Map.of()))
         .answer(started(2))
         .answer(reached(1, 42))
         .answer(reached(0, 7))
@@ -133,11 +133,13 @@ class WatchCommandTest extends CommandFixture {
     assertThat(requests.get(1).getQueries(0).getTime().getEpochMs()).isEqualTo(NOW_MS);
     assertThat(out.toString()).containsOnlyOnce("partition 1").containsOnlyOnce("watching");
     assertThat(out.toString()).contains("2 of 2 partitions reached");
-    assertThat(err.toString()).contains("stops").containsOnlyOnce("connection lost; retrying");
+    assertThat(err.toString())
+        .contains("shutting down")
+        .containsOnlyOnce("connection lost; retrying");
   }
 
   @Test
-  void failedCall_isReported() {
+  void watchOfUnknownTopic_exits2WithTheError() {
     server.fail(
         FakeServer.failure(Code.NOT_FOUND, "UNKNOWN_TOPIC", "no 'x'", Map.of("topic", "x")));
 
@@ -146,7 +148,7 @@ class WatchCommandTest extends CommandFixture {
   }
 
   @Test
-  void timeout_reportsThePendingPartitions() {
+  void waitLimitElapses_exits1AndCountsThePendingPartitions() {
     server
         .answer(started(3))
         .answer(reached(1, 42))
@@ -157,7 +159,7 @@ class WatchCommandTest extends CommandFixture {
   }
 
   @Test
-  void invalidDurations_areRejected() {
+  void invalidDurationOrMissingTimestamp_exits2() {
     assertThat(run("watch", "orders", "--at", "now", "--progress", "10ms")).isEqualTo(2);
     assertThat(err.toString()).contains("--progress '10ms': expected a duration from 1.000 s");
     assertThat(run("watch", "orders", "--at", "now", "--for", "soon")).isEqualTo(2);

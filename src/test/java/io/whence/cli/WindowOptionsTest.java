@@ -27,7 +27,8 @@ class WindowOptionsTest {
   private final StringWriter err = new StringWriter();
 
   /**
-   * The records are from 1970, from 02:00, 02:30 and 03:00 on 9 March 2024, and in microseconds.
+   * Writes five records: one at the epoch, three at 02:00, 02:30 and 03:00 UTC on 9 March 2024, and
+   * one whose timestamp is mistakenly in microseconds.
    */
   @BeforeEach
   void writeLog() throws IOException {
@@ -47,7 +48,8 @@ class WindowOptionsTest {
     "--from 2024-03-09T10:30 --zone Asia/Shanghai --for PT1H, 2, 4",
     "--to 2024-03-09T03:00Z --for 30m, 2, 3"
   })
-  void windowEnds_selectTheOffsets(String options, long start, long end) throws IOException {
+  void fromToAndForOptions_selectTheExpectedOffsetRange(String options, long start, long end)
+      throws IOException {
     WindowAnswer answer = resolve(options).getAnswers(0);
 
     assertThat(answer.getRange().getStartOffset()).isEqualTo(start);
@@ -66,7 +68,7 @@ class WindowOptionsTest {
         "--from 2018-11-04 --zone America/Sao_Paulo",
         "--from 2024-10-27T02:30 --zone Europe/Berlin --on-clock-change earlier"
       })
-  void length_isExactForEveryKindOfTime(String end) throws IOException {
+  void forOption_givesExactWindowLengthWithRelativeAndLocalTimes(String end) throws IOException {
     WindowQueryResult result = resolve(end + " --for 1h");
 
     assertThat(result.getToMs() - result.getFromMs()).isEqualTo(3_600_000);
@@ -94,7 +96,7 @@ class WindowOptionsTest {
   }
 
   @Test
-  void endAfterNow_pointsToTheLengthOption() {
+  void toWithPlusDuration_countsFromNowAndSuggestsForOption() {
     assertThat(run("--from 2024-03-09T02:00Z --to +1h --format csv")).isZero();
 
     assertThat(out.toString()).contains("t,0,1,4,");
@@ -102,7 +104,7 @@ class WindowOptionsTest {
   }
 
   @Test
-  void openEnds_areShownAsWords() {
+  void windowWithoutBounds_isShownAsEarliestToLatest() {
     assertThat(run("")).isZero();
 
     assertThat(out.toString()).startsWith("t: earliest to latest\n  source");

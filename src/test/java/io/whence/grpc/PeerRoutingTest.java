@@ -57,9 +57,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Any node returns what a standalone node returns, also while its peers fail. */
+/**
+ * Tests that every node of a Whence cluster returns the same results as a standalone server, even
+ * while other nodes fail.
+ */
 class PeerRoutingTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final TopicPartition FIRST = new TopicPartition("t", 0);
   private static final String LATEST = "source: 'a' queries {topic: 't' position {latest {}}}";
   private static final String WINDOW =
@@ -96,22 +99,22 @@ class PeerRoutingTest {
   }
 
   private static void await(Callable<Boolean> condition) {
-    Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofMillis(5)).until(condition);
+    Awaitility.await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(5)).until(condition);
   }
 
-  private String compare(TestNode node, String rpc, String request) {
-    String varying = "ORIGIN_\\w+|plan_id: \\S+";
+  private String assertSameAsStandalone(TestNode node, String rpc, String request) {
+    String nodeSpecificFields = "ORIGIN_\\w+|plan_id: \\S+";
     String actual = node.calls.call(rpc, request);
-    assertThat(actual.replaceAll(varying, ""))
+    assertThat(actual.replaceAll(nodeSpecificFields, ""))
         .as("%s %s", rpc, request)
         .startsWith("OK")
-        .isEqualTo(cluster.standalone.calls.call(rpc, request).replaceAll(varying, ""));
+        .isEqualTo(cluster.standalone.calls.call(rpc, request).replaceAll(nodeSpecificFields, ""));
     return actual;
   }
 
   @Test
-  void randomLogs_equalBruteForceAndAStandaloneNode() throws IOException {
-    start(PATIENCE);
+  void lookupsOnRandomLogs_matchBruteForceAndAStandaloneServer() throws IOException {
+    start(TIMEOUT);
     RandomLogs.check("PeerRoutingTest", 20, 10, this::checkLog);
   }
 
@@ -214,18 +217,19 @@ class PeerRoutingTest {
             .toList();
     for (String call : calls) {
       String[] parts = call.split(" ", 2);
-      assertThat(compare(node, parts[0], parts[1])).doesNotContain("ORIGIN_BROKER");
+      assertThat(assertSameAsStandalone(node, parts[0], parts[1])).doesNotContain("ORIGIN_BROKER");
     }
     return calls.size();
   }
 
   @Test
-  void usualLookups_sendOneRequestToOnePeer() throws IOException {
-    start(PATIENCE);
-    assertThat(compare(entry, "ResolveTimestamp", LATEST)).contains("ORIGIN_PEER");
-    assertThat(compare(entry, "ResolveWindow", WINDOW)).contains("ORIGIN_PEER");
-    compare(entry, "ResolveOffset", "source: 'a' queries {topic: 't' offsets: [1, 200]}");
-    compare(entry, "GetGroupLag", "source: 'a' queries {group: 'g'}");
+  void lookupOfRemotePartitions_sendsOneRequestToOnePeer() throws IOException {
+    start(TIMEOUT);
+    assertThat(assertSameAsStandalone(entry, "ResolveTimestamp", LATEST)).contains("ORIGIN_PEER");
+    assertThat(assertSameAsStandalone(entry, "ResolveWindow", WINDOW)).contains("ORIGIN_PEER");
+    assertSameAsStandalone(
+        entry, "ResolveOffset", "source: 'a' queries {topic: 't' offsets: [1, 200]}");
+    assertSameAsStandalone(entry, "GetGroupLag", "source: 'a' queries {group: 'g'}");
 
     await(
         () ->
@@ -234,8 +238,8 @@ class PeerRoutingTest {
   }
 
   @Test
-  void lagSurvey_countsRecordsOnPeers() throws IOException {
-    start(PATIENCE);
+  void lagPoll_countsRecordsOfPartitionsHostedByPeers() throws IOException {
+    start(TIMEOUT);
     Group group =
         Commits.group("g", Map.of("t", Map.of(0, Commits.offset(10), 1, Commits.offset(95))));
     LagSurvey survey =
@@ -257,8 +261,8 @@ class PeerRoutingTest {
   }
 
   @Test
-  void fullDisks_areBypassedThroughHealthyReplicas_andThenTheBrokers() throws IOException {
-    start(PATIENCE);
+  void replicasWithFullDisks_lookupsUseHealthyReplicasAndThenTheBrokers() throws IOException {
+    start(TIMEOUT);
     TextCalls.Open watch = watch(entry.calls);
     await(() -> cluster.node(1).watches.partitionCount() == 2);
     cluster.node(2).hosts = partition -> true;
@@ -268,11 +272,12 @@ class PeerRoutingTest {
         .forEach(partition -> cluster.append(partition, LongStream.of(250)));
 
     assertThat(watch.finish()).contains("reached_count: 6");
-    compare(entry, "ResolveTimestamp", LATEST);
-    compare(entry, "ResolveWindow", WINDOW);
-    compare(entry, "ResolveOffset", "source: 'a' queries {topic: 't' partition: 1 offsets: 200}");
-    compare(entry, "GetGroupLag", "source: 'a' queries {group: 'g'}");
-    compare(
+    assertSameAsStandalone(entry, "ResolveTimestamp", LATEST);
+    assertSameAsStandalone(entry, "ResolveWindow", WINDOW);
+    assertSameAsStandalone(
+        entry, "ResolveOffset", "source: 'a' queries {topic: 't' partition: 1 offsets: 200}");
+    assertSameAsStandalone(entry, "GetGroupLag", "source: 'a' queries {group: 'g'}");
+    assertSameAsStandalone(
         entry,
         "PlanReset",
         "source: 'b' group: 'h' target {source_group {source: 'a' group: 'g'}}");
@@ -285,13 +290,13 @@ class PeerRoutingTest {
   }
 
   @Test
-  void deadPeers_areReplacedByTheNextReplica_andThenByTheBrokers() throws IOException {
-    start(PATIENCE);
+  void peersKilled_lookupsUseTheNextReplicaAndThenTheBrokers() throws IOException {
+    start(TIMEOUT);
     cluster.node(1).kill();
     compareAll(entry, IsolationLevel.READ_COMMITTED, T + 30, 50);
 
     cluster.node(2).kill();
-    assertThat(compare(entry, "ResolveTimestamp", LATEST)).contains("ORIGIN_BROKER");
+    assertThat(assertSameAsStandalone(entry, "ResolveTimestamp", LATEST)).contains("ORIGIN_BROKER");
     assertThat(entry.calls.ok("ResolveWindow", WINDOW)).contains("ORIGIN_BROKER");
     assertThat(entry.calls.ok("PlanReset", RESET)).contains("records_skipped: 60");
     assertThat(entry.calls.call("ResolveTimestamp", LATEST + " local_only: true"))
@@ -301,11 +306,11 @@ class PeerRoutingTest {
   }
 
   @Test
-  void pausedPeer_isHedged_beforeAnyTimeout() throws IOException {
+  void pausedPeer_hedgedRequestToAnotherReplicaSucceedsWithoutATimeout() throws IOException {
     start(Duration.ofDays(1));
     cluster.node(1).pause();
 
-    assertThat(compare(entry, "ResolveTimestamp", LATEST)).contains("ORIGIN_PEER");
+    assertThat(assertSameAsStandalone(entry, "ResolveTimestamp", LATEST)).contains("ORIGIN_PEER");
     await(() -> entry.hedges.get() == 1);
   }
 
@@ -315,20 +320,20 @@ class PeerRoutingTest {
     cluster.node(2).kill();
     Runnable resume = cluster.node(1).pause();
 
-    assertThat(compare(entry, "ResolveTimestamp", LATEST)).contains("ORIGIN_BROKER");
+    assertThat(assertSameAsStandalone(entry, "ResolveTimestamp", LATEST)).contains("ORIGIN_BROKER");
     assertThat(entry.peers.peer(entry.a, cluster.node(1).a.self()).isAvailable()).isFalse();
 
     resume.run();
     await(
         () -> {
           entry.peers.refresh(entry.a);
-          return compare(entry, "ResolveTimestamp", LATEST).contains("ORIGIN_PEER");
+          return assertSameAsStandalone(entry, "ResolveTimestamp", LATEST).contains("ORIGIN_PEER");
         });
   }
 
   @Test
-  void laggingPeer_confirmsItsLogEnd_orReportsItsStaleness() throws IOException {
-    start(PATIENCE);
+  void laggingPeer_catchesUpBeforeRespondingOrReportsStalenessIfLocalOnly() throws IOException {
+    start(TIMEOUT);
     LogSnapshot old = cluster.kafka.snapshot(FIRST);
     cluster.append(0, LongStream.of(300));
     Runnable lag = () -> cluster.nodes.forEach(node -> node.a.lagging.put(0, old));
@@ -356,13 +361,13 @@ class PeerRoutingTest {
         .forEach(
             (rpc, request) -> {
               lag.run();
-              compare(entry, rpc, request);
+              assertSameAsStandalone(entry, rpc, request);
             });
   }
 
   @Test
   void peersWithAnotherTopicId_areNotUsed() throws IOException {
-    start(PATIENCE);
+    start(TIMEOUT);
     entry.a.otherTopicId = new TopicId(new UUID(1, 2));
 
     assertThat(entry.calls.ok("ResolveTimestamp", LATEST))
@@ -375,7 +380,7 @@ class PeerRoutingTest {
 
   @Test
   void unindexedTopic_isReadFromTheBrokers_andIndexedByEveryNode() throws IOException {
-    start(PATIENCE);
+    start(TIMEOUT);
     cluster.nodes.forEach(node -> node.a.indexed = false);
 
     assertThat(entry.calls.ok("ResolveTimestamp", LATEST)).doesNotContain("ORIGIN_PEER");
@@ -387,8 +392,8 @@ class PeerRoutingTest {
   }
 
   @Test
-  void resetPlan_keepsOneSnapshotWhileTheLogGrows() throws IOException {
-    start(PATIENCE);
+  void planResetWhileLogGrows_usesOneSnapshotOnThePeer() throws IOException {
+    start(TIMEOUT);
     cluster.node(2).kill();
     cluster.node(1).onPeerRequest = () -> cluster.append(0, LongStream.of(333));
 
@@ -400,23 +405,23 @@ class PeerRoutingTest {
 
   @Test
   void resetPlan_restartsOnAnotherReplicaWhenItsPeerDies() throws IOException {
-    start(PATIENCE);
-    TestNode doomed = cluster.node(1);
-    cluster.node(2).hosts = partition -> doomed.received.size() >= 2;
-    doomed.onPeerRequest =
+    start(TIMEOUT);
+    TestNode failingPeer = cluster.node(1);
+    cluster.node(2).hosts = partition -> failingPeer.received.size() >= 2;
+    failingPeer.onPeerRequest =
         () -> {
-          if (doomed.received.size() == 2) {
+          if (failingPeer.received.size() == 2) {
             cluster.append(0, LongStream.of(333));
-            doomed.kill();
+            failingPeer.kill();
           }
         };
 
-    assertThat(compare(entry, "PlanReset", RESET)).contains("records_skipped: 61");
+    assertThat(assertSameAsStandalone(entry, "PlanReset", RESET)).contains("records_skipped: 61");
   }
 
   @Test
-  void manyClients_areNotLimitedByThePeerConnection() throws IOException {
-    start(PATIENCE);
+  void manyClients_areNotSubjectToPerConnectionLimitsBetweenNodes() throws IOException {
+    start(TIMEOUT);
     cluster.node(2).kill();
     String large = "source: 'a'" + " queries {topic: 't' position {latest {}}}".repeat(150);
     List<TextCalls.Open> lookups = new ArrayList<>();
@@ -444,8 +449,8 @@ class PeerRoutingTest {
   }
 
   @Test
-  void watch_survivesADeathAndAHandover() throws IOException {
-    start(PATIENCE);
+  void watch_completesAfterPeerDeathAndPartitionReassignment() throws IOException {
+    start(TIMEOUT);
     TextCalls.Open watch = watch(entry.calls);
     await(() -> cluster.node(1).watches.partitionCount() == 2);
     cluster.node(1).kill();
@@ -462,8 +467,8 @@ class PeerRoutingTest {
   }
 
   @Test
-  void watch_reportsErrorsThatPersist() throws IOException {
-    start(PATIENCE);
+  void watchOfUnindexedOrDeletedTopic_failsEveryPartition() throws IOException {
+    start(TIMEOUT);
     cluster.nodes.forEach(node -> node.a.indexed = false);
     assertThat(watch(entry.calls).finish()).contains("NOT_FOLLOWED", "failed_count: 6");
 

@@ -40,8 +40,8 @@ class PermissionMatrixTest {
 
   @ParameterizedTest
   @MethodSource("rpcs")
-  void rpc_needsItsPermissionOnItsResources(String rpc) {
-    String needed = SampleCall.of(rpc).permission();
+  void everyRpc_requiresItsPermissionOnTheResourcesItUses(String rpc) {
+    String requiredPermission = SampleCall.of(rpc).permission();
     server.commit("a", "billing", "orders");
     String request =
         rpc.equals("ApplyReset")
@@ -51,35 +51,40 @@ class PermissionMatrixTest {
     assertThat(server.withToken("wrong").call(rpc, request)).startsWith("UNAUTHENTICATED");
     server.grant();
     assertThat(server.user.call(rpc, request)).startsWith("PERMISSION_DENIED");
-    server.grant("permissions: " + needed + ", sources: b, topics: '*', groups: '*'");
+    server.grant("permissions: " + requiredPermission + ", sources: b, topics: '*', groups: '*'");
     assertThat(server.user.call(rpc, request)).containsPattern(DENIED);
     if (!rpc.startsWith("List")) {
-      server.grant("permissions: " + needed + ", sources: a, topics: other, groups: other");
+      server.grant(
+          "permissions: " + requiredPermission + ", sources: a, topics: other, groups: other");
       assertThat(server.user.call(rpc, request)).containsPattern(DENIED);
     }
-    if (!needed.equals("lookup")) {
+    if (!requiredPermission.equals("lookup")) {
       server.grant(
-          "permissions: " + needed + ", sources: a, topics: other, groups: '*'",
+          "permissions: " + requiredPermission + ", sources: a, topics: other, groups: '*'",
           "permissions: lookup, sources: a, topics: '*'");
       assertThat(server.user.call(rpc, request)).containsPattern(DENIED);
     }
     for (Permission permission : Permission.values()) {
-      String held = permission.label();
+      String grantedPermission = permission.label();
       server.grant(
-          "permissions: " + held + ", sources: a, topics: [ord*, payroll], groups: billing");
-      if (needed.equals(held)
-          || needed.equals("lookup")
-          || (needed.equals("commit") && held.equals("reset"))) {
+          "permissions: "
+              + grantedPermission
+              + ", sources: a, topics: [ord*, payroll], groups: billing");
+      if (requiredPermission.equals(grantedPermission)
+          || requiredPermission.equals("lookup")
+          || (requiredPermission.equals("commit") && grantedPermission.equals("reset"))) {
         assertThat(server.user.call(rpc, request)).containsPattern(SampleCall.authorized(rpc));
       } else {
-        assertThat(server.user.call(rpc, request)).as(held).startsWith("PERMISSION_DENIED");
+        assertThat(server.user.call(rpc, request))
+            .as(grantedPermission)
+            .startsWith("PERMISSION_DENIED");
       }
     }
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void readOnlyServer_rejectsExactlyTheMutations(boolean hasPolicy, @TempDir Path directory)
+  void readOnlyServer_rejectsMutationsAndAllowsQueries(boolean hasPolicy, @TempDir Path directory)
       throws Exception {
     try (PolicyServer readOnly = new PolicyServer(directory, hasPolicy, true)) {
       for (String rpc : rpcs()) {
@@ -92,7 +97,7 @@ class PermissionMatrixTest {
   }
 
   @Test
-  void matrix_coversEveryProtoFile() throws IOException {
+  void testedRpcs_includeEveryRpcDeclaredInTheProtoFiles() throws IOException {
     List<String> declared = new ArrayList<>();
     try (Stream<Path> files = Files.walk(Path.of("proto"))) {
       for (Path file : files.filter(path -> path.toString().endsWith(".proto")).toList()) {
@@ -106,7 +111,7 @@ class PermissionMatrixTest {
   }
 
   @Test
-  void securityPage_listsEachRpcUnderItsPermission() throws IOException {
+  void securityDocumentation_listsEachRpcUnderItsPermission() throws IOException {
     String page = Files.readString(Path.of("docs/security.md"));
     for (String rpc : rpcs()) {
       assertThat(page)

@@ -4,6 +4,10 @@ import io.whence.testkit.TextCalls;
 
 /** A valid request to a {@link PolicyServer}, and the permission that it is expected to need. */
 record SampleCall(String permission, boolean mutates, String request) {
+  /**
+   * One row per RPC: its name, its permission, "query" or "mutation", and a request in protobuf
+   * text format.
+   */
   private static final String TABLE =
       """
       ResolveTimestamp lookup query queries {topic: 'orders' position {at_or_after {rfc3339: '2023-01-01T00:00:00Z'}}}
@@ -34,7 +38,10 @@ record SampleCall(String permission, boolean mutates, String request) {
       TrimLog admin mutation entries {topic: 'orders' before_offset: 1}
       """;
 
-  /** Returns a pattern for an authorized call's result. The test server has no Kafka source. */
+  /**
+   * Returns a pattern that matches an authorized call's result. The index RPCs fail after
+   * authorization, because the test server has no Kafka source.
+   */
   static String authorized(String rpc) {
     return rpc.endsWith("Index") ? "does not index on demand" : "^OK";
   }

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The limits on calls in flight: per worker pool, per connection and in total. */
+/** Tests the limits on in-flight calls per worker pool, per connection and in total. */
 class WorkerPoolsTest {
   private static final CallLimits LIMITS = new CallLimits(1, 1, 1, 8, 5, Duration.ofMinutes(2));
   private static final String LOOKUP = "ResolveTimestamp";
@@ -70,25 +70,26 @@ class WorkerPoolsTest {
 
   @ParameterizedTest
   @CsvSource({LOOKUP + ", " + WRITE, WRITE + ", " + LOOKUP})
-  void saturatedPool_leavesCapacityForTheOther(String greedy, String other) {
+  void oneWorkerPoolSaturated_callsForTheOtherPoolAreAdmitted(
+      String saturatingRpc, String otherRpc) {
     for (int i = 0; i < 3; i++) {
-      call(greedy, first);
-      call(greedy, second);
+      call(saturatingRpc, first);
+      call(saturatingRpc, second);
     }
 
-    RecordingCall<String> rejected = call(greedy, first);
-    RecordingCall<String> admitted = call(other, first);
-    workers.work(pool(other));
+    RecordingCall<String> rejected = call(saturatingRpc, first);
+    RecordingCall<String> admitted = call(otherRpc, first);
+    workers.work(pool(otherRpc));
 
     assertThat(rejected.failureCode()).contains(Status.Code.RESOURCE_EXHAUSTED);
     assertThat(admitted.isCompleted()).isTrue();
-    assertThat(started).containsExactly(other);
+    assertThat(started).containsExactly(otherRpc);
     workers.work();
     assertThat(dispatcher.callsInFlight()).isZero();
   }
 
   @Test
-  void bothPools_shareTheTotalLimit() {
+  void totalCallLimitReached_rejectsBothLookupsAndWrites() {
     for (int i = 0; i < 4; i++) {
       call(LOOKUP, first);
       call(WRITE, second);
@@ -108,13 +109,13 @@ class WorkerPoolsTest {
     }
 
     RecordingCall<String> sixth = call(LOOKUP, first);
-    RecordingCall<String> modest = call(LOOKUP, second);
+    RecordingCall<String> otherConnectionCall = call(LOOKUP, second);
     workers.work();
 
     assertThat(sixth.failureCode()).contains(Status.Code.RESOURCE_EXHAUSTED);
     assertThat(sixth.failure().orElseThrow())
         .hasMessageContaining("connection has reached its limit of 5 calls");
-    assertThat(modest.isCompleted()).isTrue();
+    assertThat(otherConnectionCall.isCompleted()).isTrue();
     assertThat(call(LOOKUP, first).failureCode()).isEmpty();
   }
 
@@ -150,15 +151,15 @@ class WorkerPoolsTest {
   }
 
   @Test
-  void queueTimeBeyondTheDeadline_isRejectedUpFront() {
+  void expectedQueueTimeExceedsDeadline_callIsRejectedBeforeQueueing() {
     workers.expectWait(TimeUnit.SECONDS.toNanos(90));
 
-    RecordingCall<String> hasTime = call(LOOKUP, first);
+    RecordingCall<String> withoutDeadline = call(LOOKUP, first);
     RecordingCall<String> rejected =
         inContext(context(first).withDeadline(Deadline.after(60, TimeUnit.SECONDS), timer), LOOKUP);
     workers.work();
 
-    assertThat(hasTime.isCompleted()).isTrue();
+    assertThat(withoutDeadline.isCompleted()).isTrue();
     assertThat(rejected.failureCode()).contains(Status.Code.RESOURCE_EXHAUSTED);
     assertThat(rejected.failure().orElseThrow()).hasMessageContaining("deadline would pass");
     assertThat(started).hasSize(1);
@@ -168,12 +169,12 @@ class WorkerPoolsTest {
   @Test
   void callCancelledInTheQueue_neverStarts() {
     Context.CancellableContext context = context(first).withCancellation();
-    RecordingCall<String> abandoned = inContext(context, LOOKUP);
+    RecordingCall<String> cancelled = inContext(context, LOOKUP);
 
     context.cancel(null);
     workers.work();
 
-    assertThat(abandoned.failureCode()).contains(Status.Code.DEADLINE_EXCEEDED);
+    assertThat(cancelled.failureCode()).contains(Status.Code.DEADLINE_EXCEEDED);
     assertThat(started).isEmpty();
   }
 

@@ -22,10 +22,11 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Compares one node's results for a topic with brute force, and checks that they name the clock.
+ * Compares one node's results for a topic with brute force, and checks that each response reports
+ * the event time setting.
  *
- * @param spec the expected clock; empty for record timestamps
- * @param logs the oracle of each partition
+ * @param spec the expected event time setting, or empty for record timestamps
+ * @param logs the brute-force reference of each partition
  */
 record EventTimeQueries(
     Node node,
@@ -35,7 +36,10 @@ record EventTimeQueries(
     List<BruteForce> logs,
     IsolationLevel isolation) {
 
-  /** The topic's group, which has the topic's name, must have an offset in every partition. */
+  /**
+   * Checks every kind of query. A consumer group named after the topic must have committed an
+   * offset in every partition.
+   */
   void assertAll(Random random, long fromMs, long toMs) {
     long ms = random.nextLong(fromMs, toMs);
     TimeWindow window = new TimeWindow(ms, ms + 1 + random.nextLong((toMs - fromMs) / 4));
@@ -55,10 +59,10 @@ record EventTimeQueries(
     List<Position> positions =
         List.of(new Position.AtOrAfter(ms), new Position.AtOrBefore(ms), new Position.AllAfter(ms));
     var response = node.resolver().resolveTimestamp(request.build());
-    assertThat(response.getEventTimesMap()).isEqualTo(clocks());
+    assertThat(response.getEventTimesMap()).isEqualTo(expectedEventTimes());
     for (int i = 0; i < positions.size(); i++) {
       for (int p = 0; p < logs.size(); p++) {
-        truth(p).assertPosition(positions.get(i), ms, response.getResults(i).getAnswers(p));
+        expected(p).assertPosition(positions.get(i), ms, response.getResults(i).getAnswers(p));
       }
     }
   }
@@ -71,9 +75,9 @@ record EventTimeQueries(
         .setFrom(at(window.fromMs()))
         .setTo(at(window.toMs()));
     var response = node.resolver().resolveWindow(request.build());
-    assertThat(response.getEventTimesMap()).isEqualTo(clocks());
+    assertThat(response.getEventTimesMap()).isEqualTo(expectedEventTimes());
     for (int p = 0; p < logs.size(); p++) {
-      truth(p).assertWindow(window, response.getResults(0).getAnswers(p));
+      expected(p).assertWindow(window, response.getResults(0).getAnswers(p));
     }
   }
 
@@ -94,7 +98,7 @@ record EventTimeQueries(
     assertThat(response.getIncompleteBuckets()).isZero();
     TimeBuckets buckets = new TimeBuckets(window.fromMs(), window.toMs(), response.getBucketMs());
     for (int p = 0; p < logs.size(); p++) {
-      truth(p).assertHistogram(buckets, response.getPartitions(p));
+      expected(p).assertHistogram(buckets, response.getPartitions(p));
     }
   }
 
@@ -105,9 +109,9 @@ record EventTimeQueries(
       request.addQueriesBuilder().setTopic(topic).setPartition(p).addOffsets(offset);
     }
     var response = node.resolver().resolveOffset(request.build());
-    assertThat(response.getEventTimesMap()).isEqualTo(clocks());
+    assertThat(response.getEventTimesMap()).isEqualTo(expectedEventTimes());
     for (int p = 0; p < logs.size(); p++) {
-      truth(p).assertOffset(response.getResults(p).getAnswers(0));
+      expected(p).assertOffset(response.getResults(p).getAnswers(0));
     }
   }
 
@@ -115,9 +119,9 @@ record EventTimeQueries(
     var request = GetGroupLagRequest.newBuilder().setSource(source).setIsolationLevel(level());
     request.addQueriesBuilder().setGroup(topic);
     var response = node.groups().getGroupLag(request.build());
-    assertThat(response.getEventTimesMap()).isEqualTo(clocks());
+    assertThat(response.getEventTimesMap()).isEqualTo(expectedEventTimes());
     for (int p = 0; p < logs.size(); p++) {
-      truth(p).assertLag(response.getResults(0).getPartitions(p));
+      expected(p).assertLag(response.getResults(0).getPartitions(p));
     }
   }
 
@@ -126,17 +130,17 @@ record EventTimeQueries(
         PlanResetRequest.newBuilder().setSource(source).setIsolationLevel(level()).setGroup(topic);
     request.getTargetBuilder().setAtOrAfter(at(ms));
     var response = node.groups().planReset(request.build());
-    assertThat(response.getEventTimesMap()).isEqualTo(clocks());
+    assertThat(response.getEventTimesMap()).isEqualTo(expectedEventTimes());
     for (int p = 0; p < logs.size(); p++) {
-      truth(p).assertPlanned(new Position.AtOrAfter(ms), response.getPartitions(p));
+      expected(p).assertPlanned(new Position.AtOrAfter(ms), response.getPartitions(p));
     }
   }
 
-  private Map<String, String> clocks() {
+  private Map<String, String> expectedEventTimes() {
     return spec.isEmpty() ? Map.of() : Map.of(topic, spec);
   }
 
-  private CoverageTruth truth(int partition) {
+  private CoverageTruth expected(int partition) {
     return CoverageTruth.of(logs.get(partition), isolation);
   }
 

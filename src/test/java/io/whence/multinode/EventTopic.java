@@ -27,15 +27,16 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * A LogAppendTime topic whose records carry event times with hours of disorder. Its oracle combines
- * the broker's files with the times that were sent, so it shares no code with the extractor.
+ * A LogAppendTime topic whose records have event times that are hours out of order. Expected
+ * results are computed from the broker's log files and the event times that were produced,
+ * independently of the server's event time extraction.
  */
 final class EventTopic {
   static final int PARTITIONS = 8;
   static final long START_MS = 1_709_949_600_000L;
   static final long SPAN_MS = Duration.ofHours(12).toMillis();
 
-  /** The header {@code at} is this much later than the time in the value. */
+  /** The time in the {@code at} header is this much later than the time in the record value. */
   static final long HEADER_SHIFT_MS = Duration.ofHours(1).toMillis();
 
   static final String SCHEMA =
@@ -46,12 +47,12 @@ final class EventTopic {
 
   final String name;
 
-  /** 0 writes JSON, and another value Avro with that schema ID. */
+  /** The Avro schema ID of new records, or 0 to write JSON. */
   int schemaId;
 
   private final KafkaBroker broker;
   private final Random random;
-  private final Map<List<Long>, Long> sentMs = new ConcurrentHashMap<>();
+  private final Map<List<Long>, Long> eventTimeByOffset = new ConcurrentHashMap<>();
 
   EventTopic(KafkaBroker broker, Random random, String name, Map<String, String> settings) {
     this.broker = broker;
@@ -76,7 +77,7 @@ final class EventTopic {
     }
   }
 
-  /** Writes to all partitions in turn. One record in ten has no usable time. */
+  /** Writes to all partitions round-robin. About one record in ten has no usable event time. */
   void write(KafkaProducer<byte[], byte[]> producer, int count) {
     for (int i = 0; i < count; i++) {
       long ms = random.nextInt(10) == 0 ? -1 : START_MS + random.nextLong(SPAN_MS);
@@ -86,7 +87,9 @@ final class EventTopic {
         record.headers().add("at", Longs.toByteArray(ms + HEADER_SHIFT_MS));
       }
       producer.send(
-          record, (sent, failure) -> sentMs.put(key(sent.partition(), sent.offset()), ms));
+          record,
+          (metadata, failure) ->
+              eventTimeByOffset.put(key(metadata.partition(), metadata.offset()), ms));
     }
     producer.flush();
   }
@@ -125,7 +128,7 @@ final class EventTopic {
                   long ms =
                       record.kind() == Kind.CONTROL
                           ? -1
-                          : sentMs.get(key(partition, record.offset()));
+                          : eventTimeByOffset.get(key(partition, record.offset()));
                   return new OracleRecord(
                       record.offset(),
                       ms < 0 ? -1 : ms + shiftMs,
@@ -137,12 +140,12 @@ final class EventTopic {
 
   private static BruteForce oracle(List<OracleRecord> records) {
     long end = records.get(records.size() - 1).offset() + 1;
-    long stable =
+    long lastStableOffset =
         records.stream()
             .filter(record -> record.kind() == Kind.OPEN_TXN)
             .mapToLong(OracleRecord::offset)
             .findFirst()
             .orElse(end);
-    return new BruteForce(records, 0, end, stable);
+    return new BruteForce(records, 0, end, lastStableOffset);
   }
 }

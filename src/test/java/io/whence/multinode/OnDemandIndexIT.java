@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a packaged server downloads on demand, counted by a relay. Its sources share one broker and
- * differ in their settings.
+ * Tests on-demand indexing in a packaged server, with a TCP proxy that counts the downloaded bytes.
+ * The server's sources share one broker and differ in their settings.
  */
 @Tag(Tags.SLOW)
 class OnDemandIndexIT {
@@ -81,12 +81,13 @@ class OnDemandIndexIT {
     awaitReady();
   }
 
-  private static void addSource(List<String> all, String name, String bootstrap, String... own) {
+  private static void addSource(
+      List<String> all, String name, String bootstrap, String... sourceSettings) {
     String prefix = "whence.kafka." + name + ".";
     all.add(prefix + "bootstrap=" + bootstrap);
     all.add(prefix + "writable=true");
     all.add(prefix + "request-timeout=20s");
-    for (String setting : own) {
+    for (String setting : sourceSettings) {
       all.add(prefix + setting);
     }
   }
@@ -149,20 +150,21 @@ class OnDemandIndexIT {
   }
 
   @Test
-  void oneLookup_downloadsUnderOnePercent_andAHundredLeadToAnIndex() {
+  void singleLookup_downloadsUnderOnePercent_andRepeatedLookupsStartAnIndex() {
     long topicBytes = 2 * 10_000 * RECORD_BYTES;
     TopicCalls orders = topic("kafka", "orders", 2, 10_000);
     TopicCalls control = topic("kafka", "control", 1, 1);
     long before = link.downloadedBytes();
     orders.assertServedByBrokers(1_000);
-    long forLookup = link.downloadedBytes() - before;
+    long lookupBytes = link.downloadedBytes() - before;
     double indexBytes = downloaded("kafka", "follow") + downloaded("kafka", "backfill");
-    // A histogram needs its index. Once that is complete, the indexer has seen the lookup too.
+    // A histogram always starts an index. Once the control topic is indexed, the indexer has also
+    // processed the earlier lookup.
     control.histogram(0, "");
     control.awaitState(INDEX_STATE_FOLLOWING);
 
     assertThat(orders.isStarted()).isFalse();
-    assertThat(forLookup).isLessThan(topicBytes / 100);
+    assertThat(lookupBytes).isLessThan(topicBytes / 100);
     assertThat(downloaded("kafka", "follow") + downloaded("kafka", "backfill") - indexBytes)
         .isLessThan(2 * RECORD_BYTES);
 
@@ -177,7 +179,7 @@ class OnDemandIndexIT {
   }
 
   @Test
-  void window_startsAnIndexOnlyIfTheBrokersCannotCompleteIt() {
+  void resolveWindow_startsAnIndexOnlyIfItFailsOnTheScanBudget() {
     TopicCalls topic = topic("kafka", "windows", 1, 1_000);
     String window =
         "queries {topic: 'windows' from {epoch_ms: %d} to {epoch_ms: %d}} "
@@ -193,21 +195,21 @@ class OnDemandIndexIT {
   }
 
   @Test
-  void primedAndPinnedAndDroppedTopics_keepTheirStateAfterAKill() throws IOException {
-    TopicCalls primed = topic("kafka", "primed", 2, 300);
+  void serverKilled_remembersQueriedTopicsAndPinnedAndDroppedIndexes() throws IOException {
+    TopicCalls queried = topic("kafka", "primed", 2, 300);
     TopicCalls pinned = topic("kafka", "pinned", 1, 300);
     TopicCalls dropped = topic("kafka", "dropped", 1, 300);
-    assertThat(primed.lookUp(100, "local_only: true")).contains("NOT_FOLLOWED");
-    primed.assertServedByBrokers(100);
-    String primedId = primed.describe().getTopic().getTopicId();
-    Nodes.await("the lookup is on disk")
+    assertThat(queried.lookUp(100, "local_only: true")).contains("NOT_FOLLOWED");
+    queried.assertServedByBrokers(100);
+    String queriedTopicId = queried.describe().getTopic().getTopicId();
+    Nodes.await("the queried topic is recorded on disk")
         .ignoreExceptions()
         .until(
             () ->
                 Files.readString(node.replicaDirectory().resolve("index-primed"))
-                    .contains(primedId));
-    assertThat(primed.histogram(0, "local_only: true")).startsWith("OK");
-    assertThat(primed.isStarted()).isFalse();
+                    .contains(queriedTopicId));
+    assertThat(queried.histogram(0, "local_only: true")).startsWith("OK");
+    assertThat(queried.isStarted()).isFalse();
     dropped.histogram(0, "");
     dropped.awaitState(INDEX_STATE_FOLLOWING);
     assertThat(dropped.call("DropIndex", "topic: 'dropped'")).startsWith("OK");
@@ -217,7 +219,7 @@ class OnDemandIndexIT {
     node.restart();
     awaitReady();
 
-    primed.awaitLocalResult(100);
+    queried.awaitLocalResult(100);
     pinned.awaitLocalResult(7);
     assertThat(pinned.describe().getIndex().getPinned()).isTrue();
     assertThat(dropped.lookUp(100, "local_only: true")).contains("NOT_FOLLOWED");
@@ -298,7 +300,7 @@ class OnDemandIndexIT {
   }
 
   @Test
-  void brokerWithoutFetchV12_servesLookupsWithOneWarning() {
+  void brokerWithoutFetchV12_lookupsBypassTheIndexWithOneWarning() {
     for (String source : List.of("old-demand", "old-eager")) {
       TopicCalls topic = new TopicCalls(node, source, "old");
       assertThat(node.calls().call("WatchTimestamp", topic.watchRequest(10)))
@@ -312,7 +314,7 @@ class OnDemandIndexIT {
   }
 
   @Test
-  void startIndex_rejectsBadRequests() {
+  void invalidStartIndexOrDropIndex_isRejected() {
     TopicCalls eager = new TopicCalls(node, "old-eager", "old");
     assertThat(eager.call("StartIndex", "topic: 'old'")).contains("does not index on demand");
     assertThat(eager.cli("index", "start", "old")).contains("exit 2", "start=on-demand");
@@ -324,7 +326,7 @@ class OnDemandIndexIT {
   }
 
   @Test
-  void activityAndTimeRange_areKnownWithoutAnIndex_andReadsAreCounted() {
+  void unindexedTopic_reportsActivityAndTimeRangeAndCountsReadBytes() {
     TopicCalls topic = topic("capped", "active", 2, 50);
     long nowMs = System.currentTimeMillis();
     String record = " records {timestamp_ms: " + nowMs + "}";
@@ -352,7 +354,7 @@ class OnDemandIndexIT {
   }
 
   @Test
-  void cluster_sharesPrimesPinsAndDrops() throws IOException {
+  void twoNodes_shareQueryHistoryAndApplyStartIndexAndDropIndexOnBoth() throws IOException {
     TopicCalls.fill(broker, "shared", 8, 200);
     try (Nodes nodes =
         new Nodes(

@@ -21,8 +21,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import picocli.CommandLine;
 
 /**
- * Calls about one topic of one source, for tests of on-demand indexing. Each partition of a
- * {@linkplain #fill filled} topic has a 1 kB record per second from {@link #FIRST_MS}.
+ * Sends requests for one topic of one source, for tests of on-demand indexing. {@link #fill} writes
+ * 1 kB records to each partition, with timestamps one second apart that start at {@link #FIRST_MS}.
  */
 record TopicCalls(Node node, String source, String topic) {
   static final long FIRST_MS = 1_700_000_000_000L;

@@ -24,8 +24,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the packaged server against each {@link KafkaRelease} and prints the manual's table. {@code
- * -Dbrokers=REGEX} selects releases by name. A failed release keeps its temporary directory.
+ * Runs the packaged server against each {@link KafkaRelease} and prints the compatibility table for
+ * docs/kafka-source.md. {@code -Dbrokers=REGEX} selects releases by name. A failed release keeps
+ * its temporary directory.
  */
 @Tag(Tags.CAMPAIGN)
 @EnabledIfSystemProperty(
@@ -61,7 +62,7 @@ class BrokerMatrixIT {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void release_servesKnownData(
+  void eachKafkaRelease_supportsTheFeaturesListedInTheManual(
       KafkaRelease release, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path home) throws Exception {
     try (ReleaseBroker broker = new ReleaseBroker(release, home)) {
       broker.start();
@@ -106,21 +107,21 @@ class BrokerMatrixIT {
         List.of(
             MatrixReads::resolve, MatrixReads::window, MatrixReads::offsetTime, MatrixReads::lag);
     for (Consumer<MatrixReads> read : reads) {
-      cell(
+      addCell(
           SOURCES,
           source -> {
             read.accept(new MatrixReads(client, source, data));
             return "Yes";
           });
     }
-    cell(SOURCES, source -> new MatrixGroups(client, source, data).commit());
-    cell(SOURCES, source -> new MatrixGroups(client, source, data).reset());
-    cell(List.of("indexed"), source -> new MatrixGroups(client, source, data).listAndDelete());
-    cell(List.of("copy"), source -> new MatrixReads(client, source, data).archive());
-    cell(List.of("indexed"), source -> new MatrixReads(client, source, data).recreation());
+    addCell(SOURCES, source -> new MatrixGroups(client, source, data).commit());
+    addCell(SOURCES, source -> new MatrixGroups(client, source, data).reset());
+    addCell(List.of("indexed"), source -> new MatrixGroups(client, source, data).listAndDelete());
+    addCell(List.of("copy"), source -> new MatrixReads(client, source, data).archive());
+    addCell(List.of("indexed"), source -> new MatrixReads(client, source, data).recreation());
   }
 
-  private void cell(List<String> sources, Check check) {
+  private void addCell(List<String> sources, Check check) {
     Set<String> results = new LinkedHashSet<>();
     for (String source : sources) {
       try {

@@ -30,14 +30,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compares a packaged on-demand server with brute force while its index grows backwards, and kills
- * it during each backfill. {@code -Dwhence.campaign.answers=100000} sets the number of results.
+ * Compares the results of a packaged on-demand server with brute force while its index is
+ * backfilled, and kills the server during each backfill. {@code -Dwhence.campaign.answers=100000}
+ * sets the number of results to check.
  */
 @Tag(Tags.CAMPAIGN)
 class CoverageCampaignIT {
   private static final int RESULTS = Integer.getInteger("whence.campaign.answers", 3_000);
 
-  /** Each round has about 25,000 results at most: 7 phases of 60 results per check. */
+  /**
+   * Limits a round to about 25,000 results. A round has 7 phases, and each check yields about 60
+   * results.
+   */
   private static final int CHECKS_PER_PHASE = Math.min(RESULTS, 25_000) / 400 + 1;
 
   private static final Duration LIMIT = Duration.ofSeconds(120);
@@ -47,7 +51,7 @@ class CoverageCampaignIT {
   private final long seed = Long.getLong("whence.campaign.seed", System.nanoTime());
   private final Random random = new Random(seed);
   private final Map<String, Integer> counts = new TreeMap<>();
-  private final List<BruteForce> truths = new ArrayList<>();
+  private final List<BruteForce> oracles = new ArrayList<>();
   private KafkaBroker broker;
   private Admin admin;
   private ServerProcess server;
@@ -86,14 +90,15 @@ class CoverageCampaignIT {
   }
 
   @Test
-  void partialCoverageAndKills_everyResultIsExactOrMarked() throws Exception {
-    // Markers carry the current time, so ListOffsets returns them instead of older records.
+  void lookupsWithPartialIndexAndServerKills_areExactOrMarkedAsInexact() throws Exception {
+    // Transaction markers have the current time, so ListOffsets can return a marker's offset
+    // instead of the offset of one of these older records.
     try (OverlappingTransactions traffic = newTopic("old", Duration.ofDays(-2))) {
       write(traffic, 40);
       check(1, CHECKS_PER_PHASE);
     }
     for (int round = 0; counts.getOrDefault("results", 0) < RESULTS; round++) {
-      // Records newer than all markers let each backfill stop in the middle of the log.
+      // With record timestamps later than all markers, a backfill can cover only part of the log.
       try (OverlappingTransactions traffic = newTopic("orders-" + round, Duration.ofHours(2))) {
         round(traffic);
       }
@@ -107,30 +112,33 @@ class CoverageCampaignIT {
     await()
         .atMost(LIMIT)
         .ignoreExceptions()
-        .until(() -> allAre(IndexState.INDEX_STATE_NOT_INDEXED));
+        .until(() -> allPartitionsInState(IndexState.INDEX_STATE_NOT_INDEXED));
     return new OverlappingTransactions(broker, topic, PARTITIONS, skew, random);
   }
 
   private void round(OverlappingTransactions traffic) throws Exception {
     write(traffic, 120);
     check(0.2, CHECKS_PER_PHASE);
-    for (double share : new double[] {0.6, 1}) {
-      await().atMost(LIMIT).until(() -> allAre(IndexState.INDEX_STATE_FOLLOWING));
+    for (double newestFraction : new double[] {0.6, 1}) {
+      await().atMost(LIMIT).until(() -> allPartitionsInState(IndexState.INDEX_STATE_FOLLOWING));
       write(traffic, 5);
-      killDuringBackfill(share);
-      check(share, CHECKS_PER_PHASE);
+      killDuringBackfill(newestFraction);
+      check(newestFraction, CHECKS_PER_PHASE);
       write(traffic, 5);
-      check(share, CHECKS_PER_PHASE);
-      await().atMost(LIMIT).until(() -> allAre(IndexState.INDEX_STATE_FOLLOWING));
-      check(share, CHECKS_PER_PHASE);
+      check(newestFraction, CHECKS_PER_PHASE);
+      await().atMost(LIMIT).until(() -> allPartitionsInState(IndexState.INDEX_STATE_FOLLOWING));
+      check(newestFraction, CHECKS_PER_PHASE);
     }
     assertThat(describe()).noneMatch(PartitionDescription::hasFollowedFrom);
   }
 
   /** Starts a backfill with a watch, and kills the server partway through it. */
-  private void killDuringBackfill(double share) throws InterruptedException {
-    List<OracleRecord> records = truths.get(0).visible(IsolationLevel.READ_UNCOMMITTED);
-    long fromMs = share == 1 ? 0 : records.get((int) (records.size() * (1 - share))).timestampMs();
+  private void killDuringBackfill(double newestFraction) throws InterruptedException {
+    List<OracleRecord> records = oracles.get(0).visible(IsolationLevel.READ_UNCOMMITTED);
+    long fromMs =
+        newestFraction == 1
+            ? 0
+            : records.get((int) (records.size() * (1 - newestFraction))).timestampMs();
     var request = WatchTimestampRequest.newBuilder().setSource("prod").setAllowUnusualTime(true);
     request
         .addQueriesBuilder()
@@ -160,22 +168,22 @@ class CoverageCampaignIT {
 
   private void write(OverlappingTransactions traffic, int bursts) {
     traffic.write(bursts);
-    truths.clear();
+    oracles.clear();
     for (int i = 0; i < PARTITIONS; i++) {
-      truths.add(BrokerComparison.oracle(broker, admin, new TopicPartition(topic, i)));
+      oracles.add(BrokerComparison.oracle(broker, admin, new TopicPartition(topic, i)));
     }
   }
 
-  private void check(double share, int times) {
+  private void check(double newestFraction, int times) {
     for (int i = 0; i < times; i++) {
-      int number = random.nextInt(PARTITIONS);
+      int partition = random.nextInt(PARTITIONS);
       new CoverageOracle(
-              client, new TopicPartition(topic, number), truths.get(number), random, counts)
-          .check(share);
+              client, new TopicPartition(topic, partition), oracles.get(partition), random, counts)
+          .check(newestFraction);
     }
   }
 
-  private boolean allAre(IndexState state) {
+  private boolean allPartitionsInState(IndexState state) {
     return describe().stream().allMatch(partition -> partition.getIndex().getState() == state);
   }
 

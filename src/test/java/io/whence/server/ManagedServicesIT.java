@@ -26,8 +26,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * Checks the manual's table of managed services. A standalone server and a cluster node each have
- * one source per {@link ServiceProfile}, and all profiles share one real broker.
+ * Verifies the table of managed Kafka services in docs/kafka-source.md. A standalone server and a
+ * Whence cluster node each have one source per {@link ServiceProfile}. Every profile simulates a
+ * service in front of the same real broker.
  */
 @Tag(Tags.SLOW)
 class ManagedServicesIT {
@@ -43,7 +44,7 @@ class ManagedServicesIT {
           ServiceProfile.EVENT_HUBS,
           ServiceProfile.WARPSTREAM);
 
-  private static final List<AutoCloseable> OPENED = new ArrayList<>();
+  private static final List<AutoCloseable> RESOURCES = new ArrayList<>();
 
   private static MatrixData data;
   private static ServerProcess server;
@@ -52,9 +53,9 @@ class ManagedServicesIT {
 
   @BeforeAll
   static void start(@TempDir Path home) throws Exception {
-    KafkaBroker broker = opened(KafkaBroker.start(Map.of()));
+    KafkaBroker broker = closeAfterAll(KafkaBroker.start(Map.of()));
     var release = new KafkaRelease(AppInfoParser.getVersion(), KafkaRelease.Setup.KRAFT);
-    data = opened(new MatrixData(release, broker.bootstrapServers()));
+    data = closeAfterAll(new MatrixData(release, broker.bootstrapServers()));
     data.write();
     List<String> standaloneSettings = new ArrayList<>();
     List<String> nodeSettings =
@@ -65,7 +66,7 @@ class ManagedServicesIT {
                 "whence.cluster.session-timeout=2m",
                 "whence.cluster.state-topic=" + STATE_TOPIC));
     for (ServiceProfile service : SERVICES) {
-      String address = opened(new ServiceRelay(service, broker)).bootstrapServers();
+      String address = closeAfterAll(new ServiceRelay(service, broker)).bootstrapServers();
       standaloneSettings.addAll(
           settings(source(service), address, "writable=true", "client.max.request.size=1000000"));
       nodeSettings.addAll(settings(nodeSource(service), address, "start=on-demand"));
@@ -78,14 +79,15 @@ class ManagedServicesIT {
 
   @AfterAll
   static void stop() throws Exception {
-    while (!OPENED.isEmpty()) {
-      OPENED.remove(OPENED.size() - 1).close();
+    while (!RESOURCES.isEmpty()) {
+      RESOURCES.remove(RESOURCES.size() - 1).close();
     }
   }
 
   @ParameterizedTest
   @FieldSource("SERVICES")
-  void simulatedService_behavesAsTheManualStates(ServiceProfile service) throws Exception {
+  void simulatedManagedService_supportsTheFeaturesListedInTheManual(ServiceProfile service)
+      throws Exception {
     String source = source(service);
     List<String> observed =
         List.of(
@@ -105,7 +107,7 @@ class ManagedServicesIT {
   }
 
   @Test
-  void renamedStateTopic_isNotServed() {
+  void lookupOfCustomNamedStateTopic_returnsUnknownTopic() {
     TextCalls calls = new TextCalls(node.channel, "");
     String lookup =
         "source: '%s' queries {topic: '%s' position {earliest {}}}"
@@ -159,7 +161,10 @@ class ManagedServicesIT {
     return "No";
   }
 
-  /** The two entries together exceed the smallest request size limit. */
+  /**
+   * Checks the write RPCs. The two appended records together exceed the smallest request size limit
+   * of any service.
+   */
   private static String writes(String source) {
     String topic = "source: '%s' topic: '%s'".formatted(source, source);
     calls().ok("CreateTopic", topic + " partition_count: 2");
@@ -181,7 +186,10 @@ class ManagedServicesIT {
     return trimmed.contains("UNSUPPORTED") ? "No trimming" : "Yes";
   }
 
-  /** {@link BrokerMatrixIT} checks the behaviour behind each warning on real releases. */
+  /**
+   * Derives the table cell from the source's warnings. {@link BrokerMatrixIT} tests actual topic
+   * recreation on real Kafka releases.
+   */
   private static String recreatedTopic(String source) {
     String warnings = String.join("\n", warnings(source));
     if (warnings.contains("no topic IDs")) {
@@ -218,7 +226,7 @@ class ManagedServicesIT {
 
   private static ServerProcess launch(Path directory, List<String> settings) {
     settings.add("whence.embedded.enabled=false");
-    return opened(
+    return closeAfterAll(
         ServerProcess.launch(List.of("-Xmx256m"), directory, settings.toArray(String[]::new)));
   }
 
@@ -226,11 +234,11 @@ class ManagedServicesIT {
     Awaitility.await()
         .atMost(MatrixData.LIMIT)
         .untilAsserted(() -> assertThat(process.log()).contains(" ready: "));
-    return opened(process.client());
+    return closeAfterAll(process.client());
   }
 
-  private static <T extends AutoCloseable> T opened(T resource) {
-    OPENED.add(resource);
+  private static <T extends AutoCloseable> T closeAfterAll(T resource) {
+    RESOURCES.add(resource);
     return resource;
   }
 }

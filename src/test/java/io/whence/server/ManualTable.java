@@ -5,7 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Reads the expected results of the broker checks from the manual. */
+/**
+ * Reads the rows of the broker compatibility tables in docs/kafka-source.md, which tests use as
+ * expected results.
+ */
 final class ManualTable {
   private static final Path PAGE = Path.of("docs/kafka-source.md");
 

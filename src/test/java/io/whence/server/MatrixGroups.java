@@ -23,9 +23,12 @@ import io.whence.v1.ResetTarget;
 import io.whence.v1.TopicPartitions;
 import java.util.List;
 
-/** Checks one source's commits, resets and group listing against Kafka's own client. */
+/**
+ * Checks one source's commits, resets and group listing against Kafka's own client. Each check
+ * returns its cell of the broker compatibility table.
+ */
 record MatrixGroups(Client client, String source, MatrixData data) {
-  private CommitOffsetResponse send(String group, long offset) {
+  private CommitOffsetResponse commitOffset(String group, long offset) {
     return client.groups.commitOffset(
         CommitOffsetRequest.newBuilder()
             .setSource(source)
@@ -49,7 +52,10 @@ record MatrixGroups(Client client, String source, MatrixData data) {
         ApplyResetRequest.newBuilder().setSource(source).setPlanId(plan.getPlanId()).build());
   }
 
-  /** Returns the guarantee that a response reports. */
+  /**
+   * Returns the table cell for a commit: "Not atomic" if the response warns about concurrent
+   * commits, and otherwise "Yes".
+   */
   private static String guarantee(List<String> warnings) {
     assertThat(warnings)
         .hasSizeLessThan(2)
@@ -57,17 +63,17 @@ record MatrixGroups(Client client, String source, MatrixData data) {
     return warnings.isEmpty() ? "Yes" : "Not atomic";
   }
 
-  private static void assertActive(Runnable call) {
+  private static void assertRejectedAsGroupActive(Runnable call) {
     assertThat(Client.reason(Client.failure(call))).isEqualTo("GROUP_ACTIVE");
   }
 
   String commit() throws Exception {
     String group = "commit-" + source;
-    data.withMember(group, () -> assertActive(() -> send(group, 10)));
-    CommitOffsetResponse response = send(group, 20);
-    send("new-" + source, 5);
+    data.withMember(group, () -> assertRejectedAsGroupActive(() -> commitOffset(group, 10)));
+    CommitOffsetResponse response = commitOffset(group, 20);
+    commitOffset("new-" + source, 5);
 
-    assertThat(send(group, 19).getResults(0).getError().getReason())
+    assertThat(commitOffset(group, 19).getResults(0).getError().getReason())
         .isEqualTo(ErrorReason.ERROR_REASON_REGRESSION);
     assertThat(data.committed(group)).containsExactly(20L);
     assertThat(data.committed("new-" + source)).containsExactly(5L);
@@ -85,7 +91,7 @@ record MatrixGroups(Client client, String source, MatrixData data) {
           assertThat(active.getMembersList())
               .extracting(GroupMember::getClientId)
               .containsExactly("reader");
-          assertActive(() -> apply(active));
+          assertRejectedAsGroupActive(() -> apply(active));
         });
     PlanResetResponse plan = plan(group);
     ApplyResetResponse applied = apply(plan);

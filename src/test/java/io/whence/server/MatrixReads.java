@@ -30,7 +30,10 @@ import java.util.List;
 import java.util.function.Function;
 import org.awaitility.Awaitility;
 
-/** Compares one source's lookups and lag with {@link MatrixData}. */
+/**
+ * Checks one source's lookups and lag against the records that {@link MatrixData} wrote, for the
+ * broker compatibility table.
+ */
 record MatrixReads(Client client, String source, MatrixData data) {
   private static final IsolationLevel COMMITTED = IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED;
 
@@ -186,13 +189,13 @@ record MatrixReads(Client client, String source, MatrixData data) {
       assertThat(warnings).anyMatch(warning -> warning.contains("no topic IDs"));
       return "Undetected";
     }
-    boolean byName = data.release.isBefore("3.1");
+    boolean fetchesByTopicName = data.release.isBefore("3.1");
     assertThat(warnings)
         .filteredOn(warning -> warning.contains("topic ID"))
-        .hasSize(byName ? 1 : 0);
+        .hasSize(fetchesByTopicName ? 1 : 0);
     data.recreate("recreated", 2);
     awaitFirstRecord("recreated", 2);
-    return byName ? "Delayed" : "Yes";
+    return fetchesByTopicName ? "Delayed" : "Yes";
   }
 
   private void awaitFirstRecord(String topic, int second) {

@@ -35,11 +35,14 @@ public final class ServerProcess implements AutoCloseable {
           .toAbsolutePath();
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  /** Test servers are too short-lived to repay C2 compilation, and must fit a small heap. */
+  /**
+   * Disables the C2 compiler, which short-lived test servers do not benefit from, and uses a small
+   * heap.
+   */
   private static final List<String> JVM_OPTIONS =
       List.of(
           "-Xmx128m",
-          // A busy machine would otherwise add stack traces to the logs that tests check.
+          // On a busy machine, blocked-thread warnings would otherwise pollute the checked logs.
           "-Dquarkus.vertx.max-event-loop-execute-time=60s",
           "-XX:+UseSerialGC",
           "-XX:+IgnoreUnrecognizedVMOptions",
@@ -137,7 +140,9 @@ public final class ServerProcess implements AutoCloseable {
     return awaitLog(" ready: ", launch(JAR, List.of(), environment, data, settings));
   }
 
-  /** Starts a server and waits until it has opened its sources, but is not ready. */
+  /**
+   * Starts a server and waits until it has opened its sources and logged that it is not ready yet.
+   */
   static ServerProcess startUnready(Path data, String... settings) {
     return awaitLog(" not ready yet: ", launch(data, settings));
   }

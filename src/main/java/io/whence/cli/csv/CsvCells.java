@@ -4,7 +4,10 @@ import java.util.regex.Pattern;
 
 /** Quotes CSV cells and protects them from evaluation by spreadsheets. */
 final class CsvCells {
-  /** Includes leading apostrophes, so that protection is reversible. */
+  /**
+   * Matches text that a spreadsheet could evaluate as a formula. Leading apostrophes match too, so
+   * that {@link #unprotect} always restores the original value.
+   */
   private static final Pattern FORMULA = Pattern.compile("['\\s\\h]*[=+@＝＋＠－-]");
 
   private CsvCells() {}

@@ -13,7 +13,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The delimiter and the meaning of each column, from a header or the first data row. Immutable. */
+/**
+ * The delimiter and columns of an offsets file, detected from its header or first data row.
+ * Immutable.
+ */
 record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
   private static final String DELIMITERS = ",;\t|: ";
   private static final Pattern NUMERIC = Pattern.compile("\\d[\\d.,'’_\\hE+]*");
@@ -28,7 +31,10 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
     PARTITION("partition(id|no|number)?"),
     OFFSET("(new|next|current|committed|planned|target|start)?offset"),
     IGNORED(".*"),
-    /** Recognized only in a reset plan, so it follows the catch-all. */
+    /**
+     * Declared after IGNORED so that {@link #of} never returns it. Only saved reset plans have this
+     * column.
+     */
     OUTCOME("outcome");
 
     private final Pattern names;
@@ -67,7 +73,7 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
     try {
       cells = cells(line, delimiter, 3);
     } catch (BadInputException e) {
-      return Optional.empty(); // The quotes do not fit this delimiter.
+      return Optional.empty(); // With this delimiter, the line's quoting is invalid.
     }
     int count = cells.size();
     if ((count == 3 || count == 4)
@@ -82,20 +88,25 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
         : Optional.empty();
   }
 
-  /** The CSV output of a reset plan has its offsets in offset_after. */
+  /**
+   * Maps column names to fields. In a saved reset plan, the offset column is {@code offset_after}.
+   */
   private static List<Field> fields(List<String> names) {
     List<Field> fields = new ArrayList<>(names.stream().map(Field::of).toList());
-    List<String> plain = names.stream().map(Field::normalize).toList();
-    int after = plain.indexOf("offsetafter");
-    int outcome = plain.indexOf("outcome");
-    if (!fields.contains(Field.OFFSET) && after >= 0 && outcome >= 0) {
-      fields.set(after, Field.OFFSET);
+    List<String> normalizedNames = names.stream().map(Field::normalize).toList();
+    int offsetAfterIndex = normalizedNames.indexOf("offsetafter");
+    int outcome = normalizedNames.indexOf("outcome");
+    if (!fields.contains(Field.OFFSET) && offsetAfterIndex >= 0 && outcome >= 0) {
+      fields.set(offsetAfterIndex, Field.OFFSET);
       fields.set(outcome, Field.OUTCOME);
     }
     return fields;
   }
 
-  /** Returns a plan row's outcome in lower case. Rows of other files are moves. */
+  /**
+   * Returns the outcome of a reset plan's row in lower case, or "move" if the file has no outcome
+   * column.
+   */
   String outcome(CsvLine line) {
     int index = fields.indexOf(Field.OUTCOME);
     if (index < 0) {
@@ -195,7 +206,10 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
     return hasHeader ? CsvCells.unprotect(name) : name;
   }
 
-  /** Guessing a legacy encoding could reset the wrong group. */
+  /**
+   * Rejects text that was not valid UTF-8, because guessing its encoding could select the wrong
+   * group.
+   */
   private static void requireDecoded(CsvLine line, int index, String text) {
     if (text.indexOf('\uFFFD') >= 0) {
       throw line.invalid(index, "this is not UTF-8 text; save the file as UTF-8");
@@ -205,18 +219,18 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
   private long number(CsvLine line, List<String> cells, Field field) {
     int index = fields.indexOf(field);
     String text = digitsToAscii(CsvLine.trim(cells.get(index)));
-    String shown = "'" + DisplayText.cut(text, 40) + "'";
+    String quotedText = "'" + DisplayText.cut(text, 40) + "'";
     if (ZERO_GROUP.matcher(text).matches() && text.indexOf(delimiter) < 0) {
       throw line.invalid(
           index,
-          shown + " is ambiguous: the zeros could be decimals or thousands; use only digits");
+          quotedText + " is ambiguous: the zeros could be decimals or thousands; use only digits");
     }
     Matcher integer = INTEGER.matcher(text);
     String digits = integer.matches() ? integer.group(1).replaceAll("\\D", "") : "";
     if (digits.isEmpty() || (field == Field.PARTITION && digits.length() > 9)) {
       throw line.invalid(
           index,
-          shown
+          quotedText
               + " is not a valid "
               + Cells.words(field, "")
               + (text.contains("E+")
@@ -226,7 +240,7 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
     try {
       return Long.parseLong(digits);
     } catch (NumberFormatException e) {
-      throw line.invalid(index, shown + " is larger than " + Long.MAX_VALUE);
+      throw line.invalid(index, quotedText + " is larger than " + Long.MAX_VALUE);
     }
   }
 

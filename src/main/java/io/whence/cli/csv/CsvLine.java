@@ -14,23 +14,23 @@ record CsvLine(String file, int number, String text) {
   /** Returns the trimmed cells. A space as the delimiter stands for any amount of white space. */
   List<String> cells(char delimiter) {
     List<String> cells = new ArrayList<>();
-    for (int at = 0; at <= text.length(); at++) {
-      at = skipPadding(at, delimiter == ' ' ? '\n' : delimiter);
-      if (text.startsWith("\"", at)) {
-        Matcher quoted = QUOTED.matcher(text).region(at, text.length());
+    for (int position = 0; position <= text.length(); position++) {
+      position = skipPadding(position, delimiter == ' ' ? '\n' : delimiter);
+      if (text.startsWith("\"", position)) {
+        Matcher quoted = QUOTED.matcher(text).region(position, text.length());
         if (!quoted.lookingAt()) {
           throw invalid(cells.size(), "missing closing quote");
         }
-        at = skipPadding(quoted.end(), delimiter);
-        if (at < text.length() && text.charAt(at) != delimiter) {
+        position = skipPadding(quoted.end(), delimiter);
+        if (position < text.length() && text.charAt(position) != delimiter) {
           throw invalid(cells.size(), "unexpected text after the closing quote");
         }
         cells.add(quoted.group(1).replace("\"\"", "\""));
       } else {
-        int next = text.indexOf(delimiter, at);
+        int next = text.indexOf(delimiter, position);
         int end = next < 0 ? text.length() : next;
-        cells.add(trim(text.substring(at, end)));
-        at = end;
+        cells.add(trim(text.substring(position, end)));
+        position = end;
       }
     }
     return cells;
@@ -46,7 +46,10 @@ record CsvLine(String file, int number, String text) {
         "--from-file", location() + ", column " + (index + 1) + ": " + problem);
   }
 
-  /** Also removes the no-break and zero-width spaces that come with pasted text. */
+  /**
+   * Trims white space, including the no-break and zero-width spaces that pasted text often
+   * contains.
+   */
   static String trim(String value) {
     return CharMatcher.forPredicate(CsvLine::isPadding).trimFrom(value);
   }
@@ -58,10 +61,12 @@ record CsvLine(String file, int number, String text) {
   }
 
   private int skipPadding(int from, char delimiter) {
-    int at = from;
-    while (at < text.length() && text.charAt(at) != delimiter && isPadding(text.charAt(at))) {
-      at++;
+    int position = from;
+    while (position < text.length()
+        && text.charAt(position) != delimiter
+        && isPadding(text.charAt(position))) {
+      position++;
     }
-    return at;
+    return position;
   }
 }

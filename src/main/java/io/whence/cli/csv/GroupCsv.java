@@ -13,9 +13,15 @@ import io.whence.v1.PlanResetResponse;
 import io.whence.v1.PlannedReset;
 import java.util.List;
 
-/** The CSV columns of the group commands. Scripts depend on their order, so add new ones last. */
+/**
+ * Prints the CSV output of the group commands. Scripts depend on the column order, so append new
+ * columns.
+ */
 public record GroupCsv(OutputOptions output) {
-  /** Leaves unusable offsets empty, so that they cannot be restored by accident. */
+  /**
+   * Prints committed offsets. An offset whose status is not CURRENT is left empty, so that it
+   * cannot be restored by accident.
+   */
   public void offsets(FetchOffsetResponse response) {
     CsvTable csv = CsvTable.start(output, "group,topic,partition,offset,status,metadata");
     for (GroupOffsetsResult group : response.getResultsList()) {

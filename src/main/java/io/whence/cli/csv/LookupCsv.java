@@ -18,7 +18,10 @@ import io.whence.v1.TimestampQueryResult;
 import io.whence.v1.WindowAnswer;
 import io.whence.v1.WindowQueryResult;
 
-/** The CSV columns of the lookup commands. Scripts depend on their order, so add new ones last. */
+/**
+ * Prints the CSV output of the lookup commands. Scripts depend on the column order, so append new
+ * columns.
+ */
 public record LookupCsv(OutputOptions output, TimeDisplay times) {
   public void print(ResolveTimestampResponse response) {
     CsvTable csv =

@@ -28,18 +28,18 @@ import java.util.stream.Stream;
  * group, or of {@code group,topic,partition,offset}, without a header. Each partition appears once
  * per group. Immutable.
  *
- * @param hasGroups whether the lines name their group
- * @param rows the lines
- * @param fallbacks the partitions that Kafka's export warned about, as {@code topic:partition}, and
- *     the fallback rows of a saved plan, as {@code topic:partition:group}
+ * @param hasGroups whether the file has a group column
+ * @param fallbacks the partitions whose offset is a substitute for a reset target that had no
+ *     match: {@code topic:partition} if kafka-consumer-groups warned about it, or {@code
+ *     topic:partition:group} if a saved reset plan marks it
  */
 public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallbacks) {
   private static final int MAX_MEBIBYTES = 8;
 
   /**
-   * One line.
+   * One committed offset.
    *
-   * @param group the group; empty if the line names none
+   * @param group the group ID, or empty if the file has no group column
    */
   public record Row(String group, String topic, int partition, long offset) {}
 
@@ -78,18 +78,24 @@ public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallback
     }
   }
 
-  /** Returns whether Kafka's export substituted the log end offset in this partition. */
+  /**
+   * Returns whether kafka-consumer-groups warned that it fell back to this partition's log end
+   * offset.
+   */
   public boolean isFallback(String topic, int partition) {
     return fallbacks.contains(topic + ":" + partition);
   }
 
-  /** Returns whether a saved plan, with or without a group column, has a fallback offset here. */
+  /**
+   * Returns whether the file is a saved reset plan that marks this partition's offset as a
+   * fallback.
+   */
   public boolean isPlannedFallback(String group, String topic, int partition) {
     String key = topic + ":" + partition + ":";
     return fallbacks.contains(key + group) || fallbacks.contains(key);
   }
 
-  /** Takes the current offsets, and reports the skipped ones on standard error. */
+  /** Converts the offsets whose status is CURRENT, and reports all others on standard error. */
   public static OffsetsCsv of(FetchOffsetResponse response, PrintWriter err) {
     List<Row> rows = new ArrayList<>();
     for (GroupOffsetsResult result : response.getResultsList()) {
@@ -133,7 +139,10 @@ public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallback
         .toList();
   }
 
-  /** Prints all rows with unchanged names, or fails before printing any. */
+  /**
+   * Prints all rows without escaping names for spreadsheets. If a name is rejected, nothing is
+   * printed.
+   */
   public void print(OutputOptions output, boolean withGroups) {
     List<String> lines = lines(withGroups);
     List<String> names =

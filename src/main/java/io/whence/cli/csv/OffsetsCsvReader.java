@@ -16,15 +16,18 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one offsets file. A line that could hold an offset is read, reported or rejected. Not
- * thread-safe.
+ * Reads one offsets file. A line that might contain an offset is never skipped silently: it is
+ * parsed, reported in a warning, or rejected. Not thread-safe.
  */
 final class OffsetsCsvReader {
   private static final int MAX_ROWS = 100_000;
   private static final int MAX_LINE_CHARACTERS = 65_536;
   private static final int MAX_TITLE_LINES = 20;
 
-  /** Empty rows, table rules, code fences, Excel's delimiter hint and psql's row count. */
+  /**
+   * Lines without data: empty rows, table borders, code fences, Excel's sep= line and psql's row
+   * count.
+   */
   private static final Pattern DECORATION =
       Pattern.compile("[\\s\\h,;:|\"+=-]*|```\\w*|\"?sep=.?\"?|\\(\\d+ rows?\\)");
 
@@ -37,7 +40,7 @@ final class OffsetsCsvReader {
   private final String file;
   private final Consumer<String> warnings;
   private final List<Row> rows = new ArrayList<>();
-  private final Map<Row, Integer> firstLines = new HashMap<>();
+  private final Map<Row, Integer> lineByPartition = new HashMap<>();
   private final Set<String> fallbacks = new HashSet<>();
   private final List<CsvLine> titles = new ArrayList<>();
   private @Nullable CsvLayout layout;
@@ -67,20 +70,20 @@ final class OffsetsCsvReader {
     if (fallback.matches()) {
       fallbacks.add(fallback.group(2) + ":" + fallback.group(1));
     } else if (text.startsWith("#")) {
-      comment(line, text);
+      acceptComment(line, text);
     } else if (!DECORATION.matcher(text).matches() && !KAFKA_NOTICE.matcher(text).matches()) {
-      content(line);
+      acceptContent(line);
     }
   }
 
-  private void comment(CsvLine line, String text) {
-    Optional<CsvLayout> shape = CsvLayout.detect(line).filter(found -> found.delimiter() != ' ');
-    if (shape.isEmpty()) {
+  private void acceptComment(CsvLine line, String text) {
+    Optional<CsvLayout> detected = CsvLayout.detect(line).filter(found -> found.delimiter() != ' ');
+    if (detected.isEmpty()) {
       return;
     }
-    if (shape.get().hasHeader()) {
-      header(line, shape.get());
-    } else if (shape.get().hasGroups() && !text.startsWith("# ")) {
+    if (detected.get().hasHeader()) {
+      header(line, detected.get());
+    } else if (detected.get().hasGroups() && !text.startsWith("# ")) {
       throw line.invalid(
           0, "# could start a comment or a group ID; add a space after it, or quote the group ID");
     } else {
@@ -88,18 +91,18 @@ final class OffsetsCsvReader {
     }
   }
 
-  private void content(CsvLine line) {
+  private void acceptContent(CsvLine line) {
     boolean mayBeHeader = line.text().toLowerCase(Locale.ROOT).contains("partition");
-    Optional<CsvLayout> shape =
+    Optional<CsvLayout> detected =
         layout == null || mayBeHeader ? CsvLayout.detect(line) : Optional.empty();
-    if (shape.isPresent() && shape.get().hasHeader()) {
-      header(line, shape.get());
+    if (detected.isPresent() && detected.get().hasHeader()) {
+      header(line, detected.get());
     } else if (layout != null) {
       add(line, layout);
-    } else if (shape.isPresent()) {
+    } else if (detected.isPresent()) {
       // Without a header, a preceding line could be a malformed row.
       rejectTitles();
-      layout = shape.get();
+      layout = detected.get();
       add(line, layout);
     } else if (titles.size() < MAX_TITLE_LINES) {
       titles.add(line);
@@ -135,7 +138,7 @@ final class OffsetsCsvReader {
       fallbacks.add(row.topic() + ":" + row.partition() + ":" + row.group());
     }
     Integer first =
-        firstLines.put(new Row(row.group(), row.topic(), row.partition(), 0), line.number());
+        lineByPartition.put(new Row(row.group(), row.topic(), row.partition(), 0), line.number());
     if (first != null) {
       throw line.invalid(
           columns.fields().indexOf(CsvLayout.Field.PARTITION),

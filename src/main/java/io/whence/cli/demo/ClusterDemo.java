@@ -16,13 +16,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Shows that a three-node cluster returns the same window after it loses a node. */
+/** Shows that a three-node Whence cluster returns the same offsets after one node is killed. */
 record ClusterDemo(OutputOptions output, Path home) {
   private static final String SOURCE = "kafka";
   private static final String TOPIC = "orders";
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  /** {@code port} is that of the first node, or 0. */
+  /** Runs the demo. {@code port} is the first node's gRPC port, or 0 for any free port. */
   int run(DemoProcess kafka, int port) throws IOException, InterruptedException {
     DemoBroker broker = new DemoBroker(home);
     print("starting a Kafka broker (the first run downloads it)");
@@ -59,10 +59,10 @@ record ClusterDemo(OutputOptions output, Path home) {
       nodes
           .get(0)
           .process()
-          .awaitReady("the cluster", () -> serving(client).size() == nodes.size());
+          .awaitReady("the cluster", () -> servingNodes(client).size() == nodes.size());
       long records = DemoTopic.fill(client, SOURCE, TOPIC, now, output);
       print("appended " + records + " records to Kafka topic " + TOPIC + " through node-1");
-      for (NodeDescription node : serving(client)) {
+      for (NodeDescription node : servingNodes(client)) {
         print(
             "  %s at %s indexes %s of %s partitions"
                 .formatted(
@@ -86,7 +86,7 @@ record ClusterDemo(OutputOptions output, Path home) {
     print("Both nodes returned the same offsets. Stopping the cluster and deleting its data.");
   }
 
-  private static List<NodeDescription> serving(Client client) {
+  private static List<NodeDescription> servingNodes(Client client) {
     return client
         .cluster(stub -> stub.listNodes(ListNodesRequest.getDefaultInstance()))
         .getNodesList()

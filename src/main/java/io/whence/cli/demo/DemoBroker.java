@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Runs a single-node Kafka cluster from the libraries that the checkout's tests use. */
+/** Runs a single Kafka broker from the same Kafka libraries that this project's tests use. */
 final class DemoBroker {
   private static final String SETTINGS =
       """

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 
 /**
  * Starts a temporary server, queries generated traffic and a broker's log directory, and shows a
- * lagging group. Deletes its data unless {@code --keep} is given. Single-writer.
+ * lagging group. Deletes its data unless {@code --keep} is given. Not thread-safe.
  */
 @Command(
     name = "whence demo",
@@ -60,7 +60,7 @@ public final class DemoCommand implements Callable<Integer> {
 
   /** Runs the demo and exits with its code. */
   public static void main(String[] args) {
-    // The demo is for reading even when it is piped, so its tables always have a width.
+    // Limit the table width even if the output is piped, because the demo is meant for people.
     System.getProperties().putIfAbsent("whence.columns", "100");
     Whence.runAndExit(new DemoCommand(), args);
   }
@@ -77,7 +77,7 @@ public final class DemoCommand implements Callable<Integer> {
       try {
         return cluster ? new ClusterDemo(output, home()).run(process, port) : show(start(process));
       } catch (IOException e) {
-        // An interrupt also stops the server, which is not a failure to report.
+        // After Ctrl-C the shutdown hook stops the server, so the resulting error is expected.
         if (!process.isFinished()) {
           output.err().println("whence: the demo failed: " + e.getMessage());
         }
@@ -110,7 +110,7 @@ public final class DemoCommand implements Callable<Integer> {
     }
     DemoServer server = DemoServer.start(process, port, options);
     server.awaitReady();
-    step(startNanos, "started a server at " + server.address());
+    printStep(startNanos, "started a server at " + server.address());
     return server;
   }
 
@@ -136,12 +136,12 @@ public final class DemoCommand implements Callable<Integer> {
       new DemoGroups(client, output, TOPIC).show(DemoQueries.start(yesterday));
       output.line("");
     }
-    DemoNextSteps next = new DemoNextSteps(output, TOPIC, DemoQueries.start(yesterday));
+    DemoNextSteps nextSteps = new DemoNextSteps(output, TOPIC, DemoQueries.start(yesterday));
     if (keep) {
       server.process().keep();
-      next.printRunning(server);
+      nextSteps.printRunning(server);
     } else {
-      next.printStopped();
+      nextSteps.printStopped();
     }
     return ExitCode.ANSWERED;
   }
@@ -149,7 +149,7 @@ public final class DemoCommand implements Callable<Integer> {
   private void fill(Client client, Instant now) throws IOException {
     long startNanos = System.nanoTime();
     long records = DemoTopic.fill(client, "embedded", TOPIC, now, output);
-    step(
+    printStep(
         startNanos,
         "appended "
             + records
@@ -171,9 +171,9 @@ public final class DemoCommand implements Callable<Integer> {
     return topics.contains(TOPIC) ? Optional.of(TOPIC) : topics.stream().findFirst();
   }
 
-  private void step(long startNanos, String what) {
+  private void printStep(long startNanos, String description) {
     long ms = (System.nanoTime() - startNanos) / 1_000_000;
-    output.line(what + Ink.DIM.paint(" (" + TimeDisplay.span(ms) + ")", output.colour()));
+    output.line(description + Ink.DIM.paint(" (" + TimeDisplay.span(ms) + ")", output.colour()));
     output.out().flush();
   }
 }

@@ -32,13 +32,13 @@ import java.util.List;
 
 /** Shows the lag and a reset plan for a consumer group that has stopped. Immutable. */
 record DemoGroups(Client client, OutputOptions output, String topic) {
-  /** The group that the demo commits for. */
+  /** The consumer group whose offsets the demo commits. */
   static final String GROUP = "billing";
 
   private static final String SOURCE = "embedded";
-  private static final Duration STOPPED = Duration.newBuilder().setSeconds(7_200).build();
+  private static final Duration STOPPED_AGO = Duration.newBuilder().setSeconds(7_200).build();
   // Three active partitions, and one that has been idle for days.
-  private static final List<Integer> PARTITIONS = List.of(0, 1, 2, DemoTraffic.CLOSED);
+  private static final List<Integer> PARTITIONS = List.of(0, 1, 2, DemoTraffic.IDLE);
 
   /**
    * Commits, shows the lag, and plans a reset.
@@ -78,7 +78,8 @@ record DemoGroups(Client client, OutputOptions output, String topic) {
                     .setTopic(topic)
                     .addAllPartitions(PARTITIONS)
                     .setPosition(
-                        Position.newBuilder().setAtOrAfter(TimePoint.newBuilder().setAgo(STOPPED))))
+                        Position.newBuilder()
+                            .setAtOrAfter(TimePoint.newBuilder().setAgo(STOPPED_AGO))))
             .build();
     ResolveTimestampResponse resolved = client.resolver(r -> r.resolveTimestamp(request));
     CommitOffsetRequest.Builder commit =

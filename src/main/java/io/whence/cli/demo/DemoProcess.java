@@ -36,7 +36,7 @@ final class DemoProcess implements AutoCloseable {
     return child;
   }
 
-  /** Starts a command. An earlier one must have exited. */
+  /** Starts a command. The previous command, if any, must have exited. */
   synchronized void start(List<String> command) throws IOException {
     if (finished) {
       throw new IOException("interrupted");
@@ -52,7 +52,7 @@ final class DemoProcess implements AutoCloseable {
   /** Runs a command to completion. */
   void run(String name, List<String> command) throws IOException, InterruptedException {
     start(command);
-    if (running().waitFor() != 0) {
+    if (currentProcess().waitFor() != 0) {
       throw new IOException(name + " failed\n" + log());
     }
   }
@@ -60,8 +60,9 @@ final class DemoProcess implements AutoCloseable {
   void awaitReady(String name, BooleanSupplier isReady) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
     while (!isReady.getAsBoolean()) {
-      if (running().waitFor(POLL_MS, TimeUnit.MILLISECONDS)) {
-        throw new IOException(name + " exited with code " + running().exitValue() + "\n" + log());
+      if (currentProcess().waitFor(POLL_MS, TimeUnit.MILLISECONDS)) {
+        throw new IOException(
+            name + " exited with code " + currentProcess().exitValue() + "\n" + log());
       }
       if (System.nanoTime() - deadline > 0) {
         throw new IOException(
@@ -71,7 +72,7 @@ final class DemoProcess implements AutoCloseable {
   }
 
   void kill() throws InterruptedException {
-    running().destroyForcibly().waitFor();
+    currentProcess().destroyForcibly().waitFor();
   }
 
   synchronized long pid() {
@@ -97,11 +98,11 @@ final class DemoProcess implements AutoCloseable {
       return;
     }
     finished = true;
-    process.ifPresent(DemoProcess::end);
+    process.ifPresent(DemoProcess::terminate);
     remove(directory);
   }
 
-  private static void end(Process process) {
+  private static void terminate(Process process) {
     process.destroy();
     try {
       if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
@@ -113,13 +114,13 @@ final class DemoProcess implements AutoCloseable {
     }
   }
 
-  private synchronized Process running() {
+  private synchronized Process currentProcess() {
     return process.orElseThrow();
   }
 
   private static void remove(Path directory) {
     try {
-      Files.walkFileTree(directory, new Removal());
+      Files.walkFileTree(directory, new DeletingVisitor());
     } catch (IOException e) {
       // The demo has finished, and a leftover temporary directory is harmless.
     }
@@ -134,7 +135,7 @@ final class DemoProcess implements AutoCloseable {
         "\n", lines.subList(Math.max(0, lines.size() - LOG_LINES_SHOWN), lines.size()));
   }
 
-  private static final class Removal extends SimpleFileVisitor<Path> {
+  private static final class DeletingVisitor extends SimpleFileVisitor<Path> {
     @Override
     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
       Files.deleteIfExists(file);

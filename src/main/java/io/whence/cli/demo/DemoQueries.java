@@ -48,8 +48,8 @@ record DemoQueries(Client client, OutputOptions output) {
   }
 
   /**
-   * Queries the archive for the same hour. Without a match, tries that hour of the archive's last
-   * full day, and then its last hour.
+   * Queries the archive for yesterday's hour. If no record matches, queries the same hour of the
+   * archive's last full day, and then the archive's last hour.
    */
   void showArchive(String topic, LocalDate yesterday) {
     ResolveWindowResponse first = resolveHour("sample", topic, start(yesterday));
@@ -58,18 +58,18 @@ record DemoQueries(Client client, OutputOptions output) {
       return;
     }
     output.line("  yesterday, source sample, topic " + topic + ": " + outcomes(first));
-    OptionalLong newest = newest(topic);
-    if (newest.isEmpty()) {
+    OptionalLong maxTimestampMs = maxTimestampMs(topic);
+    if (maxTimestampMs.isEmpty()) {
       return;
     }
     TimeDisplay times = new TimeDisplay(ZoneId.of(ZONE));
     output.line(
         "  the newest record is from "
-            + times.text(newest.getAsLong())
+            + times.text(maxTimestampMs.getAsLong())
             + "; querying that period instead:");
     output.line("");
     LocalDateTime end =
-        Instant.ofEpochMilli(newest.getAsLong()).atZone(ZoneId.of(ZONE)).toLocalDateTime();
+        Instant.ofEpochMilli(maxTimestampMs.getAsLong()).atZone(ZoneId.of(ZONE)).toLocalDateTime();
     ResolveWindowResponse lastDay = resolveHour("sample", topic, start(lastFullDay(end)));
     print(
         hasMatches(lastDay)
@@ -99,7 +99,7 @@ record DemoQueries(Client client, OutputOptions output) {
         .build();
   }
 
-  private OptionalLong newest(String topic) {
+  private OptionalLong maxTimestampMs(String topic) {
     ResolveTimestampRequest request =
         ResolveTimestampRequest.newBuilder()
             .setSource("sample")

@@ -16,13 +16,14 @@ import java.util.Random;
 
 /**
  * Generates four days of a Shanghai shop's orders, with quiet nights, an afternoon peak and late
- * records. The output depends only on the clock, and no timestamp is in the future. Single-writer.
+ * records. The output is deterministic for a given current time, and no timestamp is in the future.
+ * Not thread-safe.
  */
 final class DemoTraffic {
   static final int PARTITIONS = 12;
 
   /** A partition without records in the last 60 hours. */
-  static final int CLOSED = 9;
+  static final int IDLE = 9;
 
   /** A partition that receives records only at night. */
   static final int NIGHTLY = 10;
@@ -32,11 +33,11 @@ final class DemoTraffic {
 
   private static final ZoneId ZONE = ZoneId.of("Asia/Shanghai");
   private static final Duration SPAN = Duration.ofDays(4);
-  private static final Duration CLOSED_SINCE = Duration.ofHours(60);
+  private static final Duration IDLE_DURATION = Duration.ofHours(60);
   private static final long SEED = 20_240_309L;
   private static final int BATCH_RECORDS = 500;
   // Orders per minute, for each hour of the day.
-  private static final int[] RATE = {
+  private static final int[] ORDERS_PER_MINUTE = {
     2, 1, 1, 0, 0, 1, 2, 4, 8, 11, 13, 14, 12, 10, 11, 13, 12, 11, 12, 14, 15, 12, 8, 4
   };
   private static final int RUSH_HOUR = 15;
@@ -51,7 +52,7 @@ final class DemoTraffic {
     this.now = now;
   }
 
-  /** Returns the requests that append everything, in the order in which to send them. */
+  /** Returns the Append requests for all records, in sending order. */
   List<AppendRequest> requests(String source, String topic) {
     List<List<AppendEntry>> batches = new ArrayList<>();
     for (List<Order> orders : byPartition(orders())) {
@@ -78,7 +79,7 @@ final class DemoTraffic {
     for (Instant minute = start; minute.isBefore(now); minute = minute.plusSeconds(60)) {
       ZonedDateTime local = minute.atZone(ZONE);
       for (int i = random.nextInt(2 * rate(local) + 1); i > 0; i--) {
-        add(orders, minute.toEpochMilli() + random.nextInt(60_000), random.nextInt(CLOSED + 1));
+        add(orders, minute.toEpochMilli() + random.nextInt(60_000), random.nextInt(IDLE + 1));
       }
       if (local.getHour() == 2 && local.getMinute() < 20) {
         add(orders, minute.toEpochMilli() + random.nextInt(1_000), NIGHTLY);
@@ -89,7 +90,7 @@ final class DemoTraffic {
   }
 
   private static int rate(ZonedDateTime local) {
-    int rate = RATE[local.getHour()];
+    int rate = ORDERS_PER_MINUTE[local.getHour()];
     boolean rush =
         local.getHour() == RUSH_HOUR && local.getMinute() >= 20 && local.getMinute() < 35;
     return rush ? rate * RUSH_FACTOR : rate;
@@ -97,8 +98,8 @@ final class DemoTraffic {
 
   private void add(List<Order> orders, long timestampMs, int partition) {
     long arrivalMs = timestampMs + delayMs();
-    boolean closed = partition == CLOSED && timestampMs > now.minus(CLOSED_SINCE).toEpochMilli();
-    if (arrivalMs < now.toEpochMilli() && !closed) {
+    boolean idle = partition == IDLE && timestampMs > now.minus(IDLE_DURATION).toEpochMilli();
+    if (arrivalMs < now.toEpochMilli() && !idle) {
       orders.add(new Order(arrivalMs, timestampMs, partition, random.nextInt(1_000_000)));
     }
   }

@@ -23,17 +23,17 @@ import java.util.zip.GZIPInputStream;
 final class SampleArchive {
   private static final int BLOCK_BYTES = 512;
   private static final int NAME_BYTES = 100;
-  private static final int SIZE_AT = 124;
-  private static final int MTIME_AT = 136;
+  private static final int SIZE_OFFSET = 124;
+  private static final int MTIME_OFFSET = 136;
   private static final int NUMBER_BYTES = 12;
-  private static final int TYPE_AT = 156;
-  private static final int MAGIC_AT = 257;
-  private static final int PREFIX_AT = 345;
+  private static final int TYPE_OFFSET = 156;
+  private static final int MAGIC_OFFSET = 257;
+  private static final int PREFIX_OFFSET = 345;
   private static final int PREFIX_BYTES = 155;
 
   private SampleArchive() {}
 
-  /** Unpacks into a directory; returns the data directory within it. */
+  /** Unpacks the file into {@code target}, and returns the Kafka log directory that it contains. */
   static Path unpack(Path file, Path target) throws IOException {
     Files.createDirectories(target);
     try (InputStream in =
@@ -50,14 +50,14 @@ final class SampleArchive {
     if (!path.startsWith(target)) {
       throw new IOException("archive entry points outside the target directory: " + name(header));
     }
-    long size = number(header, SIZE_AT);
-    switch (header[TYPE_AT]) {
+    long size = number(header, SIZE_OFFSET);
+    switch (header[TYPE_OFFSET]) {
       case '5' -> Files.createDirectories(path);
       case '0', 0 -> {
         Files.createDirectories(path.toAbsolutePath().getParent());
         byte[] contents = bytes(in, Math.toIntExact(size));
         Files.write(path, contents);
-        Files.setLastModifiedTime(path, FileTime.fromMillis(number(header, MTIME_AT) * 1_000));
+        Files.setLastModifiedTime(path, FileTime.fromMillis(number(header, MTIME_OFFSET) * 1_000));
         bytes(in, padding(size));
       }
       case 'x', 'g' -> bytes(in, Math.toIntExact(size) + padding(size));
@@ -74,21 +74,21 @@ final class SampleArchive {
 
   private static String name(byte[] header) {
     String name = text(header, 0, NAME_BYTES);
-    boolean ustar = text(header, MAGIC_AT, 6).equals("ustar");
-    String prefix = ustar ? text(header, PREFIX_AT, PREFIX_BYTES) : "";
+    boolean ustar = text(header, MAGIC_OFFSET, 6).equals("ustar");
+    String prefix = ustar ? text(header, PREFIX_OFFSET, PREFIX_BYTES) : "";
     return prefix.isEmpty() ? name : prefix + "/" + name;
   }
 
-  private static String text(byte[] header, int at, int length) {
-    int end = at;
-    while (end < at + length && header[end] != 0) {
+  private static String text(byte[] header, int start, int length) {
+    int end = start;
+    while (end < start + length && header[end] != 0) {
       end++;
     }
-    return new String(header, at, end - at, StandardCharsets.UTF_8);
+    return new String(header, start, end - start, StandardCharsets.UTF_8);
   }
 
-  private static long number(byte[] header, int at) throws IOException {
-    String octal = text(header, at, NUMBER_BYTES).strip();
+  private static long number(byte[] header, int start) throws IOException {
+    String octal = text(header, start, NUMBER_BYTES).strip();
     try {
       return octal.isEmpty() ? 0 : Long.parseLong(octal, 8);
     } catch (NumberFormatException e) {

@@ -63,7 +63,7 @@ record HistogramChart(OutputOptions output, TimeDisplay times) {
     return (lowerBound ? "≥" : "") + count;
   }
 
-  /** A bucket with any record gets a visible bar. */
+  /** Returns a bar scaled to the largest bucket. A non-empty bucket always gets a visible bar. */
   private static String bar(long count, long peak, int columns) {
     if (count == 0) {
       return "";

@@ -35,7 +35,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Counts a topic's records per time bucket. Thread safety: single-writer. */
+/** Counts a topic's records per time bucket. Not thread-safe. */
 @Command(
     name = "histogram",
     description = "Chart a topic's record counts over time.",
@@ -45,7 +45,7 @@ import picocli.CommandLine.Option;
 @Formats(Format.csv)
 public final class HistogramCommand implements Callable<Integer> {
   private static final int DEFAULT_BUCKETS = 24;
-  private static final Duration WIDEST_BUCKET = Duration.ofMillis(Long.MAX_VALUE);
+  private static final Duration MAX_BUCKET_WIDTH = Duration.ofMillis(Long.MAX_VALUE);
 
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
@@ -82,7 +82,7 @@ public final class HistogramCommand implements Callable<Integer> {
       if (output.isTable()
           && maxBuckets == null
           && (request.getFrom().hasAgo() || window.startsAtEarliest())) {
-        response = aligned(client, request, response, display);
+        response = alignToRoundTime(client, request, response, display);
       }
       long callMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
       window.notes().forEach(output::echo);
@@ -121,7 +121,10 @@ public final class HistogramCommand implements Callable<Integer> {
     return notes;
   }
 
-  /** The server resolves the period, so rounding the default width takes a second request. */
+  /**
+   * Requests the histogram. The default bucket width is known only from the response, so rounding
+   * it up takes a second request.
+   */
   private GetHistogramResponse fetch(Client client, GetHistogramRequest request) {
     GetHistogramResponse response = client.histogram(request);
     if (width != null || maxBuckets != null) {
@@ -133,8 +136,11 @@ public final class HistogramCommand implements Callable<Integer> {
         : client.histogram(request.toBuilder().clearMaxBuckets().setBucketMs(roundMs).build());
   }
 
-  /** Moves the start back to a round time in the display zone, such as 13:20 for 10m buckets. */
-  private static GetHistogramResponse aligned(
+  /**
+   * Repeats the request from an earlier start that is a round time in the display zone, such as
+   * 13:20 for 10-minute buckets.
+   */
+  private static GetHistogramResponse alignToRoundTime(
       Client client,
       GetHistogramRequest request,
       GetHistogramResponse response,
@@ -158,7 +164,7 @@ public final class HistogramCommand implements Callable<Integer> {
               .build());
     } catch (CallFailedException e) {
       if (Failure.of(e).reason().equals("LIMIT_EXCEEDED")) {
-        return response; // There is no capacity for the extra bucket.
+        return response; // The additional bucket would exceed the server's limit.
       }
       throw e;
     }
@@ -196,7 +202,7 @@ public final class HistogramCommand implements Callable<Integer> {
   private static long parseWidthMs(String text) {
     Duration span = DurationText.parse(text).orElse(Duration.ZERO);
     if (span.isZero()
-        || span.compareTo(WIDEST_BUCKET) > 0
+        || span.compareTo(MAX_BUCKET_WIDTH) > 0
         || !span.equals(Duration.ofMillis(span.toMillis()))) {
       throw new BadInputException(
           "--bucket",

@@ -17,9 +17,15 @@ import io.whence.v1.TimestampAnswer;
 import io.whence.v1.TimestampHealth;
 import java.util.stream.LongStream;
 
-/** Replaces earliest and latest with the topic's timestamps, because buckets need a finite span. */
+/**
+ * Resolves {@code --from earliest} and {@code --to latest} to the topic's smallest and largest
+ * timestamps, because a histogram needs a finite time range.
+ */
 record HistogramPeriod(Client client, GetHistogramRequest.Builder request) {
-  /** Sets the request's period. A topic without timestamps gets the last millisecond. */
+  /**
+   * Sets the request's time range. If the topic has no timestamps, the open ends default to the
+   * current time.
+   */
   GetHistogramRequest apply(Window window) {
     request
         .setFrom(window.from())
@@ -27,7 +33,7 @@ record HistogramPeriod(Client client, GetHistogramRequest.Builder request) {
         .setAllowUnusualTime(window.allowUnusualTime());
     long nowMs = System.currentTimeMillis();
     if (window.startsAtEarliest()) {
-      request.setFrom(point(oldest().min().orElse(nowMs - 1)));
+      request.setFrom(point(minTimestampCandidates().min().orElse(nowMs - 1)));
     }
     if (window.endsAtLatest()) {
       Position newest =
@@ -39,9 +45,11 @@ record HistogramPeriod(Client client, GetHistogramRequest.Builder request) {
   }
 
   /**
-   * The index knows its smallest timestamp. For the rest, whose buckets are marked, use the first.
+   * Returns candidates for the topic's smallest timestamp: the minimum of each partition's index,
+   * and the timestamp of each partition's first record. The latter is an approximation for
+   * unindexed records, whose buckets are marked as incomplete anyway.
    */
-  private LongStream oldest() {
+  private LongStream minTimestampCandidates() {
     DescribeTopicRequest describe =
         DescribeTopicRequest.newBuilder()
             .setSource(request.getSource())
@@ -75,7 +83,10 @@ record HistogramPeriod(Client client, GetHistogramRequest.Builder request) {
         .mapToLong(RecordInfo::getTimestampMs);
   }
 
-  /** A period taken from only some partitions could leave out records without a mark. */
+  /**
+   * Returns the partition's record, or throws if its lookup failed. A time range computed from only
+   * some partitions could silently omit records.
+   */
   private RecordInfo record(TimestampAnswer answer) {
     if (answer.hasError()) {
       String problem =

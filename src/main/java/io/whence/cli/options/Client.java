@@ -32,13 +32,13 @@ import java.util.function.Predicate;
 
 /**
  * A connection to one server. Every call has a deadline, and throws {@link CallFailedException} if
- * it fails as a whole. Single-writer.
+ * it fails as a whole. Not thread-safe.
  */
 public final class Client implements AutoCloseable {
   // Results for 10,000 partitions take about 1 MiB, but a Read of 10,000 records can be larger.
   private static final int MAX_RESPONSE_BYTES = 128 << 20;
 
-  /** The default of 64 KiB would limit an export to that much per round trip. */
+  /** The HTTP/2 flow control window. The default would limit an export to 64 KiB per round trip. */
   private static final int RECEIVE_WINDOW_BYTES = 4 << 20;
 
   private final String server;
@@ -54,12 +54,12 @@ public final class Client implements AutoCloseable {
     this.onClose = onClose;
   }
 
-  /** Takes ownership of a serverless channel. */
+  /** Creates a client for a serverless command. Closing the client closes the channel. */
   public static Client inProcess(LocalChannel channel, Duration timeout) {
     return new Client(channel.authority(), timeout, channel, channel::close);
   }
 
-  /** Returns the channel of a serverless command. */
+  /** Returns the in-process channel, or empty if the client is connected to a server. */
   public Optional<LocalChannel> local() {
     return channel instanceof LocalChannel local ? Optional.of(local) : Optional.empty();
   }
@@ -87,7 +87,7 @@ public final class Client implements AutoCloseable {
     return server.replace("%", "%25").replace("[", "%5B").replace("]", "%5D");
   }
 
-  /** Passes every unary response and watch event to an observer before the caller gets it. */
+  /** Sets an observer that receives every unary response and watch event before the caller does. */
   Client observedBy(Consumer<Object> newObserver) {
     observer = newObserver;
     return this;
@@ -101,27 +101,28 @@ public final class Client implements AutoCloseable {
   public <R> R log(Function<LogServiceBlockingStub, R> call) {
     return invoke(
         call,
-        LogServiceGrpc.newBlockingStub(channel).withDeadlineAfter(nanos(), TimeUnit.NANOSECONDS));
+        LogServiceGrpc.newBlockingStub(channel)
+            .withDeadlineAfter(timeoutNanos(), TimeUnit.NANOSECONDS));
   }
 
   public <R> R cluster(Function<ClusterServiceGrpc.ClusterServiceBlockingStub, R> call) {
     return invoke(
         call,
         ClusterServiceGrpc.newBlockingStub(channel)
-            .withDeadlineAfter(nanos(), TimeUnit.NANOSECONDS));
+            .withDeadlineAfter(timeoutNanos(), TimeUnit.NANOSECONDS));
   }
 
   public <R> R resolver(Function<ResolverServiceBlockingStub, R> call) {
     return invoke(
         call,
         ResolverServiceGrpc.newBlockingStub(channel)
-            .withDeadlineAfter(nanos(), TimeUnit.NANOSECONDS));
+            .withDeadlineAfter(timeoutNanos(), TimeUnit.NANOSECONDS));
   }
 
   /**
    * Streams watch events until the server completes the call or {@code onEvent} returns false.
    *
-   * @param limit the deadline, which replaces the timeout of other calls
+   * @param limit the call's deadline, used instead of the client's timeout
    * @throws CallFailedException if the call fails, even after some events
    */
   public void watch(
@@ -133,13 +134,13 @@ public final class Client implements AutoCloseable {
         invoke(
             resolver -> {
               Iterator<WatchTimestampResponse> events = resolver.watchTimestamp(request);
-              boolean wanted = true;
-              while (wanted && events.hasNext()) {
+              boolean keepWatching = true;
+              while (keepWatching && events.hasNext()) {
                 WatchTimestampResponse event = events.next();
                 observer.accept(event);
-                wanted = onEvent.test(event);
+                keepWatching = onEvent.test(event);
               }
-              return wanted;
+              return keepWatching;
             },
             stub);
   }
@@ -148,16 +149,18 @@ public final class Client implements AutoCloseable {
     return invoke(
         call,
         GroupOffsetsServiceGrpc.newBlockingStub(channel)
-            .withDeadlineAfter(nanos(), TimeUnit.NANOSECONDS));
+            .withDeadlineAfter(timeoutNanos(), TimeUnit.NANOSECONDS));
   }
 
   public <R> R health(Function<HealthGrpc.HealthBlockingStub, R> call) {
     return invoke(
-        call, HealthGrpc.newBlockingStub(channel).withDeadlineAfter(nanos(), TimeUnit.NANOSECONDS));
+        call,
+        HealthGrpc.newBlockingStub(channel)
+            .withDeadlineAfter(timeoutNanos(), TimeUnit.NANOSECONDS));
   }
 
   /**
-   * Streams records. The server sends no faster than {@code onResponse} returns.
+   * Streams records. A slow {@code onResponse} applies backpressure to the server.
    *
    * @throws CallFailedException if the call fails or times out, even after some responses
    */
@@ -187,7 +190,7 @@ public final class Client implements AutoCloseable {
     onClose.run();
   }
 
-  private long nanos() {
+  private long timeoutNanos() {
     return timeout.toNanos();
   }
 

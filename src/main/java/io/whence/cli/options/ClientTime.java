@@ -13,9 +13,12 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.zone.ZoneOffsetTransition;
 
-/** Resolves a time argument on the client by the server's rules, where a request cannot. */
+/**
+ * Converts a time argument to an instant on the client, using the same rules as the server. This is
+ * needed for request fields that accept only absolute times.
+ */
 public final class ClientTime {
-  // As milliseconds, 1973 and 5138. Values outside are more likely seconds or microseconds.
+  // The years 1973 and 5138. Values outside this range are probably seconds or microseconds.
   private static final long SMALLEST_USUAL_MS = 100_000_000_000L;
   private static final long LARGEST_USUAL_MS = 100_000_000_000_000L;
 
@@ -72,10 +75,12 @@ public final class ClientTime {
       return dateTime.atZone(zone).toInstant();
     }
     if (time.getChoice() != LocalTimeChoice.LOCAL_TIME_CHOICE_UNSPECIFIED) {
-      Instant one = dateTime.toInstant(change.getOffsetBefore());
-      Instant other = dateTime.toInstant(change.getOffsetAfter());
+      Instant withOffsetBefore = dateTime.toInstant(change.getOffsetBefore());
+      Instant withOffsetAfter = dateTime.toInstant(change.getOffsetAfter());
       boolean earlier = time.getChoice() == LocalTimeChoice.LOCAL_TIME_CHOICE_EARLIER;
-      return one.isBefore(other) == earlier ? one : other;
+      return withOffsetBefore.isBefore(withOffsetAfter) == earlier
+          ? withOffsetBefore
+          : withOffsetAfter;
     }
     // A date means the start of that day, even if the clocks change at midnight.
     ZonedDateTime start = dateTime.toLocalDate().atStartOfDay(zone);

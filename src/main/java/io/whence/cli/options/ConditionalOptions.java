@@ -6,22 +6,23 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Options that apply only in combination with certain other arguments. One that had no effect gets
- * a warning and not an error, because a script may pass it for input that varies.
+ * Options that apply only in combination with certain other arguments. An option that had no effect
+ * causes a warning instead of an error, because a script may always pass it while its other
+ * arguments vary.
  */
 public interface ConditionalOptions {
-  /** Returns "OPTION has no effect ..." for each such option. Called after the command has run. */
+  /** Returns a warning for each option that had no effect. Called after the command has run. */
   Stream<String> ineffective(Format format);
 
   /** Prints the warnings of a command and its mixins. */
   static void warn(CommandSpec command) {
     Format format =
-        parts(command)
+        commandAndMixins(command)
             .filter(OutputOptions.class::isInstance)
             .map(output -> ((OutputOptions) output).format())
             .findFirst()
             .orElse(Format.table);
-    parts(command)
+    commandAndMixins(command)
         .filter(ConditionalOptions.class::isInstance)
         .flatMap(options -> ((ConditionalOptions) options).ineffective(format))
         .forEach(OutputOptions.defaults(command)::warn);
@@ -32,9 +33,9 @@ public interface ConditionalOptions {
     return condition ? Stream.of(warning) : Stream.empty();
   }
 
-  private static Stream<Object> parts(CommandSpec command) {
+  private static Stream<Object> commandAndMixins(CommandSpec command) {
     return Stream.concat(
         Stream.ofNullable(command.userObject()),
-        command.mixins().values().stream().flatMap(ConditionalOptions::parts));
+        command.mixins().values().stream().flatMap(ConditionalOptions::commandAndMixins));
   }
 }

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Parses timeouts and intervals, where M can only mean minutes. */
+/** Parses timeouts and intervals. Units are case-insensitive, so M means minutes, never months. */
 public final class DurationText {
   private DurationText() {}
 

@@ -6,7 +6,7 @@ import io.whence.v1.ScanOptions;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Chooses what a lookup does when its scan exceeds the budget. Filled once by the parser. */
+/** Chooses what a lookup does when its scan exceeds the budget. Populated by picocli. */
 public final class ExactnessOptions {
   @Mixin private ScanBudgetOption budget = new ScanBudgetOption();
 
@@ -25,7 +25,10 @@ public final class ExactnessOptions {
     return exact;
   }
 
-  /** An exact scan also requests bounded results, because they carry the resume tokens. */
+  /**
+   * Returns the scan options. {@code --exact} also allows bounded results, because it needs their
+   * resume tokens to continue the scan.
+   */
   public ScanOptions options(OutputOptions output) {
     if (exact && allowBounded) {
       throw new BadInputException("--exact", "--exact and --allow-bounded are mutually exclusive");

@@ -8,8 +8,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * Selects the isolation level: that of a flag, else that of the {@code --command-config} file, else
- * read uncommitted. Filled once by the parser.
+ * Selects the isolation level. A command-line option takes precedence over the {@code
+ * --command-config} file, and the default is read uncommitted. Populated by picocli.
  */
 public final class IsolationOption {
   enum Level {
@@ -28,7 +28,7 @@ public final class IsolationOption {
       description =
           "read_committed or read_uncommitted. Default: isolation.level in --command-config, or"
               + " read_uncommitted.")
-  private @Nullable Level named;
+  private @Nullable Level selectedLevel;
 
   @Spec(Spec.Target.MIXEE)
   private @Nullable CommandSpec command;
@@ -45,16 +45,18 @@ public final class IsolationOption {
   }
 
   private boolean isReadCommitted() {
-    if (named == null) {
+    if (selectedLevel == null) {
       return readCommitted != null
           ? readCommitted
           : command != null && ServerlessOptions.readsCommitted(command);
     }
-    boolean committed = named == Level.read_committed;
+    boolean committed = selectedLevel == Level.read_committed;
     if (readCommitted != null && readCommitted != committed) {
       throw new BadInputException(
           "--isolation-level",
-          "--isolation-level " + named + " contradicts --read-committed; remove one of them");
+          "--isolation-level "
+              + selectedLevel
+              + " contradicts --read-committed; remove one of them");
     }
     return committed;
   }

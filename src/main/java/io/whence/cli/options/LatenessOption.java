@@ -8,10 +8,10 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Bounds the search for late records. Filled once by the parser. */
+/** Bounds the search for late records. Populated by picocli. */
 public final class LatenessOption {
   private static final String NAME = "--max-lateness";
-  private static final Duration LONGEST = Duration.ofDays(36_500);
+  private static final Duration MAX_LATENESS = Duration.ofDays(36_500);
 
   @Option(
       names = NAME,
@@ -29,7 +29,7 @@ public final class LatenessOption {
     }
     return OptionalLong.of(
         TimeText.checked(NAME, text.strip().equals("0") ? "0s" : text, DurationParser::parse)
-            .filter(duration -> duration.compareTo(LONGEST) <= 0)
+            .filter(duration -> duration.compareTo(MAX_LATENESS) <= 0)
             .orElseThrow(
                 () ->
                     new BadInputException(

@@ -62,9 +62,14 @@ public final class PartitionList {
     }
   }
 
-  private static BadInputException invalid(String field, String text, String why) {
+  private static BadInputException invalid(String field, String text, String problem) {
     return new BadInputException(
         field,
-        field + " '" + DisplayText.cut(text, 80) + "': " + why + "; expected a list such as 0-3,7");
+        field
+            + " '"
+            + DisplayText.cut(text, 80)
+            + "': "
+            + problem
+            + "; expected a list such as 0-3,7");
   }
 }

@@ -12,7 +12,10 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The position options, of which the parser requires exactly one. Single-writer. */
+/**
+ * The options that select a log position, such as {@code --at-or-after}. Exactly one is required.
+ * Not thread-safe.
+ */
 public final class PositionChoice {
   @Option(
       names = "--at-or-after",

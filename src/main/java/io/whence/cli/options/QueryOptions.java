@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Selects the partitions and the isolation level of a lookup. Filled once by the parser. */
+/** Selects the partitions and the isolation level of a lookup. Populated by picocli. */
 public final class QueryOptions implements ConditionalOptions {
   private static final Set<String> INTERNAL =
       Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
@@ -55,8 +55,9 @@ public final class QueryOptions implements ConditionalOptions {
   private String refreshProblem = "";
 
   /**
-   * Returns the named topics in order, followed by the other matches of the patterns. An entry
-   * without partitions selects all of them. Only patterns need a request.
+   * Returns the explicitly named topics in order, followed by the additional partitions that the
+   * patterns match. An entry without partitions selects the whole topic. Calls ListTopics only if
+   * there is a pattern.
    */
   public List<TopicPartitions> scopes(Client client, String source) {
     List<TopicPartitions> scopes = new ArrayList<>();
@@ -122,18 +123,18 @@ public final class QueryOptions implements ConditionalOptions {
                   named.getPartitionsCount() == 0 || named.getPartitionsList().contains(partition));
     }
     matches.values().removeIf(Set::isEmpty);
-    Set<String> explicit =
+    Set<String> namedTopics =
         scopes.stream().map(TopicPartitions::getTopic).collect(Collectors.toSet());
     matches.forEach(
         (topic, partitions) -> {
-          // The listing may lack new partitions, so the server expands a whole topic.
-          boolean whole =
-              !explicit.contains(topic)
+          // The listing may lack new partitions, so leave the list empty to select them all.
+          boolean wholeTopic =
+              !namedTopics.contains(topic)
                   && patterns.stream().anyMatch(pattern -> pattern.selectsWhole(topic));
           scopes.add(
               TopicPartitions.newBuilder()
                   .setTopic(topic)
-                  .addAllPartitions(whole ? Set.of() : partitions)
+                  .addAllPartitions(wholeTopic ? Set.of() : partitions)
                   .build());
         });
   }

@@ -9,13 +9,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Limits what a request downloads outside the indexed range. Filled once by the parser. */
+/** Limits what a request downloads outside the indexed range. Populated by picocli. */
 public final class ScanBudgetOption {
   /** The note below a table with unknown counts. */
   public static final String UNKNOWN_NOTE =
       "unknown: not counted within the scan budget; raise --scan-budget (up to 1G)";
 
-  /** The budget of a source that does not configure one. */
+  /** The default scan budget, for sources that do not configure their own. */
   public static final long DEFAULT_BYTES = 64L << 20;
 
   public static final long MAX_BYTES = 1L << 30;

@@ -10,10 +10,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Selects the server and the source. Filled once by the parser. */
+/** Selects the server and the source. Populated by picocli. */
 public final class ServerOptions {
   private static final int DEFAULT_PORT = 9000;
-  private static final Duration LONGEST = Duration.ofDays(1);
+  private static final Duration MAX_TIMEOUT = Duration.ofDays(1);
 
   @Option(
       names = "--server",
@@ -79,9 +79,10 @@ public final class ServerOptions {
   }
 
   private Duration timeout() {
-    // Kafka's tools take milliseconds. A smaller bare number could be meant as seconds.
+    // As in Kafka's tools, a number without a unit is in milliseconds. It needs at least four
+    // digits, because the user might mean a smaller number as seconds.
     return DurationText.parse(timeout.matches("\\d{4,}") ? timeout + "ms" : timeout)
-        .filter(span -> !span.isZero() && span.compareTo(LONGEST) <= 0)
+        .filter(span -> !span.isZero() && span.compareTo(MAX_TIMEOUT) <= 0)
         .orElseThrow(
             () ->
                 new BadInputException(

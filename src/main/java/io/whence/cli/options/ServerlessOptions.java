@@ -17,7 +17,9 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 
-/** Selects a cluster or directory to use without a Whence server. Filled once by the parser. */
+/**
+ * Selects a Kafka cluster or log directory to use without a Whence server. Populated by picocli.
+ */
 final class ServerlessOptions {
   @Option(
       names = "--bootstrap-server",
@@ -38,7 +40,9 @@ final class ServerlessOptions {
       description = "Read a Kafka log directory, without a Whence server. Repeatable.")
   private List<Path> directories = List.of();
 
-  /** Returns whether the command has a client file that selects read committed isolation. */
+  /**
+   * Returns whether the {@code --command-config} file sets {@code isolation.level=read_committed}.
+   */
   static boolean readsCommitted(CommandSpec mixee) {
     ParseResult parsed = mixee.commandLine().getParseResult();
     return parsed.hasMatchedOption("--bootstrap-server")
@@ -46,7 +50,7 @@ final class ServerlessOptions {
         && parsed.matchedOption("--command-config").<ClientFile>getValue().readsCommitted();
   }
 
-  /** Returns an in-process client, or nothing if the command uses a server. */
+  /** Returns an in-process client, or empty if the command uses a server. */
   Optional<Client> connect(String source, Duration timeout, @Nullable CommandSpec command) {
     if (commandConfig != null && bootstrap == null) {
       throw new BadInputException(
@@ -69,7 +73,10 @@ final class ServerlessOptions {
     return Optional.of(Client.inProcess(channel, timeout));
   }
 
-  /** Ignoring an option such as --tls would leave the user believing that it applies to Kafka. */
+  /**
+   * Rejects the options for a Whence server. If --tls were ignored, the user might assume that it
+   * applies to the Kafka connection.
+   */
   private void rejectConflicts(CommandSpec command) {
     String mode = bootstrap != null ? "--bootstrap-server" : "--dir";
     for (OptionSpec option : command.commandLine().getParseResult().matchedOptions()) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Selects partitions of exactly one topic. Filled once by the parser. */
+/** Selects partitions of exactly one topic. Populated by picocli. */
 public final class SingleTopicOptions {
   @Parameters(arity = "0..1", paramLabel = "TOPIC[:LIST]", description = "Same as --topic.")
   private @Nullable String argument;

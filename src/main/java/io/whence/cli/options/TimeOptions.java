@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Controls how times are parsed and displayed. Single-writer. */
+/** Controls how times are parsed and displayed. Not thread-safe. */
 public final class TimeOptions implements ConditionalOptions {
   /** The help footer of commands that take a time. */
   public static final String HELP =
@@ -58,11 +58,11 @@ public final class TimeOptions implements ConditionalOptions {
       description = "Accept epoch milliseconds that look like another unit or a date.")
   private boolean allowUnusualTime;
 
-  private final Set<Class<?>> forms = new HashSet<>();
+  private final Set<Class<?>> parsedTimeTypes = new HashSet<>();
   private boolean zoneMayApply;
-  private boolean displayed;
+  private boolean displayUsed;
 
-  /** Returns options with a zone only. */
+  /** Returns default options with the given time zone. */
   static TimeOptions inZone(String zone) {
     TimeOptions options = new TimeOptions();
     options.zone = zone;
@@ -74,7 +74,7 @@ public final class TimeOptions implements ConditionalOptions {
     ParsedTime time =
         new TimeParser(zone(), Optional.ofNullable(unit), allowUnusualTime, Instant.now())
             .parse(text);
-    forms.add(time.getClass());
+    parsedTimeTypes.add(time.getClass());
     // The zone also resolves an abbreviation such as CST, and the date of "yesterday".
     zoneMayApply |=
         time instanceof ParsedTime.Local
@@ -82,7 +82,7 @@ public final class TimeOptions implements ConditionalOptions {
     return time;
   }
 
-  /** Returns what to do with local times that a clock change makes ambiguous or non-existent. */
+  /** Returns how to resolve a local time that a daylight saving change repeats or skips. */
   LocalTimeChoice choice() {
     if (clockChange == null) {
       return LocalTimeChoice.LOCAL_TIME_CHOICE_UNSPECIFIED;
@@ -98,7 +98,7 @@ public final class TimeOptions implements ConditionalOptions {
 
   /** Returns the display for the zone, or throws {@link BadInputException} for an unknown zone. */
   public TimeDisplay display() {
-    displayed = true;
+    displayUsed = true;
     return zone().map(TimeDisplay::new).orElse(TimeDisplay.UTC);
   }
 
@@ -107,17 +107,17 @@ public final class TimeOptions implements ConditionalOptions {
     return Stream.of(
             ConditionalOptions.when(
                 unit != null
-                    && !forms.contains(ParsedTime.Epoch.class)
-                    && !forms.contains(ParsedTime.EpochMillis.class),
+                    && !parsedTimeTypes.contains(ParsedTime.Epoch.class)
+                    && !parsedTimeTypes.contains(ParsedTime.EpochMillis.class),
                 "--unit has no effect, because no time is an epoch time"),
             ConditionalOptions.when(
-                clockChange != null && !forms.contains(ParsedTime.Local.class),
+                clockChange != null && !parsedTimeTypes.contains(ParsedTime.Local.class),
                 "--on-clock-change has no effect, because no time is a local time"),
             ConditionalOptions.when(
-                allowUnusualTime && !forms.contains(ParsedTime.EpochMillis.class),
+                allowUnusualTime && !parsedTimeTypes.contains(ParsedTime.EpochMillis.class),
                 "--allow-unusual-time has no effect, because no time is in epoch milliseconds"),
             ConditionalOptions.when(
-                !zone.isBlank() && !zoneMayApply && !(displayed && format.showsTimes()),
+                !zone.isBlank() && !zoneMayApply && !(displayUsed && format.showsTimes()),
                 "--zone has no effect, because no local time is read or printed"))
         .flatMap(warnings -> warnings);
   }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Configures TLS to a Whence server. Filled once by the parser. */
+/** Configures TLS to a Whence server. Populated by picocli. */
 final class TlsOptions implements ConditionalOptions {
   private static final String CA = "--tls-ca";
   private static final String CERTIFICATE = "--tls-cert";
@@ -87,7 +87,9 @@ final class TlsOptions implements ConditionalOptions {
     if (!certificate.isEmpty()) {
       requireCertificates(CERTIFICATE, certificate);
       read(
-          CERTIFICATE, certificate, () -> credentials.keyManager(new File(certificate), file(key)));
+          CERTIFICATE,
+          certificate,
+          () -> credentials.keyManager(new File(certificate), readableKeyFile(key)));
     }
     ChannelCredentials built = credentials.build();
     if (!key.isEmpty()) {
@@ -142,8 +144,11 @@ final class TlsOptions implements ConditionalOptions {
         option, option + " '" + path + "' " + problem + "; expected " + expected);
   }
 
-  /** gRPC reads the key with the certificate, so check it first to name the right option. */
-  private static File file(String path) {
+  /**
+   * Checks that the key file is readable. gRPC reads the key and the certificate in one call, so
+   * its error would not identify the failing option.
+   */
+  private static File readableKeyFile(String path) {
     File file = new File(path);
     if (!file.canRead()) {
       throw new BadInputException(
@@ -152,9 +157,9 @@ final class TlsOptions implements ConditionalOptions {
     return file;
   }
 
-  private static void read(String option, String path, Reading reading) {
+  private static void read(String option, String path, FileReadAction action) {
     try {
-      reading.read();
+      action.read();
     } catch (IOException e) {
       throw new BadInputException(
           option, option + " '" + path + "' cannot be read: " + e.getMessage());
@@ -162,7 +167,7 @@ final class TlsOptions implements ConditionalOptions {
   }
 
   @FunctionalInterface
-  private interface Reading {
+  private interface FileReadAction {
     Object read() throws IOException;
   }
 }

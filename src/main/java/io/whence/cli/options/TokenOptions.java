@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * Adds a bearer token to a connection. No option takes the token itself, which {@code ps} would
- * show.
+ * Adds a bearer token to a connection. The token cannot be passed as an argument, because {@code
+ * ps} would show it to other users.
  */
 final class TokenOptions {
   private static final String VARIABLE = "WHENCE_TOKEN";
@@ -33,7 +33,10 @@ final class TokenOptions {
       description = "Read a bearer token from FILE. Default: the token in WHENCE_TOKEN.")
   private @Nullable Path file;
 
-  /** A pipe can be read only once, but a command may connect several times. */
+  /**
+   * Cached because the file may be a pipe, which can be read only once, and a command may connect
+   * several times.
+   */
   private @Nullable String fileText;
 
   Transport addTo(Transport transport) {
@@ -59,7 +62,10 @@ final class TokenOptions {
     return Optional.of(validate(OPTION, fileText));
   }
 
-  /** Rereads a regular file for each call, because a projected token rotates. */
+  /**
+   * Returns a supplier that rereads a regular token file for each call, because Kubernetes rotates
+   * projected tokens.
+   */
   Supplier<String> rotating(String initial) {
     Path path = file;
     AtomicReference<String> latest = new AtomicReference<>(initial);
@@ -69,7 +75,7 @@ final class TokenOptions {
           latest.set(validate(OPTION, read(path)));
         }
       } catch (BadInputException e) {
-        // The file may be empty while it is rewritten. The server rejects an expired token.
+        // The file may be empty while it is being rewritten, so keep the previous token.
       }
       return Objects.requireNonNull(latest.get());
     };

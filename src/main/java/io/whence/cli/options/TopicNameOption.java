@@ -7,8 +7,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Names a whole topic, for commands that cannot apply to single partitions. Filled once by the
- * parser.
+ * Names a whole topic, for commands that cannot apply to single partitions. Populated by picocli.
  */
 public final class TopicNameOption {
   @Parameters(arity = "0..1", paramLabel = "TOPIC", description = "Same as --topic.")

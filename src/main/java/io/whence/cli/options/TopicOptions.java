@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** The topic and partition options that commands share. Filled once by the parser. */
+/** The topic and partition options that commands share. Populated by picocli. */
 public final class TopicOptions implements ConditionalOptions {
   static final String UNUSED_PARTITIONS =
       "--partitions has no effect, because every topic has its own list";
@@ -34,7 +34,10 @@ public final class TopicOptions implements ConditionalOptions {
 
   private boolean partitionsUnused;
 
-  /** Returns the topics of the positional arguments and the options. No partitions means all. */
+  /**
+   * Returns the topics from the positional arguments and {@code --topic}. An empty partition list
+   * selects all partitions.
+   */
   public List<TopicPartitions> scopes(List<String> arguments) {
     List<TopicPartitions> scopes = named(arguments);
     if (scopes.isEmpty() && !partitions().isEmpty()) {
@@ -50,7 +53,7 @@ public final class TopicOptions implements ConditionalOptions {
   }
 
   List<TopicPartitions> named(List<String> arguments) {
-    List<Integer> shared = partitions();
+    List<Integer> defaultPartitions = partitions();
     return Stream.concat(
             TopicScope.parseAll("TOPIC", arguments).stream(),
             TopicScope.parseAll("--topic", topics).stream())
@@ -58,7 +61,7 @@ public final class TopicOptions implements ConditionalOptions {
             scope ->
                 scope.getPartitionsCount() > 0
                     ? scope
-                    : scope.toBuilder().addAllPartitions(shared).build())
+                    : scope.toBuilder().addAllPartitions(defaultPartitions).build())
         .toList();
   }
 
@@ -75,10 +78,15 @@ public final class TopicOptions implements ConditionalOptions {
     return PartitionList.parse(String.join(",", partitions));
   }
 
-  /** Keeps an unset shell variable from selecting every partition. */
+  /**
+   * Rejects a blank partition list, so that an unset shell variable does not select every
+   * partition.
+   */
   static final class RejectBlank implements IParameterPreprocessor {
-    /** For compatibility, a blank --partitions means all in these commands. */
-    private static final Set<String> LENIENT =
+    /**
+     * For backward compatibility, a blank --partitions selects all partitions in these commands.
+     */
+    private static final Set<String> LENIENT_COMMANDS =
         Set.of("describe", "offsets", "resolve", "watch", "window");
 
     @Override
@@ -93,7 +101,7 @@ public final class TopicOptions implements ConditionalOptions {
     }
 
     private static boolean isLenient(CommandSpec command) {
-      return LENIENT.contains(command.name())
+      return LENIENT_COMMANDS.contains(command.name())
           && command.commandLine().getParseResult().originalArgs().stream()
               .noneMatch(arg -> arg.matches("(--partition|-p)(=.*)?"));
     }

@@ -22,7 +22,7 @@ record TopicPattern(
   private static final Pattern KAFKA_SPEC =
       Pattern.compile("([^:]*)(?::(?:(\\d{1,9})|(\\d{1,9})?-(\\d{1,9})?)?)?");
 
-  /** None of these characters is legal in a topic name. */
+  /** Returns whether the text contains pattern syntax, which is never legal in a topic name. */
   static boolean isPattern(String topic) {
     return topic.chars().anyMatch(c -> "*?+|^$[({\\".indexOf(c) >= 0);
   }

@@ -11,11 +11,11 @@ public final class TopicScope {
 
   /** Parses a value of the option {@code field}. A topic without a list selects all partitions. */
   static TopicPartitions parse(String field, String text) {
-    String plain = text.strip();
+    String stripped = text.strip();
     // A topic name cannot contain a colon.
-    int colon = plain.indexOf(':');
-    String topic = colon < 0 ? plain : plain.substring(0, colon).strip();
-    String list = colon < 0 ? "" : plain.substring(colon + 1);
+    int colon = stripped.indexOf(':');
+    String topic = colon < 0 ? stripped : stripped.substring(0, colon).strip();
+    String list = colon < 0 ? "" : stripped.substring(colon + 1);
     if (topic.isEmpty() || (colon >= 0 && list.isBlank())) {
       throw new BadInputException(
           field,
@@ -35,7 +35,10 @@ public final class TopicScope {
     return texts.stream().flatMap(TopicScope::split).map(text -> parse(field, text)).toList();
   }
 
-  /** After a colon, numbers continue the partition list. Braces belong to a pattern or a list. */
+  /**
+   * Splits a list of topics at commas, except for commas within a partition list. Text with braces
+   * is a single pattern or partition list, and is not split.
+   */
   private static Stream<String> split(String text) {
     if (text.contains("{")) {
       return Stream.of(text);

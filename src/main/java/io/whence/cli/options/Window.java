@@ -10,14 +10,16 @@ import java.util.Optional;
  *
  * @param allowUnusualTime the value for the request's {@code allow_unusual_time}
  * @param notes how the arguments were interpreted, where that is not obvious
- * @param computed whether an end depends on the clock or on {@code --for}
+ * @param computed whether the start or end is computed from the current time or from {@code --for}
  */
 public record Window(
     TimePoint from, TimePoint to, boolean allowUnusualTime, List<String> notes, boolean computed) {
-  /** Precedes every record that has a timestamp. */
+  /** The start for {@code earliest}, which includes every record that has a timestamp. */
   static final TimePoint EARLIEST = TimePoint.newBuilder().setEpochMs(0).build();
 
-  /** Follows every record, including those whose timestamps are in a wrong unit. */
+  /**
+   * The end for {@code latest}, which includes even records whose timestamps are in the wrong unit.
+   */
   static final TimePoint LATEST = TimePoint.newBuilder().setEpochMs(Long.MAX_VALUE).build();
 
   public Window {
@@ -32,7 +34,10 @@ public record Window(
     return allowUnusualTime && to.equals(LATEST);
   }
 
-  /** Describes the window that the server resolved, unless the arguments already spell it out. */
+  /**
+   * Describes the window that the server resolved, or returns empty if the arguments were absolute
+   * times.
+   */
   public Optional<String> statement(long fromMs, long toMs, TimeDisplay display) {
     return computed ? Optional.of("window: " + display.window(fromMs, toMs)) : Optional.empty();
   }

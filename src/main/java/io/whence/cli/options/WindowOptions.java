@@ -16,7 +16,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Selects a time window by its ends, or by one end and a length. Filled once by the parser. */
+/**
+ * Selects a time window by its start and end, or by one of them and a length. Populated by picocli.
+ */
 public final class WindowOptions {
   private static final Pattern CLOCK_RELATIVE =
       Pattern.compile("(?i)now|today|yesterday|tomorrow|^\\W*(\\+|in )");
@@ -55,16 +57,17 @@ public final class WindowOptions {
     if (length != null) {
       return withLength(length, times);
     }
-    End start = End.parse("--from", from == null ? "earliest" : from, "earliest", times);
-    End end = End.parse("--to", to == null ? defaultTo : to, "latest", times);
-    // An open end needs allow_unusual_time, which turns off the server's check of the other end.
+    Bound start = Bound.parse("--from", from == null ? "earliest" : from, "earliest", times);
+    Bound end = Bound.parse("--to", to == null ? defaultTo : to, "latest", times);
+    // Earliest and latest require allow_unusual_time, which also disables the server's check of
+    // the other bound. That bound is therefore checked here.
     boolean open = start.open() || end.open();
     List<String> notes = new ArrayList<>();
-    for (End side : List.of(start, end)) {
-      if (open && !side.open() && side.point().hasEpochMs()) {
-        side.requireUsual(times);
+    for (Bound bound : List.of(start, end)) {
+      if (open && !bound.open() && bound.point().hasEpochMs()) {
+        bound.requireUsual(times);
       }
-      notes.addAll(side.notes());
+      notes.addAll(bound.notes());
     }
     if (from != null && !start.relative() && to != null && to.strip().startsWith("+")) {
       String span = ShellText.quote(to.strip().substring(1).strip());
@@ -79,40 +82,41 @@ public final class WindowOptions {
   }
 
   private Window withLength(String text, TimeOptions times) {
-    End anchor = anchor(times);
+    Bound anchor = anchor(times);
     Duration span =
         TimeText.checked("--for", text, DurationParser::parse)
             .filter(duration -> !duration.isZero())
             .orElseThrow(() -> invalidLength(text, "expected a positive duration, such as 90m"));
     Duration shift = from != null ? span : span.negated();
-    TimePoint fixed = anchor.point();
-    TimePoint other;
+    TimePoint anchorPoint = anchor.point();
+    TimePoint computedPoint;
     try {
-      Duration ago = Duration.ofSeconds(fixed.getAgo().getSeconds(), fixed.getAgo().getNanos());
-      if (fixed.hasAgo() && !ago.minus(shift).isNegative()) {
-        other = TimeText.ago(ago.minus(shift));
+      Duration ago =
+          Duration.ofSeconds(anchorPoint.getAgo().getSeconds(), anchorPoint.getAgo().getNanos());
+      if (anchorPoint.hasAgo() && !ago.minus(shift).isNegative()) {
+        computedPoint = TimeText.ago(ago.minus(shift));
       } else {
-        // Both ends use one clock, so that the length is exact.
-        Instant instant = ClientTime.instant(anchor.option(), fixed, times, Instant.now());
-        fixed = timestamp(instant);
-        other = timestamp(instant.plus(shift));
+        // Compute both bounds from the client's clock, so that the length is exact.
+        Instant instant = ClientTime.instant(anchor.option(), anchorPoint, times, Instant.now());
+        anchorPoint = timestamp(instant);
+        computedPoint = timestamp(instant.plus(shift));
       }
     } catch (DateTimeException | ArithmeticException | IllegalArgumentException e) {
       throw invalidLength(text, "the window would extend outside the years 1 to 9999");
     }
     return from != null
-        ? new Window(fixed, other, times.allowUnusualTime(), anchor.notes(), true)
-        : new Window(other, fixed, times.allowUnusualTime(), anchor.notes(), true);
+        ? new Window(anchorPoint, computedPoint, times.allowUnusualTime(), anchor.notes(), true)
+        : new Window(computedPoint, anchorPoint, times.allowUnusualTime(), anchor.notes(), true);
   }
 
-  private End anchor(TimeOptions times) {
+  private Bound anchor(TimeOptions times) {
     if (from != null && to != null) {
       throw new BadInputException("--for", "--from, --to and --for are all given; remove one");
     }
-    End anchor =
+    Bound anchor =
         from != null
-            ? End.parse("--from", from, "earliest", times)
-            : End.parse("--to", to == null ? "latest" : to, "latest", times);
+            ? Bound.parse("--from", from, "earliest", times)
+            : Bound.parse("--to", to == null ? "latest" : to, "latest", times);
     if (anchor.open()) {
       throw new BadInputException(
           "--for", "--for needs a time to count from, such as --from '2h ago' or --to now");
@@ -130,22 +134,28 @@ public final class WindowOptions {
     return new BadInputException("--for", "--for '" + text + "': " + problem);
   }
 
-  /** One end of a window. It is open if it was given as earliest or latest. */
-  private record End(
+  /** The start or end of a window. It is open if it was given as earliest or latest. */
+  private record Bound(
       String option, TimePoint point, List<String> notes, boolean open, boolean relative) {
-    static End parse(String option, String text, String openWord, TimeOptions times) {
+    static Bound parse(String option, String text, String openKeyword, TimeOptions times) {
       String word = text.strip().toLowerCase(Locale.ROOT);
-      if (word.equals(openWord)) {
+      if (word.equals(openKeyword)) {
         TimePoint point = word.equals("earliest") ? Window.EARLIEST : Window.LATEST;
-        return new End(option, point, List.of(), true, false);
+        return new Bound(option, point, List.of(), true, false);
       }
       if (word.equals("earliest") || word.equals("latest")) {
         throw new BadInputException(
             option,
-            option + " " + word + " selects no records; use a time or " + option + " " + openWord);
+            option
+                + " "
+                + word
+                + " selects no records; use a time or "
+                + option
+                + " "
+                + openKeyword);
       }
       TimeText time = TimeText.parse(option, text, times);
-      return new End(
+      return new Bound(
           option,
           time.point(),
           time.note().isEmpty() ? List.of() : List.of(time.note()),

@@ -4,9 +4,9 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import picocli.CommandLine.Option;
 
-/** Names the writer for the offset history. Filled once by the parser. */
+/** The name that the offset history records as the author of a commit. Populated by picocli. */
 public final class WriterOption {
-  /** The limit of {@code CommitOffsetRequest.writer}. */
+  /** The maximum length of {@code CommitOffsetRequest.writer}. */
   private static final int MAX_CHARACTERS = 255;
 
   @Option(

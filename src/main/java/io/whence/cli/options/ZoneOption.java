@@ -5,7 +5,7 @@ import io.whence.cli.output.TimeDisplay;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** The time zone of commands that only display times. Filled once by the parser. */
+/** The time zone of commands that only display times. Populated by picocli. */
 public final class ZoneOption implements ConditionalOptions {
   @Option(
       names = "--zone",

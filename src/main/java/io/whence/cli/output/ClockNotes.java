@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Announces that a command's times are event times, once per topic and before its results. It sees
- * every response, so that no command can omit the note. Thread-safe.
+ * Prints a note that a topic's times are event times, once per topic and before the results. It
+ * observes every response of the client, so that no command can omit the note. Thread-safe.
  */
 public final class ClockNotes {
   private static final int MAX_LISTED_TOPICS = 5;
@@ -29,7 +29,7 @@ public final class ClockNotes {
     this.command = command;
   }
 
-  /** Prints a note if the response names the event time of a new topic. */
+  /** Prints a note for the response's event-time topics that have not been announced yet. */
   public synchronized void observe(Object response) {
     Map<String, TreeSet<String>> topicsBySpec = new TreeMap<>();
     eventTimes(response)
@@ -50,7 +50,10 @@ public final class ClockNotes {
                         spec)));
   }
 
-  /** A command without the standard formats, such as export, reserves standard output for data. */
+  /**
+   * Prints the note. A command without {@link OutputOptions}, such as export, uses standard output
+   * for records, so its note goes to standard error.
+   */
   private void print(String note) {
     command.mixins().values().stream()
         .map(CommandSpec::userObject)

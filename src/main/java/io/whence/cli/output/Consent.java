@@ -8,14 +8,14 @@ import java.util.Locale;
 import java.util.Set;
 import picocli.CommandLine.Option;
 
-/** Confirms a destructive command, through {@code --yes} or a prompt. Single-writer. */
+/** Confirms a destructive command, through {@code --yes} or a prompt. Not thread-safe. */
 public final class Consent {
   private static final Set<String> YES = Set.of("y", "yes");
 
   @Option(
       names = {"-y", "--yes"},
       description = "Delete without a confirmation prompt. Required without a terminal.")
-  private boolean given;
+  private boolean confirmedByOption;
 
   /**
    * Prompts unless {@code --yes} was given. The prompt goes to standard error, which keeps JSON
@@ -25,7 +25,7 @@ public final class Consent {
    * @throws BadInputException if the user does not confirm
    */
   public void require(String effect, OutputOptions output) {
-    if (given) {
+    if (confirmedByOption) {
       return;
     }
     String printable = DisplayText.printable(effect);
@@ -50,11 +50,11 @@ public final class Consent {
   public static boolean isGranted(String prompt, OutputOptions output) {
     output.err().print(DisplayText.printable(prompt) + " [y/N] ");
     output.err().flush();
-    return YES.contains(answer());
+    return YES.contains(readReply());
   }
 
-  /** Reads without buffering, because the next line belongs to the next prompt. */
-  private static String answer() {
+  /** Reads one line without buffering, so that later input remains available to the next prompt. */
+  private static String readReply() {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     try {
       for (int b = System.in.read(); b >= 0 && b != '\n'; b = System.in.read()) {

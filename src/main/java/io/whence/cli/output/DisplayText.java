@@ -6,21 +6,21 @@ import java.util.List;
 
 /**
  * Measures, truncates and escapes text for a terminal. Record contents are untrusted, so their
- * control characters must never reach it.
+ * control characters must never be printed unescaped.
  */
 public final class DisplayText {
   private DisplayText() {}
 
-  /** Returns how many columns the text takes; its length for plain ASCII. */
+  /** Returns the text's width in terminal columns. For ASCII text, this equals its length. */
   static int width(String text) {
     return text.codePoints().map(DisplayText::width).sum();
   }
 
   /** Returns the text with control characters and lone surrogates written as escapes. */
   public static String printable(String text) {
-    StringBuilder safe = new StringBuilder(text.length());
-    text.codePoints().forEach(c -> appendPrintable(safe, c));
-    return safe.toString();
+    StringBuilder escaped = new StringBuilder(text.length());
+    text.codePoints().forEach(c -> appendPrintable(escaped, c));
+    return escaped.toString();
   }
 
   /** Truncates the text to a width, ending it with an ellipsis if it was longer. */
@@ -28,16 +28,16 @@ public final class DisplayText {
     if (width(text) <= columns) {
       return text;
     }
-    StringBuilder kept = new StringBuilder();
-    int used = 1;
+    StringBuilder truncated = new StringBuilder();
+    int usedColumns = 1;
     for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
-      used += width(text.codePointAt(i));
-      if (used > columns) {
+      usedColumns += width(text.codePointAt(i));
+      if (usedColumns > columns) {
         break;
       }
-      kept.appendCodePoint(text.codePointAt(i));
+      truncated.appendCodePoint(text.codePointAt(i));
     }
-    return kept.append('…').toString();
+    return truncated.append('…').toString();
   }
 
   /** Wraps text at spaces with a hanging indent. Splits only words that are longer than a line. */
@@ -47,9 +47,9 @@ public final class DisplayText {
     String rest = text;
     while (width(rest) > columns) {
       int end = 0;
-      for (int used = width(rest.codePointAt(0));
-          used <= columns;
-          used += width(rest.codePointAt(end))) {
+      for (int usedColumns = width(rest.codePointAt(0));
+          usedColumns <= columns;
+          usedColumns += width(rest.codePointAt(end))) {
         end = rest.offsetByCodePoints(end, 1);
       }
       int space = rest.lastIndexOf(' ', end);
@@ -61,12 +61,12 @@ public final class DisplayText {
     return lines;
   }
 
-  private static void appendPrintable(StringBuilder safe, int c) {
+  private static void appendPrintable(StringBuilder escaped, int c) {
     switch (Character.getType(c)) {
       case Character.CONTROL, Character.FORMAT, Character.SURROGATE ->
-          safe.append(c == '\n' ? "\\n" : c == '\t' ? "\\t" : c == '\r' ? "\\r" : hex(c));
-      case Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR -> safe.append(hex(c));
-      default -> safe.appendCodePoint(c);
+          escaped.append(c == '\n' ? "\\n" : c == '\t' ? "\\t" : c == '\r' ? "\\r" : hex(c));
+      case Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR -> escaped.append(hex(c));
+      default -> escaped.appendCodePoint(c);
     }
   }
 

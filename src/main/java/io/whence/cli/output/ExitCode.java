@@ -20,7 +20,7 @@ public final class ExitCode {
   /** The server was overloaded, timed out, is shutting down or had an internal error. */
   public static final int SERVER_FAILED = 5;
 
-  /** The launcher could not start: no Java, no Maven, or the build failed. Used by the launcher. */
+  /** The launcher script failed because Java or Maven is missing, or because the build failed. */
   public static final int NOT_STARTED = 6;
 
   private ExitCode() {}

@@ -26,7 +26,7 @@ import picocli.CommandLine.Model.CommandSpec;
  *
  * @param status the gRPC status name; empty if no call was made
  * @param reason the error reason without its prefix; empty if the server sent none
- * @param facts the error's metadata
+ * @param facts the metadata of the server's ErrorInfo
  * @param hint the remedy; empty if none is known
  */
 public record Failure(
@@ -91,7 +91,10 @@ public record Failure(
         hint(status.getCode(), info, retry));
   }
 
-  /** Describes a change with an unknown outcome, whose exit code must not suggest a rejection. */
+  /**
+   * Describes a write whose outcome is unknown. The exit code must not suggest that the write was
+   * rejected.
+   */
   public static Failure of(OutcomeUnknownException e) {
     Failure last = of(e.last());
     return new Failure(
@@ -190,7 +193,10 @@ public record Failure(
         || (cause != null && cause.getCause() instanceof SSLException);
   }
 
-  /** A server that requires TLS or a client certificate closes other connections. */
+  /**
+   * Returns whether the server closed the connection, as it does if TLS or a client certificate is
+   * missing.
+   */
   private static boolean wasClosedByServer(Status status) {
     Throwable cause = status.getCause();
     return cause == null

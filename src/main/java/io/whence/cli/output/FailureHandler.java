@@ -32,9 +32,10 @@ public final class FailureHandler
     String message = String.valueOf(e.getMessage()).replaceFirst("^Error: ", "");
     if (e instanceof UnmatchedArgumentException unmatched) {
       String first = unmatched.getUnmatched().get(0);
-      String what = unmatched.isUnknownOption() ? "unknown option" : "unknown command or argument";
+      String problem =
+          unmatched.isUnknownOption() ? "unknown option" : "unknown command or argument";
       List<String> suggestions = unmatched.getSuggestions();
-      return what
+      return problem
           + " '"
           + first
           + "'"

@@ -15,13 +15,14 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /**
- * Lays out {@code --help}: an example first, then the command's own options, then the shared ones
- * by purpose. A command declares its example as the first line of a footer headed "Example".
+ * Lays out {@code --help}: an example first, then the command's own options, then the shared
+ * options grouped by purpose. A command declares its example as the first line of a footer headed
+ * "Example".
  */
 public final class HelpLayout {
   public static final String EXAMPLE = "%nExample:%n";
 
-  private static final String OWN = "Options";
+  private static final String COMMAND_OPTIONS_HEADING = "Options";
 
   /** Headings, in order, with the names of the shared options that they cover. */
   private static final List<Map.Entry<String, String>> OPTION_GROUPS =
@@ -104,7 +105,7 @@ public final class HelpLayout {
         .filter(option -> option.group() != null)
         .sorted(Comparator.comparing(option -> outermost(option).multiplicity().min() == 0))
         .forEach(option -> groups.putIfAbsent(heading(option), new ArrayList<>()));
-    groups.put(OWN, new ArrayList<>());
+    groups.put(COMMAND_OPTIONS_HEADING, new ArrayList<>());
     OPTION_GROUPS.forEach(group -> groups.put(group.getKey(), new ArrayList<>()));
     options.stream()
         .filter(option -> !option.hidden())
@@ -130,8 +131,8 @@ public final class HelpLayout {
     }
     // The --partitions of 'create' is a count, not a selection.
     return option.paramLabel().equals("COUNT")
-        ? OWN
-        : find(OPTION_GROUPS, Stream.of(option.names()).toList(), OWN);
+        ? COMMAND_OPTIONS_HEADING
+        : findHeading(OPTION_GROUPS, Stream.of(option.names()).toList(), COMMAND_OPTIONS_HEADING);
   }
 
   private static ArgGroupSpec outermost(OptionSpec option) {
@@ -145,13 +146,14 @@ public final class HelpLayout {
   private static String commands(Help help) {
     Map<String, Map<String, Help>> groups = new LinkedHashMap<>();
     COMMAND_GROUPS.forEach(group -> groups.put(group.getKey(), new LinkedHashMap<>()));
-    String rest = help.commandSpec().parent() == null ? "Server and setup" : "Commands";
+    String otherHeading = help.commandSpec().parent() == null ? "Server and setup" : "Commands";
     help.subcommands()
         .forEach(
             (name, command) ->
                 groups
                     .computeIfAbsent(
-                        find(COMMAND_GROUPS, List.of(name), rest), key -> new LinkedHashMap<>())
+                        findHeading(COMMAND_GROUPS, List.of(name), otherHeading),
+                        key -> new LinkedHashMap<>())
                     .put(name, command));
     StringBuilder text = new StringBuilder();
     groups.forEach(
@@ -166,12 +168,12 @@ public final class HelpLayout {
     return text.toString();
   }
 
-  private static String find(
-      List<Map.Entry<String, String>> groups, List<String> names, String fallback) {
+  private static String findHeading(
+      List<Map.Entry<String, String>> groups, List<String> names, String defaultHeading) {
     return groups.stream()
         .filter(group -> names.stream().anyMatch(name -> name.matches(group.getValue())))
         .map(Map.Entry::getKey)
         .findFirst()
-        .orElse(fallback);
+        .orElse(defaultHeading);
   }
 }

@@ -1,6 +1,6 @@
 package io.whence.cli.output;
 
-/** A text style for terminals with colour. */
+/** An ANSI text style or colour. */
 public enum Ink {
   PLAIN(""),
   BOLD("1"),

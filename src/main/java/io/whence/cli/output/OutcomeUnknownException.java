@@ -11,7 +11,7 @@ public final class OutcomeUnknownException extends RuntimeException {
    * Creates the exception.
    *
    * @param last the failure of the last attempt
-   * @param advice what may have changed, and how to check
+   * @param advice a message that describes the possible change and how to check for it
    */
   public OutcomeUnknownException(CallFailedException last, String advice) {
     super(last);

@@ -15,8 +15,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * Selects the output format and prints. With JSON, standard output contains exactly one document,
- * even after a failure. Single-writer.
+ * Selects the output format, and prints a command's output. With JSON, standard output contains
+ * exactly one document, even after a failure. Not thread-safe.
  */
 public final class OutputOptions {
   private Format format = Format.table;
@@ -49,7 +49,7 @@ public final class OutputOptions {
     List<Format> supported = new ArrayList<>(List.of(Format.table, Format.json));
     if (!supported.contains(selected)) {
       Optional.ofNullable(commandSpec().userObject().getClass().getAnnotation(Formats.class))
-          .ifPresent(more -> supported.addAll(List.of(more.value())));
+          .ifPresent(annotation -> supported.addAll(List.of(annotation.value())));
       if (!supported.contains(selected)) {
         throw new ParameterException(
             commandSpec().commandLine(),
@@ -67,7 +67,10 @@ public final class OutputOptions {
     return format;
   }
 
-  /** Returns whether the output is for people, so that notes and errors may be part of it. */
+  /**
+   * Returns whether the format is a table, the only format whose standard output may include notes
+   * and errors.
+   */
   public boolean isTable() {
     return format == Format.table;
   }
@@ -84,7 +87,10 @@ public final class OutputOptions {
     eventTime = true;
   }
 
-  /** Returns the name of the clock that the responses so far have used, for column headings. */
+  /**
+   * Returns the column heading for times: "event time" if any response used event time, and
+   * otherwise "record time".
+   */
   public String clock() {
     return eventTime ? "event time" : "record time";
   }
@@ -132,7 +138,10 @@ public final class OutputOptions {
     err().flush();
   }
 
-  /** Prints how an argument was interpreted: above a table, or else to standard error. */
+  /**
+   * Prints an informational line: to standard output for a table, and to standard error for other
+   * formats.
+   */
   public void echo(String text) {
     if (isTable()) {
       line(DisplayText.printable(text));
@@ -150,7 +159,10 @@ public final class OutputOptions {
     }
   }
 
-  /** Warns about {@code start_cut} in the formats that have no field for it. */
+  /**
+   * Warns that retention may have deleted matching records. Tables and JSON already show this in
+   * each result.
+   */
   public void warnOfRetention(PartitionSet trimmed) {
     if (!isTable() && !json() && !trimmed.isEmpty()) {
       warn("retention may have deleted matching records in " + trimmed);
@@ -205,7 +217,7 @@ public final class OutputOptions {
     return option != null && option.type() == Format.class;
   }
 
-  /** Returns whether the command line has the option. */
+  /** Returns whether the option was given on the command line. */
   public boolean wasGiven(String option) {
     return commandSpec().commandLine().getParseResult().hasMatchedOption(option);
   }

@@ -9,7 +9,10 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
 
-/** Names partitions compactly, such as {@code orders partitions 0-3,7}. Not thread-safe. */
+/**
+ * A set of partitions with a compact text form, such as {@code orders partitions 0-3,7}. Not
+ * thread-safe.
+ */
 public final class PartitionSet {
   private final Map<String, TreeSet<Integer>> topics = new LinkedHashMap<>();
 
@@ -28,7 +31,7 @@ public final class PartitionSet {
     add(topic, OptionalInt.of(partition));
   }
 
-  /** Without a partition, adds only the name. */
+  /** Adds a partition, or only the name if the partition is absent. */
   void add(String name, OptionalInt partition) {
     partition.ifPresent(topics.computeIfAbsent(name, key -> new TreeSet<>())::add);
   }

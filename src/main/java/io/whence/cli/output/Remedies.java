@@ -8,22 +8,25 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Replaces the advice that the server gives to every client with advice that a command accepts. */
+/**
+ * Rewrites the advice in server errors, which names request fields, to name the running command's
+ * options.
+ */
 record Remedies(CommandSpec command) {
   private static final Pattern POSITION =
       Pattern.compile(
           "; (to start at the log start|for Kafka's special value), use (?:the position )?(earliest|latest|max_timestamp)");
 
   String rewrite(String message) {
-    // No command sets local_only or a staleness limit of its own choice.
+    // The CLI has no options for local_only and max_staleness_ms, so remove that advice.
     String text =
-        positions(scan(message))
+        rewritePositionAdvice(rewriteScanAdvice(message))
             .replace(" without local_only", "")
             .replaceFirst(", which exceeds max_staleness_ms \\d+", "")
             .replace(
                 "retry, name the partitions or omit local_only", "retry, or name the partitions")
             .replace("or omit atomic", "or omit --atomic");
-    return passed("--bootstrap-server", "--dir").isEmpty()
+    return givenOptions("--bootstrap-server", "--dir").isEmpty()
         ? text
         : text.replaceFirst(
                 "write to an embedded source.*", "writing needs a server, selected with --server")
@@ -31,15 +34,19 @@ record Remedies(CommandSpec command) {
             .replace("grant this server", "grant this client");
   }
 
-  /** Returns the sentence that makes a suggested command reach the same data, if it needs one. */
+  /**
+   * If the text suggests running another command, returns a reminder to pass it the same connection
+   * options.
+   */
   Optional<String> sameConnection(String text) {
-    List<String> options = passed("--server", "--bootstrap-server", "--command-config", "--dir");
+    List<String> options =
+        givenOptions("--server", "--bootstrap-server", "--command-config", "--dir");
     return options.isEmpty() || !text.matches("(?s).*'whence (topics|groups|nodes|describe)'.*")
         ? Optional.empty()
         : Optional.of("Pass it the same " + String.join(" and ", options) + ".");
   }
 
-  private String scan(String message) {
+  private String rewriteScanAdvice(String message) {
     int start = message.indexOf("Raise scan.max_bytes, set scan.allow_bounded");
     if (start < 0 || command.findOption("--scan-budget") == null) {
       return message;
@@ -51,7 +58,7 @@ record Remedies(CommandSpec command) {
             : "Raise --scan-budget, or index this range");
   }
 
-  private String positions(String message) {
+  private String rewritePositionAdvice(String message) {
     Matcher advice = POSITION.matcher(message);
     if (!advice.find()) {
       return message;
@@ -72,7 +79,7 @@ record Remedies(CommandSpec command) {
         : Optional.of((position.equals("earliest") ? "--from " : "--to ") + position);
   }
 
-  private List<String> passed(String... names) {
+  private List<String> givenOptions(String... names) {
     var parsed = command.commandLine().getParseResult();
     return Stream.of(names)
         .filter(name -> parsed != null && parsed.hasMatchedOption(name))

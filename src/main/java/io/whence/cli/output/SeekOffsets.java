@@ -16,14 +16,17 @@ public final class SeekOffsets {
   private final PartitionSet unmatched = new PartitionSet();
   private boolean includesOtherRecords;
 
-  /** A partition without a match starts at the end of the log that is nearest to the time. */
+  /**
+   * Adds start offsets. A partition without a match gets its log start offset if the time precedes
+   * its records, and otherwise its log end offset.
+   */
   public void add(TimestampQueryResult result) {
     for (TimestampAnswer answer : result.getAnswersList()) {
       long nearest =
           answer.getOutcome() == Outcome.OUTCOME_BEFORE_START
               ? answer.getBounds().getLogStartOffset()
               : answer.getBounds().getEndOffset();
-      start(
+      addStartOffset(
           result.getTopic(),
           answer.getPartition(),
           answer.getOutcome(),
@@ -31,11 +34,11 @@ public final class SeekOffsets {
     }
   }
 
-  /** A partition without a match gets an empty range at its log end. */
+  /** Adds offset ranges. A partition without a match gets an empty range at its log end offset. */
   public void add(WindowQueryResult result) {
     for (WindowAnswer answer : result.getAnswersList()) {
       long logEnd = answer.getBounds().getEndOffset();
-      start(
+      addStartOffset(
           result.getTopic(),
           answer.getPartition(),
           answer.getOutcome(),
@@ -49,7 +52,11 @@ public final class SeekOffsets {
     }
   }
 
-  /** Omits unmatched partitions, as kafka-get-offsets does. Spark needs all partitions or none. */
+  /**
+   * Prints the offsets. The kafka format omits partitions without a match, as kafka-get-offsets
+   * does. The spark format prints nothing if a partition failed, because Spark requires every
+   * partition.
+   */
   public void print(OutputOptions output, Tally tally) {
     if (output.format() == Format.kafka) {
       kafka.forEach(output.out()::println);
@@ -70,7 +77,7 @@ public final class SeekOffsets {
     }
   }
 
-  private void start(String topic, int partition, Outcome outcome, long offset) {
+  private void addStartOffset(String topic, int partition, Outcome outcome, long offset) {
     put("startingOffsets", topic, partition, offset);
     if (outcome == Outcome.OUTCOME_FOUND) {
       kafka.add(DisplayText.printable(topic) + ":" + partition + ":" + offset);

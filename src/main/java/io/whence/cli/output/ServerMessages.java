@@ -96,7 +96,8 @@ record ServerMessages(CommandSpec command) {
     if (DURATION.matcher(token).matches()) {
       return token.substring(2).toLowerCase(Locale.ROOT);
     }
-    // Single words such as "topic" are prose, except for the remedy for an ambiguous local time.
+    // A single word such as "topic" is not treated as a field name. The exception is "choice" in
+    // the error about an ambiguous local time.
     boolean isField =
         token.matches("[a-z]+(_[a-z]+)+|[a-z_]+\\[\\d+].*|local_time\\.choice|scan\\.[a-z_]+")
             || token.matches("target\\.(group|current)")
@@ -107,7 +108,10 @@ record ServerMessages(CommandSpec command) {
         : token;
   }
 
-  /** A label such as {@code TOPIC[:LIST]} belongs in the help, not in a sentence. */
+  /**
+   * Returns whether a label contains usage syntax, such as {@code TOPIC[:LIST]}, and so is
+   * unsuitable for a message.
+   */
   static boolean isSyntax(String label) {
     return label.contains("[:");
   }
@@ -119,8 +123,9 @@ record ServerMessages(CommandSpec command) {
   }
 
   /**
-   * Returns the option behind a field path such as {@code queries[0].position.at_or_after.ago}.
-   * Prefers options that the user passed, and among those the innermost field's.
+   * Returns the option that sets a field path such as {@code queries[0].position.at_or_after.ago}.
+   * If several match, prefers an option that the user passed, and then the option for the innermost
+   * field.
    */
   Optional<String> option(String path) {
     String[] fields = path.replaceAll("\\[\\d+]", "").split("\\.", -1);

@@ -3,9 +3,15 @@ package io.whence.cli.output;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Collects the results that rest on an earlier check of Kafka, to warn once. Not thread-safe. */
+/**
+ * Collects the results that may be stale because Kafka was last checked some time ago, and prints
+ * one warning per cause. Not thread-safe.
+ */
 public final class StalenessNotes {
-  /** A server rechecks the partition list of a topic that it is serving more often than this. */
+  /**
+   * The age at which a partition list is outdated. A server normally refreshes a queried topic's
+   * list sooner.
+   */
   public static final long MAX_LIST_AGE_MS = 3_000;
 
   private final PartitionSet compacted = new PartitionSet();
@@ -19,7 +25,10 @@ public final class StalenessNotes {
     compactionAgeMs = Math.max(compactionAgeMs, checkAgeMs);
   }
 
-  /** Adds a whole-topic query. A list that was current when the call began is not outdated. */
+  /**
+   * Records the partition list age of a query for a whole topic. The duration of the call does not
+   * count towards the limit.
+   */
   public void addPartitionList(String topic, long ageMs, long callMs) {
     if (ageMs - callMs > MAX_LIST_AGE_MS) {
       outdatedLists.add(topic);
@@ -27,7 +36,10 @@ public final class StalenessNotes {
     }
   }
 
-  /** Warns on standard error, unless the output is JSON, which has these fields. */
+  /**
+   * Prints the warnings to standard error. JSON output already includes the ages, so it gets no
+   * warning.
+   */
   public void print(OutputOptions output) {
     if (output.json()) {
       return;

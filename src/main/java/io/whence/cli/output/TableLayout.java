@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class TableLayout {
   private static final String INDENT = "  ";
   private static final Cell EMPTY = Cell.of("");
-  private static final Set<String> PROSE = Set.of("notes", "reason", "effect");
+  private static final Set<String> TEXT_HEADERS = Set.of("notes", "reason", "effect");
 
-  private final List<TableColumn> inline;
-  private final List<TableColumn> below = new ArrayList<>();
+  private final List<TableColumn> inlineColumns;
+  private final List<TableColumn> columnsBelowRow = new ArrayList<>();
   private final List<String> lines = new ArrayList<>();
   private final List<String> footnotes = new ArrayList<>();
   private final int width;
@@ -30,18 +30,19 @@ final class TableLayout {
   private int gutter = 2;
 
   TableLayout(List<TableColumn> columns, int width, boolean colour) {
-    this.inline = new ArrayList<>(columns);
+    this.inlineColumns = new ArrayList<>(columns);
     this.width = width;
     this.colour = colour;
   }
 
   List<String> lines(int rowCount, boolean hasSums) {
     fit();
-    if (inline.stream().anyMatch(column -> !column.upper().isEmpty())) {
+    if (inlineColumns.stream().anyMatch(column -> !column.upper().isEmpty())) {
       addAligned(column -> new Cell(column.upper(), Ink.BOLD));
     }
     addAligned(column -> new Cell(column.lower(), Ink.BOLD));
-    String rule = Ink.DIM.paint(INDENT + "─".repeat(Math.max(0, used() - INDENT.length())), colour);
+    String rule =
+        Ink.DIM.paint(INDENT + "─".repeat(Math.max(0, usedWidth() - INDENT.length())), colour);
     lines.add(rule);
     IntStream.range(0, rowCount).forEach(this::addRow);
     if (hasSums) {
@@ -53,46 +54,53 @@ final class TableLayout {
   }
 
   private void fit() {
-    if (used() > width) {
-      inline.replaceAll(TableColumn::withWrappedHeader);
+    if (usedWidth() > width) {
+      inlineColumns.replaceAll(TableColumn::withWrappedHeader);
     }
-    if (used() > width) {
-      inline.replaceAll(TableColumn::withShortTimes);
+    if (usedWidth() > width) {
+      inlineColumns.replaceAll(TableColumn::withShortTimes);
     }
-    if (used() > width && PROSE.contains(inline.get(inline.size() - 1).header())) {
-      TableColumn prose = inline.remove(inline.size() - 1);
+    if (usedWidth() > width
+        && TEXT_HEADERS.contains(inlineColumns.get(inlineColumns.size() - 1).header())) {
+      TableColumn prose = inlineColumns.remove(inlineColumns.size() - 1);
       SimilarNotes notes = SimilarNotes.of(prose.cells());
-      inline.add(prose.withCells(notes.cells()));
+      inlineColumns.add(prose.withCells(notes.cells()));
       footnotes.addAll(notes.footnotes());
     }
     gutter = 1;
-    if (used() > width
-        && !liftLongNames()
-        && suitsHeadings(inline.get(0))
+    if (usedWidth() > width
+        && !moveLongNamesToHeadings()
+        && suitsHeadings(inlineColumns.get(0))
         && !prefersNotesBelow()) {
-      headings = inline.remove(0);
+      headings = inlineColumns.remove(0);
     }
-    while (used() > width) {
-      below.add(0, inline.remove(inline.size() - 1));
+    while (usedWidth() > width) {
+      columnsBelowRow.add(0, inlineColumns.remove(inlineColumns.size() - 1));
     }
-    gutter = used() + inline.size() - 1 <= width ? 2 : 1;
+    gutter = usedWidth() + inlineColumns.size() - 1 <= width ? 2 : 1;
   }
 
-  /** If a minority of names is too long for the table, gives only those a line of their own. */
-  private boolean liftLongNames() {
-    TableColumn first = inline.get(0);
-    TableColumn last = inline.get(inline.size() - 1);
-    // Notes are rare enough to go below their rows.
-    int notes = inline.size() > 1 && PROSE.contains(last.header()) ? last.width() + gutter : 0;
-    int capacity = width - (used() - first.width() - notes);
+  /**
+   * If at most half of the first column's values are too wide, moves only those to a line above
+   * their row. Returns whether it did.
+   */
+  private boolean moveLongNamesToHeadings() {
+    TableColumn first = inlineColumns.get(0);
+    TableColumn last = inlineColumns.get(inlineColumns.size() - 1);
+    // Ignore the width of the notes, which are infrequent and can move below their rows.
+    int notes =
+        inlineColumns.size() > 1 && TEXT_HEADERS.contains(last.header())
+            ? last.width() + gutter
+            : 0;
+    int capacity = width - (usedWidth() - first.width() - notes);
     Predicate<Cell> fits = cell -> DisplayText.width(cell.text()) <= capacity;
-    long fitting = first.cells().stream().filter(fits).count();
+    long fittingCount = first.cells().stream().filter(fits).count();
     TableColumn narrow =
         first.withCells(
             first.cells().stream().map(cell -> fits.test(cell) ? cell : EMPTY).toList());
     if (first.right()
-        || fitting == first.cells().size()
-        || 2 * fitting < first.cells().size()
+        || fittingCount == first.cells().size()
+        || 2 * fittingCount < first.cells().size()
         || narrow.width() > capacity
         || first.cells().stream().distinct().count() < first.cells().size()) {
       return false;
@@ -100,18 +108,21 @@ final class TableLayout {
     headings =
         first.withCells(
             first.cells().stream().map(cell -> fits.test(cell) ? EMPTY : cell).toList());
-    inline.set(0, narrow);
+    inlineColumns.set(0, narrow);
     return true;
   }
 
-  /** Returns whether moving the notes is enough, and headings would not save any lines. */
+  /**
+   * Returns whether to move the notes below their rows instead of turning the first column into
+   * headings.
+   */
   private boolean prefersNotesBelow() {
-    TableColumn first = inline.get(0);
-    TableColumn last = inline.get(inline.size() - 1);
+    TableColumn first = inlineColumns.get(0);
+    TableColumn last = inlineColumns.get(inlineColumns.size() - 1);
     long notes = last.cells().stream().filter(cell -> !cell.text().isEmpty()).count();
-    return PROSE.contains(last.header())
-        && used() - last.width() - gutter <= width
-        && (used() - first.width() - gutter > width
+    return TEXT_HEADERS.contains(last.header())
+        && usedWidth() - last.width() - gutter <= width
+        && (usedWidth() - first.width() - gutter > width
             || notes <= first.cells().stream().distinct().count());
   }
 
@@ -121,10 +132,10 @@ final class TableLayout {
             || first.cells().stream().distinct().count() < first.cells().size());
   }
 
-  private int used() {
+  private int usedWidth() {
     return INDENT.length()
         - gutter
-        + inline.stream().mapToInt(column -> column.width() + gutter).sum();
+        + inlineColumns.stream().mapToInt(column -> column.width() + gutter).sum();
   }
 
   private void addRow(int row) {
@@ -134,7 +145,7 @@ final class TableLayout {
       addWrapped(INDENT + headings.cells().get(row).text(), Ink.BOLD);
     }
     addAligned(column -> column.cells().get(row));
-    for (TableColumn column : below) {
+    for (TableColumn column : columnsBelowRow) {
       Cell cell = column.cells().get(row);
       if (!cell.text().isEmpty() && !cell.equals(Cells.none())) {
         label(column, row)
@@ -144,9 +155,12 @@ final class TableLayout {
     }
   }
 
-  /** A note that consecutive rows share appears only below the last of them. */
+  /**
+   * Returns the label of a cell that is printed below its row, or empty to omit the cell. A note
+   * that consecutive rows share is printed only below the last of them.
+   */
   private static Optional<String> label(TableColumn column, int row) {
-    if (!PROSE.contains(column.header())) {
+    if (!TEXT_HEADERS.contains(column.header())) {
       return Optional.of(column.header() + ": ");
     }
     List<Cell> cells = column.cells();
@@ -166,7 +180,7 @@ final class TableLayout {
 
   private void addAligned(Function<TableColumn, Cell> cells) {
     StringJoiner line = new StringJoiner(" ".repeat(gutter), INDENT, "");
-    for (TableColumn column : inline) {
+    for (TableColumn column : inlineColumns) {
       Cell cell = cells.apply(column);
       String padding = " ".repeat(column.width() - DisplayText.width(cell.text()));
       String text = cell.ink().paint(cell.text(), colour);

@@ -10,34 +10,34 @@ import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Counts results, collects failures and derives the exit code. Single-writer. */
+/** Counts results, collects failures and derives the exit code. Not thread-safe. */
 public final class Tally {
   private static final int MAX_SIMILAR_LINES = 3;
 
-  private int answers;
+  private int resultCount;
   private int found;
-  private final List<Failed> failures = new ArrayList<>();
+  private final List<FailedResult> failures = new ArrayList<>();
 
   public void add(Outcome outcome) {
-    answers++;
+    resultCount++;
     if (outcome == Outcome.OUTCOME_FOUND) {
       found++;
     }
   }
 
-  /** Records the failure of the topic, group or query that {@code where} names. */
-  public void failed(String where, PartitionError error) {
-    failures.add(new Failed(where, OptionalInt.empty(), error));
+  /** Records the failure of the topic, group or query that {@code subject} names. */
+  public void failed(String subject, PartitionError error) {
+    failures.add(new FailedResult(subject, OptionalInt.empty(), error));
   }
 
   /** Records the failure of a partition. */
   public void failed(String topic, int partition, PartitionError error) {
-    failures.add(new Failed(topic, OptionalInt.of(partition), error));
+    failures.add(new FailedResult(topic, OptionalInt.of(partition), error));
   }
 
   /** Returns the number of results. */
-  public int answers() {
-    return answers;
+  public int resultCount() {
+    return resultCount;
   }
 
   /** Returns the number of results with a match. */
@@ -65,7 +65,7 @@ public final class Tally {
     }
   }
 
-  /** Returns the exit code of a lookup, which distinguishes finding nothing. */
+  /** Returns the exit code of a lookup, which is NOTHING_FOUND if no partition has a match. */
   public int exitCode() {
     if (!failures.isEmpty()) {
       return ExitCode.SOME_FAILED;
@@ -78,19 +78,24 @@ public final class Tally {
     return failures.isEmpty() ? ExitCode.ANSWERED : ExitCode.SOME_FAILED;
   }
 
-  /** Merges equal errors, and many errors that differ only in their numbers or topic. */
+  /**
+   * Formats the failures. Identical errors share a line, as do numerous errors that differ only in
+   * their numbers or topic.
+   */
   private List<String> lines(OutputOptions output) {
-    Map<List<Object>, List<Failed>> similar =
+    Map<List<Object>, List<FailedResult>> similar =
         failures.stream()
-            .collect(Collectors.groupingBy(Failed::kind, LinkedHashMap::new, Collectors.toList()));
+            .collect(
+                Collectors.groupingBy(
+                    FailedResult::similarityKey, LinkedHashMap::new, Collectors.toList()));
     List<String> lines = new ArrayList<>();
-    for (List<Failed> group : similar.values()) {
-      Map<String, List<Failed>> equal =
+    for (List<FailedResult> group : similar.values()) {
+      Map<String, List<FailedResult>> byMessage =
           group.stream()
               .collect(
                   Collectors.groupingBy(
-                      Failed::sharedMessage, LinkedHashMap::new, Collectors.toList()));
-      if (equal.size() > MAX_SIMILAR_LINES) {
+                      FailedResult::sharedMessage, LinkedHashMap::new, Collectors.toList()));
+      if (byMessage.size() > MAX_SIMILAR_LINES) {
         lines.add(
             line(group, group.get(0).error().getMessage(), output)
                 + " [first of "
@@ -99,27 +104,27 @@ public final class Tally {
                     ? " similar errors; --format json lists all]"
                     : " similar errors]"));
       } else {
-        equal.forEach(
-            (shared, same) ->
+        byMessage.forEach(
+            (message, matching) ->
                 lines.add(
                     line(
-                        same,
-                        same.size() == 1 ? same.get(0).error().getMessage() : shared,
+                        matching,
+                        matching.size() == 1 ? matching.get(0).error().getMessage() : message,
                         output)));
       }
     }
     return lines;
   }
 
-  private static String line(List<Failed> group, String text, OutputOptions output) {
-    PartitionSet where = new PartitionSet();
-    group.forEach(failed -> where.add(failed.where(), failed.partition()));
+  private static String line(List<FailedResult> group, String text, OutputOptions output) {
+    PartitionSet partitions = new PartitionSet();
+    group.forEach(failed -> partitions.add(failed.subject(), failed.partition()));
     PartitionError error = group.get(0).error();
     String message =
         new ServerMessages(output.commandSpec()).translate(text, error.getMetadataMap());
     String reason = error.getReason().name().replaceFirst("^ERROR_REASON_", "");
     return "  "
-        + where
+        + partitions
         + ": "
         + DisplayText.printable(message)
         + " ("
@@ -127,8 +132,11 @@ public final class Tally {
         + (error.getRetriable() ? "; retriable)" : ")");
   }
 
-  private record Failed(String where, OptionalInt partition, PartitionError error) {
-    /** Returns the message without the partition's own number. */
+  private record FailedResult(String subject, OptionalInt partition, PartitionError error) {
+    /**
+     * Returns the message with the partition number removed, so that it can be shared by several
+     * partitions.
+     */
     String sharedMessage() {
       return partition.isEmpty()
           ? error.getMessage()
@@ -137,14 +145,14 @@ public final class Tally {
               .replaceAll("\\bpartition " + partition.getAsInt() + "\\b", "the partition")
               .replaceAll(
                   "("
-                      + Pattern.quote(error.getMetadataOrDefault("topic", where))
+                      + Pattern.quote(error.getMetadataOrDefault("topic", subject))
                       + ")(?<=\\w)-"
                       + partition.getAsInt()
                       + "\\b(?![.-]\\w)",
                   "$1-*");
     }
 
-    List<Object> kind() {
+    List<Object> similarityKey() {
       String message = error.getMessage().replace(error.getMetadataOrDefault("topic", ""), "");
       return List.of(error.getReason(), error.getRetriable(), message.replaceAll("\\d+", "0"));
     }

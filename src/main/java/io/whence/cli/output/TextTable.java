@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * A table with aligned columns and an optional row of totals. Columns whose cells are all empty are
- * omitted. Single-writer.
+ * omitted. Not thread-safe.
  */
 public final class TextTable {
 

@@ -27,7 +27,7 @@ public record TimeDisplay(ZoneId zone) {
     return RFC_3339.format(at(epochMs));
   }
 
-  /** Returns a window with its open ends as the words that {@code --from} and {@code --to} take. */
+  /** Formats a window, showing an open start as "earliest" and an open end as "latest". */
   public String window(long fromMs, long toMs) {
     return (fromMs == 0 ? "earliest" : text(fromMs))
         + " to "
@@ -57,7 +57,7 @@ public record TimeDisplay(ZoneId zone) {
     return day(fromMs).equals(day(toMs));
   }
 
-  /** Returns the name of the zone, {@code UTC} for any spelling of it. */
+  /** Returns the zone ID, or {@code UTC} for any zone that is equivalent to UTC. */
   public String zoneName() {
     return isUtc() ? "UTC" : zone.getId();
   }

@@ -6,16 +6,16 @@ import io.whence.v1.TopicSummary;
 public final class TopicWords {
   private TopicWords() {}
 
-  /** Returns name, partitions, source and id of a topic. */
+  /** Returns a topic's name, partition count, source and ID. */
   public static String of(TopicSummary topic) {
-    String words =
+    String summary =
         topic.getTopic()
             + ": "
             + count(topic.getPartitionCount(), "partition")
             + ", source "
             + topic.getSource()
             + (topic.getTopicId().isEmpty() ? "" : ", id " + topic.getTopicId());
-    return DisplayText.printable(words);
+    return DisplayText.printable(summary);
   }
 
   /** Returns a count with its noun, in the plural unless it is 1. */

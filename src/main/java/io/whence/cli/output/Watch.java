@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * Repeats a query for {@code --watch}, until it is interrupted or has run {@code rounds} times.
- * After the first round, a temporary failure does not end it. Immutable.
+ * After the first round, a temporary failure is printed and the watch continues. Immutable.
  */
 public record Watch(Duration interval, long rounds, Pause pause) {
   private static final String CLEAR = "\u001b[H\u001b[2J";
@@ -15,14 +15,15 @@ public record Watch(Duration interval, long rounds, Pause pause) {
   }
 
   /**
-   * Sends the requests of one round. Printing is separate, so a failure leaves the screen intact.
+   * Sends the requests of one round. The result is printed separately, so that a failed request
+   * leaves the previous output on the screen.
    */
   public interface Round {
-    Answer ask();
+    Result query();
   }
 
   /** A result that has not been printed yet. */
-  public interface Answer {
+  public interface Result {
     /** Prints the result and returns the exit code. */
     int print();
   }
@@ -35,7 +36,7 @@ public record Watch(Duration interval, long rounds, Pause pause) {
         if (i > 0) {
           pause.await(interval);
         }
-        exitCode = once(output, round, i == 0);
+        exitCode = runRound(output, round, i == 0);
         if (output.out().checkError()) {
           break; // The reader closed the pipe.
         }
@@ -46,10 +47,10 @@ public record Watch(Duration interval, long rounds, Pause pause) {
     return exitCode;
   }
 
-  private static int once(OutputOptions output, Round round, boolean first) {
-    Answer answer;
+  private static int runRound(OutputOptions output, Round round, boolean first) {
+    Result result;
     try {
-      answer = round.ask();
+      result = round.query();
     } catch (CallFailedException e) {
       Failure failure = Failure.of(e);
       if (first || failure.exitCode() == ExitCode.REFUSED) {
@@ -62,6 +63,6 @@ public record Watch(Duration interval, long rounds, Pause pause) {
     if (output.terminal()) {
       output.out().print(CLEAR);
     }
-    return answer.print();
+    return result.print();
   }
 }

@@ -51,19 +51,19 @@ final class PolicyCheckCommand implements Callable<Integer> {
     return exitCode;
   }
 
-  private int check(Path file, CommandLine streams) {
+  private int check(Path file, CommandLine commandLine) {
     List<String> warnings;
     try {
       warnings = PolicyParser.parse(PolicyParser.read(file), file).warnings();
     } catch (IOException | InvalidPolicyException e) {
-      streams.getErr().println("error: " + file + ": " + e.getMessage());
+      commandLine.getErr().println("error: " + file + ": " + e.getMessage());
       return ExitCode.REFUSED;
     }
-    warnings.forEach(warning -> streams.getErr().println("warning: " + file + ": " + warning));
-    streams.getErr().flush();
+    warnings.forEach(warning -> commandLine.getErr().println("warning: " + file + ": " + warning));
+    commandLine.getErr().flush();
     String count = warnings.size() == 1 ? "1 warning" : warnings.size() + " warnings";
-    streams.getOut().println(file + ": valid, " + count);
-    streams.getOut().flush();
+    commandLine.getOut().println(file + ": valid, " + count);
+    commandLine.getOut().flush();
     return strict && !warnings.isEmpty() ? ExitCode.SOME_FAILED : ExitCode.ANSWERED;
   }
 }

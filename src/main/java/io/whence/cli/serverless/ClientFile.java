@@ -9,7 +9,10 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The {@code --command-config} file. It is read only once, as it may be a pipe. Thread-safe. */
+/**
+ * The {@code --command-config} file. It is read once and cached, because it may be a pipe.
+ * Thread-safe.
+ */
 public final class ClientFile {
   static final String OPTION = "--command-config";
 

@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Builds the Kafka client settings of a serverless command from its client file. */
+/**
+ * Builds the Kafka client settings of a serverless command from its {@code --command-config} file.
+ */
 final class CommandSettings {
   private CommandSettings() {}
 
-  /** Warns about every setting of the file that will not take effect. */
+  /** Returns the client settings, and warns about each setting in the file that has no effect. */
   static Map<String, Object> of(
       Map<String, String> file, BootstrapServers bootstrap, Consumer<String> warnings) {
     Consumer<String> warn = text -> warnings.accept(ClientFile.OPTION + ": " + text);
@@ -22,7 +24,7 @@ final class CommandSettings {
         warn.accept("ignoring " + key + "=" + servers + ", as --bootstrap-server is " + bootstrap);
       }
     }
-    client.remove("isolation.level"); // Each request carries it.
+    client.remove("isolation.level"); // IsolationOption sets it on each request.
     ClientSecurity.normalize(client, warn);
     List<String> unknown = ClientProperties.unknownKeys(client.keySet());
     if (!unknown.isEmpty()) {
@@ -35,7 +37,8 @@ final class CommandSettings {
     }
     client.keySet().removeAll(ClientProperties.IGNORED);
     client.put("bootstrap.servers", bootstrap.toString());
-    // Without JMX and telemetry, clients start faster. ConnectionDiagnosis reports unknown hosts.
+    // Clients start faster without JMX and telemetry. The DNS timeout is disabled because
+    // ConnectionDiagnosis reports unknown hosts.
     client.putIfAbsent("metric.reporters", "");
     client.putIfAbsent("enable.metrics.push", false);
     client.putIfAbsent("bootstrap.resolve.timeout.ms", Integer.MAX_VALUE);

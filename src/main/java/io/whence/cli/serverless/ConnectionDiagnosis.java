@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds out why Kafka's client cannot reach a cluster, which it reports only as a timeout. */
+/**
+ * Diagnoses a failed connection to a Kafka cluster, which the Kafka client reports only as a
+ * timeout.
+ */
 record ConnectionDiagnosis(BootstrapServers bootstrap, Map<String, Object> settings) {
   private static final int CONNECT_TIMEOUT_MS = 500;
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
@@ -24,15 +27,16 @@ record ConnectionDiagnosis(BootstrapServers bootstrap, Map<String, Object> setti
   /**
    * Returns the failure, or empty if the cluster may only be slow.
    *
-   * @param timedOut whether the client has given up, so that a slow broker counts as unreachable
+   * @param timedOut whether the Kafka client has already timed out, in which case a slow broker
+   *     counts as unreachable
    */
   Optional<BrokerUnreachableException> run(boolean timedOut) {
-    List<String> closed = new ArrayList<>();
-    List<String> rejected = new ArrayList<>();
+    List<String> connectFailures = new ArrayList<>();
+    List<String> probeFailures = new ArrayList<>();
     for (HostAndPort address : bootstrap.addresses()) {
       Optional<String> failure = connect(address, false);
       if (failure.isPresent()) {
-        closed.add(address + " (" + failure.get() + ")");
+        connectFailures.add(address + " (" + failure.get() + ")");
         continue;
       }
       BootstrapProbe.Result result =
@@ -40,15 +44,16 @@ record ConnectionDiagnosis(BootstrapServers bootstrap, Map<String, Object> setti
       if (result.problem().isEmpty()) {
         return checkAdvertised(address, result.brokers(), timedOut);
       }
-      rejected.add(address + " " + result.problem().get());
+      probeFailures.add(address + " " + result.problem().get());
     }
     return Optional.of(
-        rejected.isEmpty()
+        probeFailures.isEmpty()
             ? new BrokerUnreachableException(
-                "cannot connect to Kafka at " + String.join(", ", closed),
+                "cannot connect to Kafka at " + String.join(", ", connectFailures),
                 "Check the address in --bootstrap-server, and that the broker is running.")
             : new BrokerUnreachableException(
-                "Kafka at " + rejected.get(0), "Pass client settings with --command-config FILE."));
+                "Kafka at " + probeFailures.get(0),
+                "Pass client settings with --command-config FILE."));
   }
 
   private static Optional<BrokerUnreachableException> checkAdvertised(
@@ -65,19 +70,23 @@ record ConnectionDiagnosis(BootstrapServers bootstrap, Map<String, Object> setti
     if (failures.isEmpty()) {
       return Optional.empty();
     }
-    int named = Math.min(MAX_NAMED_BROKERS, failures.size());
+    int listedCount = Math.min(MAX_NAMED_BROKERS, failures.size());
     return Optional.of(
         new BrokerUnreachableException(
             address
                 + " responds, but the cluster advertises addresses that are unreachable from here: "
-                + String.join(", ", failures.subList(0, named))
-                + (named < failures.size() ? " and " + (failures.size() - named) + " more" : ""),
+                + String.join(", ", failures.subList(0, listedCount))
+                + (listedCount < failures.size()
+                    ? " and " + (failures.size() - listedCount) + " more"
+                    : ""),
             "Use a listener that is advertised for this network, or change the brokers'"
                 + " advertised.listeners. With Docker or a port forward, forward that address too."));
   }
 
-  /** Returns why no IP address of the host accepts a TCP connection. */
-  private static Optional<String> connect(HostAndPort address, boolean slowFails) {
+  /**
+   * Tries a TCP connection to each IP address of the host. Returns the error if all of them fail.
+   */
+  private static Optional<String> connect(HostAndPort address, boolean timeoutIsFailure) {
     String failure = "";
     try {
       for (InetAddress host : InetAddress.getAllByName(address.getHost())) {
@@ -85,7 +94,7 @@ record ConnectionDiagnosis(BootstrapServers bootstrap, Map<String, Object> setti
           socket.connect(new InetSocketAddress(host, address.getPort()), CONNECT_TIMEOUT_MS);
           return Optional.empty();
         } catch (IOException e) {
-          if (e instanceof SocketTimeoutException && !slowFails) {
+          if (e instanceof SocketTimeoutException && !timeoutIsFailure) {
             return Optional.empty();
           }
           failure = String.valueOf(e.getMessage());

@@ -4,8 +4,8 @@ import java.lang.management.ManagementFactory;
 import java.util.List;
 
 /**
- * Initializes Kafka's protocol classes and JMX on another core while the command line is parsed.
- * Without a class archive, they are a large part of the startup time.
+ * Initializes Kafka's protocol classes and JMX on a background thread while the command line is
+ * parsed. Without a class data sharing archive, this work is a large part of the startup time.
  */
 public final class KafkaClassLoading {
   private static final List<String> CLASSES =
@@ -24,7 +24,10 @@ public final class KafkaClassLoading {
     LOADER.start();
   }
 
-  /** Waits if loading has started, because two threads that initialize classes can deadlock. */
+  /**
+   * Waits for the background thread, if it was started, because concurrent class initialization can
+   * deadlock.
+   */
   static void await() throws InterruptedException {
     LOADER.join();
   }

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 record LocalArchive(String name, List<Path> directories) implements LocalSource {
   @Override
   public OpenSources open(Pattern topics, boolean withGroups, LocalThreads threads) {
-    // Timelines only pay off over many lookups.
+    // Do not load timestamp indexes into memory, because a command runs only a few lookups.
     LogMemory memory = new LogMemory(LogMemory.defaults().blocks(), timelineBytes -> false);
     ExecutorService loader =
         Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors(), threads);

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connects a blocking stub to the dispatcher without serializing messages. Thread safety: listener
- * callbacks are issued in order under a lock; those of blocking stubs only queue.
+ * callbacks are submitted in order under a lock. This is safe because a blocking stub's executor
+ * only queues them.
  */
 final class LocalCall<Q, R> extends ClientCall<Q, R> implements RequestContext.Signal {
   private final BiFunction<Q, RequestContext.Signal, Multi<R>> operation;
@@ -81,7 +82,10 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> implements RequestContext.S
     }
   }
 
-  /** Stubs request responses before they send the request. */
+  /**
+   * Buffers the demand for responses, because a gRPC stub signals demand before it sends the
+   * request.
+   */
   private final class DeferredDemand implements Flow.Subscriber<R> {
     private final Subscriptions.DeferredSubscription demand =
         new Subscriptions.DeferredSubscription();
@@ -99,7 +103,9 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> implements RequestContext.S
     @Override
     public void onError(Throwable failure) {
       Throwable error =
-          failure instanceof WhenceException known ? GrpcErrors.status(known) : failure;
+          failure instanceof WhenceException whenceException
+              ? GrpcErrors.status(whenceException)
+              : failure;
       close(
           Status.fromThrowable(error),
           Objects.requireNonNullElseGet(Status.trailersFromThrowable(error), Metadata::new));

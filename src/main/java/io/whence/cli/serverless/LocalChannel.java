@@ -40,15 +40,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A channel for blocking stubs that leads straight to the service layer. Calls may overlap only if
- * they name topics that an earlier call has named.
+ * An in-process gRPC channel that passes the calls of blocking stubs directly to the service layer.
+ * Calls may run concurrently only if earlier calls have used all their topics, because a new topic
+ * reopens the source.
  */
 public final class LocalChannel extends Channel implements AutoCloseable {
   private static final int MAX_PARTITIONS = 100_000;
   private static final int MAX_RECORDS = 100_000;
   private static final int MAX_CALLS = 100;
 
-  /** A reset plans every group before it applies the first plan, so none may be evicted. */
+  /**
+   * Plans are never evicted, because the reset command plans all groups before it applies the first
+   * plan.
+   */
   private static final PlanLimits PLAN_LIMITS =
       new PlanLimits(Duration.ofMinutes(10), Integer.MAX_VALUE, Long.MAX_VALUE);
 
@@ -84,7 +88,7 @@ public final class LocalChannel extends Channel implements AutoCloseable {
             CallListener.NOOP);
   }
 
-  /** Returns a channel to a cluster, which it contacts on the first call. */
+  /** Returns a channel to a Kafka cluster. It connects on the first call. */
   public static LocalChannel toCluster(
       String source,
       String bootstrap,
@@ -102,7 +106,7 @@ public final class LocalChannel extends Channel implements AutoCloseable {
         timeout);
   }
 
-  /** Returns a channel to a cluster with the settings of a client file. */
+  /** Returns a channel to a Kafka cluster, with the client settings from a properties file. */
   public static LocalChannel toCluster(
       String source,
       String bootstrap,
@@ -119,9 +123,10 @@ public final class LocalChannel extends Channel implements AutoCloseable {
   }
 
   /**
-   * Enables decoding, with this registry or that of the client file. Call it before any request.
+   * Enables record decoding with the schema registry at {@code url}, or else the one in the client
+   * settings. Must be called before the first request.
    *
-   * @return false if neither names a registry
+   * @return false if no schema registry is configured
    */
   public boolean useRegistry(Optional<String> url) {
     try {
@@ -135,7 +140,9 @@ public final class LocalChannel extends Channel implements AutoCloseable {
     }
   }
 
-  /** Makes a cluster writable, which only replay needs. Call it before any request. */
+  /**
+   * Allows the replay command to produce records to Kafka. Must be called before the first request.
+   */
   public void allowAppends() {
     sources.allowAppends();
   }

@@ -32,7 +32,10 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A Kafka source that indexes and stores nothing. Thread safety: single-writer. */
+/**
+ * The Kafka source of a serverless command. It builds no index and stores nothing on disk. Not
+ * thread-safe.
+ */
 final class LocalKafka implements LocalSource {
   private static final Duration UNLIMITED = Duration.ofDays(1);
   private static final long PROBE_AFTER_MS = 1000;
@@ -126,7 +129,11 @@ final class LocalKafka implements LocalSource {
     return new ConnectionDiagnosis(bootstrap, settings.get()).run(timedOut);
   }
 
-  /** Without TLS, Kafka's client reads a TLS alert as the size of a 336 MiB response. */
+  /**
+   * Checks the connection in advance if the heap is small. A plaintext Kafka client that reaches a
+   * TLS listener interprets the TLS alert as the size of a 336 MiB response, and would run out of
+   * memory.
+   */
   private void protectSmallHeap() {
     if (Runtime.getRuntime().maxMemory() < SMALL_HEAP_BYTES
         && ClientSecurity.protocol(settings.get()).equals("PLAINTEXT")) {
@@ -152,7 +159,10 @@ final class LocalKafka implements LocalSource {
     }
   }
 
-  /** Reports the first attempt to list the topics. A server would keep retrying instead. */
+  /**
+   * Waits for the source's first attempt to list the topics. A command fails if that attempt fails,
+   * whereas a server keeps retrying.
+   */
   private final class FirstListing implements KafkaEvents {
     private final CountDownLatch finished = new CountDownLatch(1);
     private volatile String problem = "no response from " + bootstrap;
@@ -184,7 +194,7 @@ final class LocalKafka implements LocalSource {
             new BrokerUnreachableException(
                 problem,
                 "Check --bootstrap-server. A TLS or SASL listener also needs --command-config FILE.");
-        // A rejected password is not tried again, as that could lock the account.
+        // Do not probe after an authentication error: another login could lock the account.
         boolean unexplained = !reported || problem.matches("(?s).*(timed out|does not support).*");
         throw unexplained ? diagnose(true).orElse(failure) : failure;
       }

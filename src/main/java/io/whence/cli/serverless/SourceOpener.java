@@ -36,7 +36,7 @@ final class SourceOpener implements Supplier<OpenSources>, AutoCloseable {
   private final LocalSource source;
   private final LocalThreads threads;
   private final Set<String> topics = new HashSet<>();
-  private boolean everything;
+  private boolean allTopics;
   private @Nullable RecordDecoder decoder;
   private volatile @Nullable OpenSources open;
 
@@ -54,18 +54,19 @@ final class SourceOpener implements Supplier<OpenSources>, AutoCloseable {
   }
 
   void openFor(Object request) {
-    List<String> named = topicsOf(request).toList();
-    if (open != null && (everything || (!named.isEmpty() && topics.containsAll(named)))) {
+    List<String> requestedTopics = topicsOf(request).toList();
+    if (open != null
+        && (allTopics || (!requestedTopics.isEmpty() && topics.containsAll(requestedTopics)))) {
       return;
     }
-    // Reopen at most once, however many topics a command names one by one.
-    everything = open != null || named.isEmpty();
+    // Reopen with all topics, so that a command that adds topics one by one reopens only once.
+    allTopics = open != null || requestedTopics.isEmpty();
     close();
-    topics.addAll(named);
+    topics.addAll(requestedTopics);
     String pattern =
-        everything ? ".*" : topics.stream().map(Pattern::quote).collect(Collectors.joining("|"));
+        allTopics ? ".*" : topics.stream().map(Pattern::quote).collect(Collectors.joining("|"));
     try {
-      OpenSources opened = source.open(Pattern.compile(pattern), everything, threads);
+      OpenSources opened = source.open(Pattern.compile(pattern), allTopics, threads);
       String name = opened.catalog().all().get(0).name();
       open =
           decoder == null
@@ -77,7 +78,9 @@ final class SourceOpener implements Supplier<OpenSources>, AutoCloseable {
     }
   }
 
-  /** Returns no topics if the request may need any topic or consumer group. */
+  /**
+   * Returns the topics that a request names, or none if it may need any topic or consumer group.
+   */
   private static Stream<String> topicsOf(Object request) {
     if (request instanceof ResolveTimestampRequest lookup) {
       return lookup.getQueriesList().stream().map(TimestampQuery::getTopic);

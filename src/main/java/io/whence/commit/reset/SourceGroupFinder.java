@@ -30,73 +30,74 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Translates a group's offsets from an origin log to its mirror, which has the same records and
- * timestamps but may order and number them differently. It uses the smallest timestamp of all
- * unread records, not that of the next one.
+ * Translates a group's offsets from an origin log to its mirror. The mirror has the same records
+ * and timestamps, but their order and offsets may differ. The translation therefore uses the
+ * smallest timestamp of all unread records, not the timestamp of the next record.
  *
- * <p>Invariant: no unread record precedes the translated offset. An offset for which this cannot be
- * proven is a fallback. Thread safety: immutable.
+ * <p>Invariant: no unread record precedes the translated offset. If this cannot be proven, the
+ * result is marked as a fallback offset. Thread safety: immutable.
  */
 final class SourceGroupFinder {
 
   private final LogSource destination;
   private final LogSource origin;
   private final Group group;
-  private final UnaryOperator<TopicPartition> originals;
+  private final UnaryOperator<TopicPartition> toOriginPartition;
   private final IsolationLevel isolation;
   private final Function<TopicPartition, PartitionAccess> logs;
 
   private SourceGroupFinder(
       ResetRequest request,
       LogSource destination,
-      ResetTarget.OfSourceGroup other,
+      ResetTarget.OfSourceGroup sourceGroup,
       Function<TopicPartition, PartitionAccess> logs) {
     this.destination = destination;
-    this.origin = other.source();
-    this.group = other.group();
-    this.originals = other::original;
+    this.origin = sourceGroup.source();
+    this.group = sourceGroup.group();
+    this.toOriginPartition = sourceGroup::original;
     this.isolation = request.isolation();
     this.logs = logs;
   }
 
-  /** Emits a finder once the origin's log ends are confirmed. */
+  /** Creates a finder after confirming the origin's log end offsets. */
   static Uni<SourceGroupFinder> open(
       ResetRequest request,
       LogSource destination,
-      ResetTarget.OfSourceGroup other,
+      ResetTarget.OfSourceGroup sourceGroup,
       PartitionLookups origin) {
     List<TopicPartition> committed =
         request.partitions().stream()
-            .filter(partition -> other.group().offset(partition).isPresent())
-            .map(other::original)
+            .filter(partition -> sourceGroup.group().offset(partition).isPresent())
+            .map(sourceGroup::original)
             .toList();
     return origin
         .run(committed, FreshnessRule.<TopicPartition, PartitionAccess>always(), (name, log) -> log)
-        .map(logs -> new SourceGroupFinder(request, destination, other, logs::of));
+        .map(logs -> new SourceGroupFinder(request, destination, sourceGroup, logs::of));
   }
 
   /**
    * Translates the offset of one partition.
    *
-   * @param log the mirror's log, which must be pinned before the origin's
+   * @param mirrorLog the mirror's log, whose snapshot must have been taken before the origin's
    * @throws WhenceException {@code PARTITION_COUNT_CHANGED} if the partition counts differ, or the
    *     error from reading the origin
    */
-  TargetOffset find(TopicPartition mirror, LogView log) {
-    TopicPartition partition = originals.apply(mirror);
+  TargetOffset find(TopicPartition mirror, LogView mirrorLog) {
+    TopicPartition partition = toOriginPartition.apply(mirror);
     Optional<CommittedOffset> committed = group.offset(mirror);
     if (committed.isEmpty()) {
       return TargetOffset.none(name() + " has no committed offset for this partition");
     }
     requireSameClock(mirror.topic(), partition.topic());
     PartitionAccess original = logs.apply(partition);
-    LogView other;
+    LogView originLog;
     try {
-      other = original.view(IsolationLevel.READ_UNCOMMITTED);
+      originLog = original.view(IsolationLevel.READ_UNCOMMITTED);
       requireSamePartitions(mirror.topic(), partition.topic());
     } catch (WhenceException e) {
       if (isNotArchived(e, partition.topic(), committed.get())) {
-        return start(log, "archive '" + origin.name() + "' lacks this partition");
+        return fallBackToLogStart(
+            mirrorLog, "archive '" + origin.name() + "' lacks this partition");
       }
       if (e.reason() == ErrorReason.UNKNOWN_TOPIC) {
         return TargetOffset.none("the topic no longer exists in source '" + origin.name() + "'");
@@ -109,10 +110,13 @@ final class SourceGroupFinder {
         ? TargetOffset.none(
             name() + " has no committed offset for this topic",
             "offset " + offset + " of " + name() + " predates the recreation of the topic")
-        : translate(offset, other, original.view(isolation), log);
+        : translate(offset, originLog, original.view(isolation), mirrorLog);
   }
 
-  /** Distinguishes a partition that was not copied from one that was deleted. */
+  /**
+   * Returns whether the origin is an archive that omits the partition, as opposed to the partition
+   * having been deleted.
+   */
   private boolean isNotArchived(WhenceException failure, String topic, CommittedOffset committed) {
     if (origin.kind() != SourceKind.ARCHIVE) {
       return false;
@@ -174,32 +178,38 @@ final class SourceGroupFinder {
     }
   }
 
-  /** Returns the unread offsets that precede the first segment, as in a tiered topic's archive. */
-  private static Optional<OffsetRange> absentHead(long offset, LogSnapshot other) {
-    return other.damages().stream()
+  /**
+   * Returns the missing range before the first segment if it has unread offsets, as in an archive
+   * of a tiered topic.
+   */
+  private static Optional<OffsetRange> missingPrefix(long offset, LogSnapshot originLog) {
+    return originLog.damages().stream()
         .findFirst()
         .map(Damage::range)
-        .filter(range -> range.intersects(Math.max(offset, other.logStartOffset()), Long.MAX_VALUE))
         .filter(
-            range -> other.segments().stream().allMatch(s -> s.baseOffset() >= range.endOffset()));
+            range -> range.intersects(Math.max(offset, originLog.logStartOffset()), Long.MAX_VALUE))
+        .filter(
+            range ->
+                originLog.segments().stream().allMatch(s -> s.baseOffset() >= range.endOffset()));
   }
 
-  private TargetOffset translate(long offset, LogView other, LogView visible, LogView log) {
+  private TargetOffset translate(
+      long offset, LogView originLog, LogView visible, LogView mirrorLog) {
     Optional<OffsetRange> absent =
-        other.snapshot().flatMap(snapshot -> absentHead(offset, snapshot));
+        originLog.snapshot().flatMap(snapshot -> missingPrefix(offset, snapshot));
     if (absent.isPresent()) {
-      return start(
-          log,
+      return fallBackToLogStart(
+          mirrorLog,
           name()
               + " has unread records below offset "
               + absent.get().endOffset()
               + " that are absent from that source and may be in remote (tiered) storage");
     }
-    LogBounds bounds = other.bounds();
-    RecordTimes unread = unread(offset, other, visible);
+    LogBounds bounds = originLog.bounds();
+    RecordTimes unread = unread(offset, originLog, visible);
     if (!unread.areAllTimed()) {
-      return start(
-          log,
+      return fallBackToLogStart(
+          mirrorLog,
           (unread.recordCount() - unread.timedCount())
               + " of the records that "
               + name()
@@ -208,8 +218,9 @@ final class SourceGroupFinder {
     String found = unread.recordCount() + " records that " + name() + " has not read";
     TargetOffset target =
         unread.recordCount() == 0
-            ? caughtUp(other, log)
-            : from(unread.minTimestampMs(), "the oldest of the " + found, false, log);
+            ? translateCaughtUp(originLog, mirrorLog)
+            : offsetForTimestamp(
+                unread.minTimestampMs(), "the oldest of the " + found, false, mirrorLog);
     if (offset < bounds.logStartOffset()) {
       return asFallback(
           target, "offset " + offset + " is below the original log start: records were deleted");
@@ -219,7 +230,10 @@ final class SourceGroupFinder {
         : target;
   }
 
-  /** Includes the records of open transactions, which read committed isolation still hides. */
+  /**
+   * Summarizes the unread records, including those of open transactions, which read_committed still
+   * hides.
+   */
   private static RecordTimes unread(long offset, LogView all, LogView visible) {
     long end = visible.bounds().endOffset();
     return visible
@@ -228,25 +242,29 @@ final class SourceGroupFinder {
   }
 
   /**
-   * The group has no lag at the origin, but the mirror may have more records. The group resumes at
-   * the origin's last record, which it consumes again.
+   * Translates the offset of a group without lag in the origin. The mirror may have more records,
+   * so the group resumes at the timestamp of the origin's last record and consumes that record
+   * again.
    */
-  private TargetOffset caughtUp(LogView other, LogView log) {
-    RecordStamp last = other.resolve(new Position.AtOrBefore(Long.MAX_VALUE)).value().record();
+  private TargetOffset translateCaughtUp(LogView originLog, LogView mirrorLog) {
+    RecordStamp last = originLog.resolve(new Position.AtOrBefore(Long.MAX_VALUE)).value().record();
     return last == null
-        ? start(log, name() + " has no lag, and no record remains to take a timestamp from")
-        : from(last.timestampMs(), "the last record that " + name() + " has read", true, log);
+        ? fallBackToLogStart(
+            mirrorLog, name() + " has no lag, and no record remains to take a timestamp from")
+        : offsetForTimestamp(
+            last.timestampMs(), "the last record that " + name() + " has read", true, mirrorLog);
   }
 
-  private TargetOffset from(long timestampMs, String what, boolean endIsSafe, LogView log) {
+  private TargetOffset offsetForTimestamp(
+      long timestampMs, String description, boolean endIsSafe, LogView mirrorLog) {
     Instant time = Instant.ofEpochMilli(timestampMs);
-    Resolution found = log.resolve(new Position.AtOrAfter(timestampMs)).value();
-    String reason = "the first record at or after " + time + ", " + what;
+    Resolution found = mirrorLog.resolve(new Position.AtOrAfter(timestampMs)).value();
+    String reason = "the first record at or after " + time + ", " + description;
     return switch (found.outcome()) {
       case FOUND -> withCaveats(TargetOffset.hit(found.offset(), reason), found);
-      case NO_TIMESTAMP -> start(log, "no record has a timestamp");
+      case NO_TIMESTAMP -> fallBackToLogStart(mirrorLog, "no record has a timestamp");
       case AFTER_END, EMPTY -> {
-        String end = "no record at or after " + time + ", " + what;
+        String end = "no record at or after " + time + ", " + description;
         yield endIsSafe
             ? TargetOffset.hit(found.bounds().endOffset(), end + ": the log end")
             : TargetOffset.fallback(
@@ -275,8 +293,8 @@ final class SourceGroupFinder {
         : target;
   }
 
-  private TargetOffset start(LogView log, String problem) {
-    long offset = log.bounds().logStartOffset();
+  private TargetOffset fallBackToLogStart(LogView mirrorLog, String problem) {
+    long offset = mirrorLog.bounds().logStartOffset();
     return TargetOffset.fallback(offset, problem + "; falls back to the log start, " + offset);
   }
 

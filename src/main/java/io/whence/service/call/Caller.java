@@ -42,7 +42,10 @@ public record Caller(
     return peer != null;
   }
 
-  /** A peer's connection carries the calls of many clients, so each call gets its own quotas. */
+  /**
+   * Marks the caller as another Whence node. Such a connection carries the calls of many clients,
+   * so each call gets its own quotas.
+   */
   Caller asPeer(PeerIdentity identity) {
     return new Caller(address, connection.sibling(), trace, credentials, requestId, identity);
   }
@@ -53,16 +56,16 @@ public record Caller(
 
   /** Returns the remote host and port, or an empty string if unknown. */
   public String name() {
-    SocketAddress known = address;
-    if (known == null) {
+    SocketAddress remote = address;
+    if (remote == null) {
       return "";
     }
-    if (known instanceof InetSocketAddress internet) {
-      InetAddress host = internet.getAddress();
-      return (host == null ? internet.getHostString() : host.getHostAddress())
+    if (remote instanceof InetSocketAddress inetAddress) {
+      InetAddress host = inetAddress.getAddress();
+      return (host == null ? inetAddress.getHostString() : host.getHostAddress())
           + ":"
-          + internet.getPort();
+          + inetAddress.getPort();
     }
-    return known.toString();
+    return remote.toString();
   }
 }

@@ -17,14 +17,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/** This node's peers in the clusters of all its sources. Thread-safe; no method blocks. */
+/** The connections to the other Whence nodes, for each source. Thread-safe; no method blocks. */
 public final class Peers implements AutoCloseable {
-  /** Routes nothing. Forwarded calls get this instance, which limits a request to one hop. */
+  /**
+   * An instance that never forwards requests. Calls from other nodes use it, which limits each
+   * request to one hop.
+   */
   public static final Peers NONE = new Peers(null, PeerListener.NOOP, Duration.ZERO);
 
   private static final int MAX_WAITS = 512;
 
-  /** Separate from broker waits, so that a hanging broker does not block in-memory lookups. */
+  /**
+   * Limits the calls that wait for a peer. Calls that wait for a broker have a separate limit, so
+   * that a hung broker cannot block lookups that peers serve from memory.
+   */
   final Semaphore waits = new Semaphore(MAX_WAITS);
 
   private final PeerChannel.@Nullable Factory channels;
@@ -32,8 +38,11 @@ public final class Peers implements AutoCloseable {
   private final Duration pingTimeout;
   private final Map<String, Map<Member, Peer>> bySource = new ConcurrentHashMap<>();
 
-  /** The earliest time recently announced, by source and topic. Expiry retries lost requests. */
-  private final Cache<List<String>, Long> announced =
+  /**
+   * The earliest start time of the index requests recently sent to peers, by source and topic.
+   * Entries expire so that a lost request is sent again.
+   */
+  private final Cache<List<String>, Long> recentIndexRequests =
       CacheBuilder.newBuilder().expireAfterWrite(Duration.ofSeconds(2)).maximumSize(10_000).build();
 
   public Peers(
@@ -43,14 +52,14 @@ public final class Peers implements AutoCloseable {
     this.pingTimeout = pingTimeout;
   }
 
-  /** Returns a source's cluster if requests may be forwarded to its members. */
+  /** Returns a source's Whence cluster, or empty if requests must not be forwarded. */
   public Optional<Cluster> cluster(LogSource source) {
     return channels == null ? Optional.empty() : source.cluster();
   }
 
   /** Returns the peer for a member of {@link #cluster}. */
   public Peer peer(LogSource source, Member member) {
-    return of(source)
+    return peersOf(source)
         .computeIfAbsent(
             member,
             key -> {
@@ -61,11 +70,11 @@ public final class Peers implements AutoCloseable {
             });
   }
 
-  private Map<Member, Peer> of(LogSource source) {
+  private Map<Member, Peer> peersOf(LogSource source) {
     return bySource.computeIfAbsent(source.name(), name -> new ConcurrentHashMap<>());
   }
 
-  /** Returns the peers for some members, omitting this node. */
+  /** Returns the peers for the given members, omitting this node. */
   public List<Peer> others(LogSource source, List<Member> members) {
     Cluster cluster = source.cluster().orElseThrow();
     return members.stream()
@@ -75,17 +84,17 @@ public final class Peers implements AutoCloseable {
   }
 
   /**
-   * Pings a source's members, disconnects from those that left and reports this node's use of
-   * on-demand indexes. Call it periodically.
+   * Pings the members of a source's Whence cluster, disconnects from former members, and notifies
+   * the peers of this node's queries for on-demand topics. Must be called periodically.
    */
   public void refresh(LogSource source) {
     cluster(source)
         .ifPresent(
             cluster -> {
               List<Peer> live = others(source, cluster.members());
-              for (Peer peer : of(source).values()) {
+              for (Peer peer : peersOf(source).values()) {
                 if (!cluster.members().contains(peer.member())) {
-                  of(source).remove(peer.member());
+                  peersOf(source).remove(peer.member());
                   peer.close();
                 }
               }
@@ -104,11 +113,11 @@ public final class Peers implements AutoCloseable {
     source.requestIndex(topic, fromMs);
     Optional<Cluster> cluster = cluster(source);
     List<String> key = List.of(source.name(), topic);
-    Long earlier = announced.getIfPresent(key);
-    if (cluster.isEmpty() || (earlier != null && earlier <= fromMs)) {
+    Long sentFromMs = recentIndexRequests.getIfPresent(key);
+    if (cluster.isEmpty() || (sentFromMs != null && sentFromMs <= fromMs)) {
       return;
     }
-    announced.put(key, fromMs);
+    recentIndexRequests.put(key, fromMs);
     send(
         IndexRequest.newBuilder().setTopic(topic).setFromMs(fromMs).build(),
         others(source, cluster.get().members()));

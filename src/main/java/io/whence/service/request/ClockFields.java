@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Builds the response fields that name an event-time source's clock. */
+/** Builds the response fields that report which record field a source uses as its event time. */
 public final class ClockFields {
   private ClockFields() {}
 

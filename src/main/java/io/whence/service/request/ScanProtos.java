@@ -9,7 +9,7 @@ import io.whence.v1.ScanOptions;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Converts scan options and bounded results. */
+/** Converts scan options from protobuf, and bounded results to protobuf. */
 public final class ScanProtos {
   private ScanProtos() {}
 
@@ -33,7 +33,7 @@ public final class ScanProtos {
         options.getResumeTokensCount() == 0 ? null : tokens);
   }
 
-  /** Validates the options of an operation that cannot mark a bounded result. */
+  /** Validates the options of an operation that must return an exact result. */
   public static ScanLimits exactLimits(ScanOptions options) {
     if (options.getMaxBytes() < 0 || options.getMaxBytes() > ScanLimits.MAX_BYTES) {
       throw BadRequests.invalid(

@@ -42,8 +42,9 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Runs a peer's searches on this node's replicas, after confirming their log ends. It reads no
- * records from the brokers, because the entry node holds the request's scan budget. Thread-safe.
+ * Runs searches from another Whence node on this node's replicas, after confirming their log end
+ * offsets with Kafka. It fetches no records from the brokers, because only the node that received
+ * the client's request tracks the scan budget. Thread-safe.
  */
 public final class SearchHandler {
   private final PartitionResolver resolver;
@@ -62,9 +63,12 @@ public final class SearchHandler {
     private final CallScope scope;
     private final PartitionLookups lookups;
     private final PartitionReads reads;
-    private final Map<TopicPartition, LogSnapshot> taken = new HashMap<>();
+    private final Map<TopicPartition, LogSnapshot> snapshots = new HashMap<>();
 
-    /** By topic index. */
+    /**
+     * The errors for topics that differ between the two nodes, by the topic's position in the
+     * request.
+     */
     private final Map<Integer, WhenceException> mismatches = new HashMap<>();
 
     Call(SearchRequest request, CallScope scope) {
@@ -125,7 +129,8 @@ public final class SearchHandler {
                                   == null));
     }
 
-    private SearchResponse response(LookupResults<Integer, PartitionResults.Builder> searched) {
+    private SearchResponse response(
+        LookupResults<Integer, PartitionResults.Builder> lookupResults) {
       checkTopics();
       List<PartitionResults.Builder> results = new ArrayList<>();
       for (PartitionSearches partition : request.getPartitionsList()) {
@@ -137,11 +142,11 @@ public final class SearchHandler {
                 name.partition(),
                 () -> {
                   requireSameTopic(partition);
-                  return searched.at(results.size());
+                  return lookupResults.at(results.size());
                 },
                 error -> PartitionResults.newBuilder().setError(error)));
       }
-      long pinId = request.getPin() ? pins.pin(reads.source().name(), taken) : 0;
+      long pinId = request.getPin() ? pins.pin(reads.source().name(), snapshots) : 0;
       SearchResponse.Builder response = SearchResponse.newBuilder();
       results.forEach(partition -> response.addPartitions(partition.setPinId(pinId)));
       return response.build();
@@ -161,7 +166,7 @@ public final class SearchHandler {
       long stalenessMs = topic.stalenessMs(name.partition());
       LogSnapshot log =
           partition.getPinId() == 0
-              ? taken.computeIfAbsent(name, key -> access.replica())
+              ? snapshots.computeIfAbsent(name, key -> access.replica())
               : pins.get(reads.source().name(), partition.getPinId(), name);
       PartitionResults.Builder results =
           PartitionResults.newBuilder()

@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One partition of a watch. It listens to the log from the first check until it is closed, and
- * never afterwards. Thread safety: thread-safe, but checks must not overlap.
+ * One partition of a WatchTimestamp call. It registers a log listener on the first check and
+ * removes it when closed. Thread-safe, but calls to {@link #check} must not overlap.
  */
 final class WatchTarget {
   private static final LogWatch CLOSED = () -> {};
@@ -27,12 +27,12 @@ final class WatchTarget {
   private final TopicPartition partition;
   private final Target target;
   private final Optional<TopicInfo> topic;
-  private final AtomicBoolean marked = new AtomicBoolean();
+  private final AtomicBoolean checkPending = new AtomicBoolean();
   private final AtomicReference<@Nullable LogWatch> watch = new AtomicReference<>();
 
   /**
-   * {@code number} is the index within the watch. {@code topic} pins the topic that existed when
-   * the watch started, if any.
+   * Creates a target. {@code number} is its position within the watch. {@code topic} is the topic
+   * as it existed when the watch started, if any, and is used to detect that it was recreated.
    */
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
   WatchTarget(
@@ -70,11 +70,11 @@ final class WatchTarget {
 
   /** Marks the partition for a check. Returns false if it was already marked. */
   boolean mark() {
-    return marked.compareAndSet(false, true);
+    return checkPending.compareAndSet(false, true);
   }
 
   /**
-   * Searches the current snapshot and keeps listening.
+   * Searches the current snapshot, and registers the log listener if necessary.
    *
    * @param onRecords called when another check is needed
    * @return the result, or empty if there may be one later
@@ -82,18 +82,21 @@ final class WatchTarget {
    */
   <A> Optional<A> check(LogSource source, Runnable onRecords, Find<A> find) {
     // Clear the mark first, so that any later append triggers another check.
-    marked.set(false);
+    checkPending.set(false);
     Optional<WhenceException> failure = watch(source, onRecords);
     Optional<LogSnapshot> log = snapshot(source);
     SameTopic.require(source, partition.topic(), topic.flatMap(TopicInfo::topicId));
-    Optional<A> found = log.filter(known -> isKnown(source, known)).flatMap(find::in);
+    Optional<A> found = log.filter(snapshot -> isSearchable(source, snapshot)).flatMap(find::in);
     if (found.isEmpty() && failure.isPresent()) {
       throw failure.get();
     }
     return found;
   }
 
-  /** An unavailable replica notifies its listeners when it recovers. */
+  /**
+   * Returns the replica's snapshot, or empty if it is temporarily unavailable. The replica notifies
+   * its listeners when it recovers.
+   */
   private Optional<LogSnapshot> snapshot(LogSource source) {
     try {
       return Optional.of(source.snapshot(partition));
@@ -110,13 +113,14 @@ final class WatchTarget {
   }
 
   /**
-   * An unreplicated prefix soon gets a timestamp bound or a backfill, and listeners are then
-   * notified.
+   * Returns whether the snapshot can be searched now. If older records are not replicated yet, the
+   * search waits until they are backfilled or their maximum timestamp is known. The log listener is
+   * notified in both cases.
    */
-  private boolean isKnown(LogSource source, LogSnapshot log) {
+  private boolean isSearchable(LogSource source, LogSnapshot log) {
     UnfollowedHead head = log.head();
     if (head == null || source.isBackfillBlocked(partition)) {
-      return true; // The search fails if it needs the head.
+      return true; // The search fails if it needs unreplicated records.
     }
     if (source.indexesOnDemand(target.timestampMs())) {
       return !head.mayHave(target.timestampMs());
@@ -140,7 +144,7 @@ final class WatchTarget {
     }
   }
 
-  /** Stops listening until the next check, which may find another replica. */
+  /** Removes the log listener. The next check registers it again, possibly with another replica. */
   void unregister() {
     LogWatch registration = watch.get();
     if (registration != null && registration != CLOSED && watch.compareAndSet(registration, null)) {

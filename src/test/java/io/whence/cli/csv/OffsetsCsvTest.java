@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OffsetsCsvTest {
 
   @Test
-  void threeColumns_haveNoGroup() {
+  void threeColumns_areParsedAsTopicPartitionAndOffset() {
     OffsetsCsv csv = parse("orders,0,42", "orders,1,9007199254740993");
 
     assertThat(csv.hasGroups()).isFalse();
@@ -25,7 +25,7 @@ class OffsetsCsvTest {
   }
 
   @Test
-  void fourColumns_startWithTheGroup() {
+  void fourColumns_firstIsParsedAsTheGroup() {
     OffsetsCsv csv = parse("a,orders,0,1", "b,orders,0,2");
 
     assertThat(csv.hasGroups()).isTrue();
@@ -87,7 +87,7 @@ class OffsetsCsvTest {
   }
 
   @Test
-  void duplicatePartition_isRejectedWithBothLines() {
+  void duplicatePartition_isRejectedWithBothLineNumbers() {
     assertThatThrownBy(() -> parse("g,orders,0,1", "h,orders,0,1", "g,orders,0,2"))
         .hasMessageContaining("f.csv, line 3, column 3: duplicate of the partition on line 1");
   }
@@ -98,7 +98,7 @@ class OffsetsCsvTest {
   }
 
   @Test
-  void writtenRows_roundTrip() {
+  void groupsWithSpecialCharacters_areReadBackUnchanged() {
     String[] pieces = {
       "#", ";", "|", ":", "=", "'", "a", "\"", ",", " ", "\t", "\uFEFF", "\u00A0", "\u2028",
       "\u0085", "\u000B", "\u001C", "é", "\\"
@@ -113,7 +113,7 @@ class OffsetsCsvTest {
       }
       OffsetsCsv csv = new OffsetsCsv(true, List.of(new Row(group.toString(), "orders", 7, i)));
 
-      // As it is read from a file.
+      // Join and split the lines again, as writing and reading a file would.
       List<String> lines = String.join("\n", csv.lines(true)).lines().toList();
 
       assertThat(parse(lines.toArray(String[]::new))).isEqualTo(csv);
@@ -122,7 +122,7 @@ class OffsetsCsvTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a\nb", "a\rb", "\n", "a\r\n"})
-  void lineBreak_isNotWritten(String group) {
+  void writingGroupWithLineBreak_isRejected(String group) {
     OffsetsCsv csv = new OffsetsCsv(true, List.of(new Row(group, "orders", 0, 1)));
 
     assertThatThrownBy(() -> csv.lines(true))

@@ -40,14 +40,14 @@ class SavedCsvTest {
         "| topic | partition | offset |\n|---|---|---|\n| orders | 0 | 600 |\n|orders|1|1200|",
         "topic,partition,offset\norders,0,600\n\uFEFFtopic;offset;partition\norders;1200;1"
       })
-  void savedForm_givesTheSameRows(String text) throws IOException {
+  void offsetsSavedByDifferentTools_parseToTheSameRows(String text) throws IOException {
     assertThat(read(text, "UTF-8").rows())
         .containsExactly(new Row("", "orders", 0, 600), new Row("", "orders", 1, 1200));
     assertThat(warnings).isEmpty();
   }
 
   @Test
-  void skippedContent_isReported() throws IOException {
+  void titleExtraColumnAndCommentedRow_areSkippedWithWarnings() throws IOException {
     assertThat(
             read("Für Freitag\ntopic,partition,offset,owner\n#t,0,1\nt,1,2,Jörg", "ISO-8859-1")
                 .rows())
@@ -71,14 +71,14 @@ class SavedCsvTest {
           t,0,1/group,topic,partition,offset/g,t,1,1 | only part of the file
           grün,t,0,1 | not UTF-8
           """)
-  void ambiguousFile_namesTheCause(String text, String cause) {
+  void ambiguousFile_isRejectedWithTheCause(String text, String cause) {
     assertThatThrownBy(() -> read(text.replace('/', '\n'), "ISO-8859-1"))
         .isInstanceOf(BadInputException.class)
         .hasMessageContaining(cause);
   }
 
   @Test
-  void oversizedFile_namesTheLimit() {
+  void oversizedFile_isRejectedWithTheExceededLimit() {
     assertThatThrownBy(() -> read("x".repeat(9 << 20), "UTF-8"))
         .hasMessageContaining("limit of 8 MiB");
     assertThatThrownBy(() -> read("x".repeat(70_000), "UTF-8"))
@@ -91,7 +91,7 @@ class SavedCsvTest {
   }
 
   @Test
-  void randomDialects_giveTheSameRows() throws IOException {
+  void randomDelimitersAndEncodings_parseToTheOriginalRows() throws IOException {
     Random random = Seeds.random(this);
     for (int i = 0; i < 300; i++) {
       String delimiter = pick(random, ",", ";", "\t", " , ");

@@ -18,27 +18,28 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DemoTrafficTest {
   private static final int MAX_REQUEST_BYTES = 2 << 20;
 
-  // Just after and just before midnight in Shanghai, the extremes of the distance to yesterday.
+  // Includes the times just after and just before midnight in Shanghai, when yesterday's queried
+  // hour is nearest and farthest.
   @ParameterizedTest
   @ValueSource(strings = {"2026-03-09T16:00:01Z", "2026-03-10T15:59:59Z", "2026-03-10T08:30:00Z"})
-  void anyHourOfTheDay_fillsYesterdaysWindow(Instant now) {
+  void demoStartedAtAnyTime_activePartitionsHaveRecordsInYesterdaysQueriedHour(Instant now) {
     Map<Integer, List<Long>> times = timesByPartition(now);
     LocalDate day = DemoQueries.yesterday(now);
     ZoneId zone = ZoneId.of(DemoQueries.ZONE);
     long from = DemoQueries.start(day).atZone(zone).toInstant().toEpochMilli();
 
-    for (int p = 0; p < DemoTraffic.CLOSED; p++) {
-      assertThat(times.get(p)).as("partition %d", p).anyMatch(t -> isIn(t, from));
+    for (int p = 0; p < DemoTraffic.IDLE; p++) {
+      assertThat(times.get(p)).as("partition %d", p).anyMatch(t -> isWithinHour(t, from));
     }
-    assertThat(times.get(DemoTraffic.CLOSED)).isNotEmpty().allMatch(t -> t < from);
+    assertThat(times.get(DemoTraffic.IDLE)).isNotEmpty().allMatch(t -> t < from);
     assertThat(times.get(DemoTraffic.NIGHTLY))
         .anyMatch(t -> t < from)
-        .noneMatch(t -> isIn(t, from));
+        .noneMatch(t -> isWithinHour(t, from));
     assertThat(times).doesNotContainKey(DemoTraffic.EMPTY);
   }
 
   @Test
-  void records_areInThePastAndOutOfOrder() {
+  void generatedTimestamps_areInThePastAndOutOfOrder() {
     Instant now = Instant.parse("2026-03-10T08:30:00Z");
     List<Long> times = timesByPartition(now).getOrDefault(0, List.of());
 
@@ -47,7 +48,7 @@ class DemoTrafficTest {
   }
 
   @Test
-  void sameClock_sameTrafficInSmallRequests() {
+  void sameCurrentTime_generatesIdenticalRequestsBelowTheSizeLimit() {
     Instant now = Instant.parse("2026-03-10T08:30:00Z");
     List<AppendRequest> requests = new DemoTraffic(now).requests("embedded", "orders");
 
@@ -63,7 +64,7 @@ class DemoTrafficTest {
     assertThat(records).isBetween(20_000L, 90_000L);
   }
 
-  private static boolean isIn(long timestampMs, long fromMs) {
+  private static boolean isWithinHour(long timestampMs, long fromMs) {
     return timestampMs >= fromMs && timestampMs < fromMs + 3_600_000;
   }
 

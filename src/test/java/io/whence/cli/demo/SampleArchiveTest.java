@@ -30,16 +30,16 @@ class SampleArchiveTest {
 
   @Test
   void entryOutsideTheTarget_isRejected() throws IOException {
-    Path evil = archive("../evil", '0');
+    Path escapingArchive = archive("../evil", '0');
 
-    assertThatThrownBy(() -> SampleArchive.unpack(evil, directory.resolve("to")))
+    assertThatThrownBy(() -> SampleArchive.unpack(escapingArchive, directory.resolve("to")))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("outside");
     assertThat(directory.resolve("evil")).doesNotExist();
   }
 
   @Test
-  void link_isRejected() throws IOException {
+  void symbolicLinkEntry_isRejected() throws IOException {
     Path link = archive("link", '2');
 
     assertThatThrownBy(() -> SampleArchive.unpack(link, directory.resolve("to")))
@@ -50,9 +50,9 @@ class SampleArchiveTest {
   @Test
   void truncatedArchive_isRejected() throws IOException {
     byte[] whole = Files.readAllBytes(FIXTURE);
-    Path torn = Files.write(directory.resolve("torn.tar.gz"), Arrays.copyOf(whole, 20_000));
+    Path truncated = Files.write(directory.resolve("torn.tar.gz"), Arrays.copyOf(whole, 20_000));
 
-    assertThatThrownBy(() -> SampleArchive.unpack(torn, directory.resolve("to")))
+    assertThatThrownBy(() -> SampleArchive.unpack(truncated, directory.resolve("to")))
         .isInstanceOf(IOException.class);
   }
 

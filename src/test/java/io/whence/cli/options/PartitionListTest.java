@@ -10,12 +10,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionListTest {
   @Test
-  void rangesAndNumbers_keptInOrderWithDuplicates() {
+  void rangesAndNumbers_areExpandedInOrderKeepingDuplicates() {
     assertThat(PartitionList.parse("0-3,7, 5 , 2-2,7")).containsExactly(0, 1, 2, 3, 7, 5, 2, 7);
   }
 
   @Test
-  void emptyText_isAllPartitions() {
+  void blankText_returnsEmptyListMeaningAllPartitions() {
     assertThat(PartitionList.parse(" ")).isEmpty();
   }
 
@@ -41,7 +41,7 @@ class PartitionListTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"0 1", "[0, 1]", "{0;1}", "0 – 1", "0\n1"})
-  void pastedList_isRead(String text) {
+  void listWithBracketsOrOtherSeparators_isParsed(String text) {
     assertThat(PartitionList.parse(text)).containsExactly(0, 1);
   }
 }

@@ -29,9 +29,9 @@ import picocli.CommandLine.Model.OptionSpec;
 class TlsOptionsTest {
   private static Path directory;
   private static CertificateAuthority ca;
-  private static CertificateAuthority other;
-  private static Issued ours;
-  private static Issued client;
+  private static CertificateAuthority untrustedCa;
+  private static Issued serverIdentity;
+  private static Issued clientIdentity;
 
   private FakeServer server;
   private StringWriter out;
@@ -41,9 +41,9 @@ class TlsOptionsTest {
   static void createCertificates() {
     directory = Directories.temporary("whence-cli-tls");
     ca = CertificateAuthority.create(directory, "ours");
-    other = CertificateAuthority.create(directory, "other");
-    ours = ca.issue("server");
-    client = ca.issue("client");
+    untrustedCa = CertificateAuthority.create(directory, "other");
+    serverIdentity = ca.issue("server");
+    clientIdentity = ca.issue("client");
   }
 
   @AfterAll
@@ -58,7 +58,7 @@ class TlsOptionsTest {
     server =
         FakeServer.start(
             TlsServerCredentials.newBuilder()
-                .keyManager(ours.certificate().toFile(), ours.key().toFile())
+                .keyManager(serverIdentity.certificate().toFile(), serverIdentity.key().toFile())
                 .trustManager(ca.file().toFile())
                 .clientAuth(TlsServerCredentials.ClientAuth.REQUIRE)
                 .build());
@@ -71,7 +71,7 @@ class TlsOptionsTest {
   }
 
   @Test
-  void clientCertificateAndCa_connect() {
+  void mutualTlsServer_connectsOnlyWithAClientCertificate() {
     assertThat(run("--tls-ca", ca.file().toString(), "--tls-server-name", "localhost"))
         .as("no certificate")
         .isEqualTo(ExitCode.UNREACHABLE);
@@ -79,15 +79,15 @@ class TlsOptionsTest {
   }
 
   @Test
-  void untrustedCa_failsWithAHint() {
-    assertThat(run(withCertificate("--tls-ca", other.file().toString())))
+  void serverCertificateFromUntrustedCa_failsAndSuggestsTlsCaOption() {
+    assertThat(run(withCertificate("--tls-ca", untrustedCa.file().toString())))
         .isEqualTo(ExitCode.UNREACHABLE);
     assertThat(err.toString())
         .contains("cannot connect to 127.0.0.1:", "trusted CAs (--tls-ca FILE)");
   }
 
   @Test
-  void wrongServerName_fails() {
+  void serverNameNotInCertificate_exitsAsUnreachable() {
     assertThat(
             run(
                 withCertificate(
@@ -97,20 +97,21 @@ class TlsOptionsTest {
   }
 
   @Test
-  void noTls_unreachable() {
+  void plaintextToTlsServer_exitsAsUnreachable() {
     assertThat(run()).isEqualTo(ExitCode.UNREACHABLE);
   }
 
   @Test
   void certificateWithoutKey_isRejected() {
-    assertThat(run("--tls-cert", client.certificate().toString())).isEqualTo(ExitCode.REFUSED);
+    assertThat(run("--tls-cert", clientIdentity.certificate().toString()))
+        .isEqualTo(ExitCode.REFUSED);
     assertThat(err.toString()).contains("--tls-key is missing");
   }
 
   @Test
-  void missingFiles_named() {
+  void missingCaOrKeyFile_errorNamesTheOptionAndFile() {
     assertThat(run("--tls-ca", "nowhere.pem")).isEqualTo(ExitCode.REFUSED);
-    assertThat(run("--tls-cert", client.certificate().toString(), "--tls-key", "lost.key"))
+    assertThat(run("--tls-cert", clientIdentity.certificate().toString(), "--tls-key", "lost.key"))
         .isEqualTo(ExitCode.REFUSED);
     assertThat(err.toString())
         .contains("--tls-ca 'nowhere.pem' cannot be read")
@@ -133,7 +134,7 @@ class TlsOptionsTest {
       })
   void invalidPem_isRejectedWithOptionFileAndFormat(String option, String name, String problem)
       throws IOException {
-    Path file = Files.writeString(directory.resolve(name), bad(name));
+    Path file = Files.writeString(directory.resolve(name), invalidPem(name));
 
     assertThat(run(optionsWith(option, file.toString()))).isEqualTo(ExitCode.REFUSED);
     assertThat(err.toString())
@@ -142,16 +143,17 @@ class TlsOptionsTest {
   }
 
   private static String[] optionsWith(String option, String file) {
-    String certificate = client.certificate().toString();
+    String certificate = clientIdentity.certificate().toString();
     return switch (option) {
-      case "--tls-cert" -> new String[] {option, file, "--tls-key", client.key().toString()};
+      case "--tls-cert" ->
+          new String[] {option, file, "--tls-key", clientIdentity.key().toString()};
       case "--tls-key" -> new String[] {"--tls-cert", certificate, option, file};
       default -> new String[] {option, file};
     };
   }
 
-  private static String bad(String name) throws IOException {
-    String key = Files.readString(client.key());
+  private static String invalidPem(String name) throws IOException {
+    String key = Files.readString(clientIdentity.key());
     return switch (name) {
       case "empty.pem" -> "";
       case "damaged.pem" -> "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
@@ -164,7 +166,7 @@ class TlsOptionsTest {
   }
 
   @Test
-  void tlsFlagAndVariable_keepTlsOn() {
+  void tlsOptionOrEnvironmentVariableOrBoth_enableTls() {
     assertThat(transport("true", "--tls")).isNotSameAs(Transport.PLAINTEXT);
     assertThat(transport("true")).isNotSameAs(Transport.PLAINTEXT);
     assertThat(transport("false", "--tls")).isNotSameAs(Transport.PLAINTEXT);
@@ -173,27 +175,27 @@ class TlsOptionsTest {
 
   /** Returns the transport for these options when WHENCE_TLS is set. */
   private static Transport transport(String variable, String... options) {
-    Asking asking = new Asking();
-    CommandLine line = new CommandLine(asking);
+    TlsOnlyCommand command = new TlsOnlyCommand();
+    CommandLine line = new CommandLine(command);
     line.setDefaultValueProvider(
         option -> ((OptionSpec) option).longestName().equals("--tls") ? variable : null);
     line.parseArgs(options);
-    return asking.tls.transport();
+    return command.tls.transport();
   }
 
   /** A command that has these options only. */
   @Command
-  private static final class Asking {
+  private static final class TlsOnlyCommand {
     @Mixin private final TlsOptions tls = new TlsOptions();
   }
 
-  private static String[] withCertificate(String... others) {
-    String[] all = new String[others.length + 4];
+  private static String[] withCertificate(String... otherOptions) {
+    String[] all = new String[otherOptions.length + 4];
     all[0] = "--tls-cert";
-    all[1] = client.certificate().toString();
+    all[1] = clientIdentity.certificate().toString();
     all[2] = "--tls-key";
-    all[3] = client.key().toString();
-    System.arraycopy(others, 0, all, 4, others.length);
+    all[3] = clientIdentity.key().toString();
+    System.arraycopy(otherOptions, 0, all, 4, otherOptions.length);
     return all;
   }
 

@@ -22,7 +22,7 @@ class TokenOptionsTest {
   @TempDir private Path directory;
 
   @Test
-  void rotatedFile_isReread() throws IOException {
+  void rotatedTokenFile_suppliesTheLatestValidToken() throws IOException {
     Path file = directory.resolve("token");
     Supplier<String> token =
         CommandLine.populateCommand(new TokenOptions(), "--token-file=" + file).rotating("old");
@@ -35,7 +35,7 @@ class TokenOptionsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-  void file_overridesTheVariable(String charset) throws IOException {
+  void tokenFile_overridesTheEnvironmentVariable(String charset) throws IOException {
     assertThat(new TokenOptions().token(ENVIRONMENT)).contains("from-env");
     assertThat(withFile("\uFEFFBearer from-file\r\n".getBytes(charset))).contains("from-file");
   }

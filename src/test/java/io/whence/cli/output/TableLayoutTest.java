@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TableLayoutTest {
   @Test
-  void narrowTerminal_movesTheTopicDateAndNotes() {
+  void narrowTerminal_movesTopicAboveRowsDateToHeaderAndNotesBelow() {
     TextTable table =
         new TextTable(
             TextTable.left("topic"),
@@ -40,7 +40,7 @@ class TableLayoutTest {
 
   @ParameterizedTest
   @ValueSource(ints = {40, 80, 120})
-  void randomTables_fitAndKeepEveryValue(int width) {
+  void randomTables_fitTheWidthAndKeepEveryValue(int width) {
     Random random = Seeds.random(this);
     for (int i = 0; i < 200; i++) {
       int columns = random.nextInt(1, 13);
@@ -68,7 +68,7 @@ class TableLayoutTest {
   }
 
   @Test
-  void fewLongNames_leaveTheOtherRowsOnOneLine() {
+  void oneOverlongName_getsItsOwnLineWhileOtherRowsStayIntact() {
     TextTable table = new TextTable(TextTable.left("group"), TextTable.right("lag"));
     table.add("billing", 1);
     table.add("x".repeat(37), 20);
@@ -85,7 +85,7 @@ class TableLayoutTest {
   }
 
   @Test
-  void reasonsThatDifferInValues_shareAFootnote() {
+  void notesDifferingOnlyInNumbersAndTimes_shareAFootnote() {
     TextTable table = new TextTable(TextTable.right("partition"), TextTable.left("reason"));
     String reason =
         "the first record at or after %s, the oldest of the %s records that group 'g-1' has not read";
@@ -100,7 +100,7 @@ class TableLayoutTest {
   }
 
   @Test
-  void oneLongNote_leavesTheTopicAndTheSumInTheirRows() {
+  void oneLongNote_movesBelowItsRowAndOtherColumnsStay() {
     TextTable table =
         new TextTable(
             TextTable.left("topic"), TextTable.right("partition"), TextTable.left("reason"));
@@ -114,7 +114,7 @@ class TableLayoutTest {
   }
 
   @Test
-  void repeatedNote_isPrintedOnce() {
+  void sameNoteInConsecutiveRows_isPrintedOnce() {
     TextTable table = new TextTable(TextTable.right("partition"), TextTable.left("notes"));
     IntStream.range(0, 4)
         .forEach(row -> table.add(row, row == 0 ? "" : "from ListOffsets, resume at log end"));

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class TextTableTest {
   @Test
-  void columns_alignedWithoutTrailingSpaces() {
+  void columns_areAlignedWithoutTrailingSpaces() {
     TextTable table = new TextTable(TextTable.right("n"), TextTable.left("word"));
     table.add(7, "seven");
     table.add(1234567890123L, "");
@@ -25,7 +25,7 @@ class TextTableTest {
   }
 
   @Test
-  void wideAndCombiningCharacters_countedAsShown() {
+  void wideAndCombiningCharacters_areAlignedByDisplayWidth() {
     TextTable table = new TextTable(TextTable.left("key"), TextTable.left("x"));
     table.add("订单", "a");
     table.add("e\u0301a", "b");
@@ -35,7 +35,7 @@ class TextTableTest {
   }
 
   @Test
-  void emptyColumn_leftOut() {
+  void emptyColumn_isOmitted() {
     TextTable table =
         new TextTable(TextTable.left("a"), TextTable.left("notes"), TextTable.left("b"));
     table.add(1, "", 2);
@@ -44,7 +44,7 @@ class TextTableTest {
   }
 
   @Test
-  void controlCharacters_cannotMoveTheCursor() {
+  void controlCharactersInCell_areEscaped() {
     TextTable table = new TextTable(TextTable.left("value"));
     table.add("a\u001b[2Jb\nc\u202ed");
 
@@ -62,7 +62,7 @@ class TextTableTest {
   }
 
   @Test
-  void wrongCellCount_isRejected() {
+  void rowWithWrongCellCount_isRejected() {
     TextTable table = new TextTable(TextTable.left("a"));
 
     assertThatThrownBy(() -> table.add(1, 2)).isInstanceOf(IllegalArgumentException.class);

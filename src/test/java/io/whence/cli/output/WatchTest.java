@@ -31,7 +31,7 @@ class WatchTest {
   }
 
   @Test
-  void threeRounds_waitTwiceInBetween() {
+  void watchWithThreeRounds_pausesTwiceAndReturnsTheLastExitCode() {
     Watch watch = new Watch(Duration.ofSeconds(5), 3, pauses::add);
 
     int exitCode = watch.run(printer.output, () -> () -> ++rounds);
@@ -41,7 +41,7 @@ class WatchTest {
   }
 
   @Test
-  void interruptedWhileWaiting_endsAndStaysInterrupted() {
+  void interruptDuringPause_endsTheWatchAndKeepsTheInterruptFlag() {
     Watch watch =
         new Watch(
             Duration.ofSeconds(5),

@@ -17,7 +17,7 @@ class PolicyCommandTest {
   @TempDir private Path directory;
 
   @Test
-  void undefinedToken_warnsAndFailsOnlyIfStrict() throws IOException {
+  void grantForUndefinedToken_warnsAndFailsOnlyWithStrict() throws IOException {
     String file =
         write(
             "a.yaml", "grants: {principals: token:ci, permissions: lookup, sources: a, topics: a}");

@@ -33,8 +33,8 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 
 /**
- * One Kafka request that combines compatible partition requests to a leader. Thread safety:
- * confined to the I/O thread.
+ * A Fetch or ListOffsets request that batches compatible partition requests for one leader. Thread
+ * safety: confined to the I/O thread.
  */
 final class LeaderRequest {
   private static final int MAX_FETCH_BYTES = 8 << 20;
@@ -54,7 +54,10 @@ final class LeaderRequest {
     this.first = first;
   }
 
-  /** Adds a request if it fits. */
+  /**
+   * Adds a partition request if it is compatible and within the size limit. Returns whether it was
+   * added.
+   */
   boolean add(PartitionRequest request) {
     boolean fits =
         request.api() == first.api()
@@ -117,7 +120,7 @@ final class LeaderRequest {
         topicNames.containsKey(Uuid.ZERO_UUID)
             ? ProtocolVersions.FETCH_BY_NAME
             : ProtocolVersions.newest(ApiKeys.FETCH);
-    // With a minimum of 0 bytes, the wait applies only to remote reads on Kafka 3.6 and 3.7.
+    // With minBytes 0, maxWaitMs applies only to tiered storage reads on Kafka 3.6 and 3.7.
     return FetchRequest.Builder.forConsumer(version, router.timeoutMs() / 2, 0, partitions)
         .isolationLevel(isolation)
         .setMaxBytes(maxBytes);
@@ -139,9 +142,9 @@ final class LeaderRequest {
         }
       }
     } else if (response.responseBody() instanceof ListOffsetsResponse offsets) {
-      listed(offsets);
+      handleListOffsets(offsets);
     } else if (response.responseBody() instanceof FetchResponse records) {
-      return fetched(records, response.requestHeader().apiVersion());
+      return handleFetch(records, response.requestHeader().apiVersion());
     } else {
       KafkaFault fault =
           KafkaFault.unavailable(
@@ -151,12 +154,13 @@ final class LeaderRequest {
     return 0;
   }
 
-  private void listed(ListOffsetsResponse response) {
+  private void handleListOffsets(ListOffsetsResponse response) {
     for (var topic : response.topics()) {
       for (var partition : topic.partitions()) {
         PartitionRequest request =
             requests.get(new TopicPartition(topic.name(), partition.partitionIndex()));
-        if (request != null && succeeded(request, Errors.forCode(partition.errorCode()))) {
+        if (request != null
+            && succeededOrHandleError(request, Errors.forCode(partition.errorCode()))) {
           request
               .listed()
               .complete(
@@ -167,7 +171,7 @@ final class LeaderRequest {
     }
   }
 
-  private long fetched(FetchResponse response, short version) {
+  private long handleFetch(FetchResponse response, short version) {
     Map<TopicPartition, FetchResponseData.PartitionData> partitions =
         response.responseData(topicNames, version);
     long bytes = partitions.values().stream().mapToLong(FetchResponse::recordsSize).sum();
@@ -182,7 +186,7 @@ final class LeaderRequest {
         (name, request) -> {
           FetchResponseData.PartitionData data = partitions.get(name);
           if (data == null && response.throttleTimeMs() > 0) {
-            // The client sends it again after the throttle time.
+            // The request stays pending, and is sent again after the throttle time.
             request.delayedBy(
                 KafkaFault.unavailable(
                     broker + " is throttling fetches; raise this client's quota"));
@@ -191,7 +195,7 @@ final class LeaderRequest {
                 KafkaFault.unavailable(
                     broker + " omitted the partition (" + response.error() + ")"),
                 router.nowMs());
-          } else if (succeeded(request, Errors.forCode(data.errorCode()))) {
+          } else if (succeededOrHandleError(request, Errors.forCode(data.errorCode()))) {
             request.fetched().complete(batches(request.value(), data, batchBytes));
           }
         });
@@ -213,7 +217,8 @@ final class LeaderRequest {
     return ((MemoryRecords) FetchResponse.recordsOrFail(data)).buffer().slice();
   }
 
-  private boolean succeeded(PartitionRequest request, Errors error) {
+  /** Returns true if there is no error. Otherwise fails the request or schedules its retry. */
+  private boolean succeededOrHandleError(PartitionRequest request, Errors error) {
     if (error == Errors.NONE) {
       return true;
     }

@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The cluster as reported by the membership group. The last view stays in effect while the
- * coordinator is unreachable. A rejected node stays in the group and is admitted once the conflict
- * ends. Thread-safe.
+ * The Whence cluster's membership, maintained through a Kafka consumer group. The last assignment
+ * stays in effect while the group coordinator is unreachable. A node that is rejected because of a
+ * conflict stays in the group, and is admitted once the conflict is resolved. Thread-safe.
  */
 public final class ClusterMembership implements Cluster {
 
@@ -35,8 +35,8 @@ public final class ClusterMembership implements Cluster {
   private final MembershipEvents events;
   private final GroupSession session;
 
-  /** Confined to the session's thread once that has started. */
-  private final KnownNodes known;
+  /** Accessed only by the group session's thread once the session has started. */
+  private final KnownNodes knownNodes;
 
   private volatile Placement placement;
   private volatile Roster roster = Roster.rejected("");
@@ -44,7 +44,10 @@ public final class ClusterMembership implements Cluster {
   private volatile boolean confirmed;
   private volatile boolean warm;
 
-  /** {@code localDemand} returns the times from which this node indexes on-demand topics. */
+  /**
+   * Creates the membership. {@code localDemand} supplies the start time of each on-demand index on
+   * this node.
+   */
   public ClusterMembership(
       String source,
       ClusterOptions options,
@@ -59,7 +62,7 @@ public final class ClusterMembership implements Cluster {
     this.startedMs = clock.millis();
     this.localDemand = localDemand;
     this.events = events;
-    this.known = new KnownNodes(options.reassignDelay());
+    this.knownNodes = new KnownNodes(options.reassignDelay());
     this.placement = new Placement(self.id(), List.of(), options.replicationFactor());
 
     this.session = new GroupSession(group, options.sessionTimeout(), client, new Participant());
@@ -77,8 +80,8 @@ public final class ClusterMembership implements Cluster {
 
   /** Starts from the members known before the restart. Call it before {@link #run}. */
   public void restore(List<Member> members) {
-    members.forEach(known::restore);
-    placement = new Placement(self.id(), known.list(), options.replicationFactor());
+    members.forEach(knownNodes::restore);
+    placement = new Placement(self.id(), knownNodes.list(), options.replicationFactor());
   }
 
   /** Takes part in the group until the calling task is stopped, and then leaves it. */
@@ -91,7 +94,10 @@ public final class ClusterMembership implements Cluster {
     return placement;
   }
 
-  /** Returns the on-demand coverage of all members at the last rebalance. */
+  /**
+   * Returns the start times of the on-demand indexes that the members reported in the last
+   * rebalance.
+   */
   public Map<TopicId, Long> demand() {
     return roster.demand();
   }
@@ -107,7 +113,8 @@ public final class ClusterMembership implements Cluster {
 
   /**
    * Announces that this node has caught up with a placement, so that previous owners release their
-   * replicas. It has no effect if the other members may expect this node to host more than that.
+   * replicas. It has no effect if the placement is outdated or unconfirmed, because the other
+   * members may then expect this node to host additional partitions.
    */
   public void markWarm(Placement applied) {
     if (confirmed && applied.equals(placement)) {
@@ -157,8 +164,8 @@ public final class ClusterMembership implements Cluster {
   }
 
   @Override
-  public Optional<Member> authenticate(String presented) {
-    return nodeKey.authenticate(presented, members());
+  public Optional<Member> authenticate(String token) {
+    return nodeKey.authenticate(token, members());
   }
 
   @Override
@@ -197,25 +204,25 @@ public final class ClusterMembership implements Cluster {
     public void assigned(Roster assigned) {
       roster = assigned;
       if (isAdmitted()) {
-        known.update(assigned.nodes(), System.nanoTime());
+        knownNodes.update(assigned.nodes(), System.nanoTime());
       } else {
-        known.suspend();
+        knownNodes.suspend();
       }
       if (warm && assigned.nodes().contains(new Node(self, Node.State.WARMING))) {
-        session.rejoin(); // The consumer drops a request that arrives during a rebalance.
+        session.rejoin(); // The consumer ignores a rejoin request made during a rebalance.
       }
       heartbeat();
     }
 
     @Override
     public void heartbeat() {
-      known.expire(System.nanoTime());
-      List<Node> nodes = known.list();
+      knownNodes.expire(System.nanoTime());
+      List<Node> nodes = knownNodes.list();
       boolean changed = !nodes.equals(placement.nodes());
       if (changed) {
         placement = new Placement(self.id(), nodes, options.replicationFactor());
       }
-      confirmed = isAdmitted() && known.isConfirmed();
+      confirmed = isAdmitted() && knownNodes.isConfirmed();
       if (!roster.rejection().isEmpty()) {
         failed(roster.rejection());
       } else if (isAdmitted() && (changed || !problem.isEmpty())) {

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * How a node joins a cluster.
+ * The settings with which a node joins a Whence cluster.
  *
  * @param address the advertised {@code HOST:PORT}
  * @param reassignDelay how long an absent node keeps its partitions
@@ -24,7 +24,7 @@ public record ClusterOptions(
     sharedSettings = Map.copyOf(sharedSettings);
   }
 
-  /** Returns the ID of a source's membership group. */
+  /** Returns the ID of the Kafka consumer group that tracks the nodes of a source. */
   public String groupId(String source) {
     return "whence.cluster." + name + "." + source;
   }
