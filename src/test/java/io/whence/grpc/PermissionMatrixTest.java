@@ -41,7 +41,7 @@ class PermissionMatrixTest {
   @ParameterizedTest
   @MethodSource("rpcs")
   void everyRpc_requiresItsPermissionOnTheResourcesItUses(String rpc) {
-    String requiredPermission = SampleCall.of(rpc).permission();
+    String required = SampleCall.of(rpc).permission();
     server.commit("a", "billing", "orders");
     String request =
         rpc.equals("ApplyReset")
@@ -51,33 +51,28 @@ class PermissionMatrixTest {
     assertThat(server.withToken("wrong").call(rpc, request)).startsWith("UNAUTHENTICATED");
     server.grant();
     assertThat(server.user.call(rpc, request)).startsWith("PERMISSION_DENIED");
-    server.grant("permissions: " + requiredPermission + ", sources: b, topics: '*', groups: '*'");
+    server.grant("permissions: " + required + ", sources: b, topics: '*', groups: '*'");
     assertThat(server.user.call(rpc, request)).containsPattern(DENIED);
     if (!rpc.startsWith("List")) {
-      server.grant(
-          "permissions: " + requiredPermission + ", sources: a, topics: other, groups: other");
+      server.grant("permissions: " + required + ", sources: a, topics: other, groups: other");
       assertThat(server.user.call(rpc, request)).containsPattern(DENIED);
     }
-    if (!requiredPermission.equals("lookup")) {
+    if (!required.equals("lookup")) {
       server.grant(
-          "permissions: " + requiredPermission + ", sources: a, topics: other, groups: '*'",
+          "permissions: " + required + ", sources: a, topics: other, groups: '*'",
           "permissions: lookup, sources: a, topics: '*'");
       assertThat(server.user.call(rpc, request)).containsPattern(DENIED);
     }
     for (Permission permission : Permission.values()) {
-      String grantedPermission = permission.label();
+      String granted = permission.label();
       server.grant(
-          "permissions: "
-              + grantedPermission
-              + ", sources: a, topics: [ord*, payroll], groups: billing");
-      if (requiredPermission.equals(grantedPermission)
-          || requiredPermission.equals("lookup")
-          || (requiredPermission.equals("commit") && grantedPermission.equals("reset"))) {
+          "permissions: " + granted + ", sources: a, topics: [ord*, payroll], groups: billing");
+      if (required.equals(granted)
+          || required.equals("lookup")
+          || (required.equals("commit") && granted.equals("reset"))) {
         assertThat(server.user.call(rpc, request)).containsPattern(SampleCall.authorized(rpc));
       } else {
-        assertThat(server.user.call(rpc, request))
-            .as(grantedPermission)
-            .startsWith("PERMISSION_DENIED");
+        assertThat(server.user.call(rpc, request)).as(granted).startsWith("PERMISSION_DENIED");
       }
     }
   }
