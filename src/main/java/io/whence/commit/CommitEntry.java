@@ -33,7 +33,7 @@ public record CommitEntry(
   }
 
   /**
-   * Returns whether consumers may read records again after this commit. An offset outside the log
+   * Returns whether this commit may cause consumers to reread records. An offset outside the log
    * triggers their {@code auto.offset.reset}.
    */
   public boolean mayReset() {

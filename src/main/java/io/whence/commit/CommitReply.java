@@ -7,8 +7,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The results of a commit request, which are final once they are durable. The embedded source
- * predicts them before the fsync; a Kafka source knows them only afterwards. Thread safety:
- * immutable.
+ * predicts the results before its fsync. A Kafka source has them only once the broker has
+ * responded. Thread safety: immutable.
  */
 public final class CommitReply {
   private final CompletableFuture<List<CommitResult>> results;
@@ -70,10 +70,10 @@ public final class CommitReply {
   }
 
   /**
-   * Completes when the commits are on disk, before which no client may see the results. Fails with
-   * a {@link io.whence.model.WhenceException} if the request is rejected. The commits may still
-   * have taken effect after a broker timeout, or if the process dies after a disk failure and
-   * before it can truncate the log.
+   * Completes when the commits are on disk. The results must not be sent to a client before then.
+   * Fails with a {@link io.whence.model.WhenceException} if the request is rejected. The commits
+   * may still have taken effect after a broker timeout, or if the process dies after a disk failure
+   * and before it can truncate the log.
    */
   public CompletionStage<Void> durable() {
     return durable;

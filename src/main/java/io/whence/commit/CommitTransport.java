@@ -4,12 +4,12 @@ import io.whence.cluster.Member;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** Carries commits to the other nodes of a cluster. Thread-safe; no method blocks. */
+/** Sends commits to the other nodes of a Whence cluster. Thread-safe; no method blocks. */
 @FunctionalInterface
 public interface CommitTransport {
   /**
-   * Delivers a message to {@link GroupOffsets#serveForwarded}. After a failure it may still have
-   * been delivered.
+   * Delivers a message to {@link GroupOffsets#serveForwarded}. The message may have been delivered
+   * even if the call fails.
    */
   CompletionStage<byte[]> send(Member member, byte[] message, Duration timeout);
 

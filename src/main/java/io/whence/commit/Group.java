@@ -14,7 +14,8 @@ import java.util.function.Function;
 /**
  * A snapshot of a group's committed offsets. Thread safety: immutable.
  *
- * <p>A server keeps a hundred thousand of these, so they use parallel arrays instead of maps.
+ * <p>A server may hold a hundred thousand groups, so this class uses parallel arrays instead of
+ * maps.
  */
 public final class Group {
   private static final String[] NO_TOPICS = {};
@@ -23,7 +24,7 @@ public final class Group {
   private final String name;
   private final GroupState state;
 
-  /** Ascending. */
+  /** The topic names, in ascending order. */
   private final String[] topics;
 
   /** The offsets of the topic at the same index; never empty. */
@@ -71,8 +72,8 @@ public final class Group {
 
   public int offsetCount() {
     int count = 0;
-    for (TopicOffsets ofTopic : offsets) {
-      count += ofTopic.size();
+    for (TopicOffsets topicOffsets : offsets) {
+      count += topicOffsets.size();
     }
     return count;
   }
@@ -82,8 +83,8 @@ public final class Group {
   }
 
   public Optional<CommittedOffset> offset(String topic, int partition) {
-    int at = Arrays.binarySearch(topics, topic);
-    return at < 0 ? Optional.empty() : offsets[at].find(partition);
+    int topicIndex = Arrays.binarySearch(topics, topic);
+    return topicIndex < 0 ? Optional.empty() : offsets[topicIndex].find(partition);
   }
 
   /** Returns the partitions with committed offsets, sorted. */
@@ -108,8 +109,8 @@ public final class Group {
       next.put(topics[i], offsets[i]);
     }
     changes.forEach(
-        (topic, ofTopic) -> {
-          TopicOffsets changed = next.getOrDefault(topic, TopicOffsets.NONE).with(ofTopic);
+        (topic, topicOffsets) -> {
+          TopicOffsets changed = next.getOrDefault(topic, TopicOffsets.NONE).with(topicOffsets);
           if (changed.size() == 0) {
             next.remove(topic);
           } else {
@@ -123,21 +124,24 @@ public final class Group {
         next.values().toArray(TopicOffsets[]::new));
   }
 
-  /** Returns the group with new offsets. Replacing existing ones needs no intermediate map. */
+  /**
+   * Returns a copy with new offsets. It avoids intermediate maps if the commits only replace
+   * existing offsets.
+   */
   public <T> Group with(
       List<T> commits, Function<T, TopicPartition> partition, Function<T, CommittedOffset> offset) {
     TopicOffsets[] next = offsets.clone();
     Map<String, Map<Integer, Optional<CommittedOffset>>> added = new HashMap<>();
-    int at = -1;
+    int topicIndex = -1;
     for (T commit : commits) {
       TopicPartition name = partition.apply(commit);
-      if (at < 0 || !topics[at].equals(name.topic())) {
-        at = Arrays.binarySearch(topics, name.topic());
-        if (at >= 0 && next[at] == offsets[at]) {
-          next[at] = offsets[at].copy();
+      if (topicIndex < 0 || !topics[topicIndex].equals(name.topic())) {
+        topicIndex = Arrays.binarySearch(topics, name.topic());
+        if (topicIndex >= 0 && next[topicIndex] == offsets[topicIndex]) {
+          next[topicIndex] = offsets[topicIndex].copy();
         }
       }
-      if (at < 0 || !next[at].replace(name.partition(), offset.apply(commit))) {
+      if (topicIndex < 0 || !next[topicIndex].replace(name.partition(), offset.apply(commit))) {
         added
             .computeIfAbsent(name.topic(), topic -> new HashMap<>())
             .put(name.partition(), Optional.of(offset.apply(commit)));

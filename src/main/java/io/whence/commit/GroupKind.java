@@ -4,11 +4,11 @@ package io.whence.commit;
 public enum GroupKind {
   /** The group only stores offsets, and its members are unknown. */
   SIMPLE,
-  /** Members of Kafka's classic protocol. */
+  /** The members use Kafka's classic rebalance protocol. */
   CLASSIC,
-  /** Members of Kafka's consumer protocol (KIP-848). */
+  /** The members use Kafka's consumer rebalance protocol (KIP-848). */
   CONSUMER,
-  /** Members of the Kafka Streams protocol (KIP-1071). */
+  /** The members use the Kafka Streams rebalance protocol (KIP-1071). */
   STREAMS,
   /** A share group (KIP-932), which has no committed offsets. */
   SHARE

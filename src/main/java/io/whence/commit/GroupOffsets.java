@@ -55,7 +55,7 @@ public interface GroupOffsets {
     return Uni.createFrom().item(none);
   }
 
-  /** Returns the state that this source shares with other nodes, or empty outside a cluster. */
+  /** Returns the state that this source shares with other nodes, or empty outside cluster mode. */
   default Optional<SharedState> sharedState() {
     return Optional.empty();
   }
@@ -65,7 +65,7 @@ public interface GroupOffsets {
     throw WhenceException.of(ErrorReason.UNSUPPORTED, "this source accepts no forwarded commits");
   }
 
-  /** Returns the guarantees that commits to this source are currently known to lack. */
+  /** Returns a warning for each commit guarantee that this source currently cannot provide. */
   default List<String> commitWarnings() {
     return List.of();
   }
@@ -103,14 +103,15 @@ public interface GroupOffsets {
   CommitReply commit(CommitRequest request, Cancellation cancellation);
 
   /**
-   * Deletes offsets atomically, unless cancelled before it starts, and completes once durable.
-   * Partitions without an offset are unchanged.
+   * Deletes offsets atomically, and completes once the deletion is durable. Cancellation applies
+   * only until the deletion starts. Partitions without an offset are unchanged.
    */
   CompletionStage<List<DeletedOffset>> deleteOffsets(
       String group, List<TopicPartition> partitions, Cancellation cancellation);
 
   /**
-   * Deletes a group's offsets, unless cancelled before it starts, and completes once durable.
+   * Deletes a group's offsets, and completes once the deletion is durable. Cancellation applies
+   * only until the deletion starts.
    *
    * @return the number deleted; fails with {@code UNKNOWN_GROUP} if there is no such group
    */

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 
 /** A group's state and members according to its coordinator. Thread safety: immutable. */
 public record Membership(GroupKind kind, State state, List<Member> members) {
-  /** A group that the coordinator does not know. */
+  /** The membership of a group that does not exist on the coordinator. */
   public static final Membership ABSENT = new Membership(GroupKind.SIMPLE, State.DEAD, List.of());
 
   private static final int SHOWN_MEMBERS = 10;
@@ -80,7 +80,10 @@ public record Membership(GroupKind kind, State state, List<Member> members) {
     return owners;
   }
 
-  /** Returns the topics that no member reads. Only a stable group's assignment shows this. */
+  /**
+   * Returns the topics that are assigned to no member. Returns none unless the group is stable,
+   * because assignments are incomplete during a rebalance.
+   */
   public List<String> unsubscribed(List<String> topics) {
     if (state != State.STABLE) {
       return List.of();

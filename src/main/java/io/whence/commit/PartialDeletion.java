@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Records in an error which offsets Kafka deleted although it rejected others. */
+/**
+ * Attaches the successfully deleted offsets to the error of a partly failed OffsetDelete request.
+ */
 public final class PartialDeletion {
   private static final String KEY = "deleted_offsets";
 

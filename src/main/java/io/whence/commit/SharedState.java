@@ -5,8 +5,8 @@ import io.whence.source.BrokerWait;
 import java.util.Optional;
 
 /**
- * Expiring values that all nodes of a cluster share. A read sees every write that completed before
- * it on any node. {@code kind} is a fixed word that separates the IDs of different features.
+ * Expiring values that all nodes of a Whence cluster share. A read sees every write that completed
+ * before it on any node. {@code kind} is a namespace that separates the IDs of different features.
  * Thread-safe; no method blocks.
  */
 public interface SharedState {

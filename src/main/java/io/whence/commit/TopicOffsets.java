@@ -10,7 +10,7 @@ import java.util.TreeMap;
 final class TopicOffsets {
   static final TopicOffsets NONE = new TopicOffsets(new int[0], new CommittedOffset[0]);
 
-  /** Ascending. */
+  /** The partition numbers, in ascending order. */
   private final int[] partitions;
 
   /** The offset of the partition at the same index. */
@@ -32,8 +32,8 @@ final class TopicOffsets {
   }
 
   Optional<CommittedOffset> find(int partition) {
-    int at = indexOf(partition);
-    return at < 0 ? Optional.empty() : Optional.of(offsets[at]);
+    int index = indexOf(partition);
+    return index < 0 ? Optional.empty() : Optional.of(offsets[index]);
   }
 
   private int indexOf(int partition) {
@@ -53,24 +53,27 @@ final class TopicOffsets {
     return new TopicOffsets(partitions, offsets.clone());
   }
 
-  /** Changes a {@link #copy} before it is shared. Returns false if the partition has no offset. */
+  /**
+   * Replaces an offset in place. Call this only on a {@link #copy} that no other thread can see
+   * yet. Returns false if the partition has no offset.
+   */
   boolean replace(int partition, CommittedOffset offset) {
-    int at = indexOf(partition);
-    if (at >= 0) {
-      offsets[at] = offset;
+    int index = indexOf(partition);
+    if (index >= 0) {
+      offsets[index] = offset;
     }
-    return at >= 0;
+    return index >= 0;
   }
 
   /** Returns a copy with changes. An empty value deletes the offset. */
   TopicOffsets with(Map<Integer, Optional<CommittedOffset>> changes) {
     CommittedOffset[] next = offsets.clone();
     for (var change : changes.entrySet()) {
-      int at = indexOf(change.getKey());
-      if (at < 0 || change.getValue().isEmpty()) {
+      int index = indexOf(change.getKey());
+      if (index < 0 || change.getValue().isEmpty()) {
         return merged(changes);
       }
-      next[at] = change.getValue().get();
+      next[index] = change.getValue().get();
     }
     return new TopicOffsets(partitions, next);
   }

@@ -15,7 +15,10 @@ public final class UnreadCache {
   /** An estimate of the heap that one entry needs. */
   public static final int ENTRY_BYTES = 200;
 
-  /** Keeps the entries of groups whose coordinator is briefly unavailable. */
+  /**
+   * An unused entry survives this many polls, in case its group's coordinator is briefly
+   * unavailable.
+   */
   private static final int UNUSED_POLLS = 4;
 
   private final int capacity;
@@ -28,13 +31,13 @@ public final class UnreadCache {
   private int polls;
 
   /**
-   * The cache as one request uses it for one topic.
+   * Pairs the cache with the cleanup policy of the topic that a request reads.
    *
    * @param mayCompact false only if the topic's {@code cleanup.policy} is known to lack compaction
    */
   public record View(UnreadCache cache, boolean mayCompact) {}
 
-  /** The leader epoch and the cleanup policy are those at the time of the fetch. */
+  /** A cached summary, with the leader epoch and the cleanup policy at the time of its fetch. */
   record Entry(UnreadPrefix prefix, int leaderEpoch, boolean mayCompact) {}
 
   private record Key(Brokers.Target target, long offset) {}
@@ -80,7 +83,10 @@ public final class UnreadCache {
     }
   }
 
-  /** Evicts the offsets that running groups have left. Call it after each lag poll. */
+  /**
+   * Evicts the entries that recent polls did not use, because their groups have advanced. Call it
+   * after each lag poll.
+   */
   public synchronized void endPoll() {
     polls++;
     Iterator<Slot> oldestFirst = slots.values().iterator();

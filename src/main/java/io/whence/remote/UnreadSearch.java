@@ -27,7 +27,10 @@ public final class UnreadSearch {
   private final RemoteSearch search;
   private final RemoteLog log;
 
-  /** A suspended lookup must repeat the same scans, even if the cache has changed meanwhile. */
+  /**
+   * The cached summary at each offset when this request first read it. A lookup that resumes after
+   * a broker response must repeat the same scans, even if the cache has changed meanwhile.
+   */
   private final Map<Long, UnreadPrefix> starts = new HashMap<>();
 
   public UnreadSearch(RemoteSearch search) {
@@ -36,10 +39,10 @@ public final class UnreadSearch {
   }
 
   /**
-   * Summarizes the records from an offset to the end of the remote log. Beyond the scan budget,
-   * they are not counted.
+   * Summarizes the records from an offset to the end of the remote log. The record count is omitted
+   * if it would exceed the scan budget.
    *
-   * @throws WhenceException if even the first record is beyond the budget
+   * @throws WhenceException if fetching the first record would exceed the budget
    */
   public UnreadRecords unread(long offset, UnreadCache.@Nullable View cache) {
     long from = Math.max(offset, log.bounds().logStartOffset());
@@ -52,8 +55,8 @@ public final class UnreadSearch {
         cache == null
             ? UnreadPrefix.empty(from)
             : starts.computeIfAbsent(from, key -> start(from, cache).below(end));
-    boolean fetches = prefix.first() == null;
-    if (fetches && prefix.endOffset() < end) {
+    boolean needsFirstRecord = prefix.first() == null;
+    if (needsFirstRecord && prefix.endOffset() < end) {
       Scan scan = log.scan(Scan.Purpose.FIRST, prefix.endOffset(), end, TimeFilter.ANY);
       prefix =
           scan.summary()
@@ -67,7 +70,7 @@ public final class UnreadSearch {
       }
     }
     // Even without a budget, the fetch of the first record may have reached the log end.
-    if (prefix.endOffset() < end && (fetches || search.mayScan())) {
+    if (prefix.endOffset() < end && (needsFirstRecord || search.mayScan())) {
       prefix = prefix.with(log.scan(Scan.Purpose.COUNT, prefix.endOffset(), end, TimeFilter.ANY));
       store(from, prefix, cache);
     }
@@ -77,7 +80,7 @@ public final class UnreadSearch {
             prefix.recordCount(), prefix.first(), Math.max(-1, prefix.maxTimestampMs()));
   }
 
-  /** Returns all that is known without a fetch. */
+  /** Builds the longest summary that the cached entry and the timestamp blocks provide. */
   private UnreadPrefix start(long from, UnreadCache.View view) {
     UnreadPrefix cached = cached(from, view);
     TimestampBlocks blocks = view.cache().blocks();
@@ -114,7 +117,7 @@ public final class UnreadSearch {
     }
   }
 
-  /** Returns the part of the cached summary that is still true. */
+  /** Returns the part of the cached summary that is still valid. */
   private UnreadPrefix cached(long from, UnreadCache.View view) {
     int leaderEpoch = leaderEpoch();
     Optional<UnreadCache.Entry> entry =
@@ -138,7 +141,8 @@ public final class UnreadSearch {
       return UnreadPrefix.empty(from);
     }
     UnreadPrefix confirmed = UnreadPrefix.of(first);
-    store(from, confirmed, view); // Marks an entry from before compaction was enabled.
+    // Record the current cleanup policy, in case compaction was enabled after the fetch.
+    store(from, confirmed, view);
     return confirmed;
   }
 

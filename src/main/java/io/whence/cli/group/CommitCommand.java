@@ -127,7 +127,7 @@ public final class CommitCommand implements Callable<Integer> {
     return request.build();
   }
 
-  /** A dry run stores no result, so it needs no generated ID. */
+  /** Returns the given request ID or a random one. A dry run stores no result, so it needs none. */
   private String requestId() {
     if (!requestId.isBlank() || dryRun) {
       return requestId.strip();
@@ -157,7 +157,10 @@ public final class CommitCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns 0 if the topic has one partition, or if it is unknown, which the server reports. */
+  /**
+   * Returns partition 0, unless the topic has several partitions. An unknown topic is left for the
+   * server to report.
+   */
   private int onlyPartition(Client client, String topic) {
     ListTopicsRequest request = ListTopicsRequest.newBuilder().setSource(server.source()).build();
     int partitions =

@@ -32,7 +32,7 @@ record CommitTarget(String topic, OptionalInt partition, long nextOffset) {
     }
   }
 
-  private static BadInputException malformed(String text, String why) {
-    return new BadInputException("TOPIC:PARTITION=OFFSET", "'" + text + "': " + why);
+  private static BadInputException malformed(String text, String problem) {
+    return new BadInputException("TOPIC:PARTITION=OFFSET", "'" + text + "': " + problem);
   }
 }

@@ -22,12 +22,12 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
 /**
- * Decides on the fallback offsets of plans. None is committed unless the user accepts it. Not
- * thread-safe.
+ * Accepts or skips the fallback offsets that a reset plan proposes for unresolvable targets. A
+ * fallback offset is committed only if the user accepts it. Not thread-safe.
  */
 final class FallbackOptions {
   /** The choice for partitions that {@code --accept-fallback} does not name. */
-  static final class Rest {
+  static final class DefaultChoice {
     @Option(
         names = "--accept-fallbacks",
         description = "Accept the fallback offset wherever the target cannot be resolved.")
@@ -40,7 +40,7 @@ final class FallbackOptions {
   }
 
   @ArgGroup(exclusive = true, multiplicity = "0..1")
-  private Rest rest = new Rest();
+  private DefaultChoice defaultChoice = new DefaultChoice();
 
   @Option(
       names = "--accept-fallback",
@@ -83,24 +83,25 @@ final class FallbackOptions {
     }
   }
 
-  private static BadInputException notPlanned(String what) {
+  private static BadInputException notPlanned(String subject) {
     return new BadInputException(
         "--accept-fallback",
         "--accept-fallback: the plan has no "
-            + what
+            + subject
             + "; nothing was changed. Review the plan with --dry-run");
   }
 
   /** Returns the fallbacks that are neither accepted nor left out. */
   List<PlannedReset> undecided(PlanResetResponse plan) {
     return fallbacks(plan).stream()
-        .filter(reset -> !rest.accept && !rest.leaveOut && !isAccepted(plan, reset))
+        .filter(
+            reset -> !defaultChoice.accept && !defaultChoice.leaveOut && !isAccepted(plan, reset))
         .filter(reset -> !replies.containsKey(new Proposal(plan, reset)))
         .toList();
   }
 
   /** Prompts for each undecided fallback. */
-  void ask(PlanResetResponse plan, OutputOptions output) {
+  void prompt(PlanResetResponse plan, OutputOptions output) {
     for (PlannedReset reset : undecided(plan)) {
       boolean yes =
           Consent.isGranted(
@@ -124,17 +125,19 @@ final class FallbackOptions {
   boolean commits(PlanResetResponse plan, PlannedReset reset) {
     return switch (reset.getOutcome()) {
       case PLAN_OUTCOME_MOVE -> true;
-      case PLAN_OUTCOME_FALLBACK -> rest.accept || isAccepted(plan, reset);
+      case PLAN_OUTCOME_FALLBACK -> defaultChoice.accept || isAccepted(plan, reset);
       default -> false;
     };
   }
 
-  /** Reports what the options do to a plan's fallback offsets, which the plan does not show. */
+  /**
+   * Prints which fallback offsets the options accept or skip, because the plan does not show that.
+   */
   void printDecisions(PlanResetResponse plan, OutputOptions output) {
     PartitionSet used = new PartitionSet();
     PartitionSet leftOut = new PartitionSet();
     for (PlannedReset reset : fallbacks(plan)) {
-      if (commits(plan, reset) || rest.leaveOut) {
+      if (commits(plan, reset) || defaultChoice.leaveOut) {
         (commits(plan, reset) ? used : leftOut).add(reset.getTopic(), reset.getPartition());
       }
     }
@@ -148,11 +151,12 @@ final class FallbackOptions {
 
   /** Adds the decisions to a request. */
   void decide(PlanResetResponse plan, ApplyResetRequest.Builder request) {
-    if (rest.accept) {
+    if (defaultChoice.accept) {
       request.setFallbacks(FallbackChoice.FALLBACK_CHOICE_ACCEPT);
       return;
     }
-    if (rest.leaveOut || fallbacks(plan).stream().anyMatch(reset -> isDeclined(plan, reset))) {
+    if (defaultChoice.leaveOut
+        || fallbacks(plan).stream().anyMatch(reset -> isDeclined(plan, reset))) {
       request.setFallbacks(FallbackChoice.FALLBACK_CHOICE_LEAVE_OUT);
     }
     Map<String, TopicPartitions.Builder> topics = new TreeMap<>();
@@ -180,10 +184,10 @@ final class FallbackOptions {
                         || scope.getPartitionsList().contains(partition)));
   }
 
-  /** Returns whether to plan a row that its file marks as a fallback. */
+  /** Returns whether to include a {@code --from-file} row that is marked as a fallback offset. */
   boolean keeps(
       OffsetsCsv.Row row, String reason, boolean preview, boolean mayPrompt, OutputOptions output) {
-    if (rest.accept || isNamed(row.topic(), row.partition())) {
+    if (defaultChoice.accept || isNamed(row.topic(), row.partition())) {
       return true;
     }
     String problem =
@@ -195,7 +199,7 @@ final class FallbackOptions {
             + row.partition()
             + ": "
             + reason;
-    if (rest.leaveOut) {
+    if (defaultChoice.leaveOut) {
       output.warn("skipped " + problem);
       return false;
     }

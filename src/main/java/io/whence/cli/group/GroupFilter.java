@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * Filters a group listing, as {@code kafka-consumer-groups --list} does. Filled once by the parser.
+ * Filters a group listing, as {@code kafka-consumer-groups --list} does. Only picocli sets the
+ * fields.
  */
 final class GroupFilter {
   @Option(

@@ -8,7 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** Joins the pages of ListGroups. */
+/** Reads paginated ListGroups responses. */
 final class GroupPages {
   private static final int PAGE_SIZE = 1_000;
 
@@ -16,7 +16,7 @@ final class GroupPages {
 
   /** Returns a group with its state and members, or empty if it is not listed. */
   static Optional<GroupSummary> described(Client client, String source, String name) {
-    // Pages follow name order, so a name precedes all others that start with it.
+    // Groups are sorted by name, so an exact match is the first result for its prefix.
     ListGroupsRequest request =
         ListGroupsRequest.newBuilder()
             .setSource(source)

@@ -26,7 +26,7 @@ final class GroupStopWait {
   private final Ticker ticker;
   private final Watch.Pause pause;
   private final long deadlineNanos;
-  private final Set<String> announced = new HashSet<>();
+  private final Set<String> announcedGroups = new HashSet<>();
 
   GroupStopWait(
       Client client,
@@ -45,7 +45,7 @@ final class GroupStopWait {
 
   /** Waits for a group that was last seen running. Returns false if the deadline passed first. */
   boolean await(String group) {
-    if (!isOver() && announced.add(group)) {
+    if (!isOver() && announcedGroups.add(group)) {
       output.warn(
           "waiting up to %s for the members of group '%s' to stop"
               .formatted(TimeDisplay.span(remaining().plusMillis(500).toSeconds() * 1000), group));
@@ -72,7 +72,7 @@ final class GroupStopWait {
     return Duration.ofNanos(Math.max(0, deadlineNanos - ticker.read()));
   }
 
-  /** A server restart or a coordinator change does not end the wait. */
+  /** Polls the group once. A temporary failure, such as a server restart, counts as not stopped. */
   private boolean isStopped(String group) {
     try {
       return GroupPages.described(client, source, group).stream().allMatch(GroupStopWait::isEmpty);

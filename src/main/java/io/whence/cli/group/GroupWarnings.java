@@ -32,11 +32,11 @@ final class GroupWarnings {
   static void printRowNotes(PlanResetResponse plan, OutputOptions output) {
     Map<String, PartitionSet> notes = new LinkedHashMap<>();
     for (PlannedReset reset : plan.getPartitionsList()) {
-      List<String> own = new ArrayList<>(reset.getWarningsList());
+      List<String> rowNotes = new ArrayList<>(reset.getWarningsList());
       if (reset.getOutcome() == PlanOutcome.PLAN_OUTCOME_SKIP) {
-        own.add(0, "skipped: " + reset.getReason());
+        rowNotes.add(0, "skipped: " + reset.getReason());
       }
-      own.forEach(
+      rowNotes.forEach(
           note ->
               notes
                   .computeIfAbsent(note, key -> new PartitionSet())
@@ -55,7 +55,8 @@ final class GroupWarnings {
   }
 
   /**
-   * Returns the exit code of a completed reset. A move that skips every partition found nothing.
+   * Returns the exit code of a completed reset. It is {@code NOTHING_FOUND} if a reset with {@code
+   * --from-source} skipped every partition.
    */
   static int exitCode(
       List<PlanResetRequest> requests, List<PlanResetResponse> plans, OutputOptions output) {

@@ -36,7 +36,7 @@ public final class GroupsCommand implements Callable<Integer> {
 
   private static final int TOPIC_COLUMNS = 48;
 
-  /** The limit of GroupSummary.topics. */
+  /** The maximum number of topics that the server lists in a GroupSummary. */
   private static final int LISTED_TOPICS = 100;
 
   @Mixin private ServerOptions server = new ServerOptions();

@@ -20,7 +20,9 @@ final class LagCells {
 
   private LagCells() {}
 
-  /** The sum is unknown, not 0, if no partition has a known lag. */
+  /**
+   * Returns whether any partition has a known lag. If none has, the sum is unknown rather than 0.
+   */
   static boolean isKnown(LagSum sum) {
     return sum.getPartitionCount()
         > sum.getPartitionsWithoutOffset() + sum.getPartitionsStale() + sum.getPartitionsFailed();
@@ -30,7 +32,10 @@ final class LagCells {
     return lag.hasOffsetLag() && !lag.hasRecordLag();
   }
 
-  /** A partition can have a span although its records were not counted. */
+  /**
+   * Returns whether an uncounted partition lacks a span. The server can report a span without a
+   * record count.
+   */
   static boolean isSpanUnknown(GroupLag group) {
     return group.getPartitionsList().stream()
             .filter(lag -> isUncounted(lag) && lag.hasSpanMs())
@@ -42,7 +47,10 @@ final class LagCells {
     return group.getPartitionsList().stream().anyMatch(LagCells::isTimeLagUnknown);
   }
 
-  /** A next record without a timestamp has no time lag, which differs from an unknown one. */
+  /**
+   * Returns whether the next unread record could not be read. A record without a timestamp has no
+   * time lag, and is not shown as unknown.
+   */
   private static boolean isTimeLagUnknown(PartitionLag lag) {
     return isUncounted(lag) && !lag.hasStalenessMs() && !lag.hasNextUnread();
   }
@@ -113,7 +121,9 @@ final class LagCells {
     return new Cell(Cells.words(lag.getStatus(), "LAG_STATUS_"), ink);
   }
 
-  /** Like the two estimates, this is blank until known, so that a table omits the column. */
+  /**
+   * Returns a blank cell for an unknown trend, so that a table omits the column if all are unknown.
+   */
   static Cell trend(LagTrend trend) {
     String words = Cells.words(trend, "LAG_TREND_");
     return switch (trend) {
@@ -125,7 +135,7 @@ final class LagCells {
     };
   }
 
-  /** Rounds up to seconds, because it is an estimate. */
+  /** Formats the catch-up time, rounded up to seconds because it is an estimate. */
   static Cell catchUp(long ms) {
     long seconds = ms / 1000 + (ms % 1000 == 0 ? 0 : 1);
     return ms == 0 ? BLANK : Cell.of(seconds < 120 ? seconds + " s" : TimeDisplay.span(ms));
@@ -182,9 +192,9 @@ final class LagCells {
     return new Cell(String.join(", ", notes), Ink.YELLOW);
   }
 
-  private static void note(List<String> notes, int count, String what) {
+  private static void note(List<String> notes, int count, String label) {
     if (count > 0) {
-      notes.add(count + " " + what);
+      notes.add(count + " " + label);
     }
   }
 }

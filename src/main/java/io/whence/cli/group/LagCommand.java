@@ -169,7 +169,10 @@ public final class LagCommand implements Callable<Integer> {
     }
   }
 
-  /** The service derives the trend from the offsets that it saw in earlier GetGroupLag calls. */
+  /**
+   * Calls GetGroupLag once and sleeps. The server derives the trend by comparing that call's
+   * offsets with those of the next call.
+   */
   private void takeFirstSample(Supplier<LagReport> query, Duration interval) {
     if (!isFound(query.get().lag())) {
       return;
@@ -266,7 +269,7 @@ public final class LagCommand implements Callable<Integer> {
     Membership.countFailures(report.listing(), tally);
     printResults(report, table);
     LagNotes notes = new LagNotes(output, response);
-    // A listing reports the same errors as failures.
+    // If the groups were listed, their member errors have already been counted as failures.
     if (report.listing().getGroupsCount() == 0) {
       notes.printMemberErrors();
     }

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Prints lag as CSV. Scripts depend on the columns, so new ones come last and need --wide.
- * Immutable.
+ * Prints lag as CSV. Scripts depend on the columns, so newer columns come last and appear only with
+ * --wide. Immutable.
  */
 record LagCsv(OutputOptions output, boolean wide) {
   private static final String FORECAST = ",trend,catch_up_ms,retention_margin_ms";

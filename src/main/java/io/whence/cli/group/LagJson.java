@@ -25,7 +25,9 @@ import java.util.stream.Collectors;
  * explain why a value is missing.
  */
 final class LagJson {
-  /** The last field of each message that is printed even if it has its default value. */
+  /**
+   * For each message, the highest field number that is printed even if it has its default value.
+   */
   private static final Map<Descriptor, Integer> LAST_FIELDS =
       Map.of(
           GetGroupLagResponse.getDescriptor(), GetGroupLagResponse.SERVER_TIME_MS_FIELD_NUMBER,
@@ -42,7 +44,7 @@ final class LagJson {
     return wide ? OutputOptions.json(lag) : narrow(lag);
   }
 
-  /** Returns one document with the fields of both. The lag wins if both have a field. */
+  /** Merges a group listing into a lag document. If both have a field, the lag's value is kept. */
   static String withListing(String lag, ListGroupsResponse listing) {
     JsonObject merged = JsonParser.parseString(lag).getAsJsonObject();
     JsonParser.parseString(OutputOptions.json(listing))
@@ -63,7 +65,7 @@ final class LagJson {
         row.clearBacklogOffsets();
       }
     }
-    Set<FieldDescriptor> always =
+    Set<FieldDescriptor> alwaysPrinted =
         LAST_FIELDS.entrySet().stream()
             .flatMap(
                 last ->
@@ -72,7 +74,7 @@ final class LagJson {
             .filter(field -> !field.hasPresence())
             .collect(Collectors.toSet());
     try {
-      return JsonFormat.printer().includingDefaultValueFields(always).print(narrow);
+      return JsonFormat.printer().includingDefaultValueFields(alwaysPrinted).print(narrow);
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("cannot serialize the response as JSON", e);
     }

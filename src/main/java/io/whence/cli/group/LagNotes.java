@@ -40,7 +40,10 @@ record LagNotes(OutputOptions output, GetGroupLagResponse response) {
     notes.print(output);
   }
 
-  /** Prints why consumers and partitions without a commit may be missing. */
+  /**
+   * Prints the errors from describing groups, whose consumers and uncommitted partitions are then
+   * not shown.
+   */
   void printMemberErrors() {
     response.getResultsList().stream()
         .filter(GroupLag::hasMembersError)
@@ -65,7 +68,7 @@ record LagNotes(OutputOptions output, GetGroupLagResponse response) {
         && group.getSum().getPartitionsUncounted() > group.getSum().getPartitionsUnreadable();
   }
 
-  /** The server's message names the missing ACL. */
+  /** Prints the server's error for each unreadable topic, which names the missing ACL. */
   private void printUnreadableTopics() {
     Map<String, String> byTopic = new LinkedHashMap<>();
     partitions()

@@ -35,12 +35,12 @@ import java.util.stream.Collectors;
  */
 record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
   /**
-   * Well below the default partitions-per-call limit, which also counts partitions without an
-   * offset.
+   * The committed offsets per GetGroupLag call. This is well below the server's default partition
+   * limit, because that limit also counts partitions without an offset.
    */
   private static final int OFFSETS_PER_REQUEST = 2_000;
 
-  /** Which lag ranks a group as worst. */
+  /** The kind of lag by which groups are ranked. */
   enum Order {
     time,
     offsets
@@ -118,7 +118,10 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
     return new LagReport(all.clearResults().addAllResults(ranked).build(), shown.build());
   }
 
-  /** Returns whether the group has or may have an offset or a member in a reported partition. */
+  /**
+   * Returns whether the group has a committed offset or an assigned member in a reported partition.
+   * A group with an error is assumed to have one.
+   */
   private static boolean consumes(GroupLag group, GroupSummary summary) {
     List<TopicPartitions> assigned =
         summary.getMembersList().stream()
@@ -186,19 +189,19 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
       GetGroupLagRequest base,
       List<List<String>> batches,
       List<TopicPartitions> topics) {
-    GetGroupLagRequest.Builder share = base.toBuilder();
+    GetGroupLagRequest.Builder batchRequest = base.toBuilder();
     if (batches.size() > 1) {
       long budget =
           base.getScan().hasMaxBytes()
               ? base.getScan().getMaxBytes()
               : ScanBudgetOption.DEFAULT_BYTES;
-      share.getScanBuilder().setMaxBytes(budget / batches.size());
+      batchRequest.getScanBuilder().setMaxBytes(budget / batches.size());
     }
     GetGroupLagResponse.Builder all = GetGroupLagResponse.newBuilder();
     int failed = 0;
     for (List<String> batch : batches) {
       try {
-        all.mergeFrom(fetchSplitting(client, share.build(), batch, topics));
+        all.mergeFrom(fetchSplitting(client, batchRequest.build(), batch, topics));
       } catch (CallFailedException e) {
         if (++failed == batches.size()) {
           throw e;
@@ -224,7 +227,7 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
         .build();
   }
 
-  /** The client cannot know the server's limit, so it halves a batch that exceeds it. */
+  /** Fetches a batch, and splits it in half if it exceeds the server's partition limit. */
   private static GetGroupLagResponse fetchSplitting(
       Client client, GetGroupLagRequest base, List<String> groups, List<TopicPartitions> topics) {
     try {

@@ -14,7 +14,7 @@ import io.whence.v1.ListGroupsResponse;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Presents the state and members that ListGroups reports. */
+/** Formats the group state and members that ListGroups reports. */
 final class Membership {
   private Membership() {}
 

@@ -28,7 +28,7 @@ record PlanApplication(Client client, Watch.Pause pause) {
 
   private static final Set<String> AMBIGUOUS_REASONS = Set.of("", "DEADLINE_EXCEEDED", "INTERNAL");
 
-  /** Reasons that reveal nothing about the outcome of an earlier attempt. */
+  /** Error reasons that do not show whether an earlier attempt applied the plan. */
   private static final Set<String> INCONCLUSIVE_REASONS =
       Set.of(
           "",
@@ -61,7 +61,7 @@ record PlanApplication(Client client, Watch.Pause pause) {
         if (!maybeApplied || (!expired && !INCONCLUSIVE_REASONS.contains(failure.reason()))) {
           throw e;
         }
-        if (expired || call == MAX_CALLS || !waited(wait)) {
+        if (expired || call == MAX_CALLS || !tryPause(wait)) {
           throw new OutcomeUnknownException(e, advice(group, request.getSource()));
         }
         wait = wait.multipliedBy(2);
@@ -77,7 +77,7 @@ record PlanApplication(Client client, Watch.Pause pause) {
             || "unknown".equals(failure.facts().get("outcome")));
   }
 
-  private boolean waited(Duration wait) {
+  private boolean tryPause(Duration wait) {
     try {
       pause.await(wait);
       return true;

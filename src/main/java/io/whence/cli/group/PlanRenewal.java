@@ -17,8 +17,9 @@ import java.util.function.Function;
  */
 record PlanRenewal(Client client, PlanResetRequest request, PlanResetResponse plan) {
   /**
-   * The server keeps a limited number of plans, so a run over many groups can displace its own. A
-   * new plan replaces a lost one only if it makes the same changes.
+   * Applies the plan, and plans again if the server has evicted it. The server keeps a limited
+   * number of plans, so a reset of many groups can evict its own earlier plans. The new plan is
+   * applied only if it has the same changes.
    */
   ApplyResetResponse applyOrRenew(Function<PlanResetResponse, ApplyResetResponse> apply) {
     try {
@@ -37,7 +38,7 @@ record PlanRenewal(Client client, PlanResetRequest request, PlanResetResponse pl
 
   /**
    * Plans again and applies the new plan, waiting whenever the group turns out to have members.
-   * After the deadline, the server rejects the last attempt and names them.
+   * After the deadline it makes one last attempt, so that the server's error lists the members.
    */
   ApplyResetResponse applyWhenStopped(
       GroupStopWait wait, Function<PlanResetResponse, ApplyResetResponse> apply) {
@@ -56,14 +57,18 @@ record PlanRenewal(Client client, PlanResetRequest request, PlanResetResponse pl
     }
   }
 
-  /** A partly applied plan is never repeated, because a shift would be applied twice. */
+  /**
+   * Returns whether a plan was rejected as a whole because the group has members. A partly applied
+   * plan must not be retried, because --shift-by would then be applied twice.
+   */
   static boolean isGroupActive(CallFailedException e) {
     Failure failure = Failure.of(e);
     return failure.reason().equals("GROUP_ACTIVE") && !failure.facts().containsKey("applied_count");
   }
 
   /**
-   * A relative time keeps the timestamp of the confirmed plan, so that waiting skips no records.
+   * Plans again. A relative time is replaced by the confirmed plan's timestamp, so that the wait
+   * does not move the target past more records.
    */
   private PlanResetResponse renew() {
     PlanResetRequest.Builder next = request.toBuilder();

@@ -39,14 +39,14 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
 
   /** Prints a plan under a heading that includes {@code target}. */
   public void print(PlanResetResponse plan, String target) {
-    String moment =
+    String targetTime =
         plan.hasTargetTimestampMs() ? " " + times.moment(plan.getTargetTimestampMs()) : "";
     output.line(
         "plan for group "
             + DisplayText.printable(plan.getGroup())
             + ": "
             + DisplayText.printable(target)
-            + moment,
+            + targetTime,
         Ink.BOLD);
     output.line(
         "  source "
@@ -136,7 +136,10 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
     return table;
   }
 
-  /** A fallback's reason is a whole sentence, so it is printed below the table. */
+  /**
+   * Returns whether a row shows its reason. The reason for a fallback offset is too long for a
+   * cell, so it is printed below the table.
+   */
   private static boolean isInTable(PlannedReset reset, String commonReason) {
     return reset.getOutcome() != PlanOutcome.PLAN_OUTCOME_FALLBACK
         && !reset.hasError()
@@ -169,7 +172,10 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
     }
   }
 
-  /** Without a committed and a planned offset, there is nothing to count. */
+  /**
+   * Returns whether a record count is missing although the row has a committed and a planned
+   * offset.
+   */
   private static boolean isUnknown(PlannedReset reset, boolean counted) {
     return !counted && reset.hasOffsetBefore() && reset.hasPlannedOffset();
   }

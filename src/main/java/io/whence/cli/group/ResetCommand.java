@@ -46,8 +46,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * Plans resets and applies them. Every plan is shown and must be complete before the first is
- * applied. Not thread-safe.
+ * Plans resets and applies them. No plan is applied until all plans have been shown and none has a
+ * failed partition. Not thread-safe.
  */
 @Command(
     name = "reset",
@@ -215,7 +215,7 @@ public final class ResetCommand implements Callable<Integer> {
   }
 
   private void printWarnings(Client client, List<PlanResetResponse> plans) {
-    // With --apply, JSON output holds the results, which lack what the plans would have shown.
+    // With --apply, JSON output contains only the results, which lack the plans' warnings.
     boolean plansHidden = export || (output.json() && mode.apply);
     for (PlanResetResponse plan : plans) {
       if (!output.json() || plansHidden) {
@@ -313,7 +313,7 @@ public final class ResetCommand implements Callable<Integer> {
           "nothing was changed because there is no terminal for a prompt; add --apply to"
               + " confirm, or --dry-run to preview");
     }
-    plans.forEach(plan -> fallbacks.ask(plan, output));
+    plans.forEach(plan -> fallbacks.prompt(plan, output));
     String effect =
         plans.stream()
             .map(this::effect)
@@ -410,7 +410,7 @@ public final class ResetCommand implements Callable<Integer> {
       return exitCode;
     }
 
-    /** Waits before the first change, so that an interrupt leaves every group as it was. */
+    /** Waits for all groups to stop before resetting any, so that an interrupt changes nothing. */
     private void awaitAll(List<PlanResetResponse> plans, GroupStopWait members) {
       for (PlanResetResponse plan : plans) {
         if (plan.getMembersCount() > 0 && !members.await(plan.getGroup())) {
@@ -434,7 +434,10 @@ public final class ResetCommand implements Callable<Integer> {
       return renewal.applyWhenStopped(stop.orElseThrow(), this::showAndApply);
     }
 
-    /** The server rejects a new plan that has failed partitions or undecided fallback offsets. */
+    /**
+     * Shows and applies a renewed plan. The server rejects it if it has failed partitions or
+     * undecided fallback offsets.
+     */
     private ApplyResetResponse showAndApply(PlanResetResponse renewed) {
       if (renewed.getMembersCount() == 0) {
         if (printsTable()) {
@@ -443,7 +446,7 @@ public final class ResetCommand implements Callable<Integer> {
         printWarnings(client, List.of(renewed));
         if (!mode.apply) {
           output.out().flush();
-          fallbacks.ask(renewed, output);
+          fallbacks.prompt(renewed, output);
         }
       }
       return apply(renewed);
@@ -466,7 +469,7 @@ public final class ResetCommand implements Callable<Integer> {
     }
   }
 
-  /** Prints one document: a response, or with several groups a list of them. */
+  /** Prints one JSON document: the response itself for one group, or a list for several groups. */
   private void documents(List<? extends Message> responses) {
     if (responses.size() == 1) {
       output.document(responses.get(0));

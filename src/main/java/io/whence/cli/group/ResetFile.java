@@ -56,8 +56,8 @@ record ResetFile(OffsetsCsv csv) {
   }
 
   /**
-   * Returns one request per group, in file order. The server sees the file's fallbacks as ordinary
-   * offsets, so {@code keepFallback} must decide on them before planning.
+   * Returns one request per group, in file order. The server treats the file's fallback offsets as
+   * ordinary offsets, so {@code keepFallback} must accept or skip them before planning.
    */
   List<PlanResetRequest> requests(PlanResetRequest base, BiPredicate<Row, String> keepFallback) {
     Map<String, PlanResetRequest.Builder> requests = new LinkedHashMap<>();

@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the plans of several groups, each atomically. A group whose plan is rejected does not
- * affect the others; a server failure ends the run. However the run ends, it reports the outcome of
- * every group. One thread runs it, and a shutdown hook may report.
+ * affect the others; a server failure ends the run. The outcome of every group is reported, even
+ * after a failure or an interrupt. One thread applies the plans, and a shutdown hook may print the
+ * summary concurrently.
  */
 final class ResetRun {
   private enum Outcome {
@@ -123,7 +124,10 @@ final class ResetRun {
     }
   }
 
-  /** After a failure, the document also has the {@code error} that every failed command prints. */
+  /**
+   * Prints the results. After a failure, the document also has the {@code error} that every failed
+   * command prints.
+   */
   private void printJson(@Nullable Failure last) {
     if (last == null) {
       output.line(ResetCommand.results(applied));

@@ -29,7 +29,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Selects the groups and partitions of a reset. Filled once by the parser. */
+/** Selects the groups and partitions of a reset. Only picocli sets the fields. */
 final class ResetScope {
   @Parameters(
       index = "0",
@@ -78,7 +78,7 @@ final class ResetScope {
     return group == null ? groups.stream().distinct().toList() : List.of(group);
   }
 
-  /** Returns the groups for a target other than a file, each with the topics to reset. */
+  /** Returns each selected group with its topics to reset. Not used with {@code --from-file}. */
   Map<String, List<TopicPartitions>> groups(Client client, String source, OutputOptions output) {
     List<String> named = namedGroups();
     if (named.isEmpty() && !allGroups) {
@@ -98,7 +98,7 @@ final class ResetScope {
     return selected;
   }
 
-  /** Returns the groups that can be reset, and names the others. */
+  /** Returns the groups that can be reset, and warns about the others. */
   private static List<String> consumerGroups(
       Client client, String source, boolean needOffsets, OutputOptions output) {
     ListGroupsResponse listing =

@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Suggests the group that a misspelled name probably means. */
+/** Suggests an existing group with a similar name when a group is not found. */
 record SimilarGroups(Client client, String source, OutputOptions output) {
   private static final int MAX_EDITS = 2;
 
@@ -25,7 +25,7 @@ record SimilarGroups(Client client, String source, OutputOptions output) {
     }
   }
 
-  /** Prints nothing for output that programs read, because listing the groups can be expensive. */
+  /** Suggests groups only in table output, because listing the groups can be expensive. */
   void suggestFor(List<String> missing) {
     if (missing.isEmpty() || !output.isTable()) {
       return;
@@ -55,10 +55,10 @@ record SimilarGroups(Client client, String source, OutputOptions output) {
         ? Optional.empty()
         : known.stream()
             .filter(
-                other ->
-                    Math.abs(other.length() - name.length()) <= limit
-                        && edits(name, other) <= limit)
-            .min(Comparator.comparingInt(other -> edits(name, other)));
+                candidate ->
+                    Math.abs(candidate.length() - name.length()) <= limit
+                        && edits(name, candidate) <= limit)
+            .min(Comparator.comparingInt(candidate -> edits(name, candidate)));
   }
 
   /** Returns the Levenshtein distance, ignoring case. */

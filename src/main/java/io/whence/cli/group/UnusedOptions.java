@@ -9,7 +9,7 @@ import io.whence.v1.SourceKind;
 
 /** Warns about options that were given but have no effect. */
 record UnusedOptions(OutputOptions output) {
-  /** {@code context} completes the sentence "OPTION has no effect". */
+  /** If {@code unused} is true, prints "OPTION has no effect CONTEXT" for each given option. */
   void warnIf(boolean unused, String context, String... options) {
     for (String option : options) {
       if (unused && isGiven(option)) {
@@ -22,12 +22,18 @@ record UnusedOptions(OutputOptions output) {
     return output.commandSpec().commandLine().getParseResult().hasMatchedOption(option);
   }
 
-  /** The option warns about other formats itself, but expects CSV to show times. */
+  /**
+   * Warns about --zone with CSV, which has no formatted times here. ZoneOption handles the other
+   * formats.
+   */
   void checkZone() {
     warnIf(output.format() == Format.csv, "with --format csv", "--zone");
   }
 
-  /** Call this after a change, so that a failure of the extra request cannot prevent it. */
+  /**
+   * Warns about --writer on a Kafka source. This needs an extra request, so call it after the
+   * commit or reset, which its failure must not prevent.
+   */
   void checkWriter(Client client, String source) {
     if (!isGiven("--writer")) {
       return;
@@ -36,7 +42,7 @@ record UnusedOptions(OutputOptions output) {
     try {
       warnIf(
           client.log(log -> log.listTopics(request)).getSourcesList().stream()
-              .anyMatch(each -> each.getKind() == SourceKind.SOURCE_KIND_KAFKA),
+              .anyMatch(info -> info.getKind() == SourceKind.SOURCE_KIND_KAFKA),
           "on a Kafka source, which stores no writer",
           "--writer");
     } catch (CallFailedException e) {

@@ -15,8 +15,8 @@ final class AdminCalls {
   private AdminCalls() {}
 
   /**
-   * Sends admin calls and emits when they have completed or timed out. Read each with {@link
-   * AdminFutures#result}.
+   * Sends AdminClient calls, and emits once they have completed or timed out. Read each result with
+   * {@link AdminFutures#result}.
    */
   static <T> Uni<T> send(
       BrokerWait wait,

@@ -7,7 +7,10 @@ import java.util.Map;
 
 /** The settings of the group clients. The operator's settings override these defaults. */
 final class ClientSettings {
-  /** How long readers wait for an offset after a server dies during its transaction. */
+  /**
+   * The transaction timeout, which limits how long a crashed server's transaction blocks
+   * OffsetFetch.
+   */
   private static final Duration TRANSACTION_LIMIT = Duration.ofSeconds(10);
 
   private static final String REQUEST_TIMEOUT = "request.timeout.ms";

@@ -19,7 +19,10 @@ final class CommitBatch implements Supplier<Boolean> {
   private final Duration timeout;
   private final List<PendingCommit> commits = new ArrayList<>();
 
-  /** Partition counts are checked for a whole batch, so a commit with them runs alone. */
+  /**
+   * Whether other commits may join this batch. A commit that requires partition counts runs alone,
+   * because those are checked once for the whole batch.
+   */
   private final boolean shareable;
 
   private long bytes;
@@ -38,8 +41,8 @@ final class CommitBatch implements Supplier<Boolean> {
   }
 
   /**
-   * Takes over the single commit of a new batch, if it fits. A retry must wait for its original's
-   * result.
+   * Adds the only commit of a new batch to this batch, and returns whether it fits. A retry never
+   * joins the batch of its original request, because it needs that request's stored result.
    */
   boolean absorb(CommitBatch next) {
     PendingCommit commit = next.commits.get(0);

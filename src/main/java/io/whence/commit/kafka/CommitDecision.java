@@ -108,7 +108,10 @@ record CommitDecision(
     return before.with(changes);
   }
 
-  /** Returns the net writes of consecutive decisions, without their results. */
+  /**
+   * Merges the writes of consecutive decisions, keeping the last one per partition. The result has
+   * no entry results.
+   */
   static CommitDecision combine(List<CommitDecision> sequence) {
     Map<TopicPartition, CommitEntry> writes = new LinkedHashMap<>();
     sequence.forEach(decision -> writes.putAll(decision.writes()));

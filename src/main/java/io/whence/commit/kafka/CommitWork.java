@@ -50,7 +50,7 @@ final class CommitWork {
         : request.isGuarded() && transactions.isAvailable();
   }
 
-  /** Gives each commit of a {@link CommitBatch} its outcome. */
+  /** Runs the commits of a {@link CommitBatch} and sets the outcome of each. */
   void commit(List<PendingCommit> commits, Deadline deadline) {
     CommitRequest first = commits.get(0).request();
     if (usesTransaction(first)) {
@@ -81,7 +81,7 @@ final class CommitWork {
   private List<CommitResult> dryRun(CommitRequest request, Deadline deadline) {
     List<EntryFacts> facts = checks.facts(request, deadline);
     guarded.members().requireNone(request.group(), deadline);
-    return judge(request, new TopicChecks.Checked(facts, Optional.empty()), deadline).results();
+    return decide(request, new TopicChecks.Checked(facts, Optional.empty()), deadline).results();
   }
 
   private void transactional(List<PendingCommit> commits, Deadline deadline) {
@@ -126,7 +126,8 @@ final class CommitWork {
       if (rejected.isEmpty()) {
         return;
       }
-      // The coordinator may not know a new partition yet. The next check detects a deleted one.
+      // Retry, because the coordinator's metadata may not include a new partition yet. If the
+      // partition was deleted instead, the next topic check fails its entry.
       if (rejected
           .values()
           .removeIf(failure -> failure.reason() == ErrorReason.UNKNOWN_PARTITION)) {
@@ -158,14 +159,17 @@ final class CommitWork {
     }
   }
 
-  /** Overwrites any commit that arrives between the read and the write. */
+  /**
+   * Commits without a transaction. This overwrites any concurrent commit that arrives between the
+   * OffsetFetch and the OffsetCommit.
+   */
   private List<CommitResult> plain(CommitRequest request, Deadline deadline) {
     TopicChecks.Checked checked =
         request.atomic()
-            // Without a transaction, an outdated description would apply the request partially.
+            // Bypass the cache, because outdated topic metadata could cause a partial commit.
             ? new TopicChecks.Checked(checks.facts(request, deadline), Optional.empty())
             : checks.check(request, deadline);
-    CommitDecision decision = judge(request, checked, deadline);
+    CommitDecision decision = decide(request, checked, deadline);
     Map<TopicPartition, WhenceException> rejected;
     try {
       rejected =
@@ -182,12 +186,12 @@ final class CommitWork {
     if (rejected.isEmpty()) {
       return decision.results();
     }
-    refine(request, rejected, deadline);
+    refineRejections(request, rejected, deadline);
     return decision.withRejections(checked.facts(), rejected);
   }
 
   /** Refreshes the topic cache, and distinguishes a deleted topic from a missing partition. */
-  private void refine(
+  private void refineRejections(
       CommitRequest request, Map<TopicPartition, WhenceException> rejected, Deadline deadline) {
     try {
       for (EntryFacts facts : checks.facts(request, deadline)) {
@@ -201,7 +205,7 @@ final class CommitWork {
     }
   }
 
-  private CommitDecision judge(
+  private CommitDecision decide(
       CommitRequest request, TopicChecks.Checked checked, Deadline deadline) {
     Group before =
         checked
@@ -234,7 +238,7 @@ final class CommitWork {
   private WhenceException groupFailure(KafkaException failure, String group, Deadline deadline) {
     return switch (KafkaErrors.GROUP.reason(failure)) {
       case GROUP_ACTIVE -> guarded.members().active(group, deadline);
-      // A commit creates a missing group, so this one exists with another type.
+      // OffsetCommit creates a missing group, so this error means that it has another type.
       case UNKNOWN_GROUP ->
           guarded
               .members()

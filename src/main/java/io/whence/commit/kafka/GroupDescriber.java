@@ -39,7 +39,7 @@ final class GroupDescriber {
     this.wait = wait;
   }
 
-  /** Emits this object once every group has a result. */
+  /** Describes the groups, and emits this object once every group has a result. */
   Uni<GroupDescriber> run(List<String> names) {
     // No member can join the group with the empty ID, and ConsumerGroupDescribe rejects that ID.
     found.put("", new Membership(GroupKind.SIMPLE, Membership.State.EMPTY, List.of()));
@@ -59,7 +59,7 @@ final class GroupDescriber {
     return found.getOrDefault(name, Membership.ABSENT);
   }
 
-  /** Emits the names that this API did not find. */
+  /** Describes groups with one group type's API, and emits the names that it did not find. */
   private <D> Uni<List<String>> describe(
       List<String> names,
       Function<List<String>, Map<String, KafkaFuture<D>>> api,

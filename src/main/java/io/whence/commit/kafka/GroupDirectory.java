@@ -30,11 +30,11 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 
 /**
- * Reads a cluster's groups. Every unreadable group is reported as a failure, except that groups
- * hidden by ACLs count as absent. Thread safety: thread-safe.
+ * Lists a Kafka cluster's groups and reads their offsets. Every unreadable group is reported as a
+ * failure, except that groups hidden by ACLs count as absent. Thread safety: thread-safe.
  */
 final class GroupDirectory {
-  /** A batch needs one request per coordinator, so it costs little more than one group. */
+  /** The groups per OffsetFetch batch. Each batch needs only one request per coordinator. */
   private static final int BATCH_SIZE = 500;
 
   private static final String CONSUMERS = "consumer";
@@ -50,11 +50,12 @@ final class GroupDirectory {
   }
 
   /**
-   * Emits the groups with a prefix, including share groups and others without offsets. Fails if any
-   * cannot be read.
+   * Emits the groups whose IDs start with a prefix, including share groups and others without
+   * offsets. Fails if any cannot be read.
    */
   Uni<Collection<Group>> groups(String prefix, Deadline deadline, BrokerWait wait) {
-    Predicate<GroupListing> listed = group -> keepsOffsets(group) || kind(group) == GroupKind.SHARE;
+    Predicate<GroupListing> listed =
+        group -> mayHaveOffsets(group) || kind(group) == GroupKind.SHARE;
     return matching(listed.and(group -> group.groupId().startsWith(prefix)), deadline, wait)
         .map(
             read -> {
@@ -67,15 +68,15 @@ final class GroupDirectory {
 
   /** Emits the readable groups and the failures of the others. Fails if none is readable. */
   Uni<GroupsRead> groups(Predicate<String> wanted, Deadline deadline, BrokerWait wait) {
-    return matching(group -> keepsOffsets(group) && wanted.test(group.groupId()), deadline, wait);
+    return matching(group -> mayHaveOffsets(group) && wanted.test(group.groupId()), deadline, wait);
   }
 
   private Uni<GroupsRead> matching(
       Predicate<GroupListing> wanted, Deadline deadline, BrokerWait wait) {
     // An unresponsive broker uses the whole timeout, so half is reserved for OffsetFetch.
-    Deadline half = deadline.within(deadline.remaining().dividedBy(2));
+    Deadline listingDeadline = deadline.within(deadline.remaining().dividedBy(2));
     List<WhenceException> failed = new ArrayList<>();
-    return AdminCalls.send(wait, half, () -> list(half), Listing::responses)
+    return AdminCalls.send(wait, listingDeadline, () -> list(listingDeadline), Listing::responses)
         .map(listing -> listed(listing, wanted, failed))
         .chain(
             listed ->
@@ -126,12 +127,13 @@ final class GroupDirectory {
   private List<Batch> fetchOffsets(List<GroupListing> listed, Deadline deadline) {
     List<Batch> batches = new ArrayList<>();
     for (int from = 0; from < listed.size(); from += BATCH_SIZE) {
-      List<GroupListing> some = listed.subList(from, Math.min(listed.size(), from + BATCH_SIZE));
+      List<GroupListing> batchGroups =
+          listed.subList(from, Math.min(listed.size(), from + BATCH_SIZE));
       Map<String, ListConsumerGroupOffsetsSpec> specs = new HashMap<>();
-      some.forEach(group -> specs.put(group.groupId(), new ListConsumerGroupOffsetsSpec()));
+      batchGroups.forEach(group -> specs.put(group.groupId(), new ListConsumerGroupOffsetsSpec()));
       batches.add(
           new Batch(
-              some,
+              batchGroups,
               admin
                   .client()
                   .listConsumerGroupOffsets(specs, OffsetReads.options(false, deadline))));
@@ -139,8 +141,11 @@ final class GroupDirectory {
     return batches;
   }
 
-  /** Share groups have no offsets of this kind; connectors keep theirs elsewhere. */
-  private static boolean keepsOffsets(GroupListing group) {
+  /**
+   * Returns whether a group can have committed offsets. Share groups and Kafka Connect workers
+   * store their progress elsewhere.
+   */
+  private static boolean mayHaveOffsets(GroupListing group) {
     GroupType type = group.type().orElse(GroupType.CLASSIC);
     return switch (type) {
       case CONSUMER, STREAMS -> true;
@@ -169,7 +174,7 @@ final class GroupDirectory {
               AdminFutures.result(result.partitionsToOffsetAndMetadata(listed.groupId()))));
     } catch (RuntimeException e) {
       WhenceException failure = failures.ofGroup(e, listed.groupId());
-      // Deleted or hidden by an ACL since it was listed.
+      // The group was deleted, or hidden by an ACL, after it was listed.
       if (failure.reason() == ErrorReason.UNKNOWN_GROUP
           || failure.reason() == ErrorReason.NOT_AUTHORIZED) {
         return Optional.empty();

@@ -22,8 +22,9 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /**
  * Reads all offsets of several groups with batched OffsetFetch requests. A stable read omits
- * partitions with a pending transactional commit. Such a group is retried briefly, then reported
- * with its offsets from before the transaction. Thread safety: one thread at a time.
+ * partitions with a pending transactional commit. A group with such a partition is retried briefly,
+ * and then reported with its offsets from before the transaction. Thread safety: one thread at a
+ * time.
  */
 final class GroupFetch {
   private static final int GROUPS_PER_REQUEST = 100;
@@ -51,7 +52,7 @@ final class GroupFetch {
     this.wait = wait;
   }
 
-  /** Emits this object once every group has a result. */
+  /** Fetches the groups, and emits this object once every group has a result. */
   Uni<GroupFetch> run(List<String> names) {
     if (groups.values().stream().mapToLong(Group::offsetCount).sum() > MAX_OFFSETS) {
       throw WhenceException.of(
@@ -71,7 +72,7 @@ final class GroupFetch {
         : first.chain(() -> run(names.subList(count, names.size())));
   }
 
-  private Uni<GroupFetch> fetch(List<String> names, Deadline deadline, Deadline settling) {
+  private Uni<GroupFetch> fetch(List<String> names, Deadline deadline, Deadline stableDeadline) {
     return AdminCalls.send(
             wait, deadline, () -> send(names, deadline), sent -> names.stream().flatMap(sent::of))
         .map(responses -> names.stream().filter(name -> !read(name, responses)).toList())
@@ -83,10 +84,10 @@ final class GroupFetch {
             })
         .chain(
             pending ->
-                pending.isEmpty() || settling.isOver()
+                pending.isEmpty() || stableDeadline.isOver()
                     ? Uni.createFrom().item(this)
                     : wait.pause(Duration.ofNanos(OffsetReads.PAUSE_NANOS))
-                        .chain(() -> fetch(pending, deadline, settling)));
+                        .chain(() -> fetch(pending, deadline, stableDeadline)));
   }
 
   /** Returns a group, or throws its failure. */
@@ -112,9 +113,9 @@ final class GroupFetch {
     try {
       Group latest = offsets(name, responses.latest());
       Group stable = offsets(name, responses.stable());
-      boolean settled = latest.partitions().stream().allMatch(p -> stable.offset(p).isPresent());
-      groups.put(name, settled ? stable : latest);
-      return settled;
+      boolean isStable = latest.partitions().stream().allMatch(p -> stable.offset(p).isPresent());
+      groups.put(name, isStable ? stable : latest);
+      return isStable;
     } catch (RuntimeException e) {
       failures.put(name, e);
       return true;

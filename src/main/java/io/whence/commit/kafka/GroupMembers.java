@@ -13,8 +13,9 @@ import java.util.Optional;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Explains why a coordinator rejects changes to a group: its error names no members, and a share
- * group causes the same error. Blocks on the cluster. Thread safety: thread-safe.
+ * Describes a group to explain why its coordinator rejects changes. The coordinator's error does
+ * not list the members, and a share group causes the same error. Methods block on the brokers.
+ * Thread safety: thread-safe.
  */
 final class GroupMembers {
   private final RenewedAdmin admin;
@@ -59,7 +60,9 @@ final class GroupMembers {
     }
   }
 
-  /** Returns the failure for a membership error, even if the members have left since. */
+  /**
+   * Converts a membership error to a client error, even if the members have left in the meantime.
+   */
   WhenceException active(String group, Deadline deadline) {
     return explainRejection(group, deadline).orElseGet(() -> active(group, List.of()));
   }

@@ -6,8 +6,9 @@ import io.whence.kafka.protocol.commit.GroupProducer;
 import io.whence.kafka.protocol.commit.ProtocolClient;
 
 /**
- * Keeps each active group's producer between commits. All releases use the transactional ID {@code
- * PREFIX + GROUP}, so they fence each other. Thread safety: thread-safe.
+ * Keeps each active group's producer between commits. Every Whence release uses the transactional
+ * ID {@code PREFIX + GROUP}, so servers of different releases fence each other. Thread safety:
+ * thread-safe.
  */
 final class GroupProducers {
   private static final int MAX_GROUPS = 20_000;

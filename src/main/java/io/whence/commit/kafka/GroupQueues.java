@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * An idle group uses no memory. Thread safety: thread-safe.
  */
 final class GroupQueues implements AutoCloseable {
-  /** Bounds memory while the brokers do not respond. */
+  /** The maximum number of queued tasks, which bounds memory while the brokers do not respond. */
   static final int MAX_WAITING = 10_000;
 
   private final Object lock = new Object();
   private final Executor executor;
 
-  /** A queue for each group with a running task, which is not in the queue itself. */
+  /** The waiting tasks of each group that has a running task. The running task is not queued. */
   @GuardedBy("lock")
   private final Map<String, Deque<Task<?>>> queues = new HashMap<>();
 
@@ -44,7 +44,8 @@ final class GroupQueues implements AutoCloseable {
 
   private record Task<T>(Supplier<T> work, CompletableFuture<T> result) {
     /**
-     * Runs the work and returns its completion, so that callbacks run after the group is released.
+     * Runs the work and returns an action that completes the future. The caller runs that action
+     * after releasing the group, so that callbacks do not block the group's queue.
      */
     Runnable run() {
       try {
@@ -89,9 +90,10 @@ final class GroupQueues implements AutoCloseable {
   }
 
   /**
-   * Offers more work to the group's last queued task, which cannot start meanwhile.
+   * Tries to merge more work into the group's last queued task. That task cannot start while {@code
+   * accepts} runs.
    *
-   * @return that task's completion, or empty if there is none or it declined
+   * @return that task's future, or empty if no task is queued or {@code accepts} returned false
    */
   Optional<CompletableFuture<?>> merge(String group, Predicate<Supplier<?>> accepts) {
     synchronized (lock) {
@@ -119,7 +121,9 @@ final class GroupQueues implements AutoCloseable {
         ErrorReason.OVERLOADED, "too many pending commits for this cluster; retry later");
   }
 
-  /** Also fails the tasks that were queued while the executor rejected the first. */
+  /**
+   * Releases a group whose first task the executor rejected, and fails the tasks queued behind it.
+   */
   private void reject(String group) {
     List<Task<?>> rejected = new ArrayList<>();
     synchronized (lock) {
@@ -137,7 +141,7 @@ final class GroupQueues implements AutoCloseable {
     while (task != null) {
       Runnable completion = task.run();
       task = next(group);
-      if (task != null && handOver(group, task)) {
+      if (task != null && resubmit(group, task)) {
         task = null;
       }
       completion.run();
@@ -157,8 +161,11 @@ final class GroupQueues implements AutoCloseable {
     }
   }
 
-  /** Resubmits for fairness among groups. If the executor is full, this thread continues. */
-  private boolean handOver(String group, Task<?> task) {
+  /**
+   * Submits the group's next task to the executor, so that other groups can run in between. Returns
+   * false if the executor is full, in which case the calling thread runs the task.
+   */
+  private boolean resubmit(String group, Task<?> task) {
     try {
       executor.execute(() -> run(group, task));
       return true;

@@ -37,10 +37,13 @@ import org.jspecify.annotations.Nullable;
  * Blocking; not thread-safe.
  */
 final class GuardedCommit {
-  /** A live server completes its transaction sooner; a dead server's must be aborted. */
+  /**
+   * How long to wait for another server's open transaction. A running server finishes sooner, so an
+   * older transaction is assumed to be abandoned and is aborted by fencing.
+   */
   private static final Duration FENCE_AFTER = Duration.ofMillis(50);
 
-  /** Leaves time for one more backoff and response. */
+  /** The time that one more backoff and broker response need before the deadline. */
   private static final int LAST_READ_MS = 250;
 
   private static final int MAX_FAULTS = 3;
@@ -53,7 +56,7 @@ final class GuardedCommit {
   private final Backoff failureBackoff = Backoff.forFailures();
   private final Backoff fencedBackoff = Backoff.forFencing();
 
-  /** One per commit, from the latest attempt. */
+  /** The decision for each commit in the latest attempt. */
   private final List<CommitDecision> decisions = new ArrayList<>();
 
   private Map<org.apache.kafka.common.TopicPartition, KafkaException> rejected = Map.of();
@@ -74,11 +77,11 @@ final class GuardedCommit {
   }
 
   /**
-   * Completes the commits, unless the coordinator rejects single partitions.
+   * Completes the commits, unless the coordinator rejects individual partitions.
    *
    * @param prefetched stable offsets that were read by the same task of the group's queue
    * @return the rejected partitions; if there are any, nothing was written
-   * @throws KafkaException if nothing was committed because the cluster denies or lacks
+   * @throws KafkaException if nothing was committed because the brokers deny or do not support
    *     transactions
    */
   Map<org.apache.kafka.common.TopicPartition, KafkaException> run(Optional<Group> prefetched) {
@@ -113,7 +116,7 @@ final class GuardedCommit {
       return;
     }
     inDoubt = null;
-    CommitDecision combined = judge(before);
+    CommitDecision combined = checkGuards(before);
     if (combined.isEmpty() && store == null) {
       succeed();
     } else if (!producer.isInitialized()) {
@@ -158,9 +161,9 @@ final class GuardedCommit {
   }
 
   /**
-   * Repeats a read that an open transaction blocks. If that lasts, it fences the group's other
-   * producers and waits on, but returns empty, because all reads of an attempt must follow the
-   * fence.
+   * Retries a read while an open transaction blocks it. After {@link #FENCE_AFTER}, this fences the
+   * group's other producers and keeps waiting. It then returns empty to restart the attempt,
+   * because all reads of an attempt must happen after the fence.
    */
   private <T> Optional<T> awaitTransaction(Supplier<Optional<T>> read, Supplier<String> subject) {
     Deadline fenceAt = deadline.within(FENCE_AFTER);
@@ -172,7 +175,7 @@ final class GuardedCommit {
         return fencedOthers ? Optional.empty() : value;
       }
       if (fenceAt.isOver() && deadline.remainingMs() < LAST_READ_MS) {
-        throw stuck(subject.get());
+        throw blockedByTransaction(subject.get());
       }
       if (fenceAt.isOver() && !fencedOthers) {
         producer.init(deadline);
@@ -189,21 +192,22 @@ final class GuardedCommit {
         .toList();
   }
 
-  /** Checks each commit against the offsets that its predecessors leave. */
-  private CommitDecision judge(Group before) {
+  /** Checks each commit's guards against the offsets that result from the preceding commits. */
+  private CommitDecision checkGuards(Group before) {
     decisions.clear();
     long nowMs = context.clock().millis();
     for (PendingCommit commit : commits) {
       decisions.add(
-          commit.judge(
+          commit.checkGuards(
               decisions.isEmpty() ? before : decisions.get(decisions.size() - 1).after(), nowMs));
     }
     return CommitDecision.combine(decisions);
   }
 
   /**
-   * Infers a lost outcome from the offsets. That is impossible with an expected offset, because
-   * another client may have requested the same change, and only one of them may succeed.
+   * Infers from the committed offsets whether a transaction with a lost response succeeded. That is
+   * impossible with an expected offset, because another client may have requested the same change,
+   * and only one of them may succeed.
    */
   private void inferOutcome(CommitDecision unknown, Group now) {
     boolean exclusive =
@@ -258,11 +262,12 @@ final class GuardedCommit {
   }
 
   /**
-   * Fails if the group has members. Otherwise, the last member may just have left. However,
-   * Redpanda and Kafka before 3.3 reject an unknown member ID even for an empty group. No API
-   * version indicates this, so the second rejection switches to commits without a member ID.
+   * Handles a membership error from TxnOffsetCommit, and throws if the group has members. If the
+   * group is empty, its last member may just have left, so the commit is retried. Redpanda and
+   * Kafka before 3.3 reject an unknown member ID even for an empty group. No API version indicates
+   * this, so a second rejection switches to commits without a member ID.
    */
-  private void membershipRejected() {
+  private void handleMembershipError() {
     Optional<WhenceException> explained = context.members().explainRejection(group, deadline);
     if (explained.isPresent()) {
       throw explained.get();
@@ -287,8 +292,8 @@ final class GuardedCommit {
       } else if (++faults > MAX_FAULTS) {
         throw e;
       } else {
-        producer.init(
-            deadline); // Completes the transaction, so that the next read shows its outcome.
+        // InitProducerId completes the transaction, so that the next read shows its outcome.
+        producer.init(deadline);
       }
       return;
     }
@@ -317,7 +322,7 @@ final class GuardedCommit {
       fencedBackoff.pause(deadline);
     } else if (failure instanceof KafkaException
         && (reason == ErrorReason.GROUP_ACTIVE || reason == ErrorReason.UNKNOWN_GROUP)) {
-      membershipRejected();
+      handleMembershipError();
     } else if (failure instanceof RetriableException
         && !(failure instanceof TimeoutException)
         && deadline.remainingMs() > LAST_READ_MS) {
@@ -356,7 +361,7 @@ final class GuardedCommit {
     }
   }
 
-  private WhenceException stuck(String subject) {
+  private WhenceException blockedByTransaction(String subject) {
     return unavailable(
         "an open transaction blocks reading "
             + subject

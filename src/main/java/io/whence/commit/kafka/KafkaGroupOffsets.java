@@ -47,10 +47,10 @@ import org.apache.kafka.common.KafkaException;
  * cached. Commits and deletions of one group run sequentially on the executor, in call order. Every
  * wait is bounded by the request timeout, and work that is cancelled while queued never starts.
  *
- * <p>A guarded commit is a compare-and-set in a Kafka transaction; see {@link GuardedCommit}.
- * Another application's transaction that stays open throughout can still overwrite it. If
- * transactions are denied, it can also overwrite a concurrent commit, and {@link #warnings} reports
- * that.
+ * <p>A guarded commit is a compare-and-set in a Kafka transaction; see {@link GuardedCommit}. A
+ * transaction of another application that stays open during the whole commit can still overwrite
+ * the new offsets. If the brokers deny transactions, a guarded commit can also overwrite a
+ * concurrent commit, which {@link #warnings} reports.
  *
  * <p>The coordinator does not report an offset's commit time, topic ID, writer or expiry, so these
  * are absent. Results of requests with an ID are cached in memory, or in the state topic in cluster
@@ -116,7 +116,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
     history = new OffsetsHistory(readAdmin, clients, options, failures);
   }
 
-  /** Opens the offsets outside cluster mode, without a source's knowledge of the brokers. */
+  /** Opens the offsets outside cluster mode, with clients that start from the bootstrap servers. */
   public static KafkaGroupOffsets open(KafkaGroupOptions options) {
     return open(options, new ClientFactory(options.clientConfig()), Optional.empty());
   }
@@ -124,7 +124,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   /**
    * Creates the clients without waiting for the brokers.
    *
-   * @param clients the source's factory, which knows its brokers
+   * @param clients the source's client factory, which caches the broker addresses
    * @param cluster present in cluster mode
    * @throws IllegalArgumentException if a client setting is invalid
    */
@@ -187,7 +187,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
     if (state.isPresent()) {
       return state.get().warnings();
     }
-    // An operator who disabled transactions needs no reminder, but callers do.
+    // If the operator disabled transactions, only commit responses carry the warning.
     return options.transactionPrefix().isEmpty() ? List.of() : commitWarnings();
   }
 
@@ -320,8 +320,8 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
       return CommitReply.later(
           result.thenApply(CommitCall.Result::entries), () -> result.join().replayed());
     }
-    boolean remembered = !request.requestId().isEmpty() && !request.dryRun();
-    return remembered
+    boolean cachesResult = !request.requestId().isEmpty() && !request.dryRun();
+    return cachesResult
         ? requestIds.commit(request, cancellation, this::committed)
         : CommitReply.later(committed(request, cancellation), false);
   }
@@ -376,7 +376,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
         });
   }
 
-  /** Also cancels work that has been queued for longer than the request timeout. */
+  /** Returns a cancellation that also fires once work has been queued for the request timeout. */
   private Cancellation whileQueued(String group, Cancellation cancellation) {
     Deadline queueDeadline = deadline();
     return () -> {

@@ -28,7 +28,9 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
  * safety: thread-safe.
  */
 final class OffsetReads {
-  /** A transaction that stays open for longer may stay open for minutes. */
+  /**
+   * How long a read waits for an open transaction. One that lasts longer may stay open for minutes.
+   */
   static final Duration SETTLING = Duration.ofMillis(250);
 
   static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -72,13 +74,15 @@ final class OffsetReads {
         : group(group, fetch(group, partitions, false, deadline));
   }
 
-  /** Waits briefly for open transactions, and then ignores them. */
+  /**
+   * Reads stable offsets. If a transaction stays open, returns the offsets from before it instead.
+   */
   Group settled(String group, Collection<TopicPartition> partitions, Deadline deadline) {
-    Deadline settling = deadline.within(SETTLING);
+    Deadline stableDeadline = deadline.within(SETTLING);
     GroupRead read = stable(group, partitions, deadline);
     Backoff backoff = Backoff.forMarkers();
-    while (!read.isStable() && !settling.isOver()) {
-      backoff.pause(settling);
+    while (!read.isStable() && !stableDeadline.isOver()) {
+      backoff.pause(stableDeadline);
       read = stable(group, partitions, deadline);
     }
     return read.isStable() ? read.group() : latest(group, partitions, deadline);

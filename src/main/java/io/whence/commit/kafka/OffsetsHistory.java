@@ -42,7 +42,9 @@ final class OffsetsHistory {
   /** Kafka's clients reject a shorter timeout. */
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
 
-  /** A transaction that stays open for longer may stay open for minutes. */
+  /**
+   * How long a read waits for an open transaction. One that lasts longer may stay open for minutes.
+   */
   private static final Duration SETTLING = Duration.ofMillis(250);
 
   private final RenewedAdmin admin;
@@ -125,8 +127,8 @@ final class OffsetsHistory {
             "an end");
     consumer.assign(List.of(partition));
     consumer.seekToBeginning(List.of(partition));
-    Deadline settling = Deadline.in(SETTLING);
-    Deadline silence = Deadline.in(options.requestTimeout());
+    Deadline stableDeadline = Deadline.in(SETTLING);
+    Deadline progressDeadline = Deadline.in(options.requestTimeout());
     for (long position = 0; position < end; ) {
       cancellation.check();
       for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL).records(partition)) {
@@ -135,11 +137,11 @@ final class OffsetsHistory {
       long before = position;
       position = consumer.position(partition, timeout(cancellation));
       if (position > before) {
-        settling = Deadline.in(SETTLING);
-        silence = Deadline.in(options.requestTimeout());
-      } else if (position >= stableEnd && settling.isOver()) {
+        stableDeadline = Deadline.in(SETTLING);
+        progressDeadline = Deadline.in(options.requestTimeout());
+      } else if (position >= stableEnd && stableDeadline.isOver()) {
         return changes; // The rest is blocked by an open transaction.
-      } else if (silence.isOver()) {
+      } else if (progressDeadline.isOver()) {
         throw new TimeoutException("timed out fetching " + partition + " from offset " + position);
       }
     }
@@ -148,17 +150,17 @@ final class OffsetsHistory {
 
   /** Returns the timeout of one broker request. */
   private Duration timeout(Cancellation cancellation) {
-    long left = Math.max(MIN_TIMEOUT.toNanos(), cancellation.remainingNanos());
-    return Duration.ofNanos(Math.min(left, options.requestTimeout().toNanos()));
+    long remainingNanos = Math.max(MIN_TIMEOUT.toNanos(), cancellation.remainingNanos());
+    return Duration.ofNanos(Math.min(remainingNanos, options.requestTimeout().toNanos()));
   }
 
   /** Returns the high watermark, because the last stable offset can lag an acknowledged commit. */
   private long end(TopicPartition partition, Deadline deadline) {
-    ListOffsetsOptions within = new ListOffsetsOptions().timeoutMs(deadline.remainingMs());
+    ListOffsetsOptions listOptions = new ListOffsetsOptions().timeoutMs(deadline.remainingMs());
     return AdminFutures.await(
             admin
                 .client()
-                .listOffsets(Map.of(partition, OffsetSpec.latest()), within)
+                .listOffsets(Map.of(partition, OffsetSpec.latest()), listOptions)
                 .partitionResult(partition),
             deadline)
         .offset();

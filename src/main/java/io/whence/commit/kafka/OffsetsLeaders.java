@@ -16,7 +16,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * Detects an incomplete group listing. A broker lists only the groups in the partitions of {@code
- * __consumer_offsets} that it leads, so those in a leaderless partition are silently missing.
+ * __consumer_offsets} that it leads, so the groups in a leaderless partition are silently missing.
  * Thread safety: thread-safe.
  */
 final class OffsetsLeaders {
@@ -33,7 +33,7 @@ final class OffsetsLeaders {
   /** Returns why some groups cannot be listed, given the response to {@link #describe}. */
   Optional<WhenceException> failure(KafkaFuture<TopicDescription> response) {
     try {
-      return missing(AdminFutures.result(response));
+      return leaderlessFailure(AdminFutures.result(response));
     } catch (UnknownTopicOrPartitionException | AuthorizationException e) {
       return Optional.empty(); // No group has committed yet, or the Describe ACL is missing.
     } catch (RuntimeException e) {
@@ -53,7 +53,7 @@ final class OffsetsLeaders {
         "the requested topic");
   }
 
-  private Optional<WhenceException> missing(TopicDescription topic) {
+  private Optional<WhenceException> leaderlessFailure(TopicDescription topic) {
     long count =
         topic.partitions().stream()
             .filter(partition -> partition.leader() == null || partition.leader().isEmpty())

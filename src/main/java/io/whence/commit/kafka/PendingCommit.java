@@ -19,15 +19,18 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** A commit from the time it is queued until its outcome. Used by one thread at a time. */
+/** Tracks a queued or running commit until it has an outcome. Used by one thread at a time. */
 final class PendingCommit {
   private final CommitCall call;
   private final Cancellation cancellation;
 
   private List<EntryFacts> facts = List.of();
 
-  /** The stored results of an earlier call, of which only the retriable entries run again. */
-  private List<CommitResult> earlier = List.of();
+  /**
+   * The stored results of an earlier call with this request ID. Only its retriable entries run
+   * again.
+   */
+  private List<CommitResult> earlierResults = List.of();
 
   private CommitCall.@Nullable Result result;
   private @Nullable Throwable failure;
@@ -84,13 +87,13 @@ final class PendingCommit {
     } else if (isFinal) {
       result = new CommitCall.Result(stored.entries(), !sameCall);
     } else {
-      earlier = stored.entries();
+      earlierResults = stored.entries();
     }
   }
 
   /** Checks the guards. The results cover all entries, including those of an earlier call. */
-  CommitDecision judge(Group before, long nowMs) {
-    if (earlier.isEmpty()) {
+  CommitDecision checkGuards(Group before, long nowMs) {
+    if (earlierResults.isEmpty()) {
       return CommitDecision.of(request(), facts, before, nowMs);
     }
     CommitDecision rest =
@@ -100,29 +103,31 @@ final class PendingCommit {
   }
 
   private <T> List<T> retriable(List<T> perEntry) {
-    return IntStream.range(0, earlier.size())
-        .filter(i -> earlier.get(i).isRetriable())
+    return IntStream.range(0, earlierResults.size())
+        .filter(i -> earlierResults.get(i).isRetriable())
         .mapToObj(perEntry::get)
         .toList();
   }
 
   private List<CommitResult> merged(Supplier<CommitResult> retried) {
-    return earlier.stream().map(entry -> entry.isRetriable() ? retried.get() : entry).toList();
+    return earlierResults.stream()
+        .map(entry -> entry.isRetriable() ? retried.get() : entry)
+        .toList();
   }
 
   void succeed(List<CommitResult> entries) {
-    result = new CommitCall.Result(entries, !earlier.isEmpty());
+    result = new CommitCall.Result(entries, !earlierResults.isEmpty());
   }
 
   /**
-   * Does nothing if the commit already has an outcome. Entries that an earlier call applied stay
+   * Fails the commit, unless it already has an outcome. Entries that an earlier call applied stay
    * successful.
    */
   void fail(Throwable cause) {
     if (isDone()) {
       return;
     }
-    if (!earlier.isEmpty() && call.qualify(cause) instanceof WhenceException known) {
+    if (!earlierResults.isEmpty() && call.qualify(cause) instanceof WhenceException known) {
       succeed(merged(() -> new CommitResult(CommitOutcome.FAILED, -1, -1, known)));
     } else {
       failure = cause;

@@ -66,7 +66,7 @@ final class RequestIdCache {
     long fingerprint = CommitRules.fingerprint(request);
     CachedRequest cached;
     boolean known;
-    boolean starts;
+    boolean startsAttempt;
     CompletableFuture<List<CommitResult>> results;
     synchronized (lock) {
       evictExpired();
@@ -79,10 +79,10 @@ final class RequestIdCache {
       if (cached.fingerprint != fingerprint) {
         throw CommitFailures.reused(request.group(), request.requestId());
       }
-      starts = cached.join(cancellation);
+      startsAttempt = cached.join(cancellation);
       results = cached.results;
     }
-    if (starts) {
+    if (startsAttempt) {
       cached.begin(request, work);
     }
     return CommitReply.later(results.copy(), known);
@@ -103,7 +103,7 @@ final class RequestIdCache {
     /** The last result of each entry; empty until an attempt returns results. */
     private volatile List<CommitResult> lastResults = List.of();
 
-    /** The running attempt, or else the last one. */
+    /** The results of the running attempt, or of the last attempt if none is running. */
     private volatile CompletableFuture<List<CommitResult>> results = new CompletableFuture<>();
 
     private volatile boolean running;
@@ -131,33 +131,36 @@ final class RequestIdCache {
       }
     }
 
-    /** Adds a call, under the lock, and returns whether it must start an attempt. */
+    /**
+     * Adds a call and returns whether that call must start an attempt. The caller holds the lock.
+     */
     boolean join(Cancellation call) {
-      boolean starts =
+      boolean startsAttempt =
           !running
               && (lastResults.isEmpty()
                   || lastResults.stream().anyMatch(CommitResult::isRetriable));
-      if (starts) {
+      if (startsAttempt) {
         running = true;
         results = new CompletableFuture<>();
       }
       if (running) {
         calls.add(call);
       }
-      return starts;
+      return startsAttempt;
     }
 
     /** Starts an attempt for the entries that have no final result. */
     void begin(CommitRequest request, Work work) {
       try {
-        CompletableFuture<Boolean> unused = work.begin(rest(request), this).handle(this::settle);
+        CompletableFuture<Boolean> unused =
+            work.begin(unfinishedEntries(request), this).handle(this::complete);
       } catch (RuntimeException | Error e) {
-        settle(null, e);
+        complete(null, e);
         throw e;
       }
     }
 
-    private CommitRequest rest(CommitRequest request) {
+    private CommitRequest unfinishedEntries(CommitRequest request) {
       if (lastResults.isEmpty()) {
         return request;
       }
@@ -171,34 +174,40 @@ final class RequestIdCache {
     }
 
     /** Completes the attempt. If it failed as a whole, the earlier results stay cached. */
-    private boolean settle(@Nullable List<CommitResult> done, @Nullable Throwable failure) {
+    private boolean complete(
+        @Nullable List<CommitResult> attemptResults, @Nullable Throwable failure) {
       CompletableFuture<List<CommitResult>> attempt;
-      List<CommitResult> all;
+      List<CommitResult> merged;
       synchronized (lock) {
         attempt = results;
-        all = all(done, failure == null ? null : KafkaErrors.cause(failure));
-        lastResults = done == null ? lastResults : all;
+        merged = merged(attemptResults, failure == null ? null : KafkaErrors.cause(failure));
+        lastResults = attemptResults == null ? lastResults : merged;
         // Update the state first, because a notified client may retry immediately.
         running = false;
         calls.clear();
         if (lastResults.stream().noneMatch(CommitResult::isApplied)
-            && (done == null || lastResults.stream().anyMatch(CommitResult::isRetriable))) {
+            && (attemptResults == null
+                || lastResults.stream().anyMatch(CommitResult::isRetriable))) {
           requests.remove(key);
         }
       }
-      if (done != null || !all.isEmpty()) {
-        return attempt.complete(all);
+      if (attemptResults != null || !merged.isEmpty()) {
+        return attempt.complete(merged);
       }
       return attempt.completeExceptionally(
           failure == null ? new IllegalStateException("neither results nor a failure") : failure);
     }
 
-    /** Merges an attempt into the earlier results. Returns none if the first attempt failed. */
-    private List<CommitResult> all(@Nullable List<CommitResult> done, @Nullable Throwable failure) {
-      if (done != null) {
+    /**
+     * Merges an attempt into the earlier results. Returns an empty list if the first attempt
+     * failed.
+     */
+    private List<CommitResult> merged(
+        @Nullable List<CommitResult> attemptResults, @Nullable Throwable failure) {
+      if (attemptResults != null) {
         return lastResults.isEmpty()
-            ? List.copyOf(done)
-            : replacingRetriable(done.iterator()::next);
+            ? List.copyOf(attemptResults)
+            : replacingRetriable(attemptResults.iterator()::next);
       }
       return failure instanceof WhenceException cause
           ? replacingRetriable(() -> new CommitResult(CommitOutcome.FAILED, -1, -1, cause))

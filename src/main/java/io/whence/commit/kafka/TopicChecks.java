@@ -40,8 +40,9 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /**
  * Checks commit entries against the brokers, because the local replicas can lag or be partial. Log
- * bounds are never cached. A cached topic description never rejects an entry, and the coordinator
- * repeats its checks (existence and the Read ACL) on every write. Blocking and thread-safe.
+ * bounds are never cached. An entry is never rejected on the basis of a cached topic description.
+ * Accepting one is safe, because the coordinator checks the topic's existence and Read ACL again on
+ * every write. Blocking and thread-safe.
  */
 final class TopicChecks {
   /** The default of the brokers' offset.metadata.max.bytes. */
@@ -59,7 +60,7 @@ final class TopicChecks {
       CacheBuilder.newBuilder().maximumSize(MAX_CACHED_TOPICS).build();
 
   /**
-   * The facts of each entry, in order.
+   * The topic ID, log bounds or rejection of each entry, in order.
    *
    * @param committed the group's stable offsets; present exactly if cached descriptions were used
    */
@@ -116,8 +117,9 @@ final class TopicChecks {
   }
 
   /**
-   * No later request checks the topic ID. Without a range check, an expected offset would report a
-   * deleted topic as a conflict.
+   * Returns whether an entry must bypass the cache. An entry with a topic ID must, because no later
+   * request verifies that ID. So must an entry with an expected offset and no range check, because
+   * a deleted topic would otherwise be reported as a conflict.
    */
   private static boolean needsFreshDescription(CommitEntry entry) {
     return entry.topicId() != null
@@ -188,12 +190,12 @@ final class TopicChecks {
         });
     cache.putAll(topics.described());
     cache.invalidateAll(topics.failed().keySet());
-    requireSome(topics);
+    requireReachable(topics);
     return topics;
   }
 
-  /** An outage fails the whole request, so that status-based client retries apply. */
-  private static void requireSome(Topics topics) {
+  /** Fails the whole request if no topic is reachable, so that clients retry on the gRPC status. */
+  private static void requireReachable(Topics topics) {
     boolean unavailable =
         topics.described().isEmpty()
             && topics.failed().values().stream()
@@ -303,13 +305,16 @@ final class TopicChecks {
     }
   }
 
-  /** One entry without the Read ACL would abort the transaction for all. */
+  /** Checks the Read ACL in advance, because one denied entry would abort the whole transaction. */
   private static boolean mayRead(TopicDescription topic) {
     Set<AclOperation> allowed = topic.authorizedOperations();
     return allowed == null || allowed.isEmpty() || allowed.contains(AclOperation.READ);
   }
 
-  /** The admin client retries without backoff while a partition has no leader. */
+  /**
+   * Detects a missing leader in advance, because AdminClient would retry ListOffsets without
+   * backoff.
+   */
   private static boolean hasNoLeader(TopicDescription topic, int partition) {
     Node leader = topic.partitions().get(partition).leader();
     return leader == null || leader.isEmpty();

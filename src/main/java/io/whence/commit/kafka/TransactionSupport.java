@@ -14,8 +14,9 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether guarded commits can use transactions. After a rejection they are retried once a
- * minute, which detects new ACLs and broker upgrades. Thread safety: thread-safe.
+ * Tracks whether guarded commits can use transactions. After the brokers reject a transaction,
+ * transactions are retried once a minute, which detects new ACLs and broker upgrades. Thread
+ * safety: thread-safe.
  */
 final class TransactionSupport {
   private static final Logger LOG = Logger.getLogger("io.whence");
@@ -27,7 +28,7 @@ final class TransactionSupport {
   private final String source;
   private final String prefix;
 
-  /** Null unless the latest transaction was rejected. */
+  /** When to try transactions again; null unless the latest one was rejected. */
   private volatile @Nullable Deadline retryAt;
 
   private volatile Deadline warnUntil = Deadline.in(Duration.ZERO);
@@ -40,7 +41,9 @@ final class TransactionSupport {
     warning = "source '" + source + "': transactions are disabled" + EFFECT;
   }
 
-  /** Returns whether a failure means that the cluster denies or lacks transactional commits. */
+  /**
+   * Returns whether a failure means that the brokers deny or do not support transactional commits.
+   */
   static boolean isRejection(KafkaException failure) {
     Throwable cause = KafkaErrors.cause(failure);
     return cause instanceof TransactionalIdAuthorizationException
@@ -81,7 +84,10 @@ final class TransactionSupport {
     }
   }
 
-  /** Returns the error for a rejected transaction in cluster mode, which has no fallback. */
+  /**
+   * Returns the error for a rejected transaction in cluster mode, which never falls back to plain
+   * commits.
+   */
   WhenceException required(KafkaException failure) {
     return failure instanceof TransactionalIdAuthorizationException
         ? required(
@@ -109,7 +115,10 @@ final class TransactionSupport {
     retryAt = null;
   }
 
-  /** Keeps the warning for this commit's response, even if another group's transaction succeeds. */
+  /**
+   * Records that a guarded commit ran without a transaction. The warning then stays for that
+   * commit's response, even if another group's transaction succeeds meanwhile.
+   */
   void fellBack() {
     warnUntil = Deadline.in(RETRY_INTERVAL);
   }

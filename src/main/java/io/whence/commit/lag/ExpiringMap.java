@@ -15,10 +15,13 @@ final class ExpiringMap<K, V> {
 
   private final int capacity;
 
-  /** In access order, so that expired entries come first. */
+  /** The entries are in access order, so that expired ones come first. */
   private final Map<K, Entry<V>> entries = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** Mutable, because replacing every entry in every poll would fill the old generation. */
+  /**
+   * An entry is updated in place, because allocating new ones in every poll would fill the JVM's
+   * old generation.
+   */
   private static final class Entry<V> {
     private V value;
     private long updatedMs;

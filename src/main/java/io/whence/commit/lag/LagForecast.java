@@ -32,7 +32,10 @@ public record LagForecast(
         min(retentionMarginMs, other.retentionMarginMs));
   }
 
-  /** A known problem is reported even if the trend of another partition is unknown. */
+  /**
+   * Ranks the trends. Stalled and falling behind outrank unknown, so that a partition with an
+   * unknown trend cannot hide them.
+   */
   private int severity() {
     return switch (trend) {
       case STALLED -> 6;

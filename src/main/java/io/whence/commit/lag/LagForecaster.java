@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Tracks the progress of one source's groups in each partition. Thread safety: thread-safe. */
 final class LagForecaster {
-  /** An estimate of the heap that one group and partition need. */
+  /** The estimated heap usage of one group's progress in one partition. */
   static final int PARTITION_BYTES = 400;
 
   @GuardedBy("this")
   private final ExpiringMap<Key, PartitionProgress> partitions;
 
-  /** A recreated topic has another ID, and therefore starts without samples. */
+  /** The key includes the topic ID, so that a recreated topic starts without samples. */
   record Key(
       String group,
       TopicPartition partition,
@@ -53,7 +53,7 @@ final class LagForecaster {
       return forecast;
     }
     if (forecast.trend() == LagTrend.STALLED && lag.recordsError() != null && sample.lag() == 1) {
-      // Without the record, the last offset may be a transaction marker that no consumer commits.
+      // The unreadable last offset may be a transaction marker, which many consumers never pass.
       return LagForecast.UNKNOWN;
     }
     OptionalLong ageMs = lag.stalenessMs();

@@ -8,10 +8,13 @@ import java.util.List;
 public final class LagHistory {
   static final int MAX_SAMPLES = 60;
 
-  /** An estimate of the heap that one group and topic need. */
+  /** The estimated heap usage of one group's samples for one topic. */
   static final int SERIES_BYTES = 3_000;
 
-  /** Keeps the newest samples from being much denser than those of a minute ago. */
+  /**
+   * Added to a sample's age during downsampling, so that the last few seconds do not take up most
+   * of the samples.
+   */
   private static final double MIN_AGE_MS = 60_000;
 
   @GuardedBy("this")
@@ -42,13 +45,16 @@ public final class LagHistory {
     }
     samples.add(new Sample(nowMs, sum.offsetLag(), sum.maxStalenessMs().orElse(-1)));
     if (samples.size() > MAX_SAMPLES) {
-      samples.remove(leastNeeded(samples, nowMs));
+      samples.remove(indexToEvict(samples, nowMs));
     }
     series.put(new Key(group, topic), samples, nowMs);
   }
 
-  /** Returns the inner sample whose removal leaves the smallest gap, relative to its age. */
-  private static int leastNeeded(List<Sample> samples, long nowMs) {
+  /**
+   * Returns the index of the sample whose removal leaves the smallest gap relative to its age. The
+   * first and last samples are always kept.
+   */
+  private static int indexToEvict(List<Sample> samples, long nowMs) {
     int best = 1;
     double bestGap = Double.MAX_VALUE;
     for (int i = 1; i < samples.size() - 1; i++) {

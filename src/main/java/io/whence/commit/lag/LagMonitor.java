@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The state that the lag polls and GetGroupLag calls of one source share: fetched timestamps, topic
- * settings, and earlier samples for trends and history. It is in memory and bounded by a share of
- * the heap. Thread safety: thread-safe.
+ * Holds the state that is shared by one source's lag polls and GetGroupLag calls: fetched
+ * timestamps, topic settings, and earlier samples for trends and history. The state is in memory
+ * and limited to a fraction of the heap. Thread safety: thread-safe.
  */
 public final class LagMonitor {
   private static final long CACHE_BYTES = Runtime.getRuntime().maxMemory() / 8;
@@ -69,7 +69,7 @@ public final class LagMonitor {
     cache.endPoll();
   }
 
-  /** One poll or call. Thread safety: thread-safe. */
+  /** Measures lag for a single poll or GetGroupLag call. Thread safety: thread-safe. */
   public final class Measurement {
     private final LogSource source;
     private final Map<String, Retention> retentionByTopic;
@@ -114,7 +114,7 @@ public final class LagMonitor {
       return forecaster.add(key, lag, timeMs, retention);
     }
 
-    /** Records the totals of a whole topic. The history is that of read uncommitted lag. */
+    /** Records the totals of a whole topic. Only read uncommitted lag is recorded. */
     public void addToHistory(String group, String topic, LagSum sum) {
       if (isolation == IsolationLevel.READ_UNCOMMITTED) {
         history.add(group, topic, timeMs, sum);

@@ -9,7 +9,8 @@ import java.util.List;
  *     committed offset
  * @param unknownPartitions the partitions whose lag could not be computed, excluding those of
  *     topics that do not exist
- * @param unreadablePartitions the partitions that have only an offset lag, for lack of the Read ACL
+ * @param unreadablePartitions the partitions that have only an offset lag, because Whence lacks the
+ *     Read ACL
  * @param failedGroups the groups, or group coordinators, that could not be read
  * @param problem a description of the first failure; empty if there was none
  */
@@ -23,7 +24,7 @@ public record LagPollResult(
     lags = List.copyOf(lags);
   }
 
-  /** Creates the result of a poll that had the Read ACL. */
+  /** Creates a result without unreadable partitions. */
   public LagPollResult(
       List<TopicLag> lags, int unknownPartitions, int failedGroups, String problem) {
     this(lags, unknownPartitions, 0, failedGroups, problem);

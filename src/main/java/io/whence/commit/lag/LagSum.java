@@ -61,7 +61,9 @@ public final class LagSum {
     }
   }
 
-  /** An offset for a partition that does not exist belongs to a deleted topic. */
+  /**
+   * Counts a partition that does not exist. If it has a committed offset, its topic was deleted.
+   */
   private void countUnknown(PartitionLag lag) {
     if (lag.committedOffset().isPresent()) {
       stale++;
@@ -82,14 +84,17 @@ public final class LagSum {
     return recordLag;
   }
 
-  /** Returns the largest staleness; empty if no partition has one, or any is unreadable. */
+  /**
+   * Returns the largest staleness; empty if no partition has one, or if any partition is
+   * unreadable.
+   */
   public OptionalLong maxStalenessMs() {
     return maxStalenessMs < 0 || unreadable > 0
         ? OptionalLong.empty()
         : OptionalLong.of(maxStalenessMs);
   }
 
-  /** Returns the largest span; empty if no partition has one, or any is unreadable. */
+  /** Returns the largest span; empty if no partition has one, or if any partition is unreadable. */
   public OptionalLong maxSpanMs() {
     return maxSpanMs < 0 || unreadable > 0 ? OptionalLong.empty() : OptionalLong.of(maxSpanMs);
   }
@@ -134,7 +139,7 @@ public final class LagSum {
     return uncommitted;
   }
 
-  /** Returns the number of offsets in the {@link #partitionsUncommitted}. */
+  /** Returns the total backlog, in offsets, of the assigned partitions without a commit. */
   public long uncommittedOffsets() {
     return uncommittedOffsets;
   }
@@ -144,8 +149,8 @@ public final class LagSum {
     return forecast == null ? LagForecast.UNKNOWN : forecast;
   }
 
-  private static long saturatedAdd(long sum, long more) {
-    long total = sum + more;
+  private static long saturatedAdd(long sum, long addend) {
+    long total = sum + addend;
     return total < 0 ? Long.MAX_VALUE : total;
   }
 }

@@ -44,7 +44,7 @@ public final class LagSurvey {
   private final LagMonitor monitor;
   private final Supplier<PeerViews> peers;
 
-  /** Creates a survey that uses neither group members nor other nodes. */
+  /** Creates a survey that neither describes group members nor queries other Whence nodes. */
   public LagSurvey(LogSource source, Supplier<GroupsRead> groups, LagMonitor monitor) {
     this(source, groups, (names, wait) -> DescribedGroups.none(), monitor, () -> PeerViews.NONE);
   }
@@ -53,7 +53,7 @@ public final class LagSurvey {
    * Creates a survey.
    *
    * @param groups reads the groups to poll
-   * @param members describes those that are not known to be empty
+   * @param members describes the groups that may have members
    */
   public LagSurvey(
       LogSource source,
@@ -68,7 +68,9 @@ public final class LagSurvey {
     this.peers = peers;
   }
 
-  /** Groups at the same committed offset share a lookup. */
+  /**
+   * The key of a lag lookup. Groups with the same committed offset in a partition share a lookup.
+   */
   private record Lookup(TopicPartition partition, Optional<CommittedOffset> committed, int hash) {
     Lookup(Group group, TopicPartition partition) {
       this(partition, group.offset(partition));
@@ -78,7 +80,7 @@ public final class LagSurvey {
       this(partition, committed, 31 * partition.hashCode() + committed.hashCode());
     }
 
-    /** Computed once, because a poll hashes each of its many lookups several times. */
+    /** The hash is computed once, because a poll hashes each of its many lookups several times. */
     @Override
     public int hashCode() {
       return hash;
@@ -92,7 +94,10 @@ public final class LagSurvey {
     }
   }
 
-  /** {@code assigned} is empty if the members are unknown. */
+  /**
+   * A group's lookups and assigned partitions. {@code assigned} is absent if its members are
+   * unknown.
+   */
   private record PolledGroup(
       String name, List<Lookup> lookups, Optional<Set<TopicPartition>> assigned) {
     static PolledGroup of(Group group, Optional<Set<TopicPartition>> assigned) {
@@ -137,7 +142,8 @@ public final class LagSurvey {
 
   private List<PolledGroup> withAssignments(
       Collection<Group> read, List<WhenceException> failures, Cancellation cancellation) {
-    List<String> running = read.stream().filter(LagSurvey::mayRun).map(Group::name).toList();
+    List<String> running =
+        read.stream().filter(LagSurvey::mayHaveMembers).map(Group::name).toList();
     DescribedGroups described =
         BrokerWait.block(cancellation, wait -> members.apply(running, wait));
     List<PolledGroup> polled = new ArrayList<>();
@@ -145,7 +151,7 @@ public final class LagSurvey {
       Optional<Set<TopicPartition>> assigned = Optional.empty();
       try {
         assigned =
-            mayRun(group)
+            mayHaveMembers(group)
                 ? described.membership(group.name()).map(found -> found.owners().keySet())
                 : Optional.of(Set.of());
       } catch (WhenceException e) {
@@ -157,13 +163,16 @@ public final class LagSurvey {
     return polled;
   }
 
-  private static boolean mayRun(Group group) {
+  private static boolean mayHaveMembers(Group group) {
     return group.state().memberCount() != 0;
   }
 
   private record Results(LagMonitor.Measurement measurement, Function<Lookup, PartitionLag> lags) {}
 
-  /** Polling never scans unindexed records, so a large lag there has no record count. */
+  /**
+   * Runs all lookups. A poll never scans unindexed records, so a large lag in an unindexed
+   * partition has no record count.
+   */
   private Uni<Results> readAll(List<Lookup> keys, long nowMs, BrokerWait wait) {
     LookupOptions options =
         new LookupOptions(ISOLATION, ScanLimits.POLL, peers.get(), wait).withoutIndexRequests();
@@ -189,8 +198,9 @@ public final class LagSurvey {
   }
 
   /**
-   * Waits for the bounds of unindexed partitions once, which is much cheaper than suspending the
-   * lookup of every group. A peer returns the bounds with its results.
+   * Fetches the log bounds of unindexed partitions in advance, which is much cheaper than
+   * suspending each group's lookup for them. Cluster mode skips this step, because peers return the
+   * bounds with their results.
    */
   private Uni<?> readBounds(PartitionLookups lookups, List<Lookup> keys) {
     if (source.cluster().isPresent()) {
@@ -202,24 +212,27 @@ public final class LagSurvey {
         (name, partition) -> partition.view().bounds());
   }
 
-  /** Uses the brokers only for the groups whose offsets precede a peer's index. */
+  /**
+   * Repeats on the brokers the lookups that failed because a peer's index starts after the
+   * committed offset.
+   */
   private Uni<Function<Lookup, PartitionLag>> readUnindexed(
       PartitionLookups brokers,
       List<Lookup> keys,
       Function<Lookup, PartitionLag> results,
       LagMonitor.Measurement measurement) {
-    Set<Lookup> missed = new HashSet<>();
+    Set<Lookup> unindexed = new HashSet<>();
     for (Lookup lookup : keys) {
       try {
         var unused = results.apply(lookup);
       } catch (RuntimeException e) {
         if (brokers.reads().canFallBack(e)) {
-          missed.add(lookup);
+          unindexed.add(lookup);
         }
       }
     }
-    return read(brokers, List.copyOf(missed), measurement)
-        .map(retried -> lookup -> (missed.contains(lookup) ? retried : results).apply(lookup));
+    return read(brokers, List.copyOf(unindexed), measurement)
+        .map(retried -> lookup -> (unindexed.contains(lookup) ? retried : results).apply(lookup));
   }
 
   private Uni<Function<Lookup, PartitionLag>> read(

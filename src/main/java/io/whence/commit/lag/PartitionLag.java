@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param unread the unread records; none if the lag is unknown
  * @param nowMs the time at which staleness is measured, in epoch milliseconds
  * @param topicId the ID of the log's topic; null if unknown
- * @param recordsError why not even the first unread record could be fetched; null if it could
+ * @param recordsError the error that prevented fetching the first unread record; null if there was
+ *     none
  */
 public record PartitionLag(
     LagStatus status,
@@ -75,7 +76,7 @@ public record PartitionLag(
             : Math.max(0, logBounds.endOffset() - Math.max(committed, logBounds.logStartOffset())));
   }
 
-  /** Returns the number of offsets in the log if none is committed, and otherwise empty. */
+  /** Returns the number of offsets in the log; empty unless the group has no committed offset. */
   public OptionalLong backlogOffsets() {
     return logBounds != null && status == LagStatus.NO_OFFSET
         ? OptionalLong.of(logBounds.endOffset() - logBounds.logStartOffset())

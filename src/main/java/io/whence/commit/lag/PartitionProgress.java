@@ -10,18 +10,25 @@ import java.util.OptionalLong;
  * Thread safety: one thread at a time.
  */
 final class PartitionProgress {
-  /** Concurrent requests can deliver samples out of order, so closer ones are not recorded. */
+  /**
+   * The minimum time between recorded samples. Concurrent requests can deliver closer samples out
+   * of order.
+   */
   static final long MIN_INTERVAL_MS = 1_000;
 
-  /** The window covers between one and two of these periods. */
+  /** Rates are measured over a sliding window of one to two of these periods. */
   private static final long PERIOD_MS = 150_000;
 
   /**
-   * A consumer that was seen working is stalled after this long, or two of its commit intervals.
+   * A consumer that has committed or caught up before counts as stalled after this long without a
+   * commit, or after two of its commit intervals if that is longer.
    */
   private static final long STALL_MS = 60_000;
 
-  /** Lag up to this much traffic is normal with Kafka's default auto.commit.interval.ms of 5 s. */
+  /**
+   * A lag of up to this many milliseconds of produced records is normal with Kafka's default
+   * auto.commit.interval.ms of 5 s.
+   */
   private static final long IN_FLIGHT_MS = 6_000;
 
   /** Lag is steady if it changes by at most this fraction of the consumed offsets. */
@@ -39,7 +46,7 @@ final class PartitionProgress {
 
   private long commitIntervalMs;
 
-  /** Since when records have been unread without a commit. */
+  /** The time since which the partition has had unread records and no new commit. */
   private long waitingSinceMs;
 
   private long caughtUpAtMs = Long.MIN_VALUE;
@@ -67,7 +74,10 @@ final class PartitionProgress {
     }
   }
 
-  /** Returns false after a rewind, a truncation, or a consumer's jump to the log start. */
+  /**
+   * Returns whether a new sample is comparable with the earlier ones. It is not after an offset
+   * rewind, a log truncation, or an out-of-range consumer's jump to the log start.
+   */
   boolean continuesWith(Sample now) {
     if (now.timeMs - latest.timeMs < MIN_INTERVAL_MS) {
       return latest.timeMs - now.timeMs < STALL_MS; // Otherwise the clock was set back.
@@ -101,11 +111,11 @@ final class PartitionProgress {
 
   private void addCheckpoint(Sample now) {
     if (isStalled()) {
-      // The time without a consumer must not dilute the rate of the one that has started.
+      // Restart the window, so that the stall does not lower the resumed consumer's rate.
       windowStart = now;
       nextWindowStart = now;
     } else if (checkpoints < 2 || now.timeMs - nextWindowStart.timeMs >= PERIOD_MS) {
-      // The first sample was not taken at a commit, so it leaves the window early.
+      // The first sample did not coincide with a commit, so drop it as soon as possible.
       windowStart = nextWindowStart;
       nextWindowStart = now;
     }
@@ -114,8 +124,8 @@ final class PartitionProgress {
   }
 
   private boolean isStalled() {
-    boolean seenWorking = checkpoints > 0 || caughtUpAtMs != Long.MIN_VALUE;
-    long limitMs = seenWorking ? Math.max(STALL_MS, 2 * commitIntervalMs) : MIN_INTERVAL_MS;
+    boolean hasMadeProgress = checkpoints > 0 || caughtUpAtMs != Long.MIN_VALUE;
+    long limitMs = hasMadeProgress ? Math.max(STALL_MS, 2 * commitIntervalMs) : MIN_INTERVAL_MS;
     return latest.behind && latest.timeMs - waitingSinceMs >= limitMs;
   }
 
@@ -145,17 +155,17 @@ final class PartitionProgress {
     if (recentlyCaughtUp || (double) Math.max(windowStart.lag(), checkpoint.lag()) <= inFlight) {
       return forecast(LagTrend.STEADY, windowMs, 0);
     }
-    long gained = windowStart.lag() - checkpoint.lag();
+    long lagDecrease = windowStart.lag() - checkpoint.lag();
     long consumed = checkpoint.committed - windowStart.committed;
-    if ((double) Math.abs(gained) <= STEADY_FRACTION * (double) consumed) {
+    if ((double) Math.abs(lagDecrease) <= STEADY_FRACTION * (double) consumed) {
       return forecast(LagTrend.STEADY, windowMs, -1);
     }
-    return gained < 0
+    return lagDecrease < 0
         ? forecast(LagTrend.FALLING_BEHIND, windowMs, -1)
         : forecast(
             LagTrend.CATCHING_UP,
             windowMs,
-            (long) Math.ceil((double) now.lag() * (double) windowMs / (double) gained));
+            (long) Math.ceil((double) now.lag() * (double) windowMs / (double) lagDecrease));
   }
 
   private static LagForecast forecast(LagTrend trend, long windowMs, long catchUpMs) {
@@ -168,7 +178,8 @@ final class PartitionProgress {
 
   /**
    * Estimates when the log start reaches the committed offset if the log keeps its length, as it
-   * does at its size limit. Empty until the log start has moved, because the log may still grow.
+   * does once it has reached retention.bytes. Returns empty until the log start has moved, because
+   * the log may still be below that limit.
    */
   OptionalLong sizeMarginMs(Sample now) {
     long produced = latest.end - windowStart.end;

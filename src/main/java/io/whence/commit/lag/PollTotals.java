@@ -96,7 +96,10 @@ final class PollTotals {
     }
   }
 
-  /** A missing ACL can be deliberate and permanent, so it must not hide other problems. */
+  /**
+   * Returns the totals. A missing ACL is reported only if there is no other problem, because it can
+   * be deliberate and permanent.
+   */
   LagPollResult result() {
     return new LagPollResult(
         lags, unknown, unreadable, failedGroups, problem.isEmpty() ? missingAcl : problem);

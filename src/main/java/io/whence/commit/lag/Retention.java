@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * The topic settings that determine when records disappear. Thread safety: immutable.
+ * The topic settings that determine when Kafka deletes records. Thread safety: immutable.
  *
  * @param mayCompact false only if {@code cleanup.policy} is known to lack compaction
  * @param maxAgeMs {@code retention.ms}; negative if it is unlimited, unknown or does not apply
@@ -35,8 +35,8 @@ record Retention(boolean mayCompact, long maxAgeMs, boolean limitsSize) {
   }
 
   /**
-   * Returns the time until a record reaches {@code retention.ms}. Kafka deletes it no earlier, and
-   * later if its segment has newer records.
+   * Returns the time until a record reaches {@code retention.ms}. This is a lower bound for its
+   * deletion, because Kafka keeps a segment until its newest record has expired.
    */
   OptionalLong ageMarginMs(long ageMs) {
     return maxAgeMs < 0 ? OptionalLong.empty() : OptionalLong.of(Math.max(0, maxAgeMs - ageMs));

@@ -22,9 +22,10 @@ public record TopicLag(
   /**
    * The partitions that are assigned to the group's members.
    *
-   * @param partitions their number; negative if the group could not be described
-   * @param uncommitted the number of those without a committed offset
-   * @param uncommittedOffsets the offsets that the partitions without a committed offset hold
+   * @param partitions the number of assigned partitions; negative if the group could not be
+   *     described
+   * @param uncommitted the number of assigned partitions without a committed offset
+   * @param uncommittedOffsets the total backlog, in offsets, of the uncommitted partitions
    */
   public record Assignment(int partitions, int uncommitted, long uncommittedOffsets) {
     public static final Assignment NONE = new Assignment(0, 0, 0);

@@ -119,17 +119,17 @@ public final class ApplyResetHandler {
     Set<TopicPartition> accepted = new HashSet<>();
     for (int i = 0; i < request.getAcceptedFallbacksCount(); i++) {
       TopicPartitions named = request.getAcceptedFallbacks(i);
-      Set<TopicPartition> ofTopic = planned.getOrDefault(named.getTopic(), Set.of());
-      if (ofTopic.isEmpty()) {
+      Set<TopicPartition> plannedInTopic = planned.getOrDefault(named.getTopic(), Set.of());
+      if (plannedInTopic.isEmpty()) {
         throw notPlanned(i, "topic '" + BadRequests.shown(named.getTopic()) + "'");
       }
       if (named.getPartitionsCount() == 0) {
-        budget.take(ofTopic.size(), FieldPath.of("accepted_fallbacks", i));
-        accepted.addAll(ofTopic);
+        budget.take(plannedInTopic.size(), FieldPath.of("accepted_fallbacks", i));
+        accepted.addAll(plannedInTopic);
       }
       for (int number : named.getPartitionsList()) {
         TopicPartition partition = new TopicPartition(named.getTopic(), number);
-        if (!ofTopic.contains(partition)) {
+        if (!plannedInTopic.contains(partition)) {
           throw notPlanned(i, "partition " + number + " of topic '" + named.getTopic() + "'");
         }
         accepted.add(partition);
@@ -138,9 +138,9 @@ public final class ApplyResetHandler {
     return accepted;
   }
 
-  private static WhenceException notPlanned(int index, String what) {
+  private static WhenceException notPlanned(int index, String subject) {
     return BadRequests.invalid(
-        FieldPath.of("accepted_fallbacks", index), what, "the plan has no " + what);
+        FieldPath.of("accepted_fallbacks", index), subject, "the plan has no " + subject);
   }
 
   private static ApplyResetResponse response(

@@ -34,7 +34,7 @@ final class CommitBatches {
   /** The batch index of each entry. */
   private final int[] batchOfEntry;
 
-  /** Cached because consecutive entries usually share a group. */
+  /** The previous entry's batch, cached because consecutive entries usually share a group. */
   private @Nullable Batch lastBatch;
 
   private String lastTopic = "";
@@ -46,7 +46,7 @@ final class CommitBatches {
     batchOfEntry = new int[request.getEntriesCount()];
   }
 
-  /** The first invalid entry fails the call. */
+  /** Validates and batches a request. Throws for the first invalid entry. */
   static CommitBatches of(CommitOffsetRequest request, CallLimits limits) {
     int count = request.getEntriesCount();
     FieldPath entries = FieldPath.of("entries");
@@ -115,8 +115,8 @@ final class CommitBatches {
   }
 
   private void requireGroup(int index, String group) {
-    boolean ofRequest = request.getEntries(index).getGroup().isEmpty();
-    FieldPath field = ofRequest ? FieldPath.of("group") : path(index, "group");
+    boolean usesRequestGroup = request.getEntries(index).getGroup().isEmpty();
+    FieldPath field = usesRequestGroup ? FieldPath.of("group") : path(index, "group");
     if (group.isEmpty()) {
       throw BadRequests.missing(
           path(index, "group"), "specify a group on the entry or on the request");
@@ -251,7 +251,10 @@ final class CommitBatches {
     private final String group;
     private final List<CommitEntry> entries;
 
-    /** Null while the entries are ascending partitions of one topic, and therefore distinct. */
+    /**
+     * Detects duplicates. It stays null while the entries are ascending partitions of one topic,
+     * which cannot contain a duplicate.
+     */
     private @Nullable Set<TopicPartition> partitions;
 
     private Batch(int number, String group, int expectedCount) {

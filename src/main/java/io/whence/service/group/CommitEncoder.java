@@ -21,7 +21,9 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 
-/** Restores request order to per-group commit results. Thread safety: immutable. */
+/**
+ * Encodes per-group commit results in the order of the request's entries. Thread safety: immutable.
+ */
 final class CommitEncoder {
   private static final int TYPICAL_RESULT_BYTES = 48;
   private static final List<io.whence.commit.CommitOutcome> OUTCOMES =
@@ -50,8 +52,9 @@ final class CommitEncoder {
     for (int i = 0; i < request.getEntriesCount(); i++) {
       int number = batches.batchOf(i);
       CommitBatches.Batch batch = batches.all().get(number);
-      int at = next[number]++;
-      results.write(batch.group(), batch.entries().get(at), groups.get(number).results().get(at));
+      int index = next[number]++;
+      results.write(
+          batch.group(), batch.entries().get(index), groups.get(number).results().get(index));
     }
     out.fields(
         CommitOffsetResponse.newBuilder()
@@ -97,7 +100,7 @@ final class CommitEncoder {
     scope.listener().onCommits(result.name().toLowerCase(Locale.ROOT), count);
   }
 
-  /** Encodes the group and topic names once for a run of results. */
+  /** Writes results, and encodes the group and topic names only once while they stay the same. */
   private static final class ResultWriter {
     private final MessageBytes out;
     private String group = "";
@@ -119,7 +122,7 @@ final class CommitEncoder {
                 .build()
                 .toByteArray();
       }
-      int begun =
+      int messageStart =
           out.beginMessage(
               CommitOffsetResponse.RESULTS_FIELD_NUMBER,
               names.length + 4 * MessageBytes.MAX_NUMBER_BYTES);
@@ -136,7 +139,7 @@ final class CommitEncoder {
       if (error != null) {
         out.message(ERROR_FIELD_NUMBER, CallErrors.partitionError(error));
       }
-      out.endMessage(begun);
+      out.endMessage(messageStart);
     }
   }
 

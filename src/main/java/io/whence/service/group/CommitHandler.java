@@ -28,7 +28,9 @@ import org.jboss.logging.Logger;
  * immutable.
  */
 public final class CommitHandler {
-  /** After these errors, reading back the group's offsets would only block. */
+  /**
+   * After these errors, the group's offsets are not read back, because that read would block too.
+   */
   private static final Set<ErrorReason> SKIP_READ_BACK =
       EnumSet.of(
           ErrorReason.LEADER_UNAVAILABLE,
@@ -110,15 +112,15 @@ public final class CommitHandler {
       List<GroupCommitResult> predicted,
       List<CompletableFuture<GroupCommitResult>> durable) {
     List<GroupCommitResult> actual = new ArrayList<>(durable.size());
-    boolean same = true;
+    boolean predictionHeld = true;
     for (int i = 0; i < durable.size(); i++) {
       GroupCommitResult result = durable.get(i).join();
-      same &= result.isRejected() == predicted.get(i).isRejected();
+      predictionHeld &= result.isRejected() == predicted.get(i).isRejected();
       actual.add(result);
     }
     failIfAllRejected(actual);
     encoder.count(actual);
-    return same ? response : encoder.response(actual);
+    return predictionHeld ? response : encoder.response(actual);
   }
 
   private CommitRequest request(CommitBatches.Batch batch) {
@@ -172,7 +174,7 @@ public final class CommitHandler {
     return CallErrors.internal();
   }
 
-  /** Fails the whole call, so that status-based client retries apply. */
+  /** Fails the whole call if every group was rejected, so that clients retry on the gRPC status. */
   private void failIfAllRejected(List<GroupCommitResult> groups) {
     WhenceException first = groups.get(0).rejection();
     if (first != null && groups.stream().allMatch(GroupCommitResult::isRejected)) {

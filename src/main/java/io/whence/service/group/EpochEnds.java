@@ -18,16 +18,22 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** Finds the end offsets of leader epochs, which reveal committed offsets that were truncated. */
+/**
+ * Finds the end offsets of leader epochs, which show whether the log was truncated below a
+ * committed offset.
+ */
 interface EpochEnds {
-  /** Returns the end if it is known, or throws if the log is unavailable. */
+  /** Returns the epoch's end offset if it is known, or throws if the log is unavailable. */
   OptionalLong of(TopicPartition partition, int leaderEpoch);
 
   static EpochEnds local(LogSource source) {
     return (partition, epoch) -> source.snapshot(partition).leaderEpochs().endOf(epoch);
   }
 
-  /** In a cluster, looks up the epochs of the groups' offsets in advance, in one round. */
+  /**
+   * Prepares the lookups. In cluster mode, this requests the epochs of all the groups' offsets from
+   * the peers in one round trip.
+   */
   static Uni<EpochEnds> load(
       CallScope scope, LogSource source, List<GroupQuery> queries, FetchedGroups groups) {
     if (scope.peers().cluster(source).isEmpty()) {

@@ -23,7 +23,7 @@ import java.util.TreeSet;
 public final class FetchHandler {
   private static final int MAX_HISTORY = 100;
 
-  /** Each change reads a log batch, so this bounds the time on a worker. */
+  /** Limits the history entries per call, because each one reads a log batch on a worker thread. */
   private static final int MAX_CHANGES = 2_000;
 
   private final FetchOffsetRequest request;
@@ -31,7 +31,7 @@ public final class FetchHandler {
   private final FetchedGroups groups;
   private final OffsetProtos protos;
 
-  /** Also counts partitions that a query selects implicitly. */
+  /** The partition limit, which also counts the partitions that a query selects implicitly. */
   private final PartitionBudget partitions;
 
   private final PartitionBudget changes;
@@ -118,9 +118,10 @@ public final class FetchHandler {
     }
     Map<String, List<Integer>> committed = GroupChecks.partitionsByTopic(group);
     for (TopicPartitions topic : query.getTopicsList()) {
-      List<Integer> wanted = wanted(topic, committed.getOrDefault(topic.getTopic(), List.of()));
-      take(wanted.size(), field);
-      for (int partition : wanted) {
+      List<Integer> selectedPartitions =
+          selectedPartitions(topic, committed.getOrDefault(topic.getTopic(), List.of()));
+      take(selectedPartitions.size(), field);
+      for (int partition : selectedPartitions) {
         result.addOffsets(protos.of(group, topic.getTopic(), partition));
       }
     }
@@ -132,7 +133,7 @@ public final class FetchHandler {
     changes.take(count, request.getHistory(), FieldPath.of("history"));
   }
 
-  private List<Integer> wanted(TopicPartitions topic, List<Integer> committed) {
+  private List<Integer> selectedPartitions(TopicPartitions topic, List<Integer> committed) {
     if (topic.getPartitionsCount() > 0) {
       return topic.getPartitionsList();
     }

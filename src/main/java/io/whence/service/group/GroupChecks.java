@@ -52,7 +52,10 @@ final class GroupChecks {
     requireKafkaString(group, field);
   }
 
-  /** Kafka's admin client, which all calls share, dies if it cannot serialize a name. */
+  /**
+   * Rejects a name that is too long to serialize, because it would terminate the I/O thread of the
+   * shared AdminClient.
+   */
   static void requireKafkaString(String name, FieldPath field) {
     if (name.getBytes(StandardCharsets.UTF_8).length > Short.MAX_VALUE) {
       throw BadRequests.invalid(
@@ -72,7 +75,7 @@ final class GroupChecks {
     requireShort(writer, MAX_WRITER_CHARS, FieldPath.of("writer"));
   }
 
-  /** The limit is in UTF-16 code units. */
+  /** Rejects text that is longer than {@code limit} UTF-16 code units. */
   static void requireShort(String text, int limit, FieldPath field) {
     if (text.length() > limit) {
       throw BadRequests.invalid(

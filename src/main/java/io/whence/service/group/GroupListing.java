@@ -56,7 +56,7 @@ public final class GroupListing {
     return groups.stream().filter(group -> kind(group) != GroupKind.GROUP_KIND_SHARE).toList();
   }
 
-  /** Clients that predate include_members know Streams groups as consumer groups. */
+  /** Reports Streams groups as consumer groups, as clients that predate include_members expect. */
   private static ListGroupsResponse withoutStreamsKind(ListGroupsResponse response) {
     ListGroupsResponse.Builder result = response.toBuilder();
     for (int i = 0; i < response.getGroupsCount(); i++) {

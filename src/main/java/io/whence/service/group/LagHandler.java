@@ -158,7 +158,7 @@ public final class LagHandler {
     private final GetGroupLagRequest request;
     private final LagMonitor.Measurement measurement;
     private final PartitionBudget budget;
-    private final EnumMap<LagStatus, Long> tally = new EnumMap<>(LagStatus.class);
+    private final EnumMap<LagStatus, Long> statusCounts = new EnumMap<>(LagStatus.class);
 
     Call(
         GetGroupLagRequest request,
@@ -200,7 +200,10 @@ public final class LagHandler {
       return selected;
     }
 
-    /** Confirms log ends first, because a replica may not have reached the committed offset. */
+    /**
+     * Builds the response. Log ends are confirmed with the leader first, because a local replica
+     * may not have reached the committed offset.
+     */
     Uni<GetGroupLagResponse> respond(List<Selection> selected) {
       List<Lookup> keys = selected.stream().flatMap(query -> query.lookups().stream()).toList();
       return lookups
@@ -236,7 +239,7 @@ public final class LagHandler {
     GroupLag result(Selection selected, Function<Lookup, Row> lags) {
       PartitionError error = selected.error();
       if (error != null) {
-        tally.merge(LagStatus.FAILED, 1L, Long::sum);
+        statusCounts.merge(LagStatus.FAILED, 1L, Long::sum);
         return GroupLag.newBuilder().setGroup(selected.name()).setError(error).build();
       }
       GroupLag.Builder result =
@@ -248,7 +251,7 @@ public final class LagHandler {
       for (Lookup lookup : selected.lookups()) {
         TopicPartition partition = lookup.partition();
         Row row = row(lookup, lags);
-        tally.merge(row.lag().status(), 1L, Long::sum);
+        statusCounts.merge(row.lag().status(), 1L, Long::sum);
         LagForecast forecast = measurement.forecast(selected.name(), partition, row.lag());
         var message = row.message().toBuilder();
         LagProtos.addTo(message, forecast);
@@ -268,7 +271,8 @@ public final class LagHandler {
     }
 
     /**
-     * The group's snapshot lacks the topics that the caller may not see, and so does the history.
+     * Records a topic's totals and adds its history if requested. History is returned only for
+     * topics in the group's snapshot, which excludes the topics that the caller may not access.
      */
     private void addHistory(Selection selected, String topic, LagSum sum, GroupLag.Builder result) {
       if (selected.coversWhole(topic)) {
@@ -322,7 +326,7 @@ public final class LagHandler {
         case UNKNOWN_TOPIC -> LagStatus.UNKNOWN_TOPIC;
         case UNKNOWN_PARTITION ->
             isStale(partition, committed)
-                ? LagStatus.STALE_TOPIC // Recreated with fewer partitions.
+                ? LagStatus.STALE_TOPIC // The topic was recreated with fewer partitions.
                 : LagStatus.UNKNOWN_PARTITION;
         default -> throw failure;
       };
@@ -335,7 +339,7 @@ public final class LagHandler {
 
     void report() {
       scope.listener().onPartitions(scope.rpc(), budget.taken());
-      tally.forEach(
+      statusCounts.forEach(
           (status, count) ->
               scope
                   .listener()

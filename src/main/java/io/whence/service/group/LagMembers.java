@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A group's members for a lag response, which may be unknown. Thread safety: immutable. */
+/**
+ * Adds a group's members, or the error from describing it, to a lag response. Thread safety:
+ * immutable.
+ */
 final class LagMembers {
   private final @Nullable Membership membership;
   private final @Nullable WhenceException failure;
@@ -32,7 +35,9 @@ final class LagMembers {
     }
   }
 
-  /** Returns the assigned topics. A share group never commits offsets, so it has none here. */
+  /**
+   * Returns the assigned topics. Returns none for a share group, because it never commits offsets.
+   */
   List<String> topics() {
     return isShareGroup()
         ? List.of()

@@ -70,12 +70,15 @@ final class LagPartitions {
     }
     for (int i = 0; i < query.getTopicsCount(); i++) {
       TopicPartitions topic = query.getTopics(i);
-      FieldPath own = field.child("topics", i);
+      FieldPath topicField = field.child("topics", i);
       if (topic.getPartitionsCount() == 0) {
         addAll(
-            topic.getTopic(), committed.getOrDefault(topic.getTopic(), List.of()), partitions, own);
+            topic.getTopic(),
+            committed.getOrDefault(topic.getTopic(), List.of()),
+            partitions,
+            topicField);
       } else {
-        budget.take(topic.getPartitionsCount(), own);
+        budget.take(topic.getPartitionsCount(), topicField);
         topic.getPartitionsList().forEach(p -> add(topic.getTopic(), p, partitions));
       }
     }
@@ -85,14 +88,15 @@ final class LagPartitions {
   private void addAll(
       String topic, List<Integer> committed, List<TopicPartition> partitions, FieldPath field) {
     int count = partitionCount(topic);
-    List<Integer> beyond = committed.stream().filter(partition -> partition >= count).toList();
+    List<Integer> deletedPartitions =
+        committed.stream().filter(partition -> partition >= count).toList();
     // An unknown topic without offsets needs one result to report it.
-    int shown = count == 0 && beyond.isEmpty() ? 1 : count;
-    budget.take(shown + beyond.size(), field);
-    for (int partition = 0; partition < shown; partition++) {
+    int resultCount = count == 0 && deletedPartitions.isEmpty() ? 1 : count;
+    budget.take(resultCount + deletedPartitions.size(), field);
+    for (int partition = 0; partition < resultCount; partition++) {
       add(topic, partition, partitions);
     }
-    beyond.forEach(partition -> add(topic, partition, partitions));
+    deletedPartitions.forEach(partition -> add(topic, partition, partitions));
   }
 
   private int partitionCount(String topic) {

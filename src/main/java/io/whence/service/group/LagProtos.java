@@ -18,7 +18,7 @@ import java.util.List;
 final class LagProtos {
   private LagProtos() {}
 
-  /** The caller adds the error of a failed partition. */
+  /** Converts a partition's lag. If the lookup failed, the caller must add the error. */
   static PartitionLag.Builder partition(
       TopicPartition partition, io.whence.commit.lag.PartitionLag lag) {
     PartitionLag.Builder result =
@@ -74,7 +74,10 @@ final class LagProtos {
     return history.build();
   }
 
-  /** Older clients recognize an incomplete sum only by its failed partitions. */
+  /**
+   * Converts a sum. Without {@code allowBounded}, uncounted partitions also count as failed,
+   * because older clients detect an incomplete sum only through that field.
+   */
   static LagSum sum(io.whence.commit.lag.LagSum sum, boolean allowBounded) {
     LagSum.Builder result =
         LagSum.newBuilder()

@@ -26,13 +26,13 @@ final class MirrorTopics {
     Map<String, String> originals = new HashMap<>();
     for (String topic : group.topics()) {
       String mirror = mirror(request, topic);
-      String other = originals.put(mirror, topic);
-      if (other != null) {
+      String conflictingTopic = originals.put(mirror, topic);
+      if (conflictingTopic != null) {
         throw BadRequests.invalid(
             NAMES,
             mirror,
             "topics '%s' and '%s' both map to '%s'; map one of them to another name"
-                .formatted(other, topic, mirror));
+                .formatted(conflictingTopic, topic, mirror));
       }
     }
     SortedMap<String, SortedMap<Integer, CommittedOffset>> renamed = new TreeMap<>();

@@ -56,7 +56,7 @@ final class OffsetProtos {
     this.history = history;
   }
 
-  /** Returns how many partitions a topic has; 0 for one that can't be looked up. */
+  /** Returns a topic's partition count, or 0 if the topic cannot be looked up. */
   int partitionCount(String topic) {
     try {
       return topic(topic).map(TopicInfo::partitionCount).orElse(0);
@@ -65,7 +65,7 @@ final class OffsetProtos {
     }
   }
 
-  /** Returns what a group has committed for a partition. */
+  /** Returns the result for a group's committed offset in one partition. */
   OffsetResult of(Group group, String topic, int partition) {
     scope.cancellation().check();
     OffsetResult result =
@@ -179,28 +179,28 @@ final class OffsetProtos {
   }
 
   private io.whence.v1.CommittedOffset committed(Group group, CommittedOffset offset) {
-    io.whence.v1.CommittedOffset.Builder answer =
+    io.whence.v1.CommittedOffset.Builder proto =
         io.whence.v1.CommittedOffset.newBuilder()
             .setNextOffset(offset.nextOffset())
             .setMetadata(offset.metadata())
             .setCommitTimeMs(Math.max(0, offset.commitTimeMs()))
             .setTopicId(offset.topicId().map(TopicId::toString).orElse(""));
-    offset.leaderEpoch().ifPresent(answer::setLeaderEpoch);
-    offset.writerEpoch().ifPresent(answer::setWriterEpoch);
-    groups.expiresAtMs(group, offset).ifPresent(answer::setExpiresAtMs);
-    return answer.build();
+    offset.leaderEpoch().ifPresent(proto::setLeaderEpoch);
+    offset.writerEpoch().ifPresent(proto::setWriterEpoch);
+    groups.expiresAtMs(group, offset).ifPresent(proto::setExpiresAtMs);
+    return proto.build();
   }
 
   private static OffsetChange change(io.whence.commit.OffsetChange change) {
-    OffsetChange.Builder answer =
+    OffsetChange.Builder proto =
         OffsetChange.newBuilder()
             .setChangedAtMs(change.changedAtMs())
             .setWriter(change.writer())
             .setOffsetAfter(change.after())
             .setRequestId(change.requestId())
             .setCause(cause(change.cause()));
-    change.offsetBefore().ifPresent(answer::setOffsetBefore);
-    return answer.build();
+    change.offsetBefore().ifPresent(proto::setOffsetBefore);
+    return proto.build();
   }
 
   private static io.whence.v1.ChangeCause cause(ChangeCause cause) {

@@ -13,7 +13,10 @@ import io.whence.source.LogSource;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** Both ends of commit forwarding over the peer service. Thread safety: immutable. */
+/**
+ * Sends forwarded commits over the peer service, and serves those of other nodes. Thread safety:
+ * immutable.
+ */
 public record PeerCommits(Peers peers, LogSource source) implements CommitTransport {
   public static final PeerMethod<BytesValue, BytesValue> METHOD =
       new PeerMethod<>(

@@ -25,14 +25,18 @@ final class PlanAccess {
         access.requireNoHiddenOffsets(source, origin.group().name());
       }
     }
-    // A topic that is hidden in the origin must not be skipped as if it had no offsets there.
+    // A topic that the caller may not see in the origin source must fail the plan. Otherwise it
+    // would be skipped as if the group had no offsets there.
     if (reset.target() instanceof ResetTarget.OfSourceGroup origin
         && (!reset.named() || !Set.copyOf(origin.group().topics()).containsAll(topics))) {
       access.requireNoHiddenOffsets(origin.source().name(), origin.group().name());
     }
   }
 
-  /** Knowing a plan ID grants nothing, not even the names in the plan. */
+  /**
+   * Requires the reset permission. The error omits the plan's group and topics, so that a plan ID
+   * does not reveal them.
+   */
   static void requireToApply(ResetPlan plan, CallAccess access) {
     try {
       access.requireOffsets(

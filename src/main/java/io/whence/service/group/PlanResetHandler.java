@@ -35,8 +35,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Handles PlanReset. Reads committed offsets before the logs, which only grow. Thread safety:
- * thread-safe.
+ * Handles PlanReset. It reads the committed offsets before the logs, so that a valid offset cannot
+ * appear to be beyond the log end. Thread safety: thread-safe.
  */
 public final class PlanResetHandler {
   private final ResetPlanner planner;
@@ -75,7 +75,7 @@ public final class PlanResetHandler {
             });
   }
 
-  /** A plan must cover the partitions that exist now, not those in the cache. */
+  /** Refreshes the topic metadata, so that the plan covers the partitions that currently exist. */
   private static Uni<Void> checkTopics(
       PlanResetRequest request,
       ResetTarget target,
@@ -85,15 +85,17 @@ public final class PlanResetHandler {
     List<String> topics = ResetPartitions.topics(request, target, group);
     Uni<Void> checked =
         PartitionLookups.checkTopics(source, MetadataCheck.CURRENT, topics, scope.brokerWait());
-    if (!(target instanceof ResetTarget.OfSourceGroup other)) {
+    if (!(target instanceof ResetTarget.OfSourceGroup sourceGroup)) {
       return checked;
     }
     List<String> originals =
-        topics.stream().map(topic -> other.originalTopics().getOrDefault(topic, topic)).toList();
+        topics.stream()
+            .map(topic -> sourceGroup.originalTopics().getOrDefault(topic, topic))
+            .toList();
     return checked.chain(
         () ->
             PartitionLookups.checkTopics(
-                other.source(), MetadataCheck.CURRENT, originals, scope.brokerWait()));
+                sourceGroup.source(), MetadataCheck.CURRENT, originals, scope.brokerWait()));
   }
 
   private Uni<PlanResetResponse> checkAndPlan(
@@ -139,10 +141,10 @@ public final class PlanResetHandler {
   }
 
   private static void report(List<PlannedReset> planned, CallScope scope) {
-    Map<PlanOutcome, Long> tally = new EnumMap<>(PlanOutcome.class);
-    planned.forEach(reset -> tally.merge(reset.outcome(), 1L, Long::sum));
+    Map<PlanOutcome, Long> outcomeCounts = new EnumMap<>(PlanOutcome.class);
+    planned.forEach(reset -> outcomeCounts.merge(reset.outcome(), 1L, Long::sum));
     scope.listener().onPartitions(scope.rpc(), planned.size());
-    tally.forEach(
+    outcomeCounts.forEach(
         (outcome, count) ->
             scope
                 .listener()

@@ -45,7 +45,7 @@ final class ResetPartitions {
     }
   }
 
-  /** Returns whether the request names its partitions itself. */
+  /** Returns whether the request lists topics or partitions explicitly. */
   static boolean areNamed(PlanResetRequest request, ResetTarget target) {
     return request.getTopicsCount() > 0 || target instanceof ResetTarget.Offsets;
   }
@@ -60,23 +60,23 @@ final class ResetPartitions {
 
   /** Returns the topics that {@link #of} will select from. */
   static List<String> topics(PlanResetRequest request, ResetTarget target, Group group) {
-    if (target instanceof ResetTarget.Offsets given) {
-      return given.offsets().keySet().stream().map(TopicPartition::topic).distinct().toList();
+    if (target instanceof ResetTarget.Offsets explicit) {
+      return explicit.offsets().keySet().stream().map(TopicPartition::topic).distinct().toList();
     }
     return request.getTopicsCount() > 0
         ? request.getTopicsList().stream().map(TopicPartitions::getTopic).toList()
         : referenceGroup(target, group).topics();
   }
 
-  /** Returns the partitions, each once. */
+  /** Returns the distinct partitions to reset. */
   static List<TopicPartition> of(
       PlanResetRequest request,
       ResetTarget target,
       Group group,
       LogSource source,
       CallLimits limits) {
-    if (target instanceof ResetTarget.Offsets given) {
-      return List.copyOf(given.offsets().keySet());
+    if (target instanceof ResetTarget.Offsets explicit) {
+      return List.copyOf(explicit.offsets().keySet());
     }
     if (request.getTopicsCount() > 0) {
       return named(request.getTopicsList(), source, budget(limits));
@@ -103,10 +103,10 @@ final class ResetPartitions {
   }
 
   private static Group referenceGroup(ResetTarget target, Group group) {
-    if (target instanceof ResetTarget.OfGroup other) {
-      return other.group();
+    if (target instanceof ResetTarget.OfGroup origin) {
+      return origin.group();
     }
-    return target instanceof ResetTarget.OfSourceGroup other ? other.group() : group;
+    return target instanceof ResetTarget.OfSourceGroup origin ? origin.group() : group;
   }
 
   private static PartitionBudget budget(CallLimits limits) {

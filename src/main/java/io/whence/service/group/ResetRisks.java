@@ -114,7 +114,10 @@ final class ResetRisks {
     return plan;
   }
 
-  /** Without a coordinator, a group has no members and exists only through its offsets. */
+  /**
+   * Returns the membership for a source without a coordinator, where a group has no members and
+   * exists only if it has offsets.
+   */
   private static Membership stored(Group group) {
     return group.isEmpty()
         ? Membership.ABSENT

@@ -68,7 +68,7 @@ final class ResetTargets {
         .map(fetched -> fetched.group(name).orElseGet(() -> Group.empty(name)));
   }
 
-  /** A group to copy from that has no offsets is most likely misspelled. */
+  /** Rejects a group to copy from if it has no offsets, because its name is probably misspelled. */
   private static Group requireOffsets(Group group, String field) {
     if (group.isEmpty()) {
       String name = BadRequests.shown(group.name());
@@ -88,19 +88,19 @@ final class ResetTargets {
       throw BadRequests.missing(field, "specify the source to copy from");
     }
     GroupChecks.requireKafkaString(target.getGroup(), TARGET.child("source_group").child("group"));
-    LogSource other = scope.source(target.getSource());
-    if (other.name().equals(scope.source(request.getSource()).name())) {
+    LogSource origin = scope.source(target.getSource());
+    if (origin.name().equals(scope.source(request.getSource()).name())) {
       throw BadRequests.invalid(
           field,
           target.getSource(),
           "is the source being reset; use target.group to copy offsets within a source");
     }
     String name = target.getGroup().isEmpty() ? request.getGroup() : target.getGroup();
-    return fetchGroup(other, name, scope)
+    return fetchGroup(origin, name, scope)
         .map(
             group ->
                 MirrorTopics.target(
-                    target, other, requireOffsets(group, "target.source_group.group")));
+                    target, origin, requireOffsets(group, "target.source_group.group")));
   }
 
   private static ResetTarget offset(long offset) {
@@ -125,14 +125,14 @@ final class ResetTargets {
     }
     Map<TopicPartition, Long> offsets = new HashMap<>();
     for (int i = 0; i < target.getOffsetsCount(); i++) {
-      PartitionOffset given = target.getOffsets(i);
-      FieldPath own = field.child("offsets", i);
-      QueryChecks.requireTopic(given.getTopic(), own);
-      QueryChecks.requirePartition(given.getPartition(), own.child("partition"));
-      QueryChecks.requireOffset(given.getOffset(), own.child("offset"));
-      TopicPartition partition = new TopicPartition(given.getTopic(), given.getPartition());
-      if (offsets.put(partition, given.getOffset()) != null) {
-        throw ResetPartitions.duplicate(own, partition);
+      PartitionOffset requested = target.getOffsets(i);
+      FieldPath offsetField = field.child("offsets", i);
+      QueryChecks.requireTopic(requested.getTopic(), offsetField);
+      QueryChecks.requirePartition(requested.getPartition(), offsetField.child("partition"));
+      QueryChecks.requireOffset(requested.getOffset(), offsetField.child("offset"));
+      TopicPartition partition = new TopicPartition(requested.getTopic(), requested.getPartition());
+      if (offsets.put(partition, requested.getOffset()) != null) {
+        throw ResetPartitions.duplicate(offsetField, partition);
       }
     }
     return new ResetTarget.Offsets(offsets);

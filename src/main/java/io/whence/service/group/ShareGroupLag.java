@@ -27,9 +27,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Adds the lag of share groups to a GetGroupLag response. OffsetFetch returns nothing for them, so
- * only groups without committed offsets cost further requests. A share group acknowledges records
- * in any order, so its lag comes from the broker and not from the log. Thread safety: immutable.
+ * Adds the lag of share groups to a GetGroupLag response. OffsetFetch returns no offsets for a
+ * share group, so only the groups without committed offsets are described. A share group
+ * acknowledges records in any order, so its lag comes from the broker and not from the log. Thread
+ * safety: immutable.
  */
 public final class ShareGroupLag {
   private final GetGroupLagRequest request;
@@ -75,9 +76,12 @@ public final class ShareGroupLag {
 
   private static boolean isShareGroup(String name, DescribedGroups described) {
     try {
-      return described.membership(name).filter(it -> it.kind() == GroupKind.SHARE).isPresent();
+      return described
+          .membership(name)
+          .filter(membership -> membership.kind() == GroupKind.SHARE)
+          .isPresent();
     } catch (WhenceException e) {
-      return false; // The result still holds: the group has no committed offsets.
+      return false; // Keep the existing result, which reports no committed offsets.
     }
   }
 
@@ -125,7 +129,9 @@ public final class ShareGroupLag {
     return new TopicPartition(row.getTopic(), row.getPartition());
   }
 
-  /** Several members of a share group can consume one partition. */
+  /**
+   * Clears the consumer fields, because several members of a share group can consume one partition.
+   */
   private static PartitionLag withoutMember(PartitionLag row) {
     return row.toBuilder().clearMemberId().clearClientId().clearHost().build();
   }
@@ -155,7 +161,10 @@ public final class ShareGroupLag {
         .build();
   }
 
-  /** A partition that is behind counts as uncounted, so that no client trusts record_lag. */
+  /**
+   * Sums the rows. A partition that is behind is marked as uncounted, because its record_lag is
+   * unknown.
+   */
   private LagSum sum(List<PartitionLag> requested) {
     List<PartitionLag> rows = requested.stream().distinct().toList();
     int behind = count(rows, LagStatus.LAG_STATUS_BEHIND);

@@ -14,7 +14,7 @@ import java.util.UUID;
  * @param maybeDelivered whether another node may also be running this call
  */
 public record CommitCall(CommitRequest request, UUID id, boolean maybeDelivered) {
-  /** The result of each entry, and whether an earlier call had the same request ID. */
+  /** The result of each entry, and whether it was replayed from a call with the same request ID. */
   public record Result(List<CommitResult> entries, boolean replayed) {}
 
   public static CommitCall of(CommitRequest request) {

@@ -28,13 +28,16 @@ import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
 /**
- * Sends a group's transactional commits to its owner, so that nodes do not keep fencing each other.
- * If the owner does not respond, the call runs locally. Both copies have the same call ID, so the
- * later one finds the earlier one's result in the {@link ResultStore}. Thread-safe; no method
- * blocks.
+ * Sends a group's transactional commits to the Whence node that owns the group, so that nodes do
+ * not keep fencing each other. If the owner does not respond, the call runs locally. The forwarded
+ * and the local run have the same call ID, so whichever runs later finds the other's result in the
+ * {@link ResultStore}. Thread-safe; no method blocks.
  */
 public final class CommitForwarder {
-  /** An owner does not start older calls, whose stored results could have expired. */
+  /**
+   * The owner rejects calls that are older than this, because their stored results may have
+   * expired.
+   */
   static final Duration MAX_AGE = Duration.ofMinutes(1);
 
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
@@ -95,7 +98,7 @@ public final class CommitForwarder {
         .exceptionally(
             failure -> {
               LOG.debugf(failure, "committing locally: owner=%s", owner.id());
-              // One client's short deadline is no evidence against the owner.
+              // A timeout caused by a client's short deadline does not mark the owner unreachable.
               if (!expiry.isOver() || timeoutNanos == OWNER_TIMEOUT.toNanos()) {
                 unreachable.put(owner, Deadline.in(SKIP_AFTER_FAILURE));
               }
@@ -111,7 +114,10 @@ public final class CommitForwarder {
             e -> CompletableFuture.failedFuture(call.qualify(Failures.unwrap(e))));
   }
 
-  /** Returns the owner's result or rejection, or a local run after its temporary failure. */
+  /**
+   * Returns an action that yields the owner's result or rejection. If the owner failed with a
+   * retriable error, the action runs the call locally.
+   */
   private Supplier<CompletableFuture<CommitCall.Result>> decode(
       byte[] response, CommitCall call, Cancellation cancellation) {
     BytesReader in = new BytesReader(response, "forwarded commit response");
@@ -149,7 +155,7 @@ public final class CommitForwarder {
         .exceptionally(CommitForwarder::encodeFailure);
   }
 
-  /** The partition counts follow the request, where nodes that predate them do not read. */
+  /** Writes the partition counts after the request, so that nodes of older releases ignore them. */
   private static void writeRequest(CommitRequest request, BytesWriter out) {
     CommitCodec.writeRequest(request, out);
     out.writeList(

@@ -23,7 +23,7 @@ import java.util.UUID;
 
 /**
  * Commit results in the state topic. A result is written in the same transaction as its offsets, so
- * it exists exactly if the commit took effect. Blocking and thread-safe.
+ * it exists if and only if the commit took effect. Blocking and thread-safe.
  */
 public final class ResultStore {
   private static final String REQUEST = "request";
@@ -39,7 +39,10 @@ public final class ResultStore {
   /** The settings that determine how many results are kept, and for how long. */
   public record Limits(
       Duration requestWindow, int maxRequests, Duration planTtl, Duration requestTimeout) {
-    /** Outlasts a forwarded copy of the call, with the same margin again for clock skew. */
+    /**
+     * Returns how long a call's result is kept. This exceeds the time for which a forwarded
+     * duplicate can still run, and includes a margin for clock skew.
+     */
     private Duration ofCall() {
       return CommitForwarder.MAX_AGE.multipliedBy(2).plus(requestTimeout.multipliedBy(3));
     }
@@ -64,7 +67,7 @@ public final class ResultStore {
     this.limits = limits;
   }
 
-  /** Reads to the end of the topic. */
+  /** Reads the state topic to its end and starts a session. */
   public Session open(Deadline deadline) {
     return new Session(topic.catchUp(deadline), deadline);
   }

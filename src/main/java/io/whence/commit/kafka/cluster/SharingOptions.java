@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * Makes a source's commits and reset plans cluster-wide.
+ * The settings for sharing a source's commit results and reset plans among Whence nodes.
  *
- * @param threads creates the thread that follows the state topic
+ * @param threads creates the thread that reads the state topic in the background
  */
 public record SharingOptions(
     Cluster cluster, CommitTransport transport, Duration planTtl, ThreadFactory threads) {}

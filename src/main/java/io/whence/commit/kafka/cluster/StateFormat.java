@@ -21,7 +21,7 @@ import java.util.function.Function;
 final class StateFormat {
   private static final short VERSION = 0;
 
-  /** The int16 version and int64 expiry, which every future version must keep. */
+  /** The size of the int16 version and the int64 expiry, which every future version must keep. */
   private static final int HEADER_BYTES = 10;
 
   private static final int CHUNK_BYTES = PartitionClient.BATCH_BYTES;
@@ -36,14 +36,14 @@ final class StateFormat {
     return key.substring(0, Math.max(0, key.indexOf('/')));
   }
 
-  /** Treats a value without a header as expired. */
+  /** Returns a value's expiry time. A value without a header counts as expired. */
   static long expiresAtMs(byte[] value) {
     return value.length < HEADER_BYTES ? 0 : ByteBuffer.wrap(value).getLong(Short.BYTES);
   }
 
   /**
-   * Splits a payload into a linked list of records. The head comes last, so a partial write stays
-   * invisible.
+   * Splits a payload into a linked list of records. The head of the list is written last, so a
+   * partial write stays invisible.
    */
   static List<KeyValue> encode(String key, byte[] payload, long nowMs, long expiresAtMs) {
     List<KeyValue> records = new ArrayList<>();

@@ -10,17 +10,18 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * Maps each key of the state topic to the offset of its last committed record. It tracks
- * transactions itself, so one that a dead node left open delays only its own keys; a read_committed
- * consumer would stall on all of them. Thread safety: thread-safe.
+ * Maps each key of the state topic to the offset of its last committed record. The index tracks
+ * transactions itself, so that a transaction that a crashed node left open blocks only the keys
+ * that it wrote. With a read_committed consumer, it would block all keys. Thread safety:
+ * thread-safe.
  */
 final class StateIndex implements PartitionClient.Listener {
   private final InstantSource clock;
 
-  /** By kind and key, in commit order. */
+  /** The committed entries by kind and key, in commit order. */
   private final Map<String, Map<String, Entry>> committed = new HashMap<>();
 
-  /** By producer ID and key. */
+  /** The entries of open transactions, by producer ID and key. */
   private final Map<Long, Map<String, Entry>> pending = new HashMap<>();
 
   private record Entry(long offset, long expiresAtMs) {}

@@ -33,9 +33,10 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The compacted topic through which nodes share request results and plans. Only keys and offsets
- * stay in memory. Every lookup first reads to the end of the topic; a background thread keeps that
- * distance short. Thread safety: thread-safe.
+ * The compacted topic through which Whence nodes share request results and plans. Only keys and
+ * offsets stay in memory. Every lookup first reads to the end of the topic. A background thread
+ * also reads it periodically, so that lookups have little to catch up on. Thread safety:
+ * thread-safe.
  */
 public final class StateTopic implements SharedState, AutoCloseable {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
@@ -51,13 +52,13 @@ public final class StateTopic implements SharedState, AutoCloseable {
   private final BackgroundTask follower;
 
   /** Guards the following three fields. */
-  private final ReentrantLock reading = new ReentrantLock();
+  private final ReentrantLock readLock = new ReentrantLock();
 
   private StateIndex index;
   private @Nullable Endpoint indexedLeader;
   private volatile long position;
 
-  private final ReentrantLock probing = new ReentrantLock();
+  private final ReentrantLock probeLock = new ReentrantLock();
   private volatile @Nullable WhenceException outage;
   private volatile boolean verified;
   private volatile List<String> warnings = List.of();
@@ -88,8 +89,8 @@ public final class StateTopic implements SharedState, AutoCloseable {
   }
 
   /**
-   * Waits for this node to join, which proves that enough brokers have started to create a
-   * replicated topic, and then follows the topic until closed.
+   * Reads the topic periodically until closed. It first waits for this node to join the Whence
+   * cluster, which proves that enough brokers are running to create a replicated topic.
    */
   private void follow(Cluster cluster) throws InterruptedException {
     boolean joined = false;
@@ -161,7 +162,7 @@ public final class StateTopic implements SharedState, AutoCloseable {
   private View catchUp(Endpoint leader, Deadline deadline) {
     long known = position;
     long end = partition.endOffset(leader, deadline);
-    if (!tryLock(reading, deadline.remainingMs())) {
+    if (!tryLock(readLock, deadline.remainingMs())) {
       throw new TimeoutException("still loading");
     }
     try {
@@ -175,7 +176,7 @@ public final class StateTopic implements SharedState, AutoCloseable {
         position = first < 0 ? end : first;
       }
       if (position == known) {
-        // Only Fetch checks the topic ID, so it is needed even at the end.
+        // Fetch even at the log end, because ListOffsets does not verify the topic ID.
         position = fetchFrom(known, leader, deadline);
       }
       while (position < end) {
@@ -184,7 +185,7 @@ public final class StateTopic implements SharedState, AutoCloseable {
       index.expire();
       return new View(leader, index);
     } finally {
-      reading.unlock();
+      readLock.unlock();
     }
   }
 
@@ -245,16 +246,16 @@ public final class StateTopic implements SharedState, AutoCloseable {
   }
 
   /**
-   * During an outage only one thread waits for the topic, which leaves the others free for plain
-   * commits.
+   * Runs an operation on the topic. During an outage, only one thread tries to reach the topic and
+   * the others fail immediately, so that worker threads remain free for plain commits.
    */
   private <T> T access(Deadline deadline, Supplier<T> work) {
-    boolean probes = outage != null && tryLock(probing, SHORT_WAIT.toMillis());
+    boolean holdsProbeLock = outage != null && tryLock(probeLock, SHORT_WAIT.toMillis());
     WhenceException known = outage;
-    if (known != null && !probes) {
+    if (known != null && !holdsProbeLock) {
       throw known;
     }
-    boolean hadTime = deadline.remainingMs() > timeout.toMillis() / 2;
+    boolean hadEnoughTime = deadline.remainingMs() > timeout.toMillis() / 2;
     try {
       if (!verified) {
         setup.run(deadline);
@@ -265,14 +266,14 @@ public final class StateTopic implements SharedState, AutoCloseable {
       return result;
     } catch (KafkaException e) {
       WhenceException failure = setup.explain(e);
-      if (hadTime) {
+      if (hadEnoughTime) {
         verified = false;
         outage = failure;
       }
       throw failure;
     } finally {
-      if (probes) {
-        probing.unlock();
+      if (holdsProbeLock) {
+        probeLock.unlock();
       }
     }
   }

@@ -94,8 +94,9 @@ public final class StateTopicSetup {
   }
 
   /**
-   * Managed services restrict topic settings and the replication factor. Only the retention is
-   * required for correctness, so a rejected request is repeated with less and less.
+   * Creates the topic. Managed services restrict topic settings and the replication factor, and
+   * only retention.ms is required for correctness. A rejected request is therefore retried with
+   * only that setting, and then also with the default replication factor.
    */
   private void create(Deadline deadline) {
     short replicas = (short) wantedReplicas(deadline);
@@ -163,7 +164,10 @@ public final class StateTopicSetup {
             + ", or choose another name with whence.cluster.state-topic");
   }
 
-  /** Brokers that are down are not listed, but the offsets topic still has its replicas on them. */
+  /**
+   * Returns the replication factor to use. DescribeCluster omits brokers that are down, so the
+   * offsets topic's replication factor serves as a lower bound for the broker count.
+   */
   private int wantedReplicas(Deadline deadline) {
     int brokers = AdminFutures.await(admin.client().describeCluster().nodes(), deadline).size();
     try {

@@ -1,5 +1,5 @@
 /**
- * Commit results and plans that the nodes of a cluster share, and commit forwarding.
+ * Shares commit results and reset plans among Whence nodes, and forwards commits between them.
  *
  * <p>Entry point: {@link io.whence.commit.kafka.cluster.StateTopic}.
  */

@@ -19,7 +19,10 @@ public final class Backoff {
     this.nanos = nanos;
   }
 
-  /** Transaction markers take about a millisecond, so doubling would overshoot and slow commits. */
+  /**
+   * Returns a slowly growing backoff for waiting on transaction markers. They take about a
+   * millisecond, so doubling the pause would add latency to commits.
+   */
   public static Backoff forMarkers() {
     return new Backoff(
         attempt -> (long) Math.min(MAX_NANOS, 150_000 * Math.pow(1.5, (double) attempt)));
@@ -29,7 +32,7 @@ public final class Backoff {
     return new Backoff(FAILURES::backoff);
   }
 
-  /** Full jitter keeps two servers from fencing each other in lockstep. */
+  /** Returns a backoff with full jitter, so that two servers do not keep fencing each other. */
   public static Backoff forFencing() {
     return new Backoff(FENCING::backoff);
   }

@@ -69,7 +69,7 @@ record BrokerSession(BrokerClient client, int requestTimeoutMs, BooleanSupplier 
 
   private boolean trySend(Call call, Deadline deadline, Consumer<ClientResponse> handler) {
     Node node = call.node();
-    // This precedes ready(), which would start another login and forget the rejection.
+    // Check this before ready(), which would reconnect and clear the authentication failure.
     client.requireLogin(node);
     if (client.ready(node)) {
       client.send(

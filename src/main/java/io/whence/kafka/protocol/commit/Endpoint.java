@@ -18,12 +18,12 @@ public final class Endpoint {
     return node;
   }
 
-  /** Returns zero unless the broker reported a topic ID. */
+  /** Returns the topic ID, or the zero UUID if the broker reported none. */
   Uuid topicId() {
     return topicId;
   }
 
-  /** Returns false if there is no earlier leader, or if the topic was recreated since. */
+  /** Returns whether {@code earlier} is present and has the same topic ID as this endpoint. */
   public boolean hasSameTopicAs(@Nullable Endpoint earlier) {
     return earlier != null && topicId.equals(earlier.topicId);
   }

@@ -58,7 +58,7 @@ public final class GroupProducer {
   private short epoch;
   private int sequence;
 
-  /** Whether a request was repeated whose first copy may still take effect. */
+  /** Whether a request was retried although its first attempt may still take effect. */
   private boolean resent;
 
   public GroupProducer(ProtocolClient client, String transactionalId, String group) {
@@ -84,7 +84,7 @@ public final class GroupProducer {
     return memberId.isEmpty();
   }
 
-  /** Requires another {@link #init} before the next transaction. */
+  /** Marks the producer as needing another {@link #init} before the next transaction. */
   public void invalidate() {
     initialized = false;
   }
@@ -124,7 +124,7 @@ public final class GroupProducer {
 
   /**
    * Adds commits to the transaction in order, so that the last one for a partition wins. Returns
-   * errors of single partitions and throws all others.
+   * partition-level errors and throws all other errors.
    */
   public Map<TopicPartition, KafkaException> sendOffsets(
       List<Map<TopicPartition, OffsetAndMetadata>> commits, Deadline deadline) {
@@ -195,9 +195,9 @@ public final class GroupProducer {
   }
 
   /**
-   * Adds records to the transaction, always for the same partition. Fails instead of following a
-   * leader change, so success proves that earlier reads from {@code leader} did not come from a
-   * deposed leader.
+   * Adds records to the transaction. Every call must name the same partition. The request is not
+   * retried after a leader change, so success proves that earlier reads from {@code leader} did not
+   * come from a deposed leader.
    */
   public void send(
       PartitionClient partition, Endpoint leader, List<KeyValue> records, Deadline deadline) {
@@ -220,8 +220,8 @@ public final class GroupProducer {
   }
 
   /**
-   * Commits. A fencing error proves that the transaction was aborted; any other error leaves the
-   * outcome unknown.
+   * Commits the transaction. A fencing error proves that the transaction was aborted; any other
+   * error leaves the outcome unknown.
    */
   public void commit(Deadline deadline) {
     try {
@@ -232,8 +232,8 @@ public final class GroupProducer {
   }
 
   /**
-   * Aborts and invalidates the producer. The coordinator can mistake a fenced producer's abort for
-   * a retry, so the epoch in its response is not used.
+   * Aborts the transaction and invalidates the producer. The coordinator can mistake a fenced
+   * producer's abort for a retry, so the epoch in its response is not used.
    */
   public void abort(Deadline deadline) {
     try {

@@ -43,7 +43,8 @@ public final class OffsetBatches {
         request.accept(offsets.subList(from, to));
         from = to;
       } catch (UnknownServerException | InvalidCommitOffsetSizeException e) {
-        // The limit may be lower than the default. The coordinator wrote nothing of this request.
+        // The broker's size limit may be below the default. Nothing was written, so halve the
+        // batch.
         if (to - from == 1) {
           throw e;
         }

@@ -41,7 +41,7 @@ public final class OffsetRequests {
 
   private final ProtocolClient client;
 
-  /** Log start offsets, log end offsets, and stable committed offsets as from {@link #fetch}. */
+  /** Log start and end offsets, and the stable committed offsets in the form of {@link #fetch}. */
   public record Snapshot(
       Map<TopicPartition, Long> starts,
       Map<TopicPartition, Long> ends,
@@ -81,13 +81,13 @@ public final class OffsetRequests {
               client.locate(Route.group(group), attempt).node(),
               offsetFetch(group, partitions, true)));
       leaders.forEach(
-          (leader, led) -> {
+          (leader, leaderPartitions) -> {
             calls.add(
                 new BrokerSession.Call(
-                    leader, listOffsets(led, ListOffsetsRequest.EARLIEST_TIMESTAMP)));
+                    leader, listOffsets(leaderPartitions, ListOffsetsRequest.EARLIEST_TIMESTAMP)));
             calls.add(
                 new BrokerSession.Call(
-                    leader, listOffsets(led, ListOffsetsRequest.LATEST_TIMESTAMP)));
+                    leader, listOffsets(leaderPartitions, ListOffsetsRequest.LATEST_TIMESTAMP)));
           });
       List<AbstractResponse> responses =
           client.withSession(session -> session.exchange(calls, attempt));
@@ -105,8 +105,8 @@ public final class OffsetRequests {
   }
 
   /**
-   * Commits without a transaction, and returns the errors of single partitions. An error of the
-   * group is thrown, unless an earlier request has succeeded; then it fails the remaining offsets.
+   * Commits without a transaction, and returns partition-level errors. A group-level error is
+   * thrown if nothing was committed yet. Otherwise it is returned for each remaining partition.
    */
   public Map<TopicPartition, KafkaException> commit(
       String group, Map<TopicPartition, OffsetAndMetadata> offsets, Deadline deadline) {
@@ -167,7 +167,7 @@ public final class OffsetRequests {
         });
   }
 
-  /** Adds a partition's own error to {@code rejected}, and throws any other error. */
+  /** Adds a partition-level error to {@code rejected}, and throws any other error. */
   static void collectError(
       String topic, int partition, short code, Map<TopicPartition, KafkaException> rejected) {
     Errors error = Errors.forCode(code);

@@ -71,8 +71,8 @@ public final class PartitionClient {
   }
 
   /**
-   * Unlike the high watermark in a Fetch response, this never moves backwards after a clean
-   * election.
+   * Returns the end offset from ListOffsets. Unlike the high watermark in a Fetch response, it
+   * never moves backwards after a clean election.
    */
   public long endOffset(Endpoint leader, Deadline deadline) {
     return listOffset(leader, ListOffsetsRequest.LATEST_TIMESTAMP, deadline);
@@ -88,7 +88,10 @@ public final class PartitionClient {
     return Objects.requireNonNull(OffsetRequests.listed(response).get(partition));
   }
 
-  /** Reads uncommitted, at least one batch if there is one, and returns the next offset to read. */
+  /**
+   * Fetches with read_uncommitted isolation, and returns the next offset to read. The first batch
+   * is returned even if it exceeds {@code maxBytes}.
+   */
   public long fetch(
       Endpoint leader, long offset, int maxBytes, Listener listener, Deadline deadline) {
     short version =

@@ -33,7 +33,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 public final class ProtocolClient implements AutoCloseable {
   private static final int MAX_ROUTES = 40_000;
 
-  /** Releases the sessions that a burst of commits opened. */
+  /** Sessions close after this idle time, which releases the connections of a burst of commits. */
   private static final Duration MAX_IDLE = Duration.ofMinutes(3);
 
   private final Connector connector;
@@ -42,7 +42,7 @@ public final class ProtocolClient implements AutoCloseable {
   private final Cache<Route, Endpoint> routes =
       CacheBuilder.newBuilder().maximumSize(MAX_ROUTES).build();
 
-  /** Most recently used first. */
+  /** The idle sessions, most recently used first. */
   @GuardedBy("this")
   private final Deque<Idle> idle = new ArrayDeque<>();
 
@@ -93,8 +93,8 @@ public final class ProtocolClient implements AutoCloseable {
   }
 
   /**
-   * Sends a request that changes nothing. The first attempt gets only part of the time, so that it
-   * can be repeated on a new connection if the old one was dropped silently.
+   * Sends a read-only request. The first attempt gets only part of the time, so that it can be
+   * repeated on a new connection if the old one was dropped silently.
    */
   <T> T read(
       Route route,
@@ -143,16 +143,16 @@ public final class ProtocolClient implements AutoCloseable {
 
   <T> T withSession(Function<BrokerSession, T> work) {
     BrokerSession session = takeIdle().orElseGet(this::open);
-    boolean suspect = false;
+    boolean closeAllIdle = false;
     try {
       return work.apply(session);
     } catch (TimeoutException | AuthenticationException e) {
-      // A load balancer may have dropped the other connections too, and after a rejected login
-      // only new sessions observe the backoff.
-      suspect = true;
+      // Close all idle sessions. After a timeout, a load balancer may have dropped their
+      // connections too. After a rejected login, only new sessions apply the login backoff.
+      closeAllIdle = true;
       throw e;
     } finally {
-      release(session, suspect);
+      release(session, closeAllIdle);
     }
   }
 
@@ -170,9 +170,9 @@ public final class ProtocolClient implements AutoCloseable {
     return Optional.ofNullable(idle.pollFirst()).map(Idle::session);
   }
 
-  private synchronized void release(BrokerSession session, boolean suspect) {
+  private synchronized void release(BrokerSession session, boolean closeAllIdle) {
     idle.addFirst(new Idle(session, Deadline.in(MAX_IDLE)));
-    if (closed || suspect) {
+    if (closed || closeAllIdle) {
       closeIdle();
     }
   }
