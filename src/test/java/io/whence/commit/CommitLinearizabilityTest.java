@@ -42,23 +42,23 @@ class CommitLinearizabilityTest {
   private final long seed = Long.getLong("whence.seed", System.nanoTime());
 
   @Test
-  void oneGroup_isLinearizable() throws Exception {
+  void concurrentCommitsToOneGroup_areLinearizable() throws Exception {
     check(List.of("billing"), false);
   }
 
   @Test
-  void manyGroups_areLinearizable() throws Exception {
+  void concurrentCommitsToManyGroups_areLinearizable() throws Exception {
     check(List.of("a", "b", "c", "test", "polygenelubricants"), false);
   }
 
   @Test
-  void oneGroupOnADiskThatFails_isLinearizable() throws Exception {
+  void commitsToOneGroupOnFailingDisk_areLinearizable() throws Exception {
     check(List.of("billing"), true);
   }
 
   @Test
-  void manyGroupsOnADiskThatFails_areLinearizable() throws Exception {
-    // Two partitions, of two groups each.
+  void commitsToManyGroupsOnFailingDisk_areLinearizable() throws Exception {
+    // These groups hash to two partitions of the offsets topic, two groups to each.
     check(List.of("group-0", "group-86", "group-1", "group-50"), true);
   }
 
@@ -111,18 +111,19 @@ class CommitLinearizabilityTest {
     }
   }
 
-  /** Request IDs must survive a restart. */
+  /** Retries earlier requests, whose IDs must have survived the restart. */
   private static void replayRequests(GroupsDir dir, CommitTraffic traffic) {
-    List<Request> again = new ArrayList<>();
+    List<Request> retries = new ArrayList<>();
     for (RecordedOp op : traffic.recorded()) {
-      boolean named =
-          op.ask() instanceof RecordedOp.Commit commit && !commit.request().requestId().isEmpty();
-      if (named && op.answer() instanceof RecordedOp.Results && again.size() < 500) {
-        again.add(op.ask());
+      boolean hasRequestId =
+          op.request() instanceof RecordedOp.Commit commit
+              && !commit.request().requestId().isEmpty();
+      if (hasRequestId && op.response() instanceof RecordedOp.Results && retries.size() < 500) {
+        retries.add(op.request());
       }
     }
-    again.forEach(ask -> traffic.call(dir.offsets, ask));
-    assertThat(again).isNotEmpty();
+    retries.forEach(request -> traffic.call(dir.offsets, request));
+    assertThat(retries).isNotEmpty();
   }
 
   private static void checkHistory(GroupsDir dir, CommitTraffic traffic, List<String> groups) {
@@ -130,10 +131,10 @@ class CommitLinearizabilityTest {
     groups.forEach(group -> traffic.call(dir.offsets, new RecordedOp.Read(group)));
     Map<Integer, List<RecordedOp>> byPartition = new TreeMap<>();
     for (RecordedOp op : traffic.recorded()) {
-      int partition = OffsetsTopic.partitionFor(op.ask().group(), OffsetsTopic.PARTITION_COUNT);
+      int partition = OffsetsTopic.partitionFor(op.request().group(), OffsetsTopic.PARTITION_COUNT);
       byPartition.computeIfAbsent(partition, p -> new ArrayList<>()).add(op);
     }
-    SequentialGroups rules =
+    SequentialGroups model =
         new SequentialGroups(
             dir.source.topic(GroupsDir.TOPIC).topicId().orElseThrow(),
             RandomCommits.PARTITIONS,
@@ -143,22 +144,22 @@ class CommitLinearizabilityTest {
           LogSnapshot log = dir.source.snapshot(new TopicPartition(OffsetsTopic.NAME, partition));
           List<LoggedChange> changes = LoggedChange.read(log, GroupsDir.START_MS);
           assertThat(log.segments().size()).isGreaterThan(changes.size() > 1_500 ? 1 : 0);
-          assertThat(HistoryChecker.objections(rules, GroupsDir.START_MS, ops, changes)).isEmpty();
+          assertThat(HistoryChecker.violations(model, GroupsDir.START_MS, ops, changes)).isEmpty();
         });
   }
 
-  /** An almost empty history would pass trivially. */
+  /** Checks that every kind of outcome occurred, because a trivial history would always pass. */
   private static void assertVariety(List<RecordedOp> ops, boolean flaky) {
     Map<String, Integer> tally = new TreeMap<>();
     for (RecordedOp op : ops) {
-      Response answer = op.answer();
-      if (answer instanceof RecordedOp.Results results) {
-        tally.merge(results.replayed() ? "replayed" : "answered", 1, Integer::sum);
+      Response response = op.response();
+      if (response instanceof RecordedOp.Results results) {
+        tally.merge(results.replayed() ? "replayed" : "executed", 1, Integer::sum);
         results.verdicts().forEach(v -> tally.merge(v.outcome() + v.reason(), 1, Integer::sum));
-      } else if (answer instanceof RecordedOp.Rejected rejected) {
+      } else if (response instanceof RecordedOp.Rejected rejected) {
         tally.merge(rejected.reason().name(), 1, Integer::sum);
       } else {
-        tally.merge(answer.getClass().getSimpleName(), 1, Integer::sum);
+        tally.merge(response.getClass().getSimpleName(), 1, Integer::sum);
       }
     }
     System.out.println(ops.size() + " calls: " + tally);

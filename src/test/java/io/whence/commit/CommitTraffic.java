@@ -21,8 +21,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * Records the start, end, request and response of calls to group offsets. Thread safety:
- * thread-safe.
+ * Calls {@link GroupOffsets} and records each call's start, end, request and response. Thread
+ * safety: thread-safe.
  */
 public final class CommitTraffic implements InstantSource {
   private static final int REMEMBERED_REQUESTS = 40;
@@ -58,49 +58,51 @@ public final class CommitTraffic implements InstantSource {
   }
 
   /** A call in flight. */
-  private record Open(long id, long call, Request ask, CompletionStage<Response> answer) {}
+  private record PendingCall(
+      long id, long call, Request request, CompletionStage<Response> response) {}
 
   /** Runs a call and waits for its response. */
-  Response call(GroupOffsets offsets, Request ask) {
-    return end(begin(offsets, ask));
+  Response call(GroupOffsets offsets, Request request) {
+    return end(begin(offsets, request));
   }
 
-  private Open begin(GroupOffsets offsets, Request ask) {
+  private PendingCall begin(GroupOffsets offsets, Request request) {
     long id = ids.incrementAndGet();
     callId.set(id);
     long call = sequence.incrementAndGet();
-    CompletionStage<Response> answer;
+    CompletionStage<Response> response;
     try {
-      answer = answer(offsets, ask);
+      response = response(offsets, request);
     } catch (WhenceException e) {
-      answer = CompletableFuture.failedStage(e);
+      response = CompletableFuture.failedStage(e);
     }
-    return new Open(id, call, ask, answer);
+    return new PendingCall(id, call, request, response);
   }
 
-  private static CompletionStage<Response> answer(GroupOffsets offsets, Request ask) {
-    if (ask instanceof RecordedOp.Commit commit) {
+  private static CompletionStage<Response> response(GroupOffsets offsets, Request request) {
+    if (request instanceof RecordedOp.Commit commit) {
       CommitReply reply = offsets.commit(commit.request(), Cancellation.NONE);
       Response results =
           new RecordedOp.Results(
               reply.results().stream().map(RecordedOp.Verdict::of).toList(), reply.replayed());
       return reply.durable().thenApply(done -> results);
     }
-    if (ask instanceof RecordedOp.Delete delete) {
+    if (request instanceof RecordedOp.Delete delete) {
       return offsets
           .deleteOffsets(delete.group(), delete.partitions(), Cancellation.NONE)
           .thenApply(
               all -> new RecordedOp.Deleted(all.stream().map(DeletedOffset::before).toList()));
     }
-    if (ask instanceof RecordedOp.DeleteGroup delete) {
+    if (request instanceof RecordedOp.DeleteGroup delete) {
       return offsets
           .deleteGroup(delete.group(), Cancellation.NONE)
           .thenApply(RecordedOp.DeletedAll::new);
     }
-    return CompletableFuture.completedStage(new RecordedOp.Seen(offsetsOf(offsets, ask.group())));
+    return CompletableFuture.completedStage(
+        new RecordedOp.Seen(offsetsOf(offsets, request.group())));
   }
 
-  /** Returns what a group has committed. */
+  /** Returns a group's committed offsets. */
   public static Map<TopicPartition, CommittedOffset> offsetsOf(GroupOffsets offsets, String group) {
     Map<TopicPartition, CommittedOffset> seen = new HashMap<>();
     offsets
@@ -113,40 +115,41 @@ public final class CommitTraffic implements InstantSource {
     return seen;
   }
 
-  private Response end(Open open) {
-    Response answer;
+  private Response end(PendingCall pending) {
+    Response response;
     try {
-      answer = open.answer().toCompletableFuture().join();
+      response = pending.response().toCompletableFuture().join();
     } catch (CompletionException e) {
       ErrorReason reason = ((WhenceException) e.getCause()).reason();
-      answer =
+      response =
           reason == ErrorReason.STORAGE_ERROR
               ? new RecordedOp.DiskFailed()
               : new RecordedOp.Rejected(reason);
     }
     recorded.add(
-        new RecordedOp(open.id(), open.call(), sequence.incrementAndGet(), open.ask(), answer));
-    return answer;
+        new RecordedOp(
+            pending.id(), pending.call(), sequence.incrementAndGet(), pending.request(), response));
+    return response;
   }
 
   /** Issues random calls until the history is long enough. */
-  void run(GroupOffsets offsets, Random random, int wanted) {
+  void run(GroupOffsets offsets, Random random, int callCount) {
     Map<TopicPartition, CommittedOffset> seen = Map.of();
-    while (ids.get() < wanted) {
+    while (ids.get() < callCount) {
       String group = groups.get(random.nextInt(groups.size()));
-      List<Request> asks = asks(group, seen, random);
-      List<Open> open = new ArrayList<>();
-      asks.forEach(ask -> open.add(begin(offsets, ask)));
-      open.forEach(this::end);
+      List<Request> nextRequests = nextRequests(group, seen, random);
+      List<PendingCall> pending = new ArrayList<>();
+      nextRequests.forEach(request -> pending.add(begin(offsets, request)));
+      pending.forEach(this::end);
       if (random.nextInt(3) == 0) {
-        Response answer = call(offsets, new RecordedOp.Read(group));
-        seen = ((RecordedOp.Seen) answer).offsets();
+        Response response = call(offsets, new RecordedOp.Read(group));
+        seen = ((RecordedOp.Seen) response).offsets();
       }
     }
   }
 
   /** Returns the next concurrent calls: usually one, sometimes several copies of a request. */
-  private List<Request> asks(
+  private List<Request> nextRequests(
       String group, Map<TopicPartition, CommittedOffset> seen, Random random) {
     int kind = random.nextInt(100);
     if (kind < 3) {
@@ -159,27 +162,27 @@ public final class CommitTraffic implements InstantSource {
               group, List.of(partition(partition), partition((partition + 1) % 4))));
     }
     if (kind < 17) {
-      CommitRequest known = requests.get(random.nextInt(REMEMBERED_REQUESTS));
-      return known == null ? List.of() : List.of(new RecordedOp.Commit(known));
+      CommitRequest earlier = requests.get(random.nextInt(REMEMBERED_REQUESTS));
+      return earlier == null ? List.of() : List.of(new RecordedOp.Commit(earlier));
     }
     CommitRequest request = new RandomCommits(random, seen, writerEpoch).request(group, "");
     if (kind < 50) {
       return List.of(new RecordedOp.Commit(request));
     }
-    request = named(request, "request-" + ids.get() + "-" + random.nextInt(1_000));
+    request = withRequestId(request, "request-" + ids.get() + "-" + random.nextInt(1_000));
     requests.set(random.nextInt(REMEMBERED_REQUESTS), request);
-    List<Request> asks = new ArrayList<>();
+    List<Request> nextRequests = new ArrayList<>();
     for (int i = 0; i < (kind < 80 ? 1 : 3); i++) {
-      asks.add(new RecordedOp.Commit(request));
+      nextRequests.add(new RecordedOp.Commit(request));
     }
     if (kind >= 98) {
-      CommitRequest other = new RandomCommits(random, seen, writerEpoch).request(group, "");
-      asks.add(new RecordedOp.Commit(named(other, request.requestId())));
+      CommitRequest conflicting = new RandomCommits(random, seen, writerEpoch).request(group, "");
+      nextRequests.add(new RecordedOp.Commit(withRequestId(conflicting, request.requestId())));
     }
-    return asks;
+    return nextRequests;
   }
 
-  private static CommitRequest named(CommitRequest request, String requestId) {
+  private static CommitRequest withRequestId(CommitRequest request, String requestId) {
     return new CommitRequest(
         request.group(),
         request.entries(),

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Makes committed offsets and groups for tests. */
+/** Creates committed offsets and groups for tests. */
 public final class Commits {
   private Commits() {}
 
@@ -20,7 +20,7 @@ public final class Commits {
     return new CommittedOffset(nextOffset, -1, "", 0, -1, id, -1, -1);
   }
 
-  /** Makes a group with these offsets, by topic and partition. */
+  /** Creates a group with these offsets, by topic and partition. */
   public static Group group(String name, Map<String, Map<Integer, CommittedOffset>> offsets) {
     Map<String, TreeMap<Integer, Optional<CommittedOffset>>> changes = new TreeMap<>();
     offsets.forEach(

@@ -35,7 +35,7 @@ public final class Entries {
     return with(entry, e -> e.metadata = metadata);
   }
 
-  /** Returns a copy with other epochs. */
+  /** Returns a copy with the given leader and writer epochs. */
   public static CommitEntry withEpochs(CommitEntry entry, int leaderEpoch, long writerEpoch) {
     return with(
         entry,

@@ -51,13 +51,13 @@ class FailedCommitsTest {
     }
   }
 
-  /** The topic is empty, so this is its only valid offset. */
+  /** Returns an entry for offset 0, which is the only valid offset in the empty topic. */
   private static CommitEntry zero(int partition) {
     return entry(partition, 0);
   }
 
   @Test
-  void retryDuringFailureCallbacks_isKept() {
+  void commitRetriedFromFailureCallback_isDurable() {
     List<CompletableFuture<Void>> retries = new ArrayList<>();
     for (int partition = 0; partition < 2; partition++) {
       CommitRequest request = request("g", "id-" + partition, zero(partition));
@@ -87,18 +87,18 @@ class FailedCommitsTest {
   }
 
   @Test
-  void commitsAfterAFailedWrite_failToo() {
+  void fsyncFails_dependentCommitFailsAndRetrySucceeds() {
     CompletableFuture<Void> first = durable(request("g", zero(0)));
-    CompletableFuture<Void> same = durable(request("g", zero(0)));
+    CompletableFuture<Void> duplicate = durable(request("g", zero(0)));
     disk.failForce("Input/output error");
     flushAll();
     assertThat(first).isCompletedExceptionally();
-    assertThat(same).isCompletedExceptionally();
+    assertThat(duplicate).isCompletedExceptionally();
     assertThat(dir.committed("g", 0)).isEqualTo(-1);
-    CommitReply again = dir.offsets.commit(request("g", zero(0)), Cancellation.NONE);
+    CommitReply retry = dir.offsets.commit(request("g", zero(0)), Cancellation.NONE);
     flushAll();
-    assertThat(again.durable().toCompletableFuture()).isCompleted();
-    assertThat(again.results().get(0).outcome()).isEqualTo(CommitOutcome.COMMITTED);
+    assertThat(retry.durable().toCompletableFuture()).isCompleted();
+    assertThat(retry.results().get(0).outcome()).isEqualTo(CommitOutcome.COMMITTED);
   }
 
   private CompletableFuture<Void> durable(CommitRequest request) {
@@ -106,7 +106,7 @@ class FailedCommitsTest {
   }
 
   @Test
-  void pendingGroupDeletion_isInvisibleUntilDurable() {
+  void secondDeleteOfSameGroup_waitsUntilFirstIsDurable() {
     CompletableFuture<Integer> first =
         dir.offsets.deleteGroup("g", Cancellation.NONE).toCompletableFuture();
     CompletableFuture<Integer> second =
@@ -119,7 +119,7 @@ class FailedCommitsTest {
   }
 
   @Test
-  void failedDeletion_isNeverVisible() {
+  void fsyncOfGroupDeletionFails_offsetsRemain() {
     CompletableFuture<Integer> first =
         dir.offsets.deleteGroup("g", Cancellation.NONE).toCompletableFuture();
     CompletableFuture<Integer> second =

@@ -17,8 +17,8 @@ final class FlakyDisk implements Disk {
     random = new Random(seed);
   }
 
-  void setFlaky(boolean now) {
-    flaky = now;
+  void setFlaky(boolean enabled) {
+    flaky = enabled;
   }
 
   private boolean fails(int onceIn) {

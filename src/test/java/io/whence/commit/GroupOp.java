@@ -15,9 +15,9 @@ import java.util.stream.IntStream;
  * An operation of {@link CommittingServer} on a group, with a one-line text form. Thread safety:
  * immutable.
  *
- * @param group its operations run sequentially
+ * @param group the group ID; the operations of one group run sequentially
  * @param offset the offset to commit, which exceeds all earlier ones
- * @param partitions in ascending order
+ * @param partitions the affected partitions, in ascending order
  */
 public record GroupOp(Kind kind, String group, long offset, List<Integer> partitions) {
   public static final String TOPIC = "work";
@@ -27,9 +27,9 @@ public record GroupOp(Kind kind, String group, long offset, List<Integer> partit
   public enum Kind {
     COMMIT,
     /** An atomic request that is rejected because of its last entry. The rejection is stored. */
-    REFUSED,
-    /** Commits all but the last entry. */
-    PARTLY,
+    REJECTED,
+    /** A non-atomic request whose last entry is rejected. */
+    PARTIAL,
     DELETE,
     DELETE_GROUP
   }
@@ -43,13 +43,13 @@ public record GroupOp(Kind kind, String group, long offset, List<Integer> partit
                 .sorted()
                 .boxed()
                 .toList());
-    int dice = random.nextInt(50);
+    int roll = random.nextInt(50);
     Kind kind =
-        dice < 36
+        roll < 36
             ? Kind.COMMIT
-            : dice < 40
-                ? Kind.REFUSED
-                : dice < 44 ? Kind.PARTLY : dice < 49 ? Kind.DELETE : Kind.DELETE_GROUP;
+            : roll < 40
+                ? Kind.REJECTED
+                : roll < 44 ? Kind.PARTIAL : roll < 49 ? Kind.DELETE : Kind.DELETE_GROUP;
     return new GroupOp(kind, group, offset, partitions);
   }
 
@@ -57,7 +57,7 @@ public record GroupOp(Kind kind, String group, long offset, List<Integer> partit
     return kind != Kind.DELETE && kind != Kind.DELETE_GROUP;
   }
 
-  /** Returns the request; every other one has an id. */
+  /** Returns the commit request. Requests for even offsets have a request ID. */
   public CommitRequest request() {
     List<CommitEntry> entries = new ArrayList<>();
     for (int partition : partitions) {
@@ -79,7 +79,7 @@ public record GroupOp(Kind kind, String group, long offset, List<Integer> partit
         group,
         entries,
         hasId() ? "request-" + offset : "",
-        kind != Kind.PARTLY,
+        kind != Kind.PARTIAL,
         false,
         "writer of " + group,
         ChangeCause.COMMIT);
@@ -106,18 +106,18 @@ public record GroupOp(Kind kind, String group, long offset, List<Integer> partit
     SortedMap<Integer, Long> after = new TreeMap<>(before);
     switch (kind) {
       case COMMIT -> partitions.forEach(partition -> after.put(partition, offset));
-      case PARTLY ->
+      case PARTIAL ->
           partitions
               .subList(0, partitions.size() - 1)
               .forEach(partition -> after.put(partition, offset));
-      case REFUSED -> {}
+      case REJECTED -> {}
       case DELETE -> partitions.forEach(after::remove);
       case DELETE_GROUP -> after.clear();
     }
     return after;
   }
 
-  /** Returns results as text. */
+  /** Formats a commit's results as one line. */
   public static String textOf(CommitReply reply) {
     return reply.results().stream()
         .map(
@@ -150,7 +150,7 @@ public record GroupOp(Kind kind, String group, long offset, List<Integer> partit
         Arrays.stream(words[3].split(",")).map(Integer::valueOf).toList());
   }
 
-  /** Returns the names of the groups of a thread. */
+  /** Returns the groups that a committing thread uses. */
   public static List<String> groupsOf(int thread) {
     return IntStream.range(0, 3).mapToObj(i -> "kept-" + thread + "-" + i).toList();
   }

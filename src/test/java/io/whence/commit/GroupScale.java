@@ -27,8 +27,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * Measures many groups: how long it takes to read them at the start, what they take of the heap,
- * how fast one is found, and what is left of groups that expired. Prints a table. Run it by hand:
+ * Measures the startup time, heap usage and lookup latency with many groups, and the heap that
+ * remains after groups expire. It prints a table. To run it manually:
  *
  * <pre>
  *   java -Xmx2g -cp ... io.whence.commit.GroupScale &lt;empty directory&gt; 100000 10
@@ -39,7 +39,7 @@ import java.util.concurrent.ScheduledExecutorService;
 final class GroupScale implements AutoCloseable {
   private static final String TOPIC = "orders";
   private static final int LOOKUPS = 200_000;
-  private static final int UNDER_WAY = 1_000;
+  private static final int MAX_IN_FLIGHT = 1_000;
 
   private final ManualClock clock = new ManualClock(1_700_000_000_000L);
   private final ScheduledExecutorService scheduler = Executors.newScheduledThreadPool(1);
@@ -59,7 +59,7 @@ final class GroupScale implements AutoCloseable {
    * @param heap the heap with all groups loaded
    * @param p50Nanos the median lookup time
    * @param p99Nanos the 99th percentile lookup time
-   * @param expireMs the time to expire as many groups that committed once
+   * @param expireMs the time to expire an equal number of single-commit groups
    * @param heapAfter the heap after that expiry
    * @param liveAfter the number of offsets that remain
    * @param logBytes the size of the offsets topic after compaction
@@ -82,26 +82,26 @@ final class GroupScale implements AutoCloseable {
   }
 
   /**
-   * Measures and prints.
+   * Runs the measurement.
    *
-   * @param args an empty directory, how many groups, and how many offsets each of them has
+   * @param args an empty directory, the number of groups, and the number of offsets per group
    */
   public static void main(String[] args) throws IOException {
     measure(Path.of(args[0]), Integer.parseInt(args[1]), Integer.parseInt(args[2]));
   }
 
-  /** Measures and prints. */
+  /** Runs the measurement and prints its results. */
   static Result measure(Path data, int groups, int offsetsEach) throws IOException {
     try (GroupScale scale = new GroupScale(data, groups, offsetsEach)) {
       Result result = scale.measure();
       System.out.printf(
           "%d groups of %d offsets%n"
-              + "| start, to read them all | %d ms |%n"
-              + "| heap before, with them | %.1f MiB, %.1f MiB |%n"
+              + "| startup time | %d ms |%n"
+              + "| heap without and with the groups | %.1f MiB, %.1f MiB |%n"
               + "| heap for each offset | %.0f bytes |%n"
               + "| lookup of one offset, p50, p99 | %d ns, %d ns |%n"
-              + "| to expire as many one-shot groups | %d ms |%n"
-              + "| heap after that | %.1f MiB |%n"
+              + "| expiry of as many single-commit groups | %d ms |%n"
+              + "| heap after expiry | %.1f MiB |%n"
               + "| log on disk, compacted | %.1f MiB |%n",
           groups,
           offsetsEach,
@@ -177,9 +177,9 @@ final class GroupScale implements AutoCloseable {
     offsets = EmbeddedGroupOffsets.open(source, options, reader);
   }
 
-  /** Commits for all groups, many at once. */
+  /** Commits offsets for all groups, with many commits in flight. */
   private void commitAll(String prefix, int partitions) {
-    Deque<CompletionStage<Void>> underWay = new ArrayDeque<>();
+    Deque<CompletionStage<Void>> inFlight = new ArrayDeque<>();
     for (int i = 0; i < groups; i++) {
       List<CommitEntry> entries = new ArrayList<>(partitions);
       for (int partition = 0; partition < partitions; partition++) {
@@ -197,12 +197,12 @@ final class GroupScale implements AutoCloseable {
       }
       CommitRequest request =
           new CommitRequest(prefix + i, entries, "", false, false, "scale", ChangeCause.COMMIT);
-      underWay.add(offsets.commit(request, Cancellation.NONE).durable());
-      if (underWay.size() > UNDER_WAY) {
-        underWay.remove().toCompletableFuture().join();
+      inFlight.add(offsets.commit(request, Cancellation.NONE).durable());
+      if (inFlight.size() > MAX_IN_FLIGHT) {
+        inFlight.remove().toCompletableFuture().join();
       }
     }
-    underWay.forEach(commit -> commit.toCompletableFuture().join());
+    inFlight.forEach(commit -> commit.toCompletableFuture().join());
   }
 
   private long[] lookups() {

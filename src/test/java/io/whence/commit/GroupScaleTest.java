@@ -15,12 +15,13 @@ class GroupScaleTest {
   private static final int OFFSETS_EACH = 10;
 
   @Test
-  void groups_useLittleHeapAndReleaseItOnExpiry(@TempDir Path data) throws IOException {
+  void thousandsOfGroups_heapStaysBoundedBeforeAndAfterExpiry(@TempDir Path data)
+      throws IOException {
     GroupScale.Result result = GroupScale.measure(data, GROUPS, OFFSETS_EACH);
     long live = (long) GROUPS * OFFSETS_EACH;
     assertThat(result.liveAfter()).isEqualTo(live);
     long heap = result.heap() - result.emptyHeap();
-    // Ten times the measured value, because other tests in this JVM may retain memory.
+    // The bound is ten times the measured value, because other tests in this JVM may retain memory.
     assertThat(heap).isLessThan(live * 1_000 + (16 << 20));
     assertThat(result.heapAfter() - result.emptyHeap()).isLessThan(heap + (16 << 20));
   }

@@ -83,15 +83,15 @@ public final class GroupsDir implements AutoCloseable {
     offsets = EmbeddedGroupOffsets.open(source, options, Runnable::run);
   }
 
-  /** Closes and opens again. */
+  /** Closes and reopens the source, as a restart does. */
   public void reopen() {
     closeSource();
     openAll();
   }
 
-  /** Opens again with other options. */
-  public void reopen(GroupOptions other) {
-    options = other;
+  /** Reopens the source with different options. */
+  public void reopen(GroupOptions newOptions) {
+    options = newOptions;
     reopen();
   }
 
@@ -109,22 +109,22 @@ public final class GroupsDir implements AutoCloseable {
   }
 
   void append(String topic, int partition, int records) {
-    List<SourceRecord> made = new ArrayList<>();
+    List<SourceRecord> batch = new ArrayList<>();
     for (int i = 0; i < records; i++) {
-      made.add(new SourceRecord(clock.millis(), null, new byte[] {1}, List.of()));
+      batch.add(new SourceRecord(clock.millis(), null, new byte[] {1}, List.of()));
     }
     source
-        .append(new TopicPartition(topic, partition), new AppendBatch(made, CompressionCodec.NONE))
+        .append(new TopicPartition(topic, partition), new AppendBatch(batch, CompressionCodec.NONE))
         .toCompletableFuture()
         .join();
   }
 
-  /** Commits one entry and waits. */
+  /** Commits one entry and waits until it is durable. */
   public CommitResult commit(String group, CommitEntry entry) {
     return commit(request(group, entry)).results().get(0);
   }
 
-  /** Commits and waits. */
+  /** Commits a request and waits until it is durable. */
   public CommitReply commit(CommitRequest request) {
     CommitReply reply = offsets.commit(request, Cancellation.NONE);
     reply.durable().toCompletableFuture().join();

@@ -30,7 +30,7 @@ class HistoryCheckerTest {
   private static final int COMMIT_FIVE = 0;
   private static final int READ_FIVE = 1;
   private static final int COMMIT_SEVEN = 2;
-  private static final int REFUSED_SIX = 3;
+  private static final int REJECTED_SIX = 3;
   private static final int READ_SEVEN = 4;
   private static final int REQUEST = 5;
   private static final int REPLAY = 6;
@@ -39,20 +39,20 @@ class HistoryCheckerTest {
   private static final int DELETE_UNKNOWN = 9;
   private static final int READ_NOTHING = 10;
 
-  private static SequentialGroups rules;
+  private static SequentialGroups model;
   private static List<RecordedOp> recorded;
   private static List<LoggedChange> written;
   private final List<RecordedOp> ops = new ArrayList<>();
   private final List<LoggedChange> log = new ArrayList<>();
 
   @BeforeAll
-  static void recordATrueHistory(@TempDir Path path) {
+  static void recordValidHistory(@TempDir Path path) {
     try (GroupsDir dir = GroupsDir.open(path).withTopic(TOPIC, 1, 100)) {
       CommitTraffic traffic = new CommitTraffic(START_MS, List.of("g"));
       dir.reopen(
           new GroupOptions(traffic, Duration.ofDays(7), 9, Duration.ofHours(1), 9, 9, 9_999));
-      rules = new SequentialGroups(dir.source.topic(TOPIC).topicId().orElseThrow(), 1, 100);
-      asks().forEach(ask -> traffic.call(dir.offsets, ask));
+      model = new SequentialGroups(dir.source.topic(TOPIC).topicId().orElseThrow(), 1, 100);
+      requests().forEach(request -> traffic.call(dir.offsets, request));
       recorded = traffic.recorded();
       int partition = OffsetsTopic.partitionFor("g", OffsetsTopic.PARTITION_COUNT);
       written =
@@ -61,7 +61,7 @@ class HistoryCheckerTest {
     }
   }
 
-  private static List<Request> asks() {
+  private static List<Request> requests() {
     CommitRequest named = request("g", "id", allowing(entry(0, 3), true, false));
     CommitRequest dry =
         new CommitRequest(
@@ -78,7 +78,7 @@ class HistoryCheckerTest {
         new RecordedOp.Delete("g", List.of(new TopicPartition(TOPIC, 0))),
         new RecordedOp.DeleteGroup("g"),
         new RecordedOp.Read("g"),
-        // Rejected in either order, but with results from different states.
+        // Both commits are rejected, so only their start and end times determine their order.
         new RecordedOp.Commit(request("g", "one", entry(0, 500))),
         new RecordedOp.Commit(request("g", "two", entry(0, 500))));
   }
@@ -89,165 +89,166 @@ class HistoryCheckerTest {
     log.addAll(written);
   }
 
-  private List<String> objections() {
-    return HistoryChecker.objections(rules, START_MS, ops, log);
+  private List<String> violations() {
+    return HistoryChecker.violations(model, START_MS, ops, log);
   }
 
-  private void answer(int at, Response answer) {
-    RecordedOp op = ops.get(at);
-    ops.set(at, new RecordedOp(op.id(), op.call(), op.end(), op.ask(), answer));
+  private void replaceResponse(int index, Response response) {
+    RecordedOp op = ops.get(index);
+    ops.set(index, new RecordedOp(op.id(), op.call(), op.end(), op.request(), response));
   }
 
-  /** Stretches a call over the whole history. */
-  private void stretch(int at) {
-    RecordedOp op = ops.get(at);
-    ops.set(at, new RecordedOp(op.id(), 0, Long.MAX_VALUE, op.ask(), op.answer()));
+  /** Makes a call concurrent with all other calls. */
+  private void makeConcurrent(int index) {
+    RecordedOp op = ops.get(index);
+    ops.set(index, new RecordedOp(op.id(), 0, Long.MAX_VALUE, op.request(), op.response()));
   }
 
   @Test
-  void validHistory_passes() {
+  void validHistory_hasNoViolations() {
     assertThat(ops).hasSize(13);
     assertThat(log).hasSize(6);
-    assertThat(objections()).isEmpty();
+    assertThat(violations()).isEmpty();
   }
 
   @Test
-  void anyCallThatTakesLonger_passes() {
+  void callsMadeConcurrent_historyStaysValid() {
     for (int i = 0; i < ops.size(); i++) {
-      stretch(i);
-      assertThat(objections()).isEmpty();
+      makeConcurrent(i);
+      assertThat(violations()).isEmpty();
     }
   }
 
   @Test
-  void lostCommit_isDetected() {
+  void commitMissingFromLog_isAViolation() {
     log.remove(1);
-    assertThat(objections()).isNotEmpty();
+    assertThat(violations()).isNotEmpty();
   }
 
   @Test
-  void lostLastChange_isDetected() {
+  void lastChangeMissingFromLog_isAViolation() {
     log.remove(log.size() - 1);
-    assertThat(objections()).isNotEmpty();
+    assertThat(violations()).isNotEmpty();
   }
 
   @Test
-  void duplicateCommit_isDetected() {
+  void commitLoggedTwice_isAViolation() {
     log.add(1, log.get(0));
-    assertThat(objections().toString()).contains("second time");
+    assertThat(violations().toString()).contains("written twice");
   }
 
   @Test
-  void requestAppliedTwice_isDetected() {
+  void requestIdAppliedTwice_isAViolation() {
     LoggedChange first = log.get(2);
     log.add(
         3,
         new LoggedChange(
             first.position() + 2, ops.get(REPLAY).id(), "g", first.offsets(), first.requestId()));
-    answer(REPLAY, ops.get(REQUEST).answer());
-    assertThat(objections()).isNotEmpty();
+    replaceResponse(REPLAY, ops.get(REQUEST).response());
+    assertThat(violations()).isNotEmpty();
   }
 
   @Test
-  void replayWithAnotherResult_isDetected() {
-    answer(
+  void retryWithDifferentResult_isAViolation() {
+    replaceResponse(
         REPLAY,
         new RecordedOp.Results(
             List.of(new RecordedOp.Verdict(CommitOutcome.COMMITTED, 5, 3, "")), true));
-    assertThat(objections().toString()).contains("nothing explains");
+    assertThat(violations().toString()).contains("onwards produces");
   }
 
   @Test
-  void reorderedCommits_areDetected() {
+  void commitsSwappedInLog_isAViolation() {
     Collections.swap(log, 0, 1);
-    assertThat(objections()).isNotEmpty();
+    assertThat(violations()).isNotEmpty();
   }
 
   @Test
-  void logOrderThatContradictsCallOrder_isDetected() {
+  void logOrderContradictsCallOrder_isAViolation() {
     Collections.swap(log, log.size() - 2, log.size() - 1);
-    assertThat(objections().toString()).contains("began at state");
+    assertThat(violations().toString()).contains("began at state");
   }
 
   @Test
-  void staleRead_isDetected() {
-    Response five = ops.get(READ_FIVE).answer();
-    answer(READ_SEVEN, five);
-    assertThat(objections().toString()).contains("nothing explains");
+  void staleRead_isAViolation() {
+    Response five = ops.get(READ_FIVE).response();
+    replaceResponse(READ_SEVEN, five);
+    assertThat(violations().toString()).contains("onwards produces");
   }
 
   @Test
-  void nonMonotonicRead_isDetected() {
+  void nonMonotonicReads_areAViolation() {
     // Either read alone is valid while the commit of 7 is in flight.
-    stretch(COMMIT_SEVEN);
-    Response five = ops.get(READ_FIVE).answer();
-    Response seven = ops.get(READ_SEVEN).answer();
+    makeConcurrent(COMMIT_SEVEN);
+    Response five = ops.get(READ_FIVE).response();
+    Response seven = ops.get(READ_SEVEN).response();
     RecordedOp first = ops.get(READ_FIVE);
-    ops.remove(REFUSED_SIX);
-    answer(READ_SEVEN - 1, five);
-    assertThat(objections()).isEmpty();
-    ops.set(READ_FIVE, new RecordedOp(first.id(), first.call(), first.end(), first.ask(), seven));
-    assertThat(objections()).isNotEmpty();
+    ops.remove(REJECTED_SIX);
+    replaceResponse(READ_SEVEN - 1, five);
+    assertThat(violations()).isEmpty();
+    ops.set(
+        READ_FIVE, new RecordedOp(first.id(), first.call(), first.end(), first.request(), seven));
+    assertThat(violations()).isNotEmpty();
   }
 
   @Test
-  void readOfAnUncommittedOffset_isDetected() {
-    answer(READ_NOTHING, ops.get(READ_SEVEN).answer());
-    assertThat(objections()).isNotEmpty();
+  void readReturnsDeletedOffset_isAViolation() {
+    replaceResponse(READ_NOTHING, ops.get(READ_SEVEN).response());
+    assertThat(violations()).isNotEmpty();
   }
 
   @Test
-  void unjustifiedRejection_isDetected() {
-    answer(
-        REFUSED_SIX,
+  void commitRejectedForWrongReason_isAViolation() {
+    replaceResponse(
+        REJECTED_SIX,
         new RecordedOp.Results(
             List.of(new RecordedOp.Verdict(CommitOutcome.FAILED, 7, 7, "CONFLICT")), false));
-    assertThat(objections()).isNotEmpty();
+    assertThat(violations()).isNotEmpty();
   }
 
   @Test
-  void groupReportedDeletedTooEarly_isDetected() {
-    answer(READ_SEVEN, new RecordedOp.Seen(Map.of()));
-    assertThat(objections()).isNotEmpty();
+  void groupReadAsEmptyBeforeDeletion_isAViolation() {
+    replaceResponse(READ_SEVEN, new RecordedOp.Seen(Map.of()));
+    assertThat(violations()).isNotEmpty();
   }
 
   @Test
-  void failedCallInTheLog_isDetected() {
-    answer(COMMIT_SEVEN, new RecordedOp.DiskFailed());
-    assertThat(objections()).isNotEmpty();
+  void failedCommitPresentInLog_isAViolation() {
+    replaceResponse(COMMIT_SEVEN, new RecordedOp.DiskFailed());
+    assertThat(violations()).isNotEmpty();
   }
 
   @Test
-  void dryRunThatWrites_isDetected() {
+  void dryRunPresentInLog_isAViolation() {
     LoggedChange last = log.get(3);
     log.add(
         3, new LoggedChange(last.position(), ops.get(DRY_RUN).id(), "g", log.get(1).offsets(), ""));
-    assertThat(objections()).isNotEmpty();
+    assertThat(violations()).isNotEmpty();
   }
 
   @Test
-  void falseReportOfAReusedId_isDetected() {
-    answer(REPLAY, new RecordedOp.Rejected(ErrorReason.REQUEST_ID_REUSED));
-    assertThat(objections().toString()).contains("nobody else used");
+  void falseRequestIdReusedError_isAViolation() {
+    replaceResponse(REPLAY, new RecordedOp.Rejected(ErrorReason.REQUEST_ID_REUSED));
+    assertThat(violations().toString()).contains("no other request used");
   }
 
   @Test
-  void deletionThatReportsAWrongOffset_isDetected() {
-    answer(DELETE, new RecordedOp.Deleted(List.of(7L)));
-    assertThat(objections()).isNotEmpty();
-    answer(DELETE, new RecordedOp.Deleted(List.of(3L)));
-    assertThat(objections()).isEmpty();
-    answer(DELETE_UNKNOWN, new RecordedOp.DeletedAll(1));
-    assertThat(objections()).isNotEmpty();
+  void deletionReportsWrongOffset_isAViolation() {
+    replaceResponse(DELETE, new RecordedOp.Deleted(List.of(7L)));
+    assertThat(violations()).isNotEmpty();
+    replaceResponse(DELETE, new RecordedOp.Deleted(List.of(3L)));
+    assertThat(violations()).isEmpty();
+    replaceResponse(DELETE_UNKNOWN, new RecordedOp.DeletedAll(1));
+    assertThat(violations()).isNotEmpty();
   }
 
   @Test
-  void wrongOffsetInTheLog_isDetected() {
+  void wrongOffsetInLog_isAViolation() {
     LoggedChange five = log.get(COMMIT_FIVE);
     log.set(
         0,
         new LoggedChange(
             five.position(), five.op(), five.group(), log.get(1).offsets(), five.requestId()));
-    assertThat(objections()).isNotEmpty();
+    assertThat(violations()).isNotEmpty();
   }
 }

@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kafka's tools and a real broker read the offsets that we wrote, and we read a broker's. */
+/** Checks that Kafka's tools and a real broker read Whence's offsets topic, and the reverse. */
 @Tag(Tags.SLOW)
 class KafkaOffsetsIT {
   private static final List<String> GROUPS =
@@ -64,13 +64,13 @@ class KafkaOffsetsIT {
       Pattern.compile("ERROR .*([.]storage[.]|oordinator|__consumer_offsets)");
 
   private final ObjectMapper json = new ObjectMapper();
-  @TempDir private Path given;
+  @TempDir private Path directory;
 
   /** A committed offset. An epoch of -1 means none. */
   private record Value(long offset, int leaderEpoch, String metadata) {}
 
-  private static Map<String, Map<TopicPartition, Value>> known(Collection<Group> groups) {
-    Map<String, Map<TopicPartition, Value>> known = new TreeMap<>();
+  private static Map<String, Map<TopicPartition, Value>> offsetsByGroup(Collection<Group> groups) {
+    Map<String, Map<TopicPartition, Value>> offsetsByGroup = new TreeMap<>();
     for (Group group : groups) {
       Map<TopicPartition, Value> offsets = new HashMap<>();
       group.forEach(
@@ -79,9 +79,9 @@ class KafkaOffsetsIT {
                   new TopicPartition(topic, partition),
                   new Value(
                       offset.nextOffset(), offset.leaderEpoch().orElse(-1), offset.metadata())));
-      known.put(group.name(), offsets);
+      offsetsByGroup.put(group.name(), offsets);
     }
-    return known;
+    return offsetsByGroup;
   }
 
   private static Set<String> names(Admin admin) throws Exception {
@@ -90,9 +90,9 @@ class KafkaOffsetsIT {
         .collect(Collectors.toSet());
   }
 
-  private static Map<String, Map<TopicPartition, Value>> known(
+  private static Map<String, Map<TopicPartition, Value>> offsetsByGroup(
       Admin admin, Collection<String> names) throws Exception {
-    Map<String, Map<TopicPartition, Value>> known = new TreeMap<>();
+    Map<String, Map<TopicPartition, Value>> offsetsByGroup = new TreeMap<>();
     var all =
         admin
             .listConsumerGroupOffsets(
@@ -110,39 +110,39 @@ class KafkaOffsetsIT {
                       new TopicPartition(partition.topic(), partition.partition()),
                       new Value(
                           offset.offset(), offset.leaderEpoch().orElse(-1), offset.metadata())));
-          known.put(group, of);
+          offsetsByGroup.put(group, of);
         });
-    return known;
+    return offsetsByGroup;
   }
 
   @Test
   void embeddedOffsets_areReadableByKafka() throws Exception {
-    Path ours = given.resolve("ours");
+    Path whenceDir = directory.resolve("ours");
     Map<String, Map<TopicPartition, Value>> expected;
-    try (GroupsDir dir = GroupsDir.open(ours)) {
+    try (GroupsDir dir = GroupsDir.open(whenceDir)) {
       dir.clock.advance(System.currentTimeMillis() - GroupsDir.START_MS);
       dir.reopen(smallSegments(dir.options()));
       dir.withTopic(TOPIC, 4, 100).withTopic("payments.eu", 2, 10);
       write(dir);
       dir.offsets.compact();
       write(dir);
-      expected = known(dir.offsets.groups());
+      expected = offsetsByGroup(dir.offsets.groups());
     }
     assertThat(expected.keySet()).containsExactlyInAnyOrderElementsOf(GROUPS);
-    assertDumped(ours, expected);
-    Map<Integer, Integer> recordCounts = recordCounts(ours);
+    assertDumped(whenceDir, expected);
+    Map<Integer, Integer> recordCounts = recordCounts(whenceDir);
     // Compaction by the broker would change the record counts.
     Map<String, String> noCleaning = Map.of("log.cleaner.min.compaction.lag.ms", "86400000");
-    try (KafkaBroker broker = KafkaAdoption.startWithGroups(ours, noCleaning);
+    try (KafkaBroker broker = KafkaAdoption.startWithGroups(whenceDir, noCleaning);
         Admin admin = broker.admin()) {
       // The listing is empty until the coordinator has loaded the partition.
-      assertThat(known(admin, GROUPS)).isEqualTo(expected);
-      Map<String, Map<TopicPartition, Value>> listed = known(admin, names(admin));
+      assertThat(offsetsByGroup(admin, GROUPS)).isEqualTo(expected);
+      Map<String, Map<TopicPartition, Value>> listed = offsetsByGroup(admin, names(admin));
       // The coordinator deletes a group without offsets at its next expiry check.
       assertThat(listed.remove("one-shot")).isNullOrEmpty();
       assertThat(listed).isEqualTo(expected);
       assertFormatted(broker, recordCounts, expected);
-      assertNoErrors(broker.processLog(), ours);
+      assertNoErrors(broker.processLog(), whenceDir);
     }
   }
 
@@ -157,14 +157,14 @@ class KafkaOffsetsIT {
         2_000);
   }
 
-  /** Leaves one tombstone and one deleted group. */
+  /** Commits offsets for all groups, deletes one offset of each, and deletes one further group. */
   private static void write(GroupsDir dir) {
     for (String group : GROUPS) {
       for (int i = 0; i < 12; i++) {
         dir.clock.advance(1);
         CommitEntry first = withMetadata(entry(0, i), "nach Größe sortiert: " + group);
         CommitEntry second = withEpochs(entry(1, 2L * i), 3 + i % 2, 9);
-        CommitEntry far = allowing(entry(3, 5_000_000_000L + i), true, true);
+        CommitEntry outOfRange = allowing(entry(3, 5_000_000_000L + i), true, true);
         dir.commit(
             request(
                 group,
@@ -172,7 +172,7 @@ class KafkaOffsetsIT {
                 allowing(first, true, false),
                 allowing(second, true, false),
                 entry(2, 7),
-                far,
+                outOfRange,
                 Entries.inTopic(entry(1, 10), "payments.eu"),
                 Entries.inTopic(entry(0, 1), "unknown")));
       }
@@ -207,8 +207,8 @@ class KafkaOffsetsIT {
   }
 
   /**
-   * Log and group warnings. Whence writes no index files for empty segments, so a broker logs that
-   * it creates them.
+   * Checks the broker's log for storage and coordinator errors. Missing index files of empty
+   * segments are allowed, because Whence does not write them.
    */
   private static void assertNoErrors(String log, Path directory) {
     assertThat(log).doesNotContain("orrupt");
@@ -233,7 +233,10 @@ class KafkaOffsetsIT {
     return counts;
   }
 
-  /** Stops at a known count and joins no group, so the result does not depend on timing. */
+  /**
+   * Reads a partition with the console consumer. It stops after {@code count} records and joins no
+   * group, so the result does not depend on timing.
+   */
   private static String formatted(KafkaBroker broker, int partition, int count) {
     String printed =
         KafkaTools.run(
@@ -264,7 +267,7 @@ class KafkaOffsetsIT {
       Map<String, Map<TopicPartition, Value>> expected)
       throws IOException {
     Map<String, Map<TopicPartition, Value>> found = new TreeMap<>();
-    // Concatenated without line breaks.
+    // The formatter prints the JSON documents without line breaks between them.
     String documents =
         recordCounts.entrySet().stream()
             .map(count -> formatted(broker, count.getKey(), count.getValue()))
@@ -320,7 +323,7 @@ class KafkaOffsetsIT {
           .all()
           .get(60, SECONDS);
       admin.deleteConsumerGroups(Set.of("gone")).all().get(60, SECONDS);
-      Map<String, Map<TopicPartition, Value>> expected = known(admin, names(admin));
+      Map<String, Map<TopicPartition, Value>> expected = offsetsByGroup(admin, names(admin));
       assertThat(expected.keySet()).containsExactlyInAnyOrder("members", "größe-✓", "altered");
       assertThat(expected.get("altered")).hasSize(1);
       broker.stop();
@@ -329,7 +332,7 @@ class KafkaOffsetsIT {
               "archive", ArchiveOptions.of(List.of(broker.logDir())), InstantSource.system());
       archive.load(Runnable::run, ArchiveProgress.NOOP).toCompletableFuture().join();
       ArchivedGroupOffsets offsets = new ArchivedGroupOffsets(archive);
-      assertThat(known(offsets.groups())).isEqualTo(expected);
+      assertThat(offsetsByGroup(offsets.groups())).isEqualTo(expected);
     }
   }
 

@@ -26,99 +26,105 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Repeatedly kills a committing server; use {@code -Dwhence.kill.rounds=200} for a long run. Each
- * group must have its acknowledged state, or that state plus the whole call in flight. The IDs of
- * acknowledged requests must survive.
+ * Repeatedly kills a committing server; use {@code -Dwhence.kill.rounds=200} for a long run. After
+ * each kill, a group's offsets must reflect every acknowledged call, and the call in flight either
+ * completely or not at all. The IDs of acknowledged requests must survive.
  */
 @Tag(Tags.SLOW)
 class KillCommitsIT {
   private static final int ROUNDS = Integer.getInteger("whence.kill.rounds", 20);
   private static final int ROUNDS_PER_DIRECTORY = 10;
-  private static final int MOST_LINES = 2_000;
-  private static final long MOST_NANOS = Duration.ofMillis(200).toNanos();
+  private static final int MAX_LINES = 2_000;
+  private static final long MAX_DELAY_NANOS = Duration.ofMillis(200).toNanos();
   private static final int REPLAYS = 100;
 
-  @TempDir private Path given;
+  @TempDir private Path directory;
   private final Random random = new Random();
   private final Map<String, SortedMap<Integer, Long>> acknowledged = new TreeMap<>();
   private final Map<String, GroupOp> open = new HashMap<>();
 
   /** The acknowledged requests and their results. */
-  private final Map<GroupOp, String> answers = new LinkedHashMap<>();
+  private final Map<GroupOp, String> responses = new LinkedHashMap<>();
 
-  /** Starts above the offset that rejected entries expect. */
+  /**
+   * The largest offset used so far. It starts above 1, so that an entry that expects 1 always
+   * fails.
+   */
   private long largestOffset = 10;
 
   private int acknowledgements;
   private int replays;
   private int applied;
-  private int undone;
+  private int notApplied;
 
   @Test
-  void server_killedWhileItCommits_keepsWhatItAcknowledged() throws IOException {
+  void serverKilledDuringCommits_acknowledgedCommitsSurvive() throws IOException {
     long seed = Long.getLong("whence.seed", System.nanoTime());
     System.out.println("seed " + seed);
     random.setSeed(seed);
     for (int round = 0; round < ROUNDS; round++) {
-      Path data = given.resolve("data-" + round / ROUNDS_PER_DIRECTORY);
+      Path data = directory.resolve("data-" + round / ROUNDS_PER_DIRECTORY);
       if (round % ROUNDS_PER_DIRECTORY == 0) {
         acknowledged.clear();
-        answers.clear();
-        Directories.delete(given.resolve("data-" + (round / ROUNDS_PER_DIRECTORY - 1)));
+        responses.clear();
+        Directories.delete(directory.resolve("data-" + (round / ROUNDS_PER_DIRECTORY - 1)));
       }
       List<String> args =
           List.of(
               data.toString(), String.valueOf(random.nextLong()), String.valueOf(largestOffset));
-      KillHarness child = new KillHarness(CommittingServer.class, args, given.resolve("errors"));
+      KillHarness child =
+          new KillHarness(CommittingServer.class, args, directory.resolve("errors"));
       KillHarness.Round killed =
           child.killAfterLines(
-              1 + random.nextInt(MOST_LINES), Duration.ofNanos(random.nextLong(MOST_NANOS)));
+              1 + random.nextInt(MAX_LINES), Duration.ofNanos(random.nextLong(MAX_DELAY_NANOS)));
       assertThat(killed.killed()).isTrue();
-      killed.lines().forEach(this::note);
+      killed.lines().forEach(this::recordOutputLine);
       check(data);
     }
     System.out.printf(
-        "%d kills, %d acknowledged, %d under way of which %d were made; %d requests sent again%n",
-        ROUNDS, acknowledgements, applied + undone, applied, replays);
+        "%d kills, %d acknowledged, %d in flight of which %d were applied; %d requests retried%n",
+        ROUNDS, acknowledgements, applied + notApplied, applied, replays);
     assertThat(acknowledgements).isGreaterThan(10 * ROUNDS);
     assertThat(replays).isGreaterThan(ROUNDS);
   }
 
-  private void note(String line) {
+  private void recordOutputLine(String line) {
     String[] words = line.split(" ", 3);
     if (words[0].equals("begin")) {
       GroupOp op = GroupOp.parse(line.substring("begin ".length()));
       largestOffset = Math.max(largestOffset, op.offset());
-      assertThat(open.put(op.group(), op)).as("two calls at once: %s", line).isNull();
+      assertThat(open.put(op.group(), op)).as("concurrent calls for one group: %s", line).isNull();
     } else if (words[0].equals("end")) {
       GroupOp op = open.remove(words[1]);
-      acknowledged.put(op.group(), op.appliedTo(known(op.group())));
+      acknowledged.put(op.group(), op.appliedTo(acknowledgedOffsets(op.group())));
       acknowledgements++;
       if (op.hasId()) {
-        answers.put(op, words[2]);
+        responses.put(op, words[2]);
       }
     }
   }
 
-  private SortedMap<Integer, Long> known(String group) {
+  private SortedMap<Integer, Long> acknowledgedOffsets(String group) {
     return acknowledged.getOrDefault(group, new TreeMap<>());
   }
 
-  /** Opens a copy, so that the next process recovers from the killed one's files. */
+  /**
+   * Verifies a copy of the data, so that the next process must itself recover the original files.
+   */
   private void check(Path data) throws IOException {
-    Path copy = given.resolve("copy");
+    Path copy = directory.resolve("copy");
     Directories.copy(data, copy);
     ScheduledExecutorService scheduler = Executors.newScheduledThreadPool(1);
     try (CommittingServer server = CommittingServer.open(copy, Runnable::run, scheduler)) {
       assertThat(server.source.warnings()).isEmpty();
       assertThat(server.offsets.warnings()).isEmpty();
       for (int thread = 0; thread < CommittingServer.THREADS; thread++) {
-        GroupOp.groupsOf(thread).forEach(group -> checkKept(server.offsets, group));
-        checkFleeting(server.offsets, CommittingServer.FLEETING + thread);
+        GroupOp.groupsOf(thread).forEach(group -> checkRetainedGroup(server.offsets, group));
+        checkExpiringGroup(server.offsets, CommittingServer.FLEETING + thread);
       }
       checkReplays(server.offsets);
       for (GroupOp op : List.copyOf(open.values())) {
-        finish(server.offsets, op);
+        retryInFlight(server.offsets, op);
       }
       open.clear();
     } finally {
@@ -127,15 +133,15 @@ class KillCommitsIT {
     }
   }
 
-  private void checkKept(GroupOffsets offsets, String name) {
+  private void checkRetainedGroup(GroupOffsets offsets, String name) {
     SortedMap<Integer, Long> found = offsetsOf(offsets, name);
-    SortedMap<Integer, Long> expected = known(name);
-    GroupOp underWay = open.get(name);
-    if (underWay == null || found.equals(expected)) {
+    SortedMap<Integer, Long> expected = acknowledgedOffsets(name);
+    GroupOp inFlight = open.get(name);
+    if (inFlight == null || found.equals(expected)) {
       assertThat(found).as(name).isEqualTo(expected);
-      undone += underWay == null ? 0 : 1;
+      notApplied += inFlight == null ? 0 : 1;
     } else {
-      assertThat(found).as("%s after %s", name, underWay).isEqualTo(underWay.appliedTo(expected));
+      assertThat(found).as("%s after %s", name, inFlight).isEqualTo(inFlight.appliedTo(expected));
       applied++;
     }
     acknowledged.put(name, found);
@@ -167,30 +173,33 @@ class KillCommitsIT {
     assertThat(changes).isSortedAccordingTo((one, two) -> Long.compare(two, one));
   }
 
-  /** An offset may have expired, but never moves backwards. */
-  private void checkFleeting(GroupOffsets offsets, String name) {
+  /**
+   * Checks a group with a short retention. Its offsets may have expired, but must not move
+   * backwards.
+   */
+  private void checkExpiringGroup(GroupOffsets offsets, String name) {
     SortedMap<Integer, Long> found = offsetsOf(offsets, name);
-    SortedMap<Integer, Long> last = known(name);
-    GroupOp underWay = open.get(name);
+    SortedMap<Integer, Long> last = acknowledgedOffsets(name);
+    GroupOp inFlight = open.get(name);
     if (!found.isEmpty() && !found.equals(last)) {
-      assertThat(underWay).as("%s is %s and not %s", name, found, last).isNotNull();
-      assertThat(found).isEqualTo(underWay.appliedTo(last));
+      assertThat(inFlight).as("%s is %s and not %s", name, found, last).isNotNull();
+      assertThat(found).isEqualTo(inFlight.appliedTo(last));
     }
   }
 
   private void checkReplays(EmbeddedGroupOffsets offsets) {
-    List<GroupOp> recent = new ArrayList<>(answers.keySet());
+    List<GroupOp> recent = new ArrayList<>(responses.keySet());
     for (int i = 0; i < REPLAYS && !recent.isEmpty(); i++) {
       // Picks an old request or one of the latest.
-      int at =
+      int index =
           i % 2 == 0
               ? random.nextInt(recent.size())
               : Math.max(0, recent.size() - 1 - random.nextInt(10));
-      GroupOp op = recent.get(at);
+      GroupOp op = recent.get(index);
       CommitReply reply = offsets.commit(op.request(), Cancellation.NONE);
       reply.durable().toCompletableFuture().join();
       assertThat(reply.replayed()).as(op.toLine()).isTrue();
-      assertThat(GroupOp.textOf(reply)).as(op.toLine()).isEqualTo(answers.get(op));
+      assertThat(GroupOp.textOf(reply)).as(op.toLine()).isEqualTo(responses.get(op));
       replays++;
     }
     acknowledged.forEach(
@@ -201,8 +210,8 @@ class KillCommitsIT {
         });
   }
 
-  /** A client without a response retries. The commit must apply exactly once. */
-  private void finish(EmbeddedGroupOffsets offsets, GroupOp op) {
+  /** Retries a call that got no response, and checks that its commit is applied exactly once. */
+  private void retryInFlight(EmbeddedGroupOffsets offsets, GroupOp op) {
     if (op.hasId()) {
       SortedMap<Integer, Long> before = offsetsOf(offsets, op.group());
       offsets.commit(op.request(), Cancellation.NONE).durable().toCompletableFuture().join();

@@ -122,7 +122,7 @@ public final class MapGroupOffsets implements GroupOffsets {
     put(group, partition, offset, id, -1);
   }
 
-  /** Commits one offset with the epoch of a writer. */
+  /** Commits one offset with a writer epoch. */
   public void put(
       String group, TopicPartition partition, long offset, @Nullable TopicId id, long fence) {
     synchronized (lock) {
@@ -174,13 +174,13 @@ public final class MapGroupOffsets implements GroupOffsets {
       }
       List<CommitResult> results = new ArrayList<>();
       for (CommitEntry entry : request.entries()) {
-        results.add(judge(request, entry));
+        results.add(checkEntry(request, entry));
       }
       boolean rejected = results.stream().anyMatch(r -> r.failure().isPresent());
       if (rejected && request.atomic()) {
         results = results.stream().map(MapGroupOffsets::notApplied).toList();
       } else if (!request.dryRun()) {
-        make(request, results);
+        applyEntries(request, results);
       }
       if (!request.dryRun()) {
         requests.put(key, new Completed(request.entries(), results));
@@ -207,7 +207,7 @@ public final class MapGroupOffsets implements GroupOffsets {
 
   @Override
   public CompletionStage<Integer> deleteGroup(String group, Cancellation cancellation) {
-    throw new UnsupportedOperationException("no test needs it");
+    throw new UnsupportedOperationException("not used by tests");
   }
 
   private static CommitResult notApplied(CommitResult result) {
@@ -229,12 +229,12 @@ public final class MapGroupOffsets implements GroupOffsets {
   }
 
   @GuardedBy("lock")
-  private CommitResult judge(CommitRequest request, CommitEntry entry) {
+  private CommitResult checkEntry(CommitRequest request, CommitEntry entry) {
     Optional<CommittedOffset> stored = stored(request.group(), entry.partition());
     long before = stored.map(CommittedOffset::nextOffset).orElse(-1L);
     Optional<ErrorReason> rejection = rejection(entry, stored);
     if (rejection.isPresent()) {
-      WhenceException error = WhenceException.of(rejection.get(), "refused: " + rejection.get());
+      WhenceException error = WhenceException.of(rejection.get(), "rejected: " + rejection.get());
       return new CommitResult(CommitOutcome.FAILED, before, before, error);
     }
     boolean same =
@@ -287,7 +287,7 @@ public final class MapGroupOffsets implements GroupOffsets {
   }
 
   @GuardedBy("lock")
-  private void make(CommitRequest request, List<CommitResult> results) {
+  private void applyEntries(CommitRequest request, List<CommitResult> results) {
     Map<TopicPartition, Optional<CommittedOffset>> changes = new HashMap<>();
     for (int i = 0; i < results.size(); i++) {
       CommitEntry entry = request.entries().get(i);

@@ -30,7 +30,7 @@ record RandomCommits(
   CommitRequest request(String group, String requestId) {
     List<Integer> numbers = new ArrayList<>(IntStream.range(0, PARTITIONS + 1).boxed().toList());
     Collections.shuffle(numbers, random);
-    // The last one does not exist.
+    // The highest partition number does not exist, so use it rarely.
     numbers.removeIf(number -> number == PARTITIONS && random.nextInt(10) > 0);
     List<CommitEntry> entries =
         numbers.subList(0, 1 + random.nextInt(3)).stream().map(this::guarded).toList();
@@ -47,14 +47,14 @@ record RandomCommits(
   private CommitEntry guarded(int partition) {
     Optional<CommittedOffset> known =
         Optional.ofNullable(seen.get(new TopicPartition(GroupsDir.TOPIC, partition)));
-    long near = known.map(CommittedOffset::nextOffset).orElse(0L);
-    long offset = Math.max(0, near + random.nextInt(30) - 5);
+    long lastRead = known.map(CommittedOffset::nextOffset).orElse(0L);
+    long offset = Math.max(0, lastRead + random.nextInt(30) - 5);
     boolean rewind = random.nextInt(6) == 0;
     if (rewind && random.nextBoolean()) {
       offset = random.nextInt(RECORDS / 2);
     }
     if (random.nextInt(5) == 0) {
-      offset = near;
+      offset = lastRead;
     } else if (random.nextInt(40) == 0) {
       offset = RECORDS + random.nextInt(10);
     }
@@ -66,7 +66,7 @@ record RandomCommits(
         withEpochs(entry, random.nextInt(10) == 0 ? 0 : -1, epochFor(partition)), expected(known));
   }
 
-  /** Two of the partitions have writers with epochs, and now and then one without. */
+  /** Returns a writer epoch for most entries of the upper two partitions, and otherwise -1. */
   private long epochFor(int partition) {
     if (partition < PARTITIONS / 2 || random.nextInt(8) == 0) {
       return -1;

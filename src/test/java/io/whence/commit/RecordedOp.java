@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One call and its response. Thread safety: immutable.
+ * A recorded call to {@link GroupOffsets}, with its response. Thread safety: immutable.
  *
- * @param id also the timestamp of the records that the call wrote
- * @param call the start, from the same sequence as {@code end}
+ * @param id identifies the call, and determines the timestamp of the records that it wrote
+ * @param call the logical time at which the call started
+ * @param end the logical time at which the call returned
  */
-public record RecordedOp(long id, long call, long end, Request ask, Response answer) {
+public record RecordedOp(long id, long call, long end, Request request, Response response) {
   sealed interface Request {
     String group();
   }
@@ -60,6 +61,6 @@ public record RecordedOp(long id, long call, long end, Request ask, Response ans
   /** The whole call was rejected. */
   record Rejected(ErrorReason reason) implements Response {}
 
-  /** The write failed, or an earlier one that the call depended on. */
+  /** The call's write failed, or an earlier write that the call depended on failed. */
   record DiskFailed() implements Response {}
 }

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Resets over the offsets of a real source, with flushes on threads of their own. */
+/** Tests resets against an embedded source that flushes on background threads. */
 class ResetOverStoreTest {
   private static final String GROUP = "billing";
   private static final int PARTITIONS = 8;
@@ -122,7 +122,7 @@ class ResetOverStoreTest {
   }
 
   @Test
-  void reader_seesAllOldOrAllNew() {
+  void readDuringResets_seesAllOldOrAllNewOffsets() {
     AtomicBoolean done = new AtomicBoolean();
     CompletableFuture<Integer> reader =
         CompletableFuture.supplyAsync(
@@ -175,7 +175,7 @@ class ResetOverStoreTest {
   }
 
   @Test
-  void planAppliedAgain_commitsNothing() {
+  void planAppliedTwice_returnsFirstResultWithoutCommitting() {
     ResetPlan plan = plan(10);
     List<AppliedReset> first = apply(plan);
     dir.commit(GROUP, withEpochs(entry(0, 33), -1, 3));

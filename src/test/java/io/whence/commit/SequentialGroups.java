@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The sequential specification of commits, without request IDs. Thread safety: immutable.
+ * A single-threaded reference model of commits, which ignores request IDs. Thread safety:
+ * immutable.
  *
  * @param id the topic ID
  * @param partitions the partition count
@@ -26,9 +27,9 @@ public record SequentialGroups(TopicId id, int partitions, long end) {
    * @param writes in log order; an empty value is a tombstone
    * @param after the group's offsets afterwards
    */
-  record Step(Response answer, List<Write> writes, Map<TopicPartition, CommittedOffset> after) {}
+  record Step(Response response, List<Write> writes, Map<TopicPartition, CommittedOffset> after) {}
 
-  /** A record of an offset. */
+  /** A record in the offsets topic. */
   public record Write(TopicPartition partition, Optional<CommittedOffset> value) {}
 
   /**
@@ -37,20 +38,21 @@ public record SequentialGroups(TopicId id, int partitions, long end) {
    * @param before the group's offsets
    * @param position the log position of the call's first record
    */
-  Step answer(Request ask, Map<TopicPartition, CommittedOffset> before, long nowMs, long position) {
-    if (ask instanceof RecordedOp.Commit commit) {
+  Step apply(
+      Request request, Map<TopicPartition, CommittedOffset> before, long nowMs, long position) {
+    if (request instanceof RecordedOp.Commit commit) {
       return commit(commit.request(), before, nowMs, position);
     }
-    if (ask instanceof RecordedOp.Delete delete) {
-      List<Long> was =
+    if (request instanceof RecordedOp.Delete delete) {
+      List<Long> previous =
           delete.partitions().stream()
               .map(p -> offset(Optional.ofNullable(before.get(p))))
               .toList();
       List<TopicPartition> present =
           delete.partitions().stream().filter(before::containsKey).toList();
-      return remove(new RecordedOp.Deleted(was), before, present);
+      return remove(new RecordedOp.Deleted(previous), before, present);
     }
-    if (ask instanceof RecordedOp.DeleteGroup) {
+    if (request instanceof RecordedOp.DeleteGroup) {
       return before.isEmpty()
           ? new Step(new RecordedOp.Rejected(ErrorReason.UNKNOWN_GROUP), List.of(), before)
           : remove(new RecordedOp.DeletedAll(before.size()), before, List.copyOf(before.keySet()));
@@ -63,10 +65,13 @@ public record SequentialGroups(TopicId id, int partitions, long end) {
   }
 
   private static Step remove(
-      Response answer, Map<TopicPartition, CommittedOffset> before, List<TopicPartition> gone) {
+      Response response,
+      Map<TopicPartition, CommittedOffset> before,
+      List<TopicPartition> deleted) {
     Map<TopicPartition, CommittedOffset> after = new HashMap<>(before);
-    gone.forEach(after::remove);
-    return new Step(answer, gone.stream().map(p -> new Write(p, Optional.empty())).toList(), after);
+    deleted.forEach(after::remove);
+    return new Step(
+        response, deleted.stream().map(p -> new Write(p, Optional.empty())).toList(), after);
   }
 
   private Step commit(
@@ -79,15 +84,15 @@ public record SequentialGroups(TopicId id, int partitions, long end) {
     for (CommitEntry entry : request.entries()) {
       Optional<CommittedOffset> stored = Optional.ofNullable(before.get(entry.partition()));
       String rejection = rejection(entry, stored);
-      long was = offset(stored);
+      long previous = offset(stored);
       if (!rejection.isEmpty()) {
-        verdicts.add(new Verdict(CommitOutcome.FAILED, was, was, rejection));
+        verdicts.add(new Verdict(CommitOutcome.FAILED, previous, previous, rejection));
         continue;
       }
       boolean same = stored.isPresent() && isSame(entry, stored.get());
       long change = same ? stored.get().changePosition() : position + writes.size();
       long fence = Math.max(entry.writerEpoch(), stored.map(CommittedOffset::fence).orElse(-1L));
-      CommittedOffset now =
+      CommittedOffset committed =
           new CommittedOffset(
               entry.nextOffset(),
               entry.leaderEpoch(),
@@ -97,9 +102,9 @@ public record SequentialGroups(TopicId id, int partitions, long end) {
               id,
               fence,
               change);
-      writes.add(new Write(entry.partition(), Optional.of(now)));
+      writes.add(new Write(entry.partition(), Optional.of(committed)));
       CommitOutcome outcome = same ? CommitOutcome.UNCHANGED : CommitOutcome.COMMITTED;
-      verdicts.add(new Verdict(outcome, was, entry.nextOffset(), ""));
+      verdicts.add(new Verdict(outcome, previous, entry.nextOffset(), ""));
     }
     if (request.atomic() && writes.size() < request.entries().size()) {
       writes.clear();

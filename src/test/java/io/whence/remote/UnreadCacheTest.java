@@ -56,7 +56,7 @@ class UnreadCacheTest {
   }
 
   @Test
-  void unchangedOffset_isFetchedOnce_evenAsTheLogGrows() {
+  void sameOffsetInGrowingLog_isFetchedOnce() {
     UnreadRecords first = poll(FakeBrokers.ordered(T, 100), 400, retained);
     FakeBrokers grown = FakeBrokers.ordered(T, 120);
 
@@ -66,7 +66,7 @@ class UnreadCacheTest {
   }
 
   @Test
-  void offsetThatMovesWithinFetchedBatches_needsNoFetchUntilTheyAreEvicted() {
+  void offsetMovesWithinCachedBatch_needsNoFetchUntilBatchIsEvicted() {
     FakeBrokers broker = FakeBrokers.ordered(T, 100);
     var unused = poll(broker, 405, retained);
     broker.fetchedBytes = 0;
@@ -84,7 +84,7 @@ class UnreadCacheTest {
   }
 
   @Test
-  void repeatedCount_fetchesOnlyTheNewRecords() {
+  void repeatedUnreadCount_fetchesOnlyTheNewRecords() {
     Function<LogView, UnreadRecords> lookup = log -> log.unread(400, retained);
     var unused = run(FakeBrokers.ordered(T, 100), UNCOMMITTED, ScanLimits.DEFAULT, lookup);
     FakeBrokers grown = FakeBrokers.ordered(T, 101);
@@ -95,7 +95,7 @@ class UnreadCacheTest {
   }
 
   @Test
-  void trailingTransactionMarker_isFetchedOnce_evenIfCompacted() {
+  void trailingMarkerInCompactedTopic_isFetchedOnce() {
     FakeBrokers broker = brokerOf(batch(0, T), BatchBuilder.commit(1, 7, 0, T));
     var unused = poll(broker, 1, compacted);
     broker.fetchedBytes = 0;
@@ -162,7 +162,7 @@ class UnreadCacheTest {
   }
 
   @Test
-  void compactedTopic_confirmsTheRecordWithoutAFetch_untilItIsRemoved() {
+  void compactedTopic_cachedRecordIsUsedUntilCompactionRemovesIt() {
     FakeBrokers broker = brokerOf(batch(0, T), batch(1, T + 1), batch(2, T + 2));
     var unused = poll(broker, 1, compacted);
     broker.fetchedBytes = 0;
@@ -174,7 +174,7 @@ class UnreadCacheTest {
   }
 
   @Test
-  void compactionBetweenTwoPolicyChanges_isNoticed() {
+  void compactionEnabledThenDisabled_removedRecordIsNotReturned() {
     FakeBrokers broker = brokerOf(batch(0, T), batch(1, T + 1), batch(2, T + 2));
     var unused = poll(broker, 1, retained);
     unused = poll(broker, 1, compacted);
@@ -195,7 +195,7 @@ class UnreadCacheTest {
   }
 
   @Test
-  void offsetsThatGroupsHaveLeft_areEvicted_andTheSizeIsBounded() {
+  void manyOffsets_cacheStaysBoundedAndEvictsUnusedEntries() {
     FakeBrokers broker = FakeBrokers.ordered(T, 15);
     for (int offset = 0; offset < 150; offset++) {
       var unused = poll(broker, offset, retained);
@@ -210,7 +210,7 @@ class UnreadCacheTest {
   }
 
   @Test
-  void randomLogsThatGrowExpireAndCompact_equalBruteForce() {
+  void randomChangingLogs_cachedLagEqualsBruteForce() {
     Random random = Seeds.random(this);
     int counted = 0;
     for (int i = 0; i < 150; i++) {
@@ -225,7 +225,10 @@ class UnreadCacheTest {
     assertThat(counted).isGreaterThan(500);
   }
 
-  /** Reveals a log in steps, and returns the number of lookups that had a record count. */
+  /**
+   * Grows, trims and compacts a log in steps, and returns the number of lookups that had a record
+   * count.
+   */
   private static int checkHistory(List<byte[]> batches, Random random) {
     var view =
         new UnreadCache.View(new UnreadCache(100, random.nextInt(5_000)), random.nextBoolean());

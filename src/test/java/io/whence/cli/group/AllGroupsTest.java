@@ -71,7 +71,7 @@ class AllGroupsTest extends CommandFixture {
           --offsets | (?s)group stuck.*group busy
           --format csv | (?s)stuck,empty,0,1,5,5,60000,,,.busy,stable,1,1,900,900,10,,legacy,
           """)
-  void lag_isWorstFirstWithMembership(String options, String pattern) {
+  void lagOfAllGroups_isSortedWorstFirstAndShowsMembers(String options, String pattern) {
     respond(lag("busy", 900, 10), lag("stuck", 5, 60_000));
 
     assertThat(run(("lag --all-groups " + options).split(" "))).isZero();
@@ -106,7 +106,7 @@ class AllGroupsTest extends CommandFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"lag --match bus", "lag busy --state=empty"})
-  void lagFilterWithoutMatch_exit4(String line) {
+  void lagFilterMatchesNoGroup_exits4(String line) {
     assertThat(run(line.split(" "))).isEqualTo(4);
     assertThat(out.toString()).contains("no group matches");
     assertThat(server.requests(GetGroupLagRequest.class)).isEmpty();
@@ -125,7 +125,7 @@ class AllGroupsTest extends CommandFixture {
   }
 
   @Test
-  void oversizedBatch_isSplitAndFailuresRankFirst() {
+  void lagBatchExceedsServerLimit_isSplitAndFailedGroupsRankFirst() {
     server.fail(
         FakeServer.failure(
             Code.INVALID_ARGUMENT, "LIMIT_EXCEEDED", "too many partitions", Map.of()));
@@ -146,7 +146,7 @@ class AllGroupsTest extends CommandFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"lag --all-groups --topic t", "lag --group busy --state"})
-  void selection_omitsOtherGroups(String line) {
+  void lagWithTopicOrGroupOption_omitsOtherGroups(String line) {
     if (line.contains("--topic")) {
       respond(
           lag("busy", 900, 10), GroupLag.newBuilder().setGroup("stuck").setExists(true).build());
@@ -165,13 +165,13 @@ class AllGroupsTest extends CommandFixture {
     "--match s?u*, stuck",
     "--state --type share, jobs"
   })
-  void groups_areFiltered(String options, String group) {
+  void groupsWithFilterOption_listsOnlyMatchingGroups(String options, String group) {
     assertThat(run(("groups --list --format csv " + options).split(" "))).isZero();
     assertThat(out.toString()).hasLineCount(2).contains("\n" + group + ",");
   }
 
   @Test
-  void reset_plansEveryConsumerGroup() {
+  void resetAllGroups_plansEveryConsumerGroup() {
     List<String> groups = List.of("busy", "stuck");
     groups.forEach(
         group -> server.answer(ResetResponses.plan(group, ResetResponses.move(0, 9, 1)).build()));
@@ -185,7 +185,7 @@ class AllGroupsTest extends CommandFixture {
   }
 
   @Test
-  void reset_skipsTopicsThatAGroupNeverConsumed() {
+  void resetAllGroupsWithTopics_skipsTopicsWithoutCommittedOffsets() {
     FetchOffsetResponse.Builder offsets = FetchOffsetResponse.newBuilder();
     OffsetResult.Builder orders =
         offsets.addResultsBuilder().addOffsetsBuilder().setTopic("orders");
@@ -217,7 +217,7 @@ class AllGroupsTest extends CommandFixture {
   }
 
   @Test
-  void batches_shareTheBudgetAndFailIndependently() {
+  void splitLagRequests_shareTheScanBudgetAndFailIndependently() {
     server.fail(FakeServer.failure(Code.INVALID_ARGUMENT, "LIMIT_EXCEEDED", "too many", Map.of()));
     respond(lag("busy", 900, 10));
     server.fail(FakeServer.failure(Code.RESOURCE_EXHAUSTED, "OVERLOADED", "queue full", Map.of()));

@@ -25,7 +25,7 @@ class CommitCommandTest extends CommandFixture {
   private static final long BEYOND_DOUBLE = 9_007_199_254_740_993L;
 
   @Test
-  void severalCommitted_exit0AndTableShowsBeforeAndNow() {
+  void successfulCommit_exits0AndShowsOldAndNewOffsets() {
     server.answer(
         response(
             result(0, CommitOutcome.COMMIT_OUTCOME_COMMITTED).setOffsetBefore(40).setOffsetNow(42),
@@ -47,7 +47,7 @@ class CommitCommandTest extends CommandFixture {
   }
 
   @Test
-  void allOptions_sentWithEachEntry() {
+  void guardOptions_areSentWithEveryEntry() {
     server.answer(response(result(0, CommitOutcome.COMMIT_OUTCOME_UNCHANGED)));
 
     String line =
@@ -78,7 +78,7 @@ class CommitCommandTest extends CommandFixture {
   }
 
   @Test
-  void noGuards_leavesThemUnset() {
+  void omittedGuardOptions_areUnsetInTheRequest() {
     server.answer(response(result(0, CommitOutcome.COMMIT_OUTCOME_COMMITTED)));
 
     run("commit", "g", "t:0=1", "--expect-none");
@@ -112,7 +112,7 @@ class CommitCommandTest extends CommandFixture {
   }
 
   @Test
-  void dryRun_saysSoAndTakesNoRequestId() {
+  void dryRun_isLabelledAndSendsNoRequestId() {
     server.answer(response(result(0, CommitOutcome.COMMIT_OUTCOME_COMMITTED)));
 
     assertThat(run("commit", "g", "orders:0=5", "--dry-run")).isZero();
@@ -123,7 +123,7 @@ class CommitCommandTest extends CommandFixture {
   }
 
   @Test
-  void replayedResult_isMarked() {
+  void duplicateRequestId_outputNotesTheEarlierResult() {
     server.answer(
         response(result(0, CommitOutcome.COMMIT_OUTCOME_COMMITTED)).toBuilder()
             .setReplayed(true)
@@ -134,7 +134,7 @@ class CommitCommandTest extends CommandFixture {
   }
 
   @Test
-  void offsetBeyondDouble_exactInRequestTableAndJson() {
+  void offsetBeyondDoublePrecision_isExactInRequestTableAndJson() {
     for (String format : new String[] {"table", "json"}) {
       server.answer(
           response(result(0, CommitOutcome.COMMIT_OUTCOME_COMMITTED).setOffsetNow(BEYOND_DOUBLE)));
@@ -193,7 +193,7 @@ class CommitCommandTest extends CommandFixture {
         "commit g orders:0=9223372036854775808|larger than",
         "commit g orders:0=1 --expect 1 --expect-none|mutually exclusive",
       })
-  void wrongCommandLine_exit2AndNothingSent(String line, String message) {
+  void invalidArguments_exits2WithoutCallingTheServer(String line, String message) {
     assertThat(run(line.split(" "))).isEqualTo(2);
     assertThat(err.toString()).contains(message);
     assertThat(server.requests(Object.class)).isEmpty();

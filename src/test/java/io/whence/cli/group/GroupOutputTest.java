@@ -30,7 +30,7 @@ class GroupOutputTest extends CommandFixture {
   }
 
   @Test
-  void formula_isInertInCsvAndUnchangedForKafka() {
+  void groupNamedLikeFormula_isEscapedInCsvButNotInKafkaExport() {
     server.answer(offsets("=1+1")).answer(offsets("=1+1"));
 
     assertThat(run("offsets", "=1+1", "--group", "g", "--format", "csv")).isZero();
@@ -47,7 +47,7 @@ class GroupOutputTest extends CommandFixture {
   }
 
   @Test
-  void escapeCharacter_neverReachesATerminal() {
+  void groupWithEscapeCharacter_isNeverPrintedRawToTerminal() {
     System.setProperty("whence.terminal", "true");
     server.answer(offsets("a\033b")).answer(offsets("a\033b"));
 
@@ -58,7 +58,7 @@ class GroupOutputTest extends CommandFixture {
 
   @ParameterizedTest
   @ValueSource(ints = {80, 120})
-  void uncountedPlan_showsUpperBoundAndFits(int width) {
+  void planWithoutRecordCounts_showsUpperBoundWithinTerminalWidth(int width) {
     System.setProperty("whence.columns", "" + width);
     server.answer(
         ResetResponses.plan(
@@ -90,7 +90,7 @@ class GroupOutputTest extends CommandFixture {
     "lag g --sum, g +1 +70 +unknown",
     "lag g --format csv, 'g,t,0,,,70,,,,behind'"
   })
-  void uncountedLag_isNeverZero(String line, String pattern) {
+  void uncountedRecordLag_isShownAsUnknown(String line, String pattern) {
     server.answer(
         GetGroupLagResponse.newBuilder()
             .addResults(
@@ -114,7 +114,7 @@ class GroupOutputTest extends CommandFixture {
   }
 
   @Test
-  void commitError_hasNoUsageSyntax() {
+  void commitError_namesCliOptionInsteadOfProtoField() {
     server.answer(
         CommitOffsetResponse.newBuilder()
             .addResults(
@@ -146,7 +146,7 @@ class GroupOutputTest extends CommandFixture {
 
   @ParameterizedTest
   @CsvSource({"lag g, max 5.000 s", "lag g --sum, 5.000 s", "lag g --sum --format csv, 5000"})
-  void uncountedLag_keepsKnownSpan(String line, String span) {
+  void uncountedRecordLag_knownSpanIsStillShown(String line, String span) {
     server.answer(
         GetGroupLagResponse.newBuilder()
             .addResults(
@@ -167,7 +167,7 @@ class GroupOutputTest extends CommandFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"--to-time", "--to-datetime"})
-  void invalidTime_namesTheTypedFlag(String flag) {
+  void invalidTime_errorNamesTheOptionAliasUsed(String flag) {
     assertThat(run("reset", "g", flag, "2024-03-09T02:00")).isEqualTo(2);
     assertThat(err.toString()).contains(flag + " '2024-03-09T02:00'");
   }

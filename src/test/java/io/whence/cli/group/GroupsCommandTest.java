@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class GroupsCommandTest extends CommandFixture {
   @Test
-  void groups_shownWithKindTopicsAndTimes() {
+  void listedGroups_areShownWithKindTopicsAndTimes() {
     server.answer(
         page(
             "",
@@ -35,7 +35,7 @@ class GroupsCommandTest extends CommandFixture {
   }
 
   @Test
-  void severalPages_allFetched() {
+  void paginatedListing_fetchesEveryPage() {
     server.answer(page("p2", GroupSummary.newBuilder().setGroup("a")));
     server.answer(page("p3", GroupSummary.newBuilder().setGroup("b")));
     server.answer(page("", GroupSummary.newBuilder().setGroup("c")));
@@ -52,7 +52,7 @@ class GroupsCommandTest extends CommandFixture {
   }
 
   @Test
-  void incompleteList_warnsOnce() {
+  void sameWarningOnEveryPage_isPrintedOnce() {
     server.answer(page("p2").toBuilder().addWarnings("the group list is incomplete").build());
     server.answer(page("").toBuilder().addWarnings("the group list is incomplete").build());
 
@@ -71,7 +71,7 @@ class GroupsCommandTest extends CommandFixture {
   }
 
   @Test
-  void nameWithControlCharacters_escaped() {
+  void groupNameWithControlCharacters_isEscaped() {
     server.answer(page("", GroupSummary.newBuilder().setGroup("a\u001b[2J")));
 
     run("groups");

@@ -29,7 +29,7 @@ class LagCommandTest extends CommandFixture {
   private static final long NOW_MS = 1_709_964_000_000L;
 
   @AfterEach
-  void forgetTerminal() {
+  void resetTerminal() {
     System.clearProperty(TERMINAL);
   }
 
@@ -71,7 +71,7 @@ class LagCommandTest extends CommandFixture {
       value = LagStatus.class,
       names = {"UNRECOGNIZED", "LAG_STATUS_UNSPECIFIED"},
       mode = EnumSource.Mode.EXCLUDE)
-  void eachStatus_shownInWords(LagStatus status) {
+  void eachLagStatus_isPrintedAsLowercaseWords(LagStatus status) {
     server.answer(response(group(LagSum.newBuilder(), lag(0, status))));
 
     run("lag", "billing");
@@ -81,7 +81,7 @@ class LagCommandTest extends CommandFixture {
   }
 
   @Test
-  void offsetOutsideTheLog_saysByHowMuch() {
+  void offsetOutsideTheLog_showsTheDistance() {
     server.answer(
         response(
             group(
@@ -98,7 +98,7 @@ class LagCommandTest extends CommandFixture {
   }
 
   @Test
-  void onePartitionFailed_exit1AndSaysWhy() {
+  void onePartitionFails_exits1AndPrintsTheError() {
     server.answer(
         response(
             group(
@@ -118,7 +118,7 @@ class LagCommandTest extends CommandFixture {
 
   @ParameterizedTest
   @CsvSource({"lag billing nobody", "lag billing nobody --sum"})
-  void oneGroupFailed_exit1AndSaysWhy(String line) {
+  void oneGroupFails_exits1AndPrintsTheError(String line) {
     server.answer(
         response(
             GroupLag.newBuilder()
@@ -138,7 +138,7 @@ class LagCommandTest extends CommandFixture {
   }
 
   @Test
-  void unknownGroup_exit4() {
+  void unknownGroup_exits4() {
     server.answer(response(GroupLag.newBuilder().setGroup("nobody").setSum(LagSum.newBuilder())));
 
     assertThat(run("lag", "nobody")).isEqualTo(4);
@@ -146,7 +146,7 @@ class LagCommandTest extends CommandFixture {
   }
 
   @Test
-  void sum_oneLineForEachGroup() {
+  void sumOption_printsOneLinePerGroup() {
     server.answer(
         response(
             group(LagSum.newBuilder().setPartitionCount(2).setOffsetLag(5).setRecordLag(4)),
@@ -159,7 +159,7 @@ class LagCommandTest extends CommandFixture {
   }
 
   @Test
-  void options_sentAsGiven() {
+  void topicIsolationAndSourceOptions_areSentInTheRequest() {
     server.answer(response(group(LagSum.newBuilder())));
 
     run("lag", "a", "b", "--topic", "t:0-1", "--topic", "u", "--read-committed", "--source", "s");
@@ -190,7 +190,7 @@ class LagCommandTest extends CommandFixture {
   }
 
   @Test
-  void watchWithoutTerminal_printsBlocksOneAfterTheOther() {
+  void watchWithoutTerminal_appendsEachRefreshWithoutEscapeCodes() {
     for (int i = 0; i < 3; i++) {
       server.answer(response(group(LagSum.newBuilder().setOffsetLag(i))));
     }
@@ -214,7 +214,7 @@ class LagCommandTest extends CommandFixture {
   }
 
   @Test
-  void groupAfterBareWatch_isAGroup() {
+  void argumentAfterWatchWithoutValue_isParsedAsGroup() {
     server.answer(response(group(LagSum.newBuilder())));
 
     assertThat(run("lag", "--rounds", "1", "--watch", "billing")).isZero();
@@ -252,7 +252,7 @@ class LagCommandTest extends CommandFixture {
         "lag g --topic :1|expected a topic",
         "lag g --zone Mars/Olympus|not a valid time zone"
       })
-  void wrongCommandLine_exit2AndNothingSent(String line, String message) {
+  void invalidArguments_exits2WithoutCallingTheServer(String line, String message) {
     assertThat(run(line.split(" "))).isEqualTo(2);
     assertThat(err.toString() + out).contains(message);
     assertThat(server.requests(Object.class)).isEmpty();

@@ -38,7 +38,7 @@ class LagDetailsTest extends CommandFixture {
   }
 
   @Test
-  void wideCsv_appendsColumnsAndProtectsClientIds() {
+  void wideCsv_appendsColumnsAndEscapesFormulaInClientId() {
     respond(running());
 
     assertThat(run("lag", "billing", "--wide", "--format", "csv")).isZero();
@@ -61,7 +61,7 @@ class LagDetailsTest extends CommandFixture {
   }
 
   @Test
-  void csvWithoutWide_keepsItsColumns() {
+  void csvWithoutWide_hasOnlyTheOriginalColumns() {
     respond(stopped());
 
     assertThat(run("lag", "billing", "--format", "csv")).isZero();
@@ -71,7 +71,7 @@ class LagDetailsTest extends CommandFixture {
   }
 
   @Test
-  void jsonWithoutWide_keepsItsFields() {
+  void jsonWithoutWide_hasOnlyTheOriginalFields() {
     respond(stopped());
 
     assertThat(run("lag", "billing", "--format", "json")).isZero();
@@ -91,7 +91,7 @@ class LagDetailsTest extends CommandFixture {
   }
 
   @Test
-  void sample_queriesTwiceAndPrintsTheSecondResponseInFull() {
+  void sampleOption_queriesTwiceAndPrintsTrendAndConsumer() {
     respond(stopped());
     respond(running());
 
@@ -102,7 +102,7 @@ class LagDetailsTest extends CommandFixture {
   }
 
   @Test
-  void sampleWithoutTrend_explainsWhy() {
+  void sampleYieldsNoTrend_printsAnExplanation() {
     GroupLag.Builder group = stopped();
     group.getPartitionsBuilder(0).clearTrend();
     respond(group);
@@ -113,7 +113,7 @@ class LagDetailsTest extends CommandFixture {
   }
 
   @Test
-  void missingReadAcl_isNamedAndTheTimeLagIsALowerBound() {
+  void missingReadAcl_namesTheAclAndShowsTimeLagAsLowerBound() {
     GroupLag.Builder group = stopped();
     group
         .addPartitionsBuilder()

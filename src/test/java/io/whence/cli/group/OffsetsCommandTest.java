@@ -42,7 +42,7 @@ class OffsetsCommandTest extends CommandFixture {
   }
 
   @Test
-  void offsets_shownWithTimesInZoneAndMetadata() {
+  void committedOffsets_areShownWithZonedTimesAndMetadata() {
     server.answer(
         response(
             group(
@@ -99,7 +99,7 @@ class OffsetsCommandTest extends CommandFixture {
       value = OffsetStatus.class,
       names = {"UNRECOGNIZED", "OFFSET_STATUS_UNSPECIFIED"},
       mode = EnumSource.Mode.EXCLUDE)
-  void eachStatus_shownInWords(OffsetStatus status) {
+  void eachOffsetStatus_isPrintedAsLowercaseWords(OffsetStatus status) {
     server.answer(response(group("g", offset(0, status).setCommitted(committed(1)))));
 
     run("offsets", "g");
@@ -110,7 +110,7 @@ class OffsetsCommandTest extends CommandFixture {
   }
 
   @Test
-  void onePartitionFailed_exit1AndSaysWhy() {
+  void onePartitionFails_exits1AndPrintsTheError() {
     server.answer(
         response(
             group(
@@ -126,7 +126,7 @@ class OffsetsCommandTest extends CommandFixture {
   }
 
   @Test
-  void oneGroupFailed_exit1AndSaysWhy() {
+  void oneGroupFails_exits1AndPrintsTheError() {
     GroupOffsetsResult.Builder failed =
         GroupOffsetsResult.newBuilder()
             .setGroup("g")
@@ -148,7 +148,7 @@ class OffsetsCommandTest extends CommandFixture {
   }
 
   @Test
-  void nothingCommitted_exit4() {
+  void groupWithoutOffsets_exits4() {
     server.answer(response(GroupOffsetsResult.newBuilder().setGroup("nobody").setExists(false)));
 
     assertThat(run("offsets", "nobody")).isEqualTo(4);
@@ -156,7 +156,7 @@ class OffsetsCommandTest extends CommandFixture {
   }
 
   @Test
-  void partitionsOption_appliesToTopicsWithoutAList() {
+  void partitionsOption_appliesOnlyToTopicsWithoutPartitionList() {
     server.answer(response(group("g", current(0, 1))));
 
     run("offsets", "g", "a", "b:7", "--partitions", "0-2");
@@ -167,7 +167,7 @@ class OffsetsCommandTest extends CommandFixture {
   }
 
   @Test
-  void csvOfOneGroup_threeColumnsAndNothingElse() {
+  void csvOfOneGroup_printsOnlyTopicPartitionAndOffset() {
     server.answer(
         response(
             group(
@@ -184,7 +184,7 @@ class OffsetsCommandTest extends CommandFixture {
   }
 
   @Test
-  void csvOfGroupWithLineBreak_exit2AndPrintsNothing() {
+  void csvOfGroupWithLineBreak_exits2AndPrintsNothing() {
     server.answer(response(group("g", current(0, 1)), group("a\nb", current(0, 2))));
 
     assertThat(run("offsets", "g", "--group", "a\nb", "--csv")).isEqualTo(2);
@@ -193,7 +193,7 @@ class OffsetsCommandTest extends CommandFixture {
   }
 
   @Test
-  void csvOfSeveralGroups_fourColumnsWithQuotesWhereNeeded() {
+  void csvOfSeveralGroups_addsAQuotedGroupColumn() {
     server.answer(response(group("g", current(0, 1)), group("a, \"b\"", current(3, 2))));
 
     assertThat(run("offsets", "g", "--group", "a, \"b\"", "--csv")).isZero();
@@ -259,7 +259,7 @@ class OffsetsCommandTest extends CommandFixture {
         "offsets g --csv --history 1|mutually exclusive",
         "offsets|GROUP"
       })
-  void wrongCommandLine_exit2AndNothingSent(String line, String message) {
+  void invalidArguments_exits2WithoutCallingTheServer(String line, String message) {
     assertThat(run(line.split(" "))).isEqualTo(2);
     assertThat(err.toString()).contains(message);
     assertThat(server.requests(Object.class)).isEmpty();

@@ -51,7 +51,7 @@ class PlanApplicationTest {
   @EnumSource(
       value = Status.Code.class,
       names = {"DEADLINE_EXCEEDED", "UNAVAILABLE", "CANCELLED", "UNKNOWN", "INTERNAL"})
-  void unknownOutcome_samePlanIsAppliedAgain(Status.Code code) {
+  void ambiguousGrpcStatus_retriesTheSamePlan(Status.Code code) {
     server.fail(code.toStatus().asRuntimeException());
     server.fail(code.toStatus().asRuntimeException());
     server.answer(APPLIED);
@@ -64,7 +64,7 @@ class PlanApplicationTest {
   }
 
   @Test
-  void serverDeadline_isAnUnknownOutcome() {
+  void serverReportsDeadlineExceeded_applyIsRetried() {
     server.fail(failure(Code.DEADLINE_EXCEEDED, "DEADLINE_EXCEEDED"));
     server.answer(APPLIED);
 
@@ -72,7 +72,7 @@ class PlanApplicationTest {
   }
 
   @Test
-  void lostBrokerResponse_isAnUnknownOutcome() {
+  void serverReportsUnknownOutcome_applyIsRetried() {
     server.fail(
         FakeServer.failure(
             Code.UNAVAILABLE, "LEADER_UNAVAILABLE", "away", Map.of("outcome", "unknown")));
@@ -84,7 +84,7 @@ class PlanApplicationTest {
   }
 
   @Test
-  void outcomeStaysUnknown_advisesHowToCheck() {
+  void allRetriesFail_errorSuggestsCheckingOffsetHistory() {
     for (int i = 0; i < 5; i++) {
       server.fail(Status.UNAVAILABLE.withDescription("lost").asRuntimeException());
     }
@@ -104,7 +104,7 @@ class PlanApplicationTest {
   }
 
   @Test
-  void expiredPlanAfterUnknownOutcome_staysUnknown() {
+  void planExpiresAfterLostResponse_outcomeIsUnknown() {
     server.fail(Status.UNAVAILABLE.asRuntimeException());
     server.fail(failure(Code.NOT_FOUND, "UNKNOWN_PLAN"));
 
@@ -153,7 +153,7 @@ class PlanApplicationTest {
   }
 
   @Test
-  void refusedConnection_isNotAnUnknownOutcome() {
+  void connectionRefused_failsAsUnreachableWithoutRetry() {
     server.close();
 
     CallFailedException failed =

@@ -86,7 +86,7 @@ class ResetCommandTest extends CommandFixture {
         "--from-source old|source_group {   source: \"old\" }",
         "--from-source old --from-group h|source_group {   source: \"old\"   group: \"h\" }",
       })
-  void eachTarget_sentAsGiven(String options, String target) {
+  void eachTargetOption_isSentAsItsResetTarget(String options, String target) {
     server.answer(plan("g", move(0, 1, 2)).build());
 
     assertThat(run(("reset g --dry-run " + options).split(" "))).isZero();
@@ -95,7 +95,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void apply_appliesWithoutAskingAndShowsWhatWasReadBack() {
+  void applyOption_appliesWithoutPromptAndPrintsNewOffsets() {
     server.answer(plan("billing", move(0, 50, 42)).build());
     server.answer(applied("billing", AppliedReset.newBuilder().setOffsetBefore(50)));
 
@@ -113,7 +113,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void confirmedAtTerminal_asksOnStandardErrorAndApplies() {
+  void promptConfirmed_appliesThePlan() {
     server.answer(plan("billing", move(0, 50, 42)).build());
     server.answer(applied("billing", AppliedReset.newBuilder()));
     type("y\n");
@@ -125,7 +125,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void declinedAtTerminal_exit2AndNothingApplied() {
+  void promptDeclined_exits2WithoutApplying() {
     server.answer(plan("billing", move(0, 50, 42)).build());
     type("n\n");
 
@@ -135,7 +135,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void dryRunAtTerminal_asksNothing() {
+  void dryRunAtTerminal_doesNotPrompt() {
     server.answer(plan("billing", fallback(0)).build());
     type("y\n");
 
@@ -146,7 +146,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void fallbacksAtTerminal_askedOneByOne() {
+  void fallbackOffsetsAtTerminal_promptsForEachPartition() {
     server.answer(plan("billing", move(0, 50, 42), fallback(1), fallback(2)).build());
     server.answer(applied("billing", AppliedReset.newBuilder()));
     type("yes\nn\ny\n");
@@ -163,7 +163,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void fallbackWithoutDecision_exit2AndNothingApplied() {
+  void undecidedFallbackOffset_exits2WithoutApplying() {
     server.answer(plan("billing", move(0, 50, 42), fallback(1)).build());
 
     assertThat(run("reset", "billing", "--by-duration", "1h", "--apply")).isEqualTo(2);
@@ -183,7 +183,8 @@ class ResetCommandTest extends CommandFixture {
         "--accept-fallback orders|UNSPECIFIED|1",
         "--accept-fallback orders:1 --leave-out-fallbacks|LEAVE_OUT|1"
       })
-  void fallbackDecidedByOption_sentWithoutAsking(String options, String choice, Integer named) {
+  void fallbackOffsetDecidedByOption_isSentWithoutPrompt(
+      String options, String choice, Integer named) {
     server.answer(plan("billing", fallback(1)).build());
     server.answer(applied("billing", AppliedReset.newBuilder()));
 
@@ -205,7 +206,7 @@ class ResetCommandTest extends CommandFixture {
         "--apply --accept-fallback orders:7 --accept-fallbacks|no partition 7 of topic 'orders'",
         "--dry-run --accept-fallback order:1|the plan has no topic 'order'",
       })
-  void fallbackAcceptedThatNoPlanHas_exit2AndNothingApplied(String options, String message) {
+  void acceptFallbackNamesUnplannedPartition_exits2WithoutApplying(String options, String message) {
     server.answer(plan("billing", fallback(1)).build());
 
     assertThat(run(("reset billing --to-latest " + options).split(" "))).isEqualTo(2);
@@ -214,7 +215,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void partitionNotPlanned_exit1AndNothingApplied() {
+  void planWithFailedPartition_exits1WithoutApplying() {
     server.answer(
         plan(
                 "billing",
@@ -234,7 +235,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void nothingToPlan_exit4() {
+  void emptyPlan_exits4() {
     server.answer(plan("billing").build());
 
     assertThat(run("reset", "billing", "--to-earliest", "--apply")).isEqualTo(4);
@@ -280,7 +281,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void export_printsCsvAndNothingElse() {
+  void exportOption_printsOnlyCsvWithoutApplying() {
     server.answer(
         plan(
                 "billing",
@@ -306,7 +307,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void exportWithUndecidedFallback_exit2AndPrintsNothing() {
+  void exportWithUndecidedFallbackOffset_exits2AndPrintsNothing() {
     server.answer(plan("billing", move(0, 50, 42), fallback(1)).build());
 
     assertThat(run("reset", "billing", "--to-earliest", "--export")).isEqualTo(2);
@@ -314,7 +315,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void json_oneDocumentWithOffsetsAsStrings() {
+  void jsonFormat_printsOnePlanWithOffsetsAsStrings() {
     server.answer(plan("g", move(0, 50, 9_007_199_254_740_993L)).build());
     type("y\n");
 
@@ -327,7 +328,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void jsonWithApply_documentOfWhatWasApplied() {
+  void jsonWithApply_printsTheResultInsteadOfThePlan() {
     server.answer(plan("g", move(0, 50, 42)).build());
     server.answer(applied("g", AppliedReset.newBuilder()));
 
@@ -351,7 +352,7 @@ class ResetCommandTest extends CommandFixture {
         "reset g --from-file /nonexistent/f.csv|no such file: /nonexistent/f.csv",
         "reset g --from-file f.csv --topic t|cannot be combined with --from-file"
       })
-  void wrongCommandLine_exit2AndNothingSent(String line, String message) {
+  void invalidArguments_exits2WithoutCallingTheServer(String line, String message) {
     assertThat(run(line.split(" "))).isEqualTo(2);
     assertThat(err.toString()).contains(message);
     assertThat(server.requests(Object.class)).isEmpty();

@@ -29,7 +29,7 @@ class ResetFromFileTest extends CommandFixture {
   @TempDir private Path directory;
 
   @Test
-  void threeColumns_planForTheNamedGroup() throws IOException {
+  void fileWithoutGroupColumn_plansTheNamedGroup() throws IOException {
     server.answer(plan("billing", PlanOutcome.PLAN_OUTCOME_MOVE));
 
     assertThat(
@@ -49,14 +49,14 @@ class ResetFromFileTest extends CommandFixture {
   }
 
   @Test
-  void threeColumnsWithoutGroup_exit2() throws IOException {
+  void noGroupInFileOrArguments_exits2() throws IOException {
     assertThat(run("reset", "--from-file", file("orders,0,42\n"))).isEqualTo(2);
     assertThat(err.toString()).contains("has no group column");
     assertThat(server.requests(Object.class)).isEmpty();
   }
 
   @Test
-  void fourColumns_onePlanForEachGroupAndAllShownBeforeTheFirstIsApplied() throws IOException {
+  void fileWithSeveralGroups_showsAllPlansBeforeApplyingAny() throws IOException {
     server.answer(plan("a", PlanOutcome.PLAN_OUTCOME_MOVE));
     server.answer(plan("b", PlanOutcome.PLAN_OUTCOME_MOVE));
     server.answer(ApplyResetResponse.newBuilder().setGroup("a").build());
@@ -85,7 +85,7 @@ class ResetFromFileTest extends CommandFixture {
   }
 
   @Test
-  void fourColumnsWithGroup_thatGroupOnly() throws IOException {
+  void fileWithSeveralGroupsAndGroupArgument_plansOnlyThatGroup() throws IOException {
     server.answer(plan("b", PlanOutcome.PLAN_OUTCOME_MOVE));
     String file = file("a,orders,0,1\nb,orders,0,2\n");
 
@@ -98,7 +98,7 @@ class ResetFromFileTest extends CommandFixture {
   }
 
   @Test
-  void fallbackOfOneGroup_nothingIsAppliedToAny() throws IOException {
+  void undecidedFallbackOffsetInOneGroup_noGroupIsReset() throws IOException {
     server.answer(plan("a", PlanOutcome.PLAN_OUTCOME_MOVE));
     server.answer(plan("b", PlanOutcome.PLAN_OUTCOME_FALLBACK));
 
@@ -108,7 +108,7 @@ class ResetFromFileTest extends CommandFixture {
   }
 
   @Test
-  void secondApplyFails_saysWhichGroupWasReset() throws IOException {
+  void secondGroupFailsToApply_reportsWhichGroupWasReset() throws IOException {
     server.answer(plan("a", PlanOutcome.PLAN_OUTCOME_MOVE));
     server.answer(plan("b", PlanOutcome.PLAN_OUTCOME_MOVE));
     server.answer(ApplyResetResponse.newBuilder().setGroup("a").build());
@@ -124,7 +124,7 @@ class ResetFromFileTest extends CommandFixture {
   }
 
   @Test
-  void exportOfSeveralGroups_canBeReadBack() throws IOException {
+  void exportOfSeveralGroups_matchesTheInputFileFormat() throws IOException {
     String lines = "\"a, b\",orders,0,42\nc,orders,0,42\n";
     server.answer(plan("a, b", PlanOutcome.PLAN_OUTCOME_MOVE));
     server.answer(plan("c", PlanOutcome.PLAN_OUTCOME_MOVE));
@@ -134,7 +134,7 @@ class ResetFromFileTest extends CommandFixture {
   }
 
   @Test
-  void jsonOfSeveralGroups_oneDocument() throws IOException {
+  void jsonOfSeveralGroups_printsOneDocument() throws IOException {
     server.answer(plan("a", PlanOutcome.PLAN_OUTCOME_MOVE));
     server.answer(plan("b", PlanOutcome.PLAN_OUTCOME_MOVE));
 
@@ -146,7 +146,7 @@ class ResetFromFileTest extends CommandFixture {
   }
 
   @Test
-  void badLine_exit2AndNamesFileLineAndColumn() throws IOException {
+  void malformedLine_exits2AndNamesFileLineAndColumn() throws IOException {
     String file = file("orders,0,42\norders,one,42\n");
 
     assertThat(run("reset", "g", "--from-file", file)).isEqualTo(2);
@@ -156,7 +156,7 @@ class ResetFromFileTest extends CommandFixture {
   }
 
   @Test
-  void noText_exit2() throws IOException {
+  void binaryFileOrDirectory_exits2() throws IOException {
     Path file = directory.resolve("binary.csv");
     Files.write(file, new byte[] {(byte) 0xC3, (byte) 0x28});
 
@@ -166,7 +166,7 @@ class ResetFromFileTest extends CommandFixture {
   }
 
   @Test
-  void joinedFilesOnStandardInput_keepEveryRowAndReportOtherGroups() {
+  void concatenatedFilesOnStdin_readsAllRowsAndWarnsOfOtherGroups() {
     System.setIn(
         new ByteArrayInputStream(
             "\uFEFFg,orders,0,6\r\n\uFEFFg,orders,1,7\r\nh,orders,0,1"
@@ -195,8 +195,8 @@ class ResetFromFileTest extends CommandFixture {
           --apply --accept-fallback orders:0 | 0 | 2 | substituted the log end
           --apply --leave-out-fallbacks | 0 | 1 | skipped group 'g', orders partition 0
           """)
-  void kafkaWarning_makesTheRowAFallback(String options, int exitCode, int planned, String message)
-      throws IOException {
+  void kafkaExportWithEmptyPartitionWarning_rowIsAFallbackOffset(
+      String options, int exitCode, int planned, String message) throws IOException {
     System.setIn(
         new ByteArrayInputStream(
             ("\nWarn: Partition 0 from topic orders is empty. Falling back to latest known offset."
@@ -214,7 +214,7 @@ class ResetFromFileTest extends CommandFixture {
   }
 
   @Test
-  void savedPlan_isReadBack_andItsFallbacksStillNeedAccepting() throws IOException {
+  void savedCsvPlanAsInput_fallbackOffsetsStillNeedAcceptance() throws IOException {
     var skipped = ResetResponses.reset(2, PlanOutcome.PLAN_OUTCOME_SKIP).setReason("a, \"b\"");
     server.answer(
         ResetResponses.plan("=a", ResetResponses.move(0, 9, 1), ResetResponses.fallback(1), skipped)
@@ -254,7 +254,8 @@ class ResetFromFileTest extends CommandFixture {
     "target.source_group.source, use target.group, use --to-group",
     "target.source_group.topic_names, no such topic, --mirror-topic: no such topic"
   })
-  void serverAdvice_namesOptionsOfTheCommand(String field, String advice, String shown) {
+  void serverErrorNamesProtoField_cliPrintsTheOptionName(
+      String field, String advice, String shown) {
     server.fail(
         FakeServer.failure(
             Code.INVALID_ARGUMENT,

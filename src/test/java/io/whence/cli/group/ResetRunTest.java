@@ -24,7 +24,7 @@ class ResetRunTest extends CommandFixture {
   private static final String RESET = "reset --all-groups --to-earliest --execute";
 
   @Test
-  void runningGroup_isNamedAndTheOthersAreReset() {
+  void oneGroupIsActive_isReportedAndOtherGroupsAreReset() {
     planAll();
     applied("a-idle");
     fail(Code.FAILED_PRECONDITION, "GROUP_ACTIVE");
@@ -41,7 +41,7 @@ class ResetRunTest extends CommandFixture {
   }
 
   @Test
-  void serverFailure_endsTheRun_andJsonAccountsForEveryGroup() {
+  void serverFailure_stopsResettingAndJsonListsEveryGroupsOutcome() {
     planAll();
     applied("a-idle");
     fail(Code.RESOURCE_EXHAUSTED, "OVERLOADED");
@@ -57,7 +57,7 @@ class ResetRunTest extends CommandFixture {
   }
 
   @Test
-  void partlyAppliedPlan_isNotReportedAsUntouched() {
+  void partlyAppliedPlan_isReportedAsPartlyReset() {
     planAll();
     applied("a-idle");
     server.fail(
@@ -85,7 +85,7 @@ class ResetRunTest extends CommandFixture {
   }
 
   @Test
-  void displacedPlan_isRenewedOnlyIfItMakesTheSameChanges() {
+  void planEvictedByServer_newPlanIsAppliedOnlyIfIdentical() {
     planAll();
     fail(Code.NOT_FOUND, "UNKNOWN_PLAN");
     server.answer(plan("a-idle", move(0, 9, 1)).setPlanId("same").build());
@@ -101,7 +101,7 @@ class ResetRunTest extends CommandFixture {
   }
 
   @Test
-  void failedPlan_changesNothingAndNamesItsGroup() {
+  void planningFailsForOneGroup_resetsNothingAndNamesThatGroup() {
     server.answer(listing().build()).answer(plan("a-idle", move(0, 9, 1)).build());
     fail(Code.PERMISSION_DENIED, "ACCESS_DENIED");
 
@@ -128,7 +128,7 @@ class ResetRunTest extends CommandFixture {
   }
 
   @Test
-  void hiddenPlan_stillReportsWhatItLeavesOut() {
+  void jsonWithApply_printsSkippedPartitionsToStandardError() {
     var skipped = ResetResponses.reset(1, PlanOutcome.PLAN_OUTCOME_SKIP).setReason("deleted");
     server.answer(
         plan("g", move(0, 9, 1), skipped, ResetResponses.fallback(2))

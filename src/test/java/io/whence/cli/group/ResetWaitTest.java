@@ -29,7 +29,7 @@ class ResetWaitTest extends CommandFixture {
   private static final long TARGET_MS = 1_709_964_000_000L;
 
   @Test
-  void groupStops_newPlanIsAppliedAtTheConfirmedTime() {
+  void groupStopsDuringWait_newPlanKeepsOriginalTargetTimestamp() {
     server.answer(running(plan("g", move(0, 50, 42)).setTargetTimestampMs(TARGET_MS)));
     server.fail(FakeServer.failure(Code.UNAVAILABLE, "DRAINING", "restarting", Map.of()));
     listAs(GroupState.GROUP_STATE_PREPARING_REBALANCE);
@@ -70,7 +70,7 @@ class ResetWaitTest extends CommandFixture {
   }
 
   @Test
-  void partlyAppliedShift_isNotRepeated() {
+  void partlyAppliedShiftBy_isNotRetried() {
     server.answer(plan("g", move(0, 50, 40), move(1, 50, 40)).build());
     server.fail(groupActive(Map.of("applied_count", "1")));
 
@@ -109,7 +109,7 @@ class ResetWaitTest extends CommandFixture {
     "--wait 0s, expected a duration from 1s to 1d",
     "--wait 1m --export, cannot be combined with --export"
   })
-  void invalidWait_exit2AndNothingSent(String options, String message) {
+  void invalidWaitOption_exits2WithoutCallingTheServer(String options, String message) {
     assertThat(run(("reset g --to-earliest --apply " + options).split(" "))).isEqualTo(2);
     assertThat(err.toString()).contains(message);
     assertThat(server.requests(Object.class)).isEmpty();

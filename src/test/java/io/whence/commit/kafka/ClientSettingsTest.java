@@ -13,11 +13,11 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.junit.jupiter.api.Test;
 
 class ClientSettingsTest {
-  private static KafkaGroupOptions options(Duration timeOut, Map<String, Object> config) {
+  private static KafkaGroupOptions options(Duration timeout, Map<String, Object> config) {
     return new KafkaGroupOptions(
         "prod",
         config,
-        timeOut,
+        timeout,
         InstantSource.system(),
         Runnable::run,
         KafkaGroupOptions.usualTransactionPrefix("prod"),
@@ -25,7 +25,7 @@ class ClientSettingsTest {
   }
 
   @Test
-  void settings_areValidForKafkasClients() {
+  void defaultSettings_areAcceptedByKafkaClients() {
     KafkaGroupOptions options =
         options(Duration.ofMillis(700), Map.of("bootstrap.servers", "127.0.0.1:1"));
     AdminClientConfig admin = new AdminClientConfig(ClientSettings.admin(options, "groups"));
@@ -37,7 +37,7 @@ class ClientSettingsTest {
   }
 
   @Test
-  void connectionTimeout_isAThirdOfTheRequestTimeout() {
+  void defaultSettings_connectionTimeoutIsAThirdOfRequestTimeout() {
     KafkaGroupOptions options =
         options(Duration.ofSeconds(6), Map.of("bootstrap.servers", "127.0.0.1:1"));
     AdminClientConfig admin = new AdminClientConfig(ClientSettings.admin(options, "groups"));

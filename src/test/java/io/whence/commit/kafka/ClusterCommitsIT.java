@@ -73,7 +73,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Several nodes that share request results and plans through one broker. */
+/** Tests Whence nodes that share commit results and reset plans through one broker. */
 class ClusterCommitsIT {
   private static final String STATE = "__whence-state-test";
 
@@ -96,7 +96,7 @@ class ClusterCommitsIT {
     return kafka.node("test", "whence-cluster-", InstantSource.system(), toOwner);
   }
 
-  private static KafkaGroupOffsets nodeAfter(Duration delay) {
+  private static KafkaGroupOffsets nodeWithClockAhead(Duration delay) {
     return kafka.node(
         "test", "whence-cluster-", InstantSource.offset(InstantSource.system(), delay), null);
   }
@@ -115,7 +115,7 @@ class ClusterCommitsIT {
 
   @ParameterizedTest
   @ValueSource(shorts = {0, 2})
-  void retryAfterTheFirstNodeIsGone_getsTheFirstResult(short transactionVersion) {
+  void retryOnAnotherNode_returnsTheOriginalResult(short transactionVersion) {
     setTransactionVersion(transactionVersion);
     String group = "retry-" + transactionVersion;
     List<CommitRequest> requests =
@@ -140,7 +140,8 @@ class ClusterCommitsIT {
     assertFails(
         ErrorReason.REQUEST_ID_REUSED,
         () -> commit(second, named(request(group, write(0, 9)), "partial")));
-    assertThat(reply(nodeAfter(Duration.ofMinutes(11)), requests.get(2)).replayed()).isFalse();
+    assertThat(reply(nodeWithClockAhead(Duration.ofMinutes(11)), requests.get(2)).replayed())
+        .isFalse();
   }
 
   private static void setTransactionVersion(short level) {
@@ -166,7 +167,7 @@ class ClusterCommitsIT {
   }
 
   @Test
-  void retryQueuedBehindItsOriginal_isReplayed() {
+  void retryQueuedBehindOriginalCommit_returnsTheStoredResult() {
     CommitRequest request = named(request("queued", swap(0, Expected.NOTHING, 1)), "r");
 
     assertThat(GroupBroker.enqueueTogether(owner, request, request))
@@ -176,7 +177,8 @@ class ClusterCommitsIT {
   }
 
   @Test
-  void resultOfADeadNodesOpenTransaction_isDiscardedAndBlocksNoOtherGroup() throws Exception {
+  void crashedNodeLeavesOpenTransaction_itsResultIsDiscardedAndOtherGroupsCommit()
+      throws Exception {
     RequestKey hash = RequestKey.of("dead", "r");
     byte[] key = ("request/" + new UUID(hash.high(), hash.low())).getBytes(StandardCharsets.UTF_8);
     var dead = kafka.producerOfEarlierRelease("dead");
@@ -195,28 +197,31 @@ class ClusterCommitsIT {
   }
 
   @Test
-  void forwardedCommits_doNotFenceTheOwner() {
-    KafkaGroupOffsets entry =
+  void commitsForwardedToOwnerNode_doNotFenceItsProducer() {
+    KafkaGroupOffsets forwardingNode =
         node((member, message, timeout) -> owner.serveForwarded(message, Cancellation.NONE));
     commit(owner, named(request("owned", write(0, 1)), "r"));
     int epoch = kafka.producerEpoch("owned");
 
-    assertThat(commit(entry, request("owned", write(0, 2))).get(0).before()).isEqualTo(1);
-    assertThat(reply(entry, named(request("owned", write(0, 1)), "r")).replayed()).isTrue();
+    assertThat(commit(forwardingNode, request("owned", write(0, 2))).get(0).before()).isEqualTo(1);
+    assertThat(reply(forwardingNode, named(request("owned", write(0, 1)), "r")).replayed())
+        .isTrue();
     assertFails(
         ErrorReason.REQUEST_ID_REUSED,
-        () -> commit(entry, named(request("owned", write(0, 3)), "r")));
+        () -> commit(forwardingNode, named(request("owned", write(0, 3)), "r")));
     assertThat(kafka.producerEpoch("owned")).isEqualTo(epoch + 1);
   }
 
   @Test
-  void ownersResponseIsLost_reportsItsSuccess() {
-    KafkaGroupOffsets entry =
+  void ownerNodeResponseIsLost_commitIsReportedAsSuccessful() {
+    KafkaGroupOffsets forwardingNode =
         node(
             (member, message, timeout) ->
-                owner.serveForwarded(message, Cancellation.NONE).thenCompose(response -> lost()));
+                owner
+                    .serveForwarded(message, Cancellation.NONE)
+                    .thenCompose(response -> lostResponse()));
 
-    CommitReply reply = reply(entry, request("lost", swap(0, Expected.NOTHING, 4)));
+    CommitReply reply = reply(forwardingNode, request("lost", swap(0, Expected.NOTHING, 4)));
 
     assertThat(reply.results())
         .containsExactly(new CommitResult(CommitOutcome.COMMITTED, -1, 4, null));
@@ -225,47 +230,48 @@ class ClusterCommitsIT {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  void forwardedCommitArrivesAfterTheLocalRun_changesNothing(long expected) {
+  void forwardedCommitArrivesAfterLocalRetry_isNotAppliedAgain(long expected) {
     String group = "late-" + expected;
     AtomicReference<byte[]> delayed = new AtomicReference<>();
-    KafkaGroupOffsets entry =
+    KafkaGroupOffsets forwardingNode =
         node(
             (member, message, timeout) -> {
               delayed.set(message);
-              return lost();
+              return lostResponse();
             });
     commit(owner, request(group, write(0, 1)));
     assertThat(
-            commit(entry, request(group, swap(0, new Expected.Offset(expected), 7)))
+            commit(forwardingNode, request(group, swap(0, new Expected.Offset(expected), 7)))
                 .get(0)
                 .isApplied())
         .isEqualTo(expected == 1);
     commit(owner, request(group, anywhere(0, expected)));
 
     await(owner.serveForwarded(delayed.get(), Cancellation.NONE));
-    await(nodeAfter(Duration.ofHours(1)).serveForwarded(delayed.get(), Cancellation.NONE));
+    await(nodeWithClockAhead(Duration.ofHours(1)).serveForwarded(delayed.get(), Cancellation.NONE));
 
     assertThat(committed(owner, group, 0)).isEqualTo(expected);
   }
 
   @Test
-  void ownerIsSilentAndTheLocalRunFails_outcomeIsUnknown() {
-    KafkaGroupOffsets entry =
-        kafka.node("test", "", InstantSource.system(), (member, message, timeout) -> lost());
+  void ownerNodeUnreachableAndLocalCommitFails_outcomeIsUnknown() {
+    KafkaGroupOffsets forwardingNode =
+        kafka.node(
+            "test", "", InstantSource.system(), (member, message, timeout) -> lostResponse());
 
-    assertThatThrownBy(() -> commit(entry, request("silent", write(0, 1))))
+    assertThatThrownBy(() -> commit(forwardingNode, request("silent", write(0, 1))))
         .isInstanceOfSatisfying(
             WhenceException.class, e -> assertThat(e.isOutcomeUnknown()).isTrue());
   }
 
   @Test
-  void ownersTemporaryRejection_keepsItTheOwnerAndTheOutcomeKnown() {
+  void ownerNodeReturnsRetriableError_nextCommitIsStillForwarded() {
     AtomicInteger sent = new AtomicInteger();
     Cancellation expired =
         () -> {
           throw WhenceException.of(ErrorReason.DEADLINE_EXCEEDED, "expired");
         };
-    KafkaGroupOffsets entry =
+    KafkaGroupOffsets forwardingNode =
         kafka.node(
             "test",
             "",
@@ -274,16 +280,17 @@ class ClusterCommitsIT {
                 owner.serveForwarded(
                     message, sent.getAndIncrement() == 0 ? expired : Cancellation.NONE));
 
-    assertFails(ErrorReason.UNSUPPORTED, () -> commit(entry, request("busy", write(0, 1))));
-    assertThat(commit(entry, request("busy", write(0, 1))).get(0).isApplied()).isTrue();
+    assertFails(
+        ErrorReason.UNSUPPORTED, () -> commit(forwardingNode, request("busy", write(0, 1))));
+    assertThat(commit(forwardingNode, request("busy", write(0, 1))).get(0).isApplied()).isTrue();
   }
 
-  private static CompletionStage<byte[]> lost() {
+  private static CompletionStage<byte[]> lostResponse() {
     return CompletableFuture.failedFuture(new IOException("connection reset"));
   }
 
   @Test
-  void competingOwners_applyExactlyOneOfTwoSwapsAndEachIdOnce() {
+  void concurrentCompareAndSetOnThreeNodes_exactlyOneRequestWins() {
     List<KafkaGroupOffsets> nodes = List.of(owner, node(null), node(null));
     commit(owner, request("race", write(0, 0)));
     for (int i = 0; i < 15; i++) {
@@ -304,7 +311,7 @@ class ClusterCommitsIT {
   }
 
   @Test
-  void largePlan_appliesOnAnotherNodeOnceAndExpires() {
+  void largePlanSharedBetweenNodes_isAppliedOnceAndExpires() {
     commit(owner, request("reset", write(0, 5)));
     TopicPartition moved = write(0, 0).partition();
     ResetStart start =
@@ -336,7 +343,8 @@ class ClusterCommitsIT {
     commit(owner, request("reset", write(0, 5)));
     apply(owner, plan);
     assertThat(committed(owner, "reset", 0)).isEqualTo(5);
-    assertFails(ErrorReason.UNKNOWN_PLAN, () -> apply(nodeAfter(Duration.ofMinutes(11)), plan));
+    assertFails(
+        ErrorReason.UNKNOWN_PLAN, () -> apply(nodeWithClockAhead(Duration.ofMinutes(11)), plan));
   }
 
   private static ResetPlans plans() {
@@ -394,7 +402,8 @@ class ClusterCommitsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"settings", "replicas"})
-  void topicPolicy_stateTopicIsCreatedWithOnlyItsRetention(String restricted) throws Exception {
+  void brokerRejectsTopicSettings_stateTopicIsCreatedWithOnlyRetention(String restricted)
+      throws Exception {
     try (KafkaGroupOffsets node =
         kafka.node(
             restricted,
@@ -408,14 +417,15 @@ class ClusterCommitsIT {
     }
     var topic = new ConfigResource(ConfigResource.Type.TOPIC, "__whence-state-" + restricted);
     assertThat(kafka.admin.describeConfigs(List.of(topic)).all().get().get(topic).entries())
-        .filteredOn(entry -> entry.source().name().equals("DYNAMIC_TOPIC_CONFIG"))
-        .extracting(entry -> entry.name() + "=" + entry.value())
+        .filteredOn(setting -> setting.source().name().equals("DYNAMIC_TOPIC_CONFIG"))
+        .extracting(setting -> setting.name() + "=" + setting.value())
         .containsExactly("retention.ms=3600000");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"name", "policy"})
-  void stateTopicRejected_errorIsFinalAndNamesTheTopicToCreate(String cause) throws Exception {
+  void stateTopicCreationRejected_errorIsNotRetriableAndNamesTheTopic(String cause)
+      throws Exception {
     ServiceProfile service =
         cause.equals("name")
             ? ServiceProfile.EVENT_HUBS
@@ -438,8 +448,7 @@ class ClusterCommitsIT {
   }
 
   @Test
-  void coordinatorRejectsUnknownMembers_consumerThatJoinsDuringTheWriteAbortsTheCommit()
-      throws Exception {
+  void consumerJoinsDuringCommitWithoutMemberId_commitIsAborted() throws Exception {
     AtomicBoolean joinAtNextWrite = new AtomicBoolean();
     try (var consumer = kafka.consumer("joining", Map.of())) {
       ServiceProfile service =
@@ -466,7 +475,7 @@ class ClusterCommitsIT {
   }
 
   @Test
-  void unusableStateTopic_namesTheRemedy() throws Exception {
+  void stateTopicWithShortRetentionOrNewerFormat_failsWithSpecificError() throws Exception {
     KafkaTopics.create(
         kafka.admin,
         new NewTopic("__whence-state-short", 1, (short) 1).configs(Map.of("retention.ms", "1000")));
@@ -497,14 +506,14 @@ class ClusterCommitsIT {
   }
 
   @Test
-  void forwardedCommit_keepsItsPartitionCounts() {
+  void forwardedCommitWithWrongPartitionCount_isRejectedByOwnerNode() {
     KafkaGroupOffsets owner = node(null);
-    KafkaGroupOffsets entry =
+    KafkaGroupOffsets forwardingNode =
         node((member, message, timeout) -> owner.serveForwarded(message, Cancellation.NONE));
 
     assertThat(
             commit(
-                entry,
+                forwardingNode,
                 request("counted", write(0, 1)).withPartitionCounts(Map.of(Writes.TOPIC, 2))))
         .map(result -> result.failure().orElseThrow().reason())
         .containsExactly(ErrorReason.PARTITION_COUNT_CHANGED);

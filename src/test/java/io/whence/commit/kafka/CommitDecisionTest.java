@@ -43,7 +43,7 @@ class CommitDecisionTest {
     return new OffsetAndMetadata(offset);
   }
 
-  private static CommitDecision judge(CommitRequest request, Group before) {
+  private static CommitDecision decide(CommitRequest request, Group before) {
     return CommitDecision.of(request, facts(request), before, 0);
   }
 
@@ -54,7 +54,7 @@ class CommitDecisionTest {
   }
 
   @Test
-  void partitionWithoutOffset_hasNone() {
+  void nullOffsetInOffsetFetch_partitionIsOmittedFromGroup() {
     assertThat(group(Map.of(P0, at(5))).partitions()).containsExactly(P0);
   }
 
@@ -66,11 +66,11 @@ class CommitDecisionTest {
             entry(P0, 5, 3, "m", Expected.ANYTHING, false),
             entry(P1, 5, -1, "m", Expected.ANYTHING, false));
     OffsetAndMetadata stored = new OffsetAndMetadata(5, Optional.of(3), "m");
-    CommitDecision judgement = judge(request, group(Map.of(P0, stored, P1, stored)));
-    assertThat(judgement.results())
+    CommitDecision decision = decide(request, group(Map.of(P0, stored, P1, stored)));
+    assertThat(decision.results())
         .extracting(CommitResult::outcome)
         .containsExactly(CommitOutcome.UNCHANGED, CommitOutcome.COMMITTED);
-    assertThat(judgement.offsets())
+    assertThat(decision.offsets())
         .isEqualTo(
             Map.of(
                 KafkaTypes.kafka(P0),
@@ -82,30 +82,30 @@ class CommitDecisionTest {
   @Test
   void rejectedEntryOfAtomicRequest_leavesNothingToWrite() {
     CommitRequest request = atomic(request("g", write(0, 4), write(1, 4)));
-    CommitDecision judgement = judge(request, group(Map.of(P0, at(5))));
-    assertThat(judgement.isEmpty()).isTrue();
-    assertThat(judgement.results())
+    CommitDecision decision = decide(request, group(Map.of(P0, at(5))));
+    assertThat(decision.isEmpty()).isTrue();
+    assertThat(decision.results())
         .extracting(CommitResult::outcome)
         .containsExactly(CommitOutcome.FAILED, CommitOutcome.NOT_APPLIED);
   }
 
   @Test
-  void secondRead_isComparedOnlyForWrittenPartitions() {
+  void offsetsChangeBeforeSecondRead_onlyWrittenPartitionsConflict() {
     CommitRequest request = request("g", write(0, 6), write(1, 4));
-    CommitDecision judgement = judge(request, group(Map.of(P0, at(5), P1, at(5))));
-    assertThat(judgement.partitions()).containsExactly(P0);
-    assertThat(judgement.holdsFor(group(Map.of(P0, at(5), P1, at(9))))).isTrue();
-    assertThat(judgement.holdsFor(group(Map.of(P0, at(9), P1, at(5))))).isFalse();
-    assertThat(judgement.holdsFor(group(Map.of(P1, at(5))))).isFalse();
-    assertThat(judgement.isAppliedIn(group(Map.of(P0, at(6), P1, at(5))))).isTrue();
-    assertThat(judgement.isAppliedIn(group(Map.of(P0, at(5))))).isFalse();
+    CommitDecision decision = decide(request, group(Map.of(P0, at(5), P1, at(5))));
+    assertThat(decision.partitions()).containsExactly(P0);
+    assertThat(decision.holdsFor(group(Map.of(P0, at(5), P1, at(9))))).isTrue();
+    assertThat(decision.holdsFor(group(Map.of(P0, at(9), P1, at(5))))).isFalse();
+    assertThat(decision.holdsFor(group(Map.of(P1, at(5))))).isFalse();
+    assertThat(decision.isAppliedIn(group(Map.of(P0, at(6), P1, at(5))))).isTrue();
+    assertThat(decision.isAppliedIn(group(Map.of(P0, at(5))))).isFalse();
   }
 
   @Test
   void coordinatorRejection_failsThatEntryOnly() {
     CommitRequest request = request("g", write(0, 6), write(1, 7));
-    CommitDecision judgement = judge(request, group(Map.of(P0, at(5))));
-    List<CommitResult> results = judgement.withRejections(facts(request), Map.of(P0, REJECTION));
+    CommitDecision decision = decide(request, group(Map.of(P0, at(5))));
+    List<CommitResult> results = decision.withRejections(facts(request), Map.of(P0, REJECTION));
     assertThat(results.get(0).outcome()).isEqualTo(CommitOutcome.FAILED);
     assertThat(results.get(0).error()).isSameAs(REJECTION);
     assertThat(results.get(0).now()).isEqualTo(5);
@@ -113,7 +113,7 @@ class CommitDecisionTest {
   }
 
   @Test
-  void partitionsOfUnknownTopics_areNotReadable() {
+  void entryWithUnknownTopic_isExcludedFromOffsetFetch() {
     assertThat(
             CommitDecision.readable(
                 List.of(

@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupBroker implements AutoCloseable {
   static final int PARTITIONS = 3;
   static final int RECORDS = 10;
-  static final Duration TIME_OUT = Duration.ofSeconds(10);
+  static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   final KafkaBroker broker;
   final Admin admin;
@@ -108,24 +108,24 @@ final class GroupBroker implements AutoCloseable {
 
   /** Opens group offsets with transactions, as one of several servers would. */
   KafkaGroupOffsets open() {
-    return open(TIME_OUT, KafkaGroupOptions.usualTransactionPrefix("cluster"));
+    return open(TIMEOUT, KafkaGroupOptions.usualTransactionPrefix("cluster"));
   }
 
-  KafkaGroupOffsets open(Duration timeOut, String transactionPrefix) {
-    return open(timeOut, transactionPrefix, Map.of());
-  }
-
-  KafkaGroupOffsets open(
-      Duration timeOut, String transactionPrefix, Map<String, Object> moreSettings) {
-    return open(timeOut, transactionPrefix, moreSettings, InstantSource.system());
+  KafkaGroupOffsets open(Duration timeout, String transactionPrefix) {
+    return open(timeout, transactionPrefix, Map.of());
   }
 
   KafkaGroupOffsets open(
-      Duration timeOut,
+      Duration timeout, String transactionPrefix, Map<String, Object> moreSettings) {
+    return open(timeout, transactionPrefix, moreSettings, InstantSource.system());
+  }
+
+  KafkaGroupOffsets open(
+      Duration timeout,
       String transactionPrefix,
       Map<String, Object> moreSettings,
       InstantSource clock) {
-    return open(timeOut, transactionPrefix, moreSettings, clock, Optional.empty());
+    return open(timeout, transactionPrefix, moreSettings, clock, Optional.empty());
   }
 
   /**
@@ -181,7 +181,7 @@ final class GroupBroker implements AutoCloseable {
   }
 
   private KafkaGroupOffsets open(
-      Duration timeOut,
+      Duration timeout,
       String transactionPrefix,
       Map<String, Object> moreSettings,
       InstantSource clock,
@@ -193,7 +193,7 @@ final class GroupBroker implements AutoCloseable {
             new KafkaGroupOptions(
                 "cluster",
                 settings,
-                timeOut,
+                timeout,
                 clock,
                 workers,
                 transactionPrefix,
@@ -204,14 +204,14 @@ final class GroupBroker implements AutoCloseable {
     return offsets;
   }
 
-  KafkaConsumer<byte[], byte[]> consumer(String group, Map<String, Object> more) {
+  KafkaConsumer<byte[], byte[]> consumer(String group, Map<String, Object> overrides) {
     Map<String, Object> settings = new HashMap<>();
     settings.put("bootstrap.servers", broker.bootstrapServers());
     settings.put("group.id", group);
     settings.put("client.id", "reader-of-" + group);
     settings.put("enable.auto.commit", false);
     settings.put("auto.offset.reset", "earliest");
-    settings.putAll(more);
+    settings.putAll(overrides);
     return new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }
 
@@ -221,7 +221,10 @@ final class GroupBroker implements AutoCloseable {
     return reply.results();
   }
 
-  /** Queues commits behind a blocked one, then releases them and waits. */
+  /**
+   * Queues commits behind a blocked commit so that they form one batch, and waits for their
+   * results.
+   */
   static List<CommitReply> enqueueTogether(KafkaGroupOffsets offsets, CommitRequest... requests) {
     CompletableFuture<Void> queued = new CompletableFuture<>();
     offsets.commit(Writes.dry(requests[0]), queued::join);
@@ -232,7 +235,10 @@ final class GroupBroker implements AutoCloseable {
     return replies;
   }
 
-  /** Fences a group as earlier releases do. Its transactions stay open for ten minutes. */
+  /**
+   * Returns a KafkaProducer with the group's transactional ID, as earlier Whence releases use. Its
+   * transactions time out after ten minutes.
+   */
   KafkaProducer<byte[], byte[]> producerOfEarlierRelease(String group) {
     var producer =
         KafkaProducers.create(
@@ -255,7 +261,9 @@ final class GroupBroker implements AutoCloseable {
     return new ConsumerGroupMetadata(group, -1, "not-a-member", Optional.empty());
   }
 
-  /** Each initialization and each transaction increments the epoch. */
+  /**
+   * Returns the group's producer epoch, which each InitProducerId and each transaction increments.
+   */
   int producerEpoch(String group) {
     String id = "whence-cluster-" + group;
     return await(admin.describeTransactions(List.of(id)).description(id).toCompletionStage())
@@ -270,7 +278,7 @@ final class GroupBroker implements AutoCloseable {
         .orElse(-1L);
   }
 
-  /** Waits for a result, and throws the client's error. */
+  /** Waits for a result, and rethrows a {@link WhenceException} unwrapped. */
   static <T> T await(CompletionStage<T> stage) {
     try {
       return stage.toCompletableFuture().get(60, SECONDS);
@@ -287,9 +295,9 @@ final class GroupBroker implements AutoCloseable {
   @Override
   public void close() {
     opened.forEach(
-        one -> {
+        resource -> {
           try {
-            one.close();
+            resource.close();
           } catch (Exception e) {
             throw new AssertionError(e);
           }

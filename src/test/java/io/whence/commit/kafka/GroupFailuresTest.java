@@ -74,7 +74,8 @@ class GroupFailuresTest {
 
   @ParameterizedTest
   @MethodSource("reasons")
-  void failure_hasItsReasonHoweverItIsWrapped(RuntimeException failure, ErrorReason reason) {
+  void wrappedKafkaException_mapsToTheSameErrorReason(
+      RuntimeException failure, ErrorReason reason) {
     assertThat(KafkaErrors.GROUP.reason(failure)).isEqualTo(reason);
     assertThat(KafkaErrors.GROUP.reason(new ExecutionException(failure))).isEqualTo(reason);
     assertThat(KafkaErrors.GROUP.reason(new CompletionException(new CompletionException(failure))))
@@ -88,14 +89,14 @@ class GroupFailuresTest {
   }
 
   @Test
-  void unknownTopic_isNamed() {
+  void unknownTopicError_includesTheTopicName() {
     WhenceException error = failures.ofTopic(new UnknownTopicOrPartitionException("u"), "orders");
     assertThat(error.reason()).isEqualTo(ErrorReason.UNKNOWN_TOPIC);
     assertThat(error.metadata()).containsEntry("topic", "orders");
   }
 
   @Test
-  void partition_isNamed() {
+  void partitionError_includesTopicAndPartition() {
     WhenceException error =
         failures.ofPartition(
             new UnknownTopicOrPartitionException("u"), new TopicPartition("orders", 3));
@@ -105,13 +106,13 @@ class GroupFailuresTest {
 
   @Test
   void whenceException_isPassedThrough() {
-    WhenceException own = WhenceException.of(ErrorReason.CONFLICT, "c");
-    assertThat(failures.ofGroup(new CompletionException(own), "g")).isSameAs(own);
-    assertThat(failures.ofCluster(own)).isSameAs(own);
+    WhenceException original = WhenceException.of(ErrorReason.CONFLICT, "c");
+    assertThat(failures.ofGroup(new CompletionException(original), "g")).isSameAs(original);
+    assertThat(failures.ofCluster(original)).isSameAs(original);
   }
 
   @Test
-  void unexplainedFailure_keepsItsCauseForTheLog() {
+  void unexpectedException_isKeptAsTheCause() {
     IllegalStateException cause = new IllegalStateException("odd");
     assertThat(failures.ofCluster(cause)).hasCause(cause);
     assertThat(failures.ofCluster(new TimeoutException("t"))).hasNoCause();

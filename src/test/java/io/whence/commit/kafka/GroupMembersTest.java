@@ -35,7 +35,7 @@ class GroupMembersTest {
   }
 
   @Test
-  void members_areNamedWithClientHostAndTopics() {
+  void activeGroupError_listsMembersWithClientHostAndTopics() {
     WhenceException failure =
         GroupMembers.active("g", List.of(member("m1", "u", "t"), member("m2")));
     assertThat(failure.reason()).isEqualTo(ErrorReason.GROUP_ACTIVE);
@@ -48,7 +48,7 @@ class GroupMembersTest {
   }
 
   @Test
-  void manyMembersAndTopics_areTruncated() {
+  void manyMembersAndTopics_errorListsOnlyTheFirstFew() {
     List<Membership.Member> many =
         IntStream.range(0, 13)
             .mapToObj(i -> member("m" + i, "a", "b", "c", "d", "e", "f", "g"))

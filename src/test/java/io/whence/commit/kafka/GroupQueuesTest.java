@@ -65,10 +65,10 @@ class GroupQueuesTest {
   }
 
   @Test
-  void completionCallback_canWaitForAnotherTaskOfTheGroup() {
-    CompletableFuture<String> more = add("a", "a1").thenCompose(failure -> add("a", "a2"));
+  void taskQueuedFromCompletionCallback_runsToCompletion() {
+    CompletableFuture<String> chained = add("a", "a1").thenCompose(failure -> add("a", "a2"));
     runAll();
-    assertThat(more).isCompletedWithValue("a2");
+    assertThat(chained).isCompletedWithValue("a2");
   }
 
   @Test
@@ -78,15 +78,15 @@ class GroupQueuesTest {
     }
     assertReason(() -> add("a", "y"), ErrorReason.OVERLOADED);
     runAll();
-    CompletableFuture<String> again = add("a", "z");
+    CompletableFuture<String> afterDrain = add("a", "z");
     runAll();
-    assertThat(again).isCompletedWithValue("z");
+    assertThat(afterDrain).isCompletedWithValue("z");
   }
 
   @Test
   void saturatedExecutor_rejectsTheTaskAndLeavesNoState() {
     List<Boolean> full = new ArrayList<>(List.of(true));
-    GroupQueues some =
+    GroupQueues saturated =
         new GroupQueues(
             task -> {
               if (full.get(0)) {
@@ -94,9 +94,9 @@ class GroupQueuesTest {
               }
               task.run();
             });
-    assertReason(() -> some.run("a", () -> 1), ErrorReason.OVERLOADED);
+    assertReason(() -> saturated.run("a", () -> 1), ErrorReason.OVERLOADED);
     full.set(0, false);
-    assertThat(some.run("a", () -> 2)).isCompletedWithValue(2);
+    assertThat(saturated.run("a", () -> 2)).isCompletedWithValue(2);
   }
 
   @Test

@@ -49,7 +49,7 @@ class GuardedCommitsIT {
   private static final int INCREMENTS = 120;
   private static final int SWAPS = 200;
 
-  /** About as long as a swap takes. */
+  /** The approximate duration of one compare-and-set commit. */
   private static final int MAX_DELAY_NANOS = 15_000_000;
 
   private static final TopicPartition P0 = new TopicPartition(TOPIC, 0);
@@ -63,7 +63,7 @@ class GuardedCommitsIT {
   }
 
   @AfterEach
-  void endThreads() {
+  void stopThreads() {
     threads.shutdownNow();
   }
 
@@ -74,7 +74,7 @@ class GuardedCommitsIT {
 
   /** Two servers increment the same offsets without coordinating. */
   @Test
-  void incrementsOfTwoServers_loseNone() throws Exception {
+  void twoServersIncrementConcurrently_noUpdateIsLost() throws Exception {
     long seed = System.nanoTime();
     System.out.println("seed " + seed);
     commit(cluster.open(), request("counter", anywhere(0, 0), anywhere(1, 0), anywhere(2, 0)));
@@ -91,24 +91,24 @@ class GuardedCommitsIT {
     KafkaGroupOffsets after = cluster.open();
     long sum = 0;
     for (int i = 0; i < GroupBroker.PARTITIONS; i++) {
-      long made = first.made[i] + second.made[i];
+      long applied = first.applied[i] + second.applied[i];
       assertThat(committed(after, "counter", i))
           .as("partition %d, seed %d", i, seed)
-          .isBetween(made, made + first.unknown[i] + second.unknown[i]);
-      sum += made;
+          .isBetween(applied, applied + first.unknown[i] + second.unknown[i]);
+      sum += applied;
     }
     assertThat(sum).isGreaterThanOrEqualTo(4 * INCREMENTS);
   }
 
   /** One server's successful increments, by partition. Thread safety: single-writer. */
   private static final class Tally {
-    private final long[] made = new long[GroupBroker.PARTITIONS];
+    private final long[] applied = new long[GroupBroker.PARTITIONS];
 
     /** Increments with an unknown outcome, which are rare. */
     private final long[] unknown = new long[GroupBroker.PARTITIONS];
   }
 
-  /** Increments two partitions atomically at a time. */
+  /** Repeatedly increments the offsets of two partitions in one atomic commit. */
   private static Tally count(KafkaGroupOffsets offsets, Random random) {
     Tally tally = new Tally();
     for (int done = 0; done < INCREMENTS; ) {
@@ -118,8 +118,8 @@ class GuardedCommitsIT {
           atomic(request("counter", increment(offsets, first), increment(offsets, second)));
       try {
         if (commit(offsets, increment).get(0).outcome() == CommitOutcome.COMMITTED) {
-          tally.made[first]++;
-          tally.made[second]++;
+          tally.applied[first]++;
+          tally.applied[second]++;
           done++;
         }
       } catch (WhenceException e) {
@@ -154,7 +154,8 @@ class GuardedCommitsIT {
     int rejected = 0;
     for (int i = 0; i < SWAPS; i++) {
       long now = committed(offsets, "swaps", 0);
-      Future<?> application = disturb(1_000_000 + i, random.nextInt(MAX_DELAY_NANOS));
+      Future<?> application =
+          commitFromOtherApplication(1_000_000 + i, random.nextInt(MAX_DELAY_NANOS));
       long next = 2_000_000 + i;
       CommitResult result =
           commit(offsets, request("swaps", swap(0, new Expected.Offset(now), next))).get(0);
@@ -177,7 +178,7 @@ class GuardedCommitsIT {
     }
   }
 
-  private Future<?> disturb(long offset, long afterNanos) {
+  private Future<?> commitFromOtherApplication(long offset, long afterNanos) {
     long atNanos = System.nanoTime() + afterNanos;
     return threads.submit(
         () -> {
@@ -195,9 +196,9 @@ class GuardedCommitsIT {
 
   /** An offset in an open transaction must not be read as absent or as committed. */
   @Test
-  void openTransactionOfAnotherApplication_isNotReadAsNoOffset() {
+  void openTransactionOfAnotherApplication_blocksGuardedCommitButNotReads() {
     KafkaGroupOffsets offsets = cluster.open();
-    KafkaGroupOffsets impatient =
+    KafkaGroupOffsets shortTimeout =
         cluster.open(Duration.ofSeconds(4), KafkaGroupOptions.usualTransactionPrefix("cluster"));
     commit(offsets, request("open", write(0, 3)));
     try (var application =
@@ -216,7 +217,7 @@ class GuardedCommitsIT {
 
       assertThat(committed(offsets, "open", 0)).isEqualTo(3);
       assertThatThrownBy(
-              () -> commit(impatient, request("open", swap(0, new Expected.Offset(3), 4))))
+              () -> commit(shortTimeout, request("open", swap(0, new Expected.Offset(3), 4))))
           .isInstanceOfSatisfying(
               WhenceException.class,
               e -> {
@@ -234,8 +235,8 @@ class GuardedCommitsIT {
   }
 
   /**
-   * Any server's next commit aborts a dead server's transaction instead of waiting ten minutes for
-   * its timeout.
+   * The next commit from any server aborts a crashed server's transaction, instead of waiting for
+   * its ten-minute timeout.
    */
   @Test
   void openTransactionOfADeadServer_isAbortedByTheNextCommit() {
@@ -281,7 +282,7 @@ class GuardedCommitsIT {
   }
 
   @Test
-  void entryThatTheCoordinatorRejects_failsAlone() {
+  void coordinatorRejectsOneEntry_otherEntriesAreCommitted() {
     KafkaGroupOffsets offsets = cluster.open();
     CommitEntry large =
         Writes.entry(write(0, 0).partition(), 3, -1, "m".repeat(101), Expected.ANYTHING, false);
@@ -301,7 +302,7 @@ class GuardedCommitsIT {
   }
 
   @Test
-  void thousandGroups_keepTheirProducers() {
+  void commitsToAThousandGroups_doNotEvictCachedProducer() {
     KafkaGroupOffsets offsets =
         cluster.open(Duration.ofMinutes(2), KafkaGroupOptions.usualTransactionPrefix("cluster"));
     commit(offsets, request("first", write(0, 1)));
@@ -317,7 +318,7 @@ class GuardedCommitsIT {
   }
 
   @Test
-  void cachedTopic_doesNotHideTrimmingOrDeletion() {
+  void cachedTopicIsTrimmedOrDeleted_commitIsRejected() {
     cluster.createTopic("cached");
     Map<CommitRequest, KafkaGroupOffsets> servers = new HashMap<>();
     CommitRequest inRange = request("cached", Writes.inTopic(write(0, 3), "cached", null));

@@ -103,7 +103,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void commit_readBack_keepsEpochAndMetadata() {
+  void committedOffset_isReadBackWithEpochAndMetadata() {
     List<CommitResult> results =
         commit(
             offsets,
@@ -128,7 +128,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void manyGroups_areFetchedInSeveralRequests() {
+  void moreGroupsThanOneOffsetFetchBatch_allAreReturned() {
     List<String> names = IntStream.range(0, 250).mapToObj(i -> "many-" + i).toList();
     Map<String, Integer> committed =
         Map.of("many-0", 1, "many-99", 2, "many-100", 3, "many-249", 4);
@@ -151,7 +151,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void eachGuard_rejectsItsEntry() {
+  void entriesViolateGuards_eachFailsWithItsOwnReason() {
     commit(offsets, request("guards", write(0, 5), write(1, 5), write(2, 5)));
 
     List<CommitResult> results =
@@ -181,7 +181,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void badEntries_leaveNeighboursCommitted() {
+  void invalidEntriesInGuardedCommit_validEntryIsCommitted() {
     List<CommitResult> results =
         commit(
             offsets,
@@ -207,7 +207,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void badEntryOfUnguardedRequest_leavesNeighboursCommitted() {
+  void invalidEntryInPlainCommit_validEntryIsCommitted() {
     List<CommitResult> results =
         commit(offsets, request("partial-plain", anywhere(0, 99), anywhere(7, 1)));
     assertThat(results.get(0).outcome()).isEqualTo(CommitOutcome.COMMITTED);
@@ -248,13 +248,13 @@ class KafkaGroupOffsetsIT {
     await(first.durable());
     commit(offsets, request("again", write(0, 8)));
 
-    CommitReply again =
+    CommitReply retry =
         offsets.commit(named(request("again", write(0, 5)), "r1"), Cancellation.NONE);
-    await(again.durable());
+    await(retry.durable());
 
     assertThat(first.replayed()).isFalse();
-    assertThat(again.replayed()).isTrue();
-    assertThat(again.results()).isEqualTo(first.results());
+    assertThat(retry.replayed()).isTrue();
+    assertThat(retry.results()).isEqualTo(first.results());
     assertThat(committed(offsets, "again", 0)).isEqualTo(8);
     assertThatThrownBy(
             () -> offsets.commit(named(request("again", write(0, 9)), "r1"), Cancellation.NONE))
@@ -265,30 +265,30 @@ class KafkaGroupOffsetsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"classic", "consumer"})
-  void consumer_startsAtTheCommittedOffset(String protocol) {
+  void consumerJoinsAfterCommit_startsAtTheCommittedOffset(String protocol) {
     String group = "starts-" + protocol;
     commit(offsets, request(group, write(0, 4), write(1, 9), write(2, 10)));
     try (KafkaConsumer<byte[], byte[]> consumer =
         cluster.consumer(group, Map.of("group.protocol", protocol))) {
       consumer.subscribe(List.of(TOPIC));
-      TreeMap<Integer, Long> firsts = new TreeMap<>();
+      TreeMap<Integer, Long> firstOffsets = new TreeMap<>();
       Awaitility.await()
           .pollInSameThread()
           .atMost(Duration.ofSeconds(60))
           .until(
               () -> {
                 for (ConsumerRecord<byte[], byte[]> r : consumer.poll(Duration.ofMillis(100))) {
-                  firsts.putIfAbsent(r.partition(), r.offset());
+                  firstOffsets.putIfAbsent(r.partition(), r.offset());
                 }
-                return firsts.size() == 2;
+                return firstOffsets.size() == 2;
               });
-      assertThat(firsts).isEqualTo(Map.of(0, 4L, 1, 9L));
+      assertThat(firstOffsets).isEqualTo(Map.of(0, 4L, 1, 9L));
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"classic", "consumer"})
-  void activeGroup_isRejectedWithItsMembersNamed(String protocol) {
+  void changeToActiveGroup_isRejectedAndListsTheMembers(String protocol) {
     String group = "active-" + protocol;
     TopicPartition unsubscribed = commitToNewTopic(group);
     commit(offsets, request(group, write(0, 4)));
@@ -308,8 +308,8 @@ class KafkaGroupOffsetsIT {
           group, protocol.equals("classic") ? GroupKind.CLASSIC : GroupKind.CONSUMER);
       for (var rejected :
           List.of(
-              request(group, write(0, 6)), // In a transaction.
-              request(group, anywhere(0, 6)), // With a plain request.
+              request(group, write(0, 6)), // A transactional commit.
+              request(group, anywhere(0, 6)), // A plain OffsetCommit.
               dry(request(group, write(0, 6))))) {
         assertActive(group, () -> commit(offsets, rejected));
       }
@@ -337,7 +337,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void streamsGroup_isActiveEvenInADryRun() throws IOException {
+  void activeStreamsGroup_rejectsCommitAndDryRun() throws IOException {
     commit(offsets, request("streams", write(0, 4)));
     try (StreamsMember member = new StreamsMember(cluster.broker, "streams")) {
       member.join(TOPIC);
@@ -349,7 +349,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void shareGroup_isListedAndRejectedAsUnsupported() {
+  void shareGroup_isListedButCommitsAreUnsupported() {
     Map<String, Object> settings =
         Map.of("bootstrap.servers", cluster.broker.bootstrapServers(), "group.id", "jobs");
     try (var consumer =
@@ -434,7 +434,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void recreatedTopic_rejectsItsOldId() {
+  void commitWithIdOfDeletedTopic_failsWithStaleTopic() {
     cluster.createTopic("again");
     TopicId old = topicId("again");
     commit(offsets, request("stale", inTopic(write(0, 3), "again", old)));
@@ -483,7 +483,9 @@ class KafkaGroupOffsetsIT {
         .containsExactly(-1L);
   }
 
-  /** The transaction marker reaches the group coordinator slightly later. */
+  /**
+   * The commit must wait for its marker, which reaches the group coordinator after EndTxn returns.
+   */
   @Test
   void newGroup_isVisibleOnceItsCommitIsAcknowledged() {
     for (int i = 0; i < 100; i++) {
@@ -493,7 +495,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void deleteGroup_removesItOnce() {
+  void deleteGroupTwice_secondCallFailsWithUnknownGroup() {
     commit(offsets, request("gone", write(0, 5), write(1, 6)));
     assertThat(await(offsets.deleteGroup("gone", Cancellation.NONE))).isEqualTo(2);
     assertThat(offsets.group("gone")).isEmpty();
@@ -504,7 +506,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void groups_areAllListedWithTheirKinds() {
+  void groupsOfEachProtocol_areListedWithTheirKind() {
     commit(offsets, request("listed-simple", write(0, 5)));
     try (KafkaConsumer<byte[], byte[]> classic =
             cluster.consumer("listed-classic", Map.of("group.protocol", "classic"));
@@ -563,7 +565,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void planForAWholeTopic_isRejectedOnceTheTopicChanges() {
+  void topicGrowsOrIsRecreatedAfterPlanning_resetIsRejected() {
     KafkaGroupOffsets offsets = cluster.open();
     String topic = "grown";
     KafkaTopics.create(cluster.admin, topic, 2);

@@ -32,24 +32,24 @@ import org.junit.jupiter.api.Test;
 /** Calls end within the request timeout during an outage, and succeed again after it. */
 @Tag(Tags.ENDURANCE)
 class KafkaGroupOutageIT {
-  private static final Duration TIME_OUT = Duration.ofSeconds(3);
-  private static final Duration LIMIT = TIME_OUT.plusSeconds(10);
-  private static final Duration HEALED = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration LIMIT = TIMEOUT.plusSeconds(10);
+  private static final Duration RECOVERY_LIMIT = Duration.ofSeconds(60);
 
   @Test
-  void brokerOutage_failsCallsInTimeAndRecovers() {
+  void brokerOutage_callsFailWithinTimeoutAndSucceedAfterRestart() {
     try (GroupBroker cluster = GroupBroker.start(Map.of())) {
-      KafkaGroupOffsets offsets = cluster.open(TIME_OUT, "whence-");
+      KafkaGroupOffsets offsets = cluster.open(TIMEOUT, "whence-");
       commit(cluster.open(), request("g", write(0, 3)));
       // If a Kafka 4.4 broker is killed before it writes a transaction marker and restarts
       // immediately, it may consider the transaction complete and never write the marker.
-      KafkaGroupOffsets patient = cluster.open();
-      Awaitility.await().atMost(HEALED).until(() -> committed(patient, "g", 0) == 3);
+      KafkaGroupOffsets longTimeout = cluster.open();
+      Awaitility.await().atMost(RECOVERY_LIMIT).until(() -> committed(longTimeout, "g", 0) == 3);
       cluster.broker.kill();
 
       long startNanos = System.nanoTime();
       CommitReply reply = offsets.commit(named(request("g", write(0, 4)), "r"), Cancellation.NONE);
-      assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(TIME_OUT);
+      assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(TIMEOUT);
       assertThat(reply.isForeseen()).isFalse();
       assertUnavailable(() -> await(reply.durable()));
       assertUnavailable(() -> offsets.group("g"));
@@ -59,17 +59,19 @@ class KafkaGroupOutageIT {
 
       cluster.broker.restart();
       Awaitility.await()
-          .atMost(HEALED)
+          .atMost(RECOVERY_LIMIT)
           .ignoreExceptionsMatching(KafkaGroupOutageIT::isUnavailable)
           .until(() -> commit(offsets, request("g", write(0, 4))).get(0).failure().isEmpty());
-      CommitReply again = offsets.commit(named(request("g", write(0, 4)), "r"), Cancellation.NONE);
-      assertThat(again.replayed()).as("a request that failed entirely runs again").isFalse();
-      await(again.durable());
-      assertThat(committed(patient, "g", 0)).isEqualTo(4);
+      CommitReply retry = offsets.commit(named(request("g", write(0, 4)), "r"), Cancellation.NONE);
+      assertThat(retry.replayed()).as("a request that failed entirely runs again").isFalse();
+      await(retry.durable());
+      assertThat(committed(longTimeout, "g", 0)).isEqualTo(4);
     }
   }
 
-  /** The guards are checked immediately before the write. */
+  /**
+   * The guard check reads the clock just before the write, so the test's clock pauses the broker.
+   */
   @Test
   void brokerHangsAfterTheGuardCheck_outcomeIsUnknownOnlyIfTheCommitWasSent() {
     try (GroupBroker cluster = GroupBroker.start(Map.of())) {
@@ -81,7 +83,7 @@ class KafkaGroupOutageIT {
             }
             return Instant.now();
           };
-      KafkaGroupOffsets offsets = cluster.open(TIME_OUT, "whence-", Map.of(), clock);
+      KafkaGroupOffsets offsets = cluster.open(TIMEOUT, "whence-", Map.of(), clock);
       commit(offsets, request("g", write(0, 3)));
       try {
         hangs.set(true);
@@ -112,10 +114,10 @@ class KafkaGroupOutageIT {
     try (GroupBroker cluster = GroupBroker.start(Map.of())) {
       // One batch per Fetch response, so that the read can be interrupted halfway.
       KafkaGroupOffsets offsets =
-          cluster.open(TIME_OUT, "whence-", Map.of("max.partition.fetch.bytes", 1));
-      KafkaGroupOffsets patient = cluster.open();
+          cluster.open(TIMEOUT, "whence-", Map.of("max.partition.fetch.bytes", 1));
+      KafkaGroupOffsets longTimeout = cluster.open();
       for (int i = 0; i < 60; i++) {
-        commit(patient, request("g", anywhere(0, i)));
+        commit(longTimeout, request("g", anywhere(0, i)));
       }
       TopicPartition partition = new TopicPartition(Writes.TOPIC, 0);
       AtomicInteger checks = new AtomicInteger();
@@ -132,7 +134,7 @@ class KafkaGroupOutageIT {
         cluster.broker.resume();
       }
       Awaitility.await()
-          .atMost(HEALED)
+          .atMost(RECOVERY_LIMIT)
           .ignoreExceptionsMatching(KafkaGroupOutageIT::isUnavailable)
           .untilAsserted(
               () ->
@@ -144,26 +146,27 @@ class KafkaGroupOutageIT {
   void workCancelledWhileQueued_neverStarts() {
     try (GroupBroker cluster = GroupBroker.start(Map.of())) {
       KafkaGroupOffsets offsets = cluster.open();
-      Cancellation gone =
+      Cancellation cancelled =
           () -> {
             throw WhenceException.of(ErrorReason.DEADLINE_EXCEEDED, "gone");
           };
-      CommitReply first = offsets.commit(named(request("g", write(0, 3)), "r"), gone);
-      assertGone(() -> await(first.durable()));
-      assertGone(() -> await(offsets.commit(request("g", anywhere(0, 3)), gone).durable()));
+      CommitReply first = offsets.commit(named(request("g", write(0, 3)), "r"), cancelled);
+      assertCancelled(() -> await(first.durable()));
+      assertCancelled(
+          () -> await(offsets.commit(request("g", anywhere(0, 3)), cancelled).durable()));
       assertThat(offsets.group("g")).isEmpty();
 
-      CommitReply again = offsets.commit(named(request("g", write(0, 3)), "r"), Cancellation.NONE);
-      await(again.durable());
-      assertThat(again.replayed()).isFalse();
+      CommitReply retry = offsets.commit(named(request("g", write(0, 3)), "r"), Cancellation.NONE);
+      await(retry.durable());
+      assertThat(retry.replayed()).isFalse();
       List<TopicPartition> all = List.of(new TopicPartition(Writes.TOPIC, 0));
-      assertGone(() -> await(offsets.deleteOffsets("g", all, gone)));
-      assertGone(() -> await(offsets.deleteGroup("g", gone)));
+      assertCancelled(() -> await(offsets.deleteOffsets("g", all, cancelled)));
+      assertCancelled(() -> await(offsets.deleteGroup("g", cancelled)));
       assertThat(committed(offsets, "g", 0)).isEqualTo(3);
     }
   }
 
-  private static void assertGone(ThrowingCallable work) {
+  private static void assertCancelled(ThrowingCallable work) {
     assertThatThrownBy(work)
         .isInstanceOfSatisfying(
             WhenceException.class,

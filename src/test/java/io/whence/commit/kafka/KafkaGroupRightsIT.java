@@ -41,9 +41,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Group operations on a broker whose ACLs restrict this server. */
 @Tag(Tags.SLOW)
 class KafkaGroupRightsIT {
-  private static final String CLOSED_TOPIC = "closed";
-  private static final String CLOSED_GROUP = "secret";
-  private static final String CLOSED_PREFIX = "forbidden-";
+  private static final String DENIED_TOPIC = "closed";
+  private static final String DENIED_GROUP = "secret";
+  private static final String DENIED_PREFIX = "forbidden-";
 
   private static GroupBroker cluster;
 
@@ -56,12 +56,12 @@ class KafkaGroupRightsIT {
                 "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "allow.everyone.if.no.acl.found",
                 "true"));
-    cluster.createTopic(CLOSED_TOPIC);
+    cluster.createTopic(DENIED_TOPIC);
     KafkaAcls.create(
         cluster.admin,
         List.of(
-            denied(ResourceType.TOPIC, CLOSED_TOPIC, PatternType.LITERAL, AclOperation.READ),
-            allowed(ResourceType.TOPIC, CLOSED_TOPIC, AclOperation.DESCRIBE),
+            denied(ResourceType.TOPIC, DENIED_TOPIC, PatternType.LITERAL, AclOperation.READ),
+            allowed(ResourceType.TOPIC, DENIED_TOPIC, AclOperation.DESCRIBE),
             denied(
                 ResourceType.TOPIC, OffsetsHistory.TOPIC, PatternType.LITERAL, AclOperation.READ),
             denied(
@@ -71,10 +71,10 @@ class KafkaGroupRightsIT {
             allowed(ResourceType.TOPIC, "__whence-state-minimal", AclOperation.WRITE),
             allowed(ResourceType.TRANSACTIONAL_ID, "whence-minimal", AclOperation.WRITE),
             allowed(ResourceType.GROUP, "minimal", AclOperation.READ),
-            denied(ResourceType.GROUP, CLOSED_GROUP, PatternType.LITERAL, AclOperation.ALL),
+            denied(ResourceType.GROUP, DENIED_GROUP, PatternType.LITERAL, AclOperation.ALL),
             denied(
                 ResourceType.TRANSACTIONAL_ID,
-                CLOSED_PREFIX,
+                DENIED_PREFIX,
                 PatternType.PREFIXED,
                 AclOperation.ALL)));
   }
@@ -86,7 +86,7 @@ class KafkaGroupRightsIT {
 
   @Test
   void deniedTransactions_fallBackToPlainCommitsWithAWarning() {
-    KafkaGroupOffsets offsets = cluster.open(GroupBroker.TIME_OUT, CLOSED_PREFIX);
+    KafkaGroupOffsets offsets = cluster.open(GroupBroker.TIMEOUT, DENIED_PREFIX);
     assertThat(offsets.warnings()).isEmpty();
 
     assertThat(commit(offsets, request("plain", write(0, 5))).get(0).outcome())
@@ -99,12 +99,12 @@ class KafkaGroupRightsIT {
     assertThat(offsets.warnings())
         .singleElement()
         .asString()
-        .contains("cluster", CLOSED_PREFIX, "transactional");
+        .contains("cluster", DENIED_PREFIX, "transactional");
   }
 
   @Test
-  void disabledTransactions_keepTheGuardsAndWarnOnlyCallers() {
-    KafkaGroupOffsets offsets = cluster.open(GroupBroker.TIME_OUT, "");
+  void transactionsDisabled_guardsApplyAndOnlyCommitResponsesWarn() {
+    KafkaGroupOffsets offsets = cluster.open(GroupBroker.TIMEOUT, "");
     commit(offsets, request("unwanted", write(0, 5)));
     CommitResult rejected = commit(offsets, request("unwanted", write(0, 4))).get(0);
     assertThat(rejected.failure().orElseThrow().reason()).isEqualTo(ErrorReason.REGRESSION);
@@ -116,18 +116,20 @@ class KafkaGroupRightsIT {
   void deniedTopic_failsOnlyItsEntry() {
     KafkaGroupOffsets offsets = cluster.open();
     for (boolean guarded : List.of(true, false)) {
-      var mine = guarded ? write(0, 5) : anywhere(0, 5);
+      var permitted = guarded ? write(0, 5) : anywhere(0, 5);
       List<CommitResult> results =
-          commit(offsets, request("topics-" + guarded, mine, inTopic(mine, CLOSED_TOPIC, null)));
+          commit(
+              offsets,
+              request("topics-" + guarded, permitted, inTopic(permitted, DENIED_TOPIC, null)));
       assertThat(results.get(0).error()).isNull();
       WhenceException rejection = results.get(1).failure().orElseThrow();
       assertThat(rejection.reason()).isEqualTo(ErrorReason.NOT_AUTHORIZED);
-      assertThat(rejection.metadata()).containsEntry("topic", CLOSED_TOPIC);
+      assertThat(rejection.metadata()).containsEntry("topic", DENIED_TOPIC);
     }
   }
 
   @Test
-  void deniedOffsetsTopic_failsOnlyTheHistory() {
+  void noReadAclOnOffsetsTopic_onlyHistoryReadsFail() {
     KafkaGroupOffsets offsets = cluster.open();
     commit(offsets, request("known", write(0, 5)));
     assertThat(committed(offsets, "known", 0)).isEqualTo(5);
@@ -144,26 +146,26 @@ class KafkaGroupRightsIT {
     commit(offsets, request("open", write(0, 5)));
     for (ThrowingCallable work :
         List.<ThrowingCallable>of(
-            () -> commit(offsets, request(CLOSED_GROUP, write(0, 5))),
-            () -> commit(offsets, request(CLOSED_GROUP, anywhere(0, 5))),
-            () -> offsets.group(CLOSED_GROUP),
-            () -> await(offsets.deleteGroup(CLOSED_GROUP, Cancellation.NONE)))) {
+            () -> commit(offsets, request(DENIED_GROUP, write(0, 5))),
+            () -> commit(offsets, request(DENIED_GROUP, anywhere(0, 5))),
+            () -> offsets.group(DENIED_GROUP),
+            () -> await(offsets.deleteGroup(DENIED_GROUP, Cancellation.NONE)))) {
       assertThatThrownBy(work)
           .isInstanceOfSatisfying(
               WhenceException.class,
               e -> {
                 assertThat(e.reason()).as(e.getMessage()).isEqualTo(ErrorReason.NOT_AUTHORIZED);
-                assertThat(e.metadata()).containsEntry("group", CLOSED_GROUP);
+                assertThat(e.metadata()).containsEntry("group", DENIED_GROUP);
               });
     }
     assertThat(offsets.groups())
         .extracting(Group::name)
         .contains("open")
-        .doesNotContain(CLOSED_GROUP);
+        .doesNotContain(DENIED_GROUP);
   }
 
   @Test
-  void clusterMode_needsOnlyTheDocumentedAcls() {
+  void clusterModeWithOnlyDocumentedAcls_commitSucceeds() {
     KafkaGroupOffsets node = cluster.node("minimal", "whence-", InstantSource.system(), null);
 
     assertThat(commit(node, request("minimal", write(0, 5))).get(0).isApplied()).isTrue();
@@ -175,7 +177,7 @@ class KafkaGroupRightsIT {
     "open, '', UNSUPPORTED, transactions=true",
     "closed, whence-, NOT_AUTHORIZED, __whence-state-closed"
   })
-  void clusterMode_rejectsGuardedCommitsInsteadOfFallingBack(
+  void clusterModeWithoutTransactionsOrStateTopic_rejectsGuardedCommits(
       String name, String prefix, ErrorReason reason, String remedy) {
     KafkaGroupOffsets node = cluster.node(name, prefix, InstantSource.system(), null);
     commit(node, request("strict", anywhere(0, 1)));

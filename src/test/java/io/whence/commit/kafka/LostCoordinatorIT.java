@@ -33,11 +33,11 @@ class LostCoordinatorIT {
   private static final int GROUPS = 12;
 
   @Test
-  void coordinatorOutage_isReported_andItsGroupsReturnAfterwards() throws Exception {
-    Map<String, String> spread =
+  void coordinatorDown_listingFailsInsteadOfOmittingItsGroups() throws Exception {
+    Map<String, String> settings =
         Map.of("offsets.topic.num.partitions", "6", "offsets.topic.replication.factor", "1");
     ExecutorService worker = Executors.newSingleThreadExecutor();
-    try (KafkaCluster cluster = KafkaCluster.start(spread);
+    try (KafkaCluster cluster = KafkaCluster.start(settings);
         Admin admin = cluster.admin();
         KafkaGroupOffsets offsets = open(cluster, worker)) {
       KafkaCoordinators.await(admin);
@@ -50,12 +50,12 @@ class LostCoordinatorIT {
       assertThat(names(offsets)).isEqualTo(all);
       cluster.broker(2).stop();
 
-      await().atMost(LIMIT).until(() -> isMissed(offsets));
-      GroupsRead some = offsets.groups(name -> true);
-      assertThat(some.failures())
+      await().atMost(LIMIT).until(() -> reportsOutage(offsets));
+      GroupsRead partial = offsets.groups(name -> true);
+      assertThat(partial.failures())
           .anySatisfy(
               failure -> assertThat(failure).hasMessageContaining("__consumer_offsets have no"));
-      assertThat(some.groups().size()).isLessThan(GROUPS);
+      assertThat(partial.groups().size()).isLessThan(GROUPS);
 
       cluster.broker(2).restart();
       await()
@@ -98,8 +98,11 @@ class LostCoordinatorIT {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** During the outage a listing may fail, but it must never omit a group. */
-  private static boolean isMissed(KafkaGroupOffsets offsets) {
+  /**
+   * Returns whether the listing reports the outage. A listing that succeeds must contain every
+   * group.
+   */
+  private static boolean reportsOutage(KafkaGroupOffsets offsets) {
     try {
       assertThat(names(offsets)).hasSize(GROUPS);
       return false;

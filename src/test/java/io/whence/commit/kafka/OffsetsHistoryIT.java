@@ -38,7 +38,7 @@ class OffsetsHistoryIT {
   }
 
   @Test
-  void history_listsRetainedCommitsNewestFirst() {
+  void severalCommits_historyListsThemNewestFirst() {
     long startMs = System.currentTimeMillis();
     for (int offset = 1; offset <= 6; offset++) {
       commit(offsets, request("moved", write(0, offset), write(1, 10 - offset / 6)));
@@ -61,7 +61,7 @@ class OffsetsHistoryIT {
   }
 
   @Test
-  void history_endsWhereTheOffsetWasRemoved() {
+  void offsetDeleted_historyOmitsEarlierCommits() {
     commit(offsets, request("removed", write(0, 3), write(1, 4)));
     await(offsets.deleteOffsets("removed", List.of(P0), Cancellation.NONE));
     assertThat(offsets.history("removed", P0, 5, Cancellation.NONE)).isEmpty();
@@ -74,7 +74,7 @@ class OffsetsHistoryIT {
   }
 
   @Test
-  void group_isFoundInItsPartition() {
+  void groupsInDifferentOffsetsPartitions_historyIsFound() {
     // The last name hashes to Integer.MIN_VALUE.
     for (String group : List.of("a", "orders-billing", "polygenelubricants")) {
       commit(offsets, request(group, write(0, 4)));

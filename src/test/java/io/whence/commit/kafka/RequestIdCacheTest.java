@@ -31,7 +31,7 @@ class RequestIdCacheTest {
       new RequestIdCache(new KafkaGroupOptions.RequestMemory(Duration.ofSeconds(10), 2), clock);
   private final List<CompletableFuture<List<CommitResult>>> work = new ArrayList<>();
   private final List<CommitRequest> submitted = new ArrayList<>();
-  private final List<Cancellation> waits = new ArrayList<>();
+  private final List<Cancellation> cancellations = new ArrayList<>();
 
   private CommitReply submit(CommitRequest request) {
     return submit(request, Cancellation.NONE);
@@ -41,16 +41,16 @@ class RequestIdCacheTest {
     return requests.commit(
         request,
         cancellation,
-        (rest, waiting) -> {
-          submitted.add(rest);
-          waits.add(waiting);
+        (unfinished, waiting) -> {
+          submitted.add(unfinished);
+          cancellations.add(waiting);
           work.add(new CompletableFuture<>());
           return work.get(work.size() - 1);
         });
   }
 
   @Test
-  void retry_sharesTheFirstResult() {
+  void retryDuringFirstAttempt_sharesItsResult() {
     CommitReply first = submit(REQUEST);
     CommitReply second = submit(REQUEST);
     assertThat(work).hasSize(1);
@@ -76,7 +76,7 @@ class RequestIdCacheTest {
   }
 
   @Test
-  void requestThatFailedEntirely_runsAgain() {
+  void requestFailedEntirely_retryRunsItAgain() {
     CommitReply first = submit(REQUEST);
     work.get(0).completeExceptionally(WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "away"));
     assertThat(first.durable().toCompletableFuture()).isCompletedExceptionally();
@@ -89,7 +89,7 @@ class RequestIdCacheTest {
   }
 
   @Test
-  void nothingCommittedAndARetriableError_runsAgain() {
+  void retriableErrorAndNothingCommitted_retryRunsWholeRequest() {
     CommitRequest two = named(request("g", write(0, 5), write(1, 6)), "r");
     CommitReply first = submit(two);
     work.get(0)
@@ -109,56 +109,56 @@ class RequestIdCacheTest {
   }
 
   @Test
-  void retry_runsOnlyTheRetriableEntries() {
+  void retryOfPartlyAppliedRequest_runsOnlyRetriableEntries() {
     CommitRequest three = named(request("g", write(0, 5), write(1, 6), write(2, 7)), "r");
-    CommitResult made = RESULTS.get(0);
+    CommitResult committed = RESULTS.get(0);
     CommitResult rejected = failed(ErrorReason.CONFLICT);
     CommitResult unavailable = failed(ErrorReason.LEADER_UNAVAILABLE);
-    CommitResult madeLater = new CommitResult(CommitOutcome.COMMITTED, 3, 7, null);
+    CommitResult committedLater = new CommitResult(CommitOutcome.COMMITTED, 3, 7, null);
     submit(three);
-    work.get(0).complete(List.of(made, rejected, unavailable));
+    work.get(0).complete(List.of(committed, rejected, unavailable));
 
     CommitReply second = submit(three);
-    CommitReply meanwhile = submit(three);
+    CommitReply concurrent = submit(three);
     assertThat(submitted.get(1)).isEqualTo(named(request("g", write(2, 7)), "r"));
-    WhenceException all = WhenceException.of(ErrorReason.GROUP_ACTIVE, "members");
-    work.get(1).completeExceptionally(all);
+    WhenceException groupFailure = WhenceException.of(ErrorReason.GROUP_ACTIVE, "members");
+    work.get(1).completeExceptionally(groupFailure);
     assertThat(second.replayed()).isTrue();
-    assertThat(second.results().subList(0, 2)).containsExactly(made, rejected);
-    assertThat(second.results().get(2).error()).isSameAs(all);
-    assertThat(meanwhile.results()).isEqualTo(second.results());
+    assertThat(second.results().subList(0, 2)).containsExactly(committed, rejected);
+    assertThat(second.results().get(2).error()).isSameAs(groupFailure);
+    assertThat(concurrent.results()).isEqualTo(second.results());
 
     CommitReply third = submit(three);
     assertThat(submitted.get(2)).isEqualTo(submitted.get(1));
-    work.get(2).complete(List.of(madeLater));
-    assertThat(third.results()).containsExactly(made, rejected, madeLater);
-    assertThat(submit(three).results()).containsExactly(made, rejected, madeLater);
+    work.get(2).complete(List.of(committedLater));
+    assertThat(third.results()).containsExactly(committed, rejected, committedLater);
+    assertThat(submit(three).results()).containsExactly(committed, rejected, committedLater);
     assertThat(work).hasSize(3);
   }
 
   @Test
-  void retry_keepsTheWorkFromBeingCancelled() {
-    boolean[] over = new boolean[2];
-    submit(REQUEST, () -> stopIf(over[0]));
-    submit(REQUEST, () -> stopIf(over[1]));
-    over[0] = true;
-    waits.get(0).check();
-    over[1] = true;
+  void firstCallCancelledWhileRetryWaits_commitIsNotCancelled() {
+    boolean[] cancelled = new boolean[2];
+    submit(REQUEST, () -> cancelIf(cancelled[0]));
+    submit(REQUEST, () -> cancelIf(cancelled[1]));
+    cancelled[0] = true;
+    cancellations.get(0).check();
+    cancelled[1] = true;
 
-    assertReason(() -> waits.get(0).check(), ErrorReason.DEADLINE_EXCEEDED);
+    assertReason(() -> cancellations.get(0).check(), ErrorReason.DEADLINE_EXCEEDED);
   }
 
   @Test
-  void retryOfACompletedRequest_isNotKeptAsAWaiter() {
+  void retriesOfCompletedRequest_areNotRetainedInMemory() {
     AtomicInteger submittedCalls = new AtomicInteger();
     Cancellation call =
         () -> {
           submittedCalls.incrementAndGet();
-          stopIf(true);
+          cancelIf(true);
         };
     submit(REQUEST, call);
     submit(REQUEST, call);
-    assertReason(() -> waits.get(0).check(), ErrorReason.DEADLINE_EXCEEDED);
+    assertReason(() -> cancellations.get(0).check(), ErrorReason.DEADLINE_EXCEEDED);
     assertThat(submittedCalls.getAndSet(0)).isEqualTo(2);
     work.get(0).complete(RESULTS);
 
@@ -166,13 +166,13 @@ class RequestIdCacheTest {
       assertThat(submit(REQUEST, call).results()).isEqualTo(RESULTS);
     }
 
-    waits.get(0).check();
+    cancellations.get(0).check();
     assertThat(submittedCalls).hasValue(0);
     assertThat(work).hasSize(1);
   }
 
-  private static void stopIf(boolean over) {
-    if (over) {
+  private static void cancelIf(boolean cancelled) {
+    if (cancelled) {
       throw WhenceException.of(ErrorReason.DEADLINE_EXCEEDED, "over");
     }
   }
@@ -185,7 +185,7 @@ class RequestIdCacheTest {
                 requests.commit(
                     REQUEST,
                     Cancellation.NONE,
-                    (rest, waiting) -> {
+                    (unfinished, waiting) -> {
                       throw rejection;
                     }))
         .isSameAs(rejection);
@@ -193,7 +193,7 @@ class RequestIdCacheTest {
   }
 
   @Test
-  void results_expireExactlyAfterTheWindow() {
+  void requestWindowElapses_cachedResultExpires() {
     submit(REQUEST);
     work.get(0).complete(RESULTS);
     clock.advance(9_999);

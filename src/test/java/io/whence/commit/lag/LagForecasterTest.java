@@ -86,7 +86,7 @@ class LagForecasterTest {
   }
 
   @Test
-  void steadyConsumers_catchUpWithin20PercentOfTheEstimate() {
+  void constantRates_catchUpEstimateIsWithin20Percent() {
     Random random = Seeds.random(this);
     for (int i = 0; i < 300; i++) {
       forecaster = new LagForecaster(1);
@@ -106,7 +106,7 @@ class LagForecasterTest {
   }
 
   @Test
-  void twoSamples_suffice_andOneDoesNot() {
+  void secondSample_producesTheFirstForecast() {
     commitEveryMs = 500;
     script(60_000, 100, 300);
 
@@ -119,7 +119,7 @@ class LagForecasterTest {
   }
 
   @Test
-  void consumerThatStartsAfterAStall_isMeasuredWithoutTheStall() {
+  void consumerResumesAfterStall_catchUpEstimateExcludesTheStall() {
     script(100_000, 100, 0);
     assertThat(poll(60, 2_000).trend()).isEqualTo(LagTrend.STALLED);
     consumedPerSecond = 500;
@@ -130,7 +130,7 @@ class LagForecasterTest {
   }
 
   @Test
-  void changedRate_replacesTheOldOneWithinSixMinutes() {
+  void consumerSlowsDown_trendIsFallingBehindWithinSixMinutes() {
     script(1_000_000, 100, 200);
     assertThat(poll(40, 30_000).trend()).isEqualTo(LagTrend.CATCHING_UP);
     consumedPerSecond = 50;
@@ -142,7 +142,7 @@ class LagForecasterTest {
   }
 
   @Test
-  void constantBacklog_isSteadyAndNeverCatchesUp() {
+  void constantBacklog_trendIsSteadyWithoutCatchUpTime() {
     script(50_000, 100, 100);
 
     LagForecast forecast = poll(20, 31_000);
@@ -223,7 +223,7 @@ class LagForecasterTest {
   }
 
   @Test
-  void fullTable_keepsTheTrendsThatItHas() {
+  void forecasterAtCapacity_keepsTrackedGroupsAndIgnoresNewOnes() {
     script(100, 0, 0);
     for (int i = 0; i < 3; i++) {
       advance(5_000);
@@ -241,7 +241,7 @@ class LagForecasterTest {
   }
 
   @Test
-  void retentionMargin_isTheRetentionMinusTheAgeOfTheNextRecord() {
+  void timeBasedRetention_marginIsRetentionMinusNextRecordAge() {
     assertThat(marginWith("delete", 3 * HOUR_MS)).as("nothing unread").isEmpty();
     script(100, 0, 0);
 
@@ -254,7 +254,7 @@ class LagForecasterTest {
   }
 
   @Test
-  void sizeLimit_countsOnceTheLogStartMoves() {
+  void sizeBasedRetention_marginIsKnownOnceTheLogStartMoves() {
     retention = Retention.of(Map.of("retention.ms", "-1", "retention.bytes", "1000000"));
     position = 7_000;
     committed = 7_000;
@@ -272,7 +272,7 @@ class LagForecasterTest {
   }
 
   @Test
-  void severalPartitions_reportTheSlowest() {
+  void severalPartitions_combinedForecastIsTheWorst() {
     LagForecast slow = forecast(LagTrend.CATCHING_UP, 900);
     LagForecast stalled = forecast(LagTrend.STALLED, -1);
 

@@ -34,7 +34,7 @@ class LagOracleTest {
   private final LagReader reader = new LagReader();
 
   @Test
-  void randomLogs_everyOffset_lagEqualsBruteForce() {
+  void randomLogsAndOffsets_lagEqualsBruteForce() {
     RandomLogs.check("LagOracleTest", 2_000, 2 * OFFSETS, this::check);
   }
 

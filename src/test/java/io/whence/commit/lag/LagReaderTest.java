@@ -103,7 +103,7 @@ class LagReaderTest {
   }
 
   @Test
-  void burstyTraffic_stalenessIsExact() {
+  void burstyTraffic_stalenessIsTheAgeOfTheUnreadBurst() {
     load(written().segment(0, batch(0, 100, i -> 0), batch(100, 100, i -> DAY_MS)));
 
     PartitionLag lag = lag(50, DAY_MS);

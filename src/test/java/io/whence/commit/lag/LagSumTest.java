@@ -40,7 +40,7 @@ class LagSumTest {
   }
 
   @Test
-  void eachStatus_incrementsItsOwnCounter() {
+  void partitionsWithDifferentStatuses_areCountedPerStatus() {
     Optional<CommittedOffset> committed = Optional.of(Commits.offset(3));
     sum.add(PartitionLag.none(LagStatus.STALE_TOPIC, committed));
     sum.add(PartitionLag.none(LagStatus.UNKNOWN_TOPIC, committed));

@@ -118,7 +118,7 @@ class LagSurveyTest {
   }
 
   @Test
-  void failedPartitions_areCountedAndOthersReported() {
+  void somePartitionsFail_pollCountsThemAndReportsTheRest() {
     logs.fail(new TopicPartition("orders", 0), new IllegalStateException("a fault"));
     logs.behind(
         new TopicPartition("events", 0),
@@ -143,7 +143,7 @@ class LagSurveyTest {
   }
 
   @Test
-  void failedGroups_areCountedAndOthersReported() {
+  void oneGroupFails_pollCountsItAndReportsTheRest() {
     LagPollResult found =
         poll(
             List.of(WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "group 'c': unreachable")),

@@ -75,7 +75,7 @@ class CommitBatchesTest {
 
   @ParameterizedTest
   @MethodSource("badRequests")
-  void badRequest_namesTheFieldAndARemedy(String message, CommitOffsetRequest request) {
+  void invalidCommitRequest_errorNamesFieldAndRemedy(String message, CommitOffsetRequest request) {
     WhenceException failure =
         catchThrowableOfType(WhenceException.class, () -> CommitBatches.of(request, LIMITS));
     assertThat(failure).hasMessageStartingWith(message);
@@ -84,7 +84,7 @@ class CommitBatchesTest {
   }
 
   @Test
-  void groups_keepTheirEntriesInOrder() {
+  void interleavedGroups_batchesKeepEntryOrder() {
     CommitBatches batches =
         CommitBatches.of(
             CommitOffsetRequest.newBuilder()
@@ -103,9 +103,9 @@ class CommitBatchesTest {
   }
 
   @Test
-  void allFields_reachTheEntry() {
+  void allProtoFieldsSet_areCopiedToCommitEntry() {
     TopicId id = new TopicId(new UUID(1, 2));
-    CommitEntry asked =
+    CommitEntry requested =
         entry("t", 7, 0).toBuilder()
             .setLeaderEpoch(0)
             .setMetadata("m")
@@ -115,7 +115,7 @@ class CommitBatchesTest {
             .setAllowRewind(true)
             .setAllowOutOfRange(true)
             .build();
-    assertThat(only(asked))
+    assertThat(only(requested))
         .isEqualTo(
             new io.whence.commit.CommitEntry(
                 new TopicPartition("t", 7), 0, 0, "m", new Expected.Offset(0), 0, id, true, true));
@@ -132,7 +132,7 @@ class CommitBatchesTest {
   }
 
   @Test
-  void topicIds_areParsedPerEntry() {
+  void entriesWithDifferentTopicIds_eachKeepsItsOwn() {
     String one = new TopicId(new UUID(0, 1)).toString();
     String two = new TopicId(new UUID(0, 2)).toString();
     List<io.whence.commit.CommitEntry> entries =

@@ -33,73 +33,74 @@ class CommitHandlerTest {
   private final Map<String, CompletableFuture<Void>> disks = new HashMap<>();
 
   @Test
-  void response_waitsUntilEveryGroupIsDurable() {
-    CompletableFuture<CommitOffsetResponse> answer = commit(this::taken, twoGroups());
-    assertThat(answer).isNotDone();
+  void commitToTwoGroups_respondsOnceBothAreDurable() {
+    CompletableFuture<CommitOffsetResponse> response = commit(this::accept, twoGroups());
+    assertThat(response).isNotDone();
     disk("b").complete(null);
-    assertThat(answer).isNotDone();
+    assertThat(response).isNotDone();
     disk("a").complete(null);
-    assertThat(answer.join().getResultsList())
+    assertThat(response.join().getResultsList())
         .extracting(result -> result.getGroup() + " " + result.getTopic() + " " + now(result))
         .containsExactly("a t 1", "b t 2", "a u 3");
-    assertThat(answer.join().getSource()).isEqualTo("only");
-    assertThat(answer.join().getServerTimeMs()).isEqualTo(ScriptedGroups.NOW_MS);
+    assertThat(response.join().getSource()).isEqualTo("only");
+    assertThat(response.join().getServerTimeMs()).isEqualTo(ScriptedGroups.NOW_MS);
     assertThat(counted).isEqualTo(Map.of("committed", 3));
   }
 
   @Test
-  void diskThatFails_failsItsGroupAlone() {
-    CompletableFuture<CommitOffsetResponse> answer = commit(this::taken, twoGroups());
+  void writeFailsForOneGroup_otherGroupIsCommitted() {
+    CompletableFuture<CommitOffsetResponse> response = commit(this::accept, twoGroups());
     disk("a").completeExceptionally(FULL);
     disk("b").complete(null);
-    assertOutcomesOfA(answer, CommitOutcome.COMMIT_OUTCOME_FAILED);
-    assertThat(answer.join().getResults(0).getError().getReason())
+    assertGroupAOutcome(response, CommitOutcome.COMMIT_OUTCOME_FAILED);
+    assertThat(response.join().getResults(0).getError().getReason())
         .isEqualTo(io.whence.v1.ErrorReason.ERROR_REASON_STORAGE_FULL);
-    assertThat(answer.join().getResults(0).hasOffsetNow()).isFalse();
+    assertThat(response.join().getResults(0).hasOffsetNow()).isFalse();
     assertThat(counted).isEqualTo(Map.of("storage_full", 2, "committed", 1));
   }
 
   @Test
-  void rejectedGroup_failsAlone() {
-    CompletableFuture<CommitOffsetResponse> answer =
-        commit(request -> request.group().equals("a") ? reject(FULL) : taken(request), twoGroups());
+  void oneGroupRejected_otherGroupIsCommitted() {
+    CompletableFuture<CommitOffsetResponse> response =
+        commit(
+            request -> request.group().equals("a") ? reject(FULL) : accept(request), twoGroups());
     disk("b").complete(null);
-    assertOutcomesOfA(answer, CommitOutcome.COMMIT_OUTCOME_FAILED);
+    assertGroupAOutcome(response, CommitOutcome.COMMIT_OUTCOME_FAILED);
   }
 
   @Test
-  void groupThatCantBeRead_failsAlone() {
+  void oneGroupUnreadable_otherGroupIsCommitted() {
     ScriptedGroups groups =
         new ScriptedGroups(
-            Map.of(), request -> request.group().equals("b") ? reject(DAMAGED) : taken(request));
+            Map.of(), request -> request.group().equals("b") ? reject(DAMAGED) : accept(request));
     disk("a").complete(null);
 
-    CommitOffsetResponse answer = commit(groups.damage("b"), twoGroups()).join();
+    CommitOffsetResponse response = commit(groups.damage("b"), twoGroups()).join();
 
-    assertThat(answer.getResultsList())
+    assertThat(response.getResultsList())
         .extracting(io.whence.v1.CommitResult::getOutcome)
         .containsExactly(
             CommitOutcome.COMMIT_OUTCOME_COMMITTED,
             CommitOutcome.COMMIT_OUTCOME_FAILED,
             CommitOutcome.COMMIT_OUTCOME_COMMITTED);
-    assertThat(answer.getResults(1).getError().getReason())
+    assertThat(response.getResults(1).getError().getReason())
         .isEqualTo(io.whence.v1.ErrorReason.ERROR_REASON_DAMAGED_LOG);
-    assertThat(answer.getResults(1).hasOffsetBefore()).isFalse();
-    assertThat(answer.getResults(1).hasOffsetNow()).isFalse();
+    assertThat(response.getResults(1).hasOffsetBefore()).isFalse();
+    assertThat(response.getResults(1).hasOffsetNow()).isFalse();
   }
 
   @Test
-  void internalErrorOfOneGroup_hidesItsDetails() {
-    CompletableFuture<CommitOffsetResponse> answer =
+  void internalErrorInOneGroup_responseOmitsExceptionMessage() {
+    CompletableFuture<CommitOffsetResponse> response =
         commit(
             request ->
                 request.group().equals("a")
                     ? reject(new IllegalStateException("a secret"))
-                    : taken(request),
+                    : accept(request),
             twoGroups());
     disk("b").complete(null);
-    assertOutcomesOfA(answer, CommitOutcome.COMMIT_OUTCOME_FAILED);
-    assertThat(answer.join().getResults(0).getError().getMessage()).doesNotContain("secret");
+    assertGroupAOutcome(response, CommitOutcome.COMMIT_OUTCOME_FAILED);
+    assertThat(response.join().getResults(0).getError().getMessage()).doesNotContain("secret");
     assertThat(counted).isEqualTo(Map.of("internal", 2, "committed", 1));
   }
 
@@ -110,36 +111,37 @@ class CommitHandlerTest {
   }
 
   @Test
-  void diskThatFailsAllGroups_failsTheCall() {
-    CompletableFuture<CommitOffsetResponse> answer = commit(this::taken, twoGroups());
+  void writeFailsForAllGroups_failsTheCall() {
+    CompletableFuture<CommitOffsetResponse> response = commit(this::accept, twoGroups());
     disk("a").completeExceptionally(FULL);
     disk("b").completeExceptionally(FULL);
-    assertThatThrownBy(answer::join).hasCause(FULL);
+    assertThatThrownBy(response::join).hasCause(FULL);
     assertThat(counted).isEqualTo(Map.of("storage_full", 3));
   }
 
   @Test
   void oneRejectedGroupAndOneFailedWrite_failTheCall() {
-    CompletableFuture<CommitOffsetResponse> answer =
-        commit(request -> request.group().equals("b") ? reject(FULL) : taken(request), twoGroups());
+    CompletableFuture<CommitOffsetResponse> response =
+        commit(
+            request -> request.group().equals("b") ? reject(FULL) : accept(request), twoGroups());
     disk("a").completeExceptionally(FULL);
-    assertThatThrownBy(answer::join).hasCause(FULL);
+    assertThatThrownBy(response::join).hasCause(FULL);
   }
 
   @Test
-  void unpredictedResults_areReturnedOnceDurable() {
+  void resultsArriveAsynchronously_responseWaitsForAllGroups() {
     Map<String, CompletableFuture<List<CommitResult>>> clusters =
         Map.of("a", new CompletableFuture<>(), "b", new CompletableFuture<>());
-    CompletableFuture<CommitOffsetResponse> answer =
+    CompletableFuture<CommitOffsetResponse> response =
         commit(request -> CommitReply.later(clusters.get(request.group()), false), twoGroups());
     clusters
         .get("a")
         .completeExceptionally(WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "away"));
-    assertThat(answer).isNotDone();
+    assertThat(response).isNotDone();
     clusters
         .get("b")
         .complete(List.of(new CommitResult(io.whence.commit.CommitOutcome.COMMITTED, -1, 2, null)));
-    assertOutcomesOfA(answer, CommitOutcome.COMMIT_OUTCOME_FAILED);
+    assertGroupAOutcome(response, CommitOutcome.COMMIT_OUTCOME_FAILED);
     assertThat(counted).isEqualTo(Map.of("leader_unavailable", 2, "committed", 1));
   }
 
@@ -147,43 +149,43 @@ class CommitHandlerTest {
   @EnumSource(
       value = ErrorReason.class,
       names = {"LEADER_UNAVAILABLE", "OVERLOADED", "DEADLINE_EXCEEDED", "DRAINING"})
-  void unavailableSource_failsTheCallWithoutAReadBack(ErrorReason reason) {
+  void unavailableSource_callFailsWithoutReadingOffsets(ErrorReason reason) {
     WhenceException unavailable = WhenceException.of(reason, "away");
     ScriptedGroups groups =
         new ScriptedGroups(
             Map.of(),
             request -> CommitReply.later(CompletableFuture.failedFuture(unavailable), false));
-    CompletableFuture<CommitOffsetResponse> answer = commit(groups, twoGroups());
-    assertThatThrownBy(answer::join).hasCause(unavailable);
+    CompletableFuture<CommitOffsetResponse> response = commit(groups, twoGroups());
+    assertThatThrownBy(response::join).hasCause(unavailable);
     assertThat(groups.reads).isEmpty();
   }
 
   @Test
-  void dryRun_countsNothing() {
-    CompletableFuture<CommitOffsetResponse> answer =
-        commit(this::taken, twoGroups().toBuilder().setDryRun(true).build());
+  void dryRun_isNotCountedInMetrics() {
+    CompletableFuture<CommitOffsetResponse> response =
+        commit(this::accept, twoGroups().toBuilder().setDryRun(true).build());
     disks.values().forEach(disk -> disk.complete(null));
-    assertThat(answer.join().getResultsCount()).isEqualTo(3);
+    assertThat(response.join().getResultsCount()).isEqualTo(3);
     assertThat(counted).isEmpty();
   }
 
   @Test
-  void replay_isMarkedAndCountedSeparately() {
-    CompletableFuture<CommitOffsetResponse> answer =
+  void replayedCommit_isFlaggedAndCountedAsReplayed() {
+    CompletableFuture<CommitOffsetResponse> response =
         commit(
             request ->
                 new CommitReply(
-                    taken(request).results(),
+                    accept(request).results(),
                     request.group().equals("b"),
                     CompletableFuture.completedFuture(null)),
             twoGroups());
-    assertThat(answer.join().getReplayed()).isTrue();
+    assertThat(response.join().getReplayed()).isTrue();
     assertThat(counted).isEqualTo(Map.of("committed", 2, "replayed", 1));
   }
 
   @Test
-  void request_isPassedOnUnchanged() {
-    ScriptedGroups groups = new ScriptedGroups(Map.of(), this::taken);
+  void requestIdAndWriter_arePassedToEveryGroupsCommit() {
+    ScriptedGroups groups = new ScriptedGroups(Map.of(), this::accept);
     var unused =
         CommitHandler.commit(
                 twoGroups().toBuilder().setRequestId("r").setWriter("w").build(),
@@ -194,11 +196,11 @@ class CommitHandlerTest {
     assertThat(groups.requests).extracting(CommitRequest::writer).containsOnly("w");
   }
 
-  private static void assertOutcomesOfA(
-      CompletableFuture<CommitOffsetResponse> answer, CommitOutcome ofA) {
-    assertThat(answer.join().getResultsList())
+  private static void assertGroupAOutcome(
+      CompletableFuture<CommitOffsetResponse> response, CommitOutcome expected) {
+    assertThat(response.join().getResultsList())
         .extracting(io.whence.v1.CommitResult::getOutcome)
-        .containsExactly(ofA, CommitOutcome.COMMIT_OUTCOME_COMMITTED, ofA);
+        .containsExactly(expected, CommitOutcome.COMMIT_OUTCOME_COMMITTED, expected);
   }
 
   private CompletableFuture<CommitOffsetResponse> commit(
@@ -220,7 +222,7 @@ class CommitHandlerTest {
         .subscribeAsCompletionStage();
   }
 
-  private CommitReply taken(CommitRequest request) {
+  private CommitReply accept(CommitRequest request) {
     List<CommitResult> results =
         request.entries().stream()
             .map(
@@ -243,7 +245,7 @@ class CommitHandlerTest {
     return result.hasOffsetNow() ? String.valueOf(result.getOffsetNow()) : "nothing";
   }
 
-  /** Entries of group a, b and a. */
+  /** Returns a request with three entries, for groups a, b and a. */
   private static CommitOffsetRequest twoGroups() {
     return CommitOffsetRequest.newBuilder()
         .setGroup("a")

@@ -17,7 +17,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class FetchHandlerTest {
-  private final Map<String, Long> answers = new HashMap<>();
+  private final Map<String, Long> resultCounts = new HashMap<>();
   private final ScriptedGroups groups =
       new ScriptedGroups(
           Map.of(
@@ -41,7 +41,7 @@ class FetchHandlerTest {
   }
 
   @Test
-  void unreadableGroup_doesNotAffectTheOthers() {
+  void oneGroupUnreadable_otherGroupsAreReturned() {
     groups.damage("a");
 
     List<GroupOffsetsResult> results =
@@ -59,11 +59,11 @@ class FetchHandlerTest {
     assertThat(results.get(1).getExists()).isTrue();
     assertThat(results.get(1).getOffsetsList()).hasSize(2);
     assertThat(results.get(2).getExists()).isFalse();
-    assertThat(answers).isEqualTo(Map.of("failed", 1L, "unknown_topic", 2L));
+    assertThat(resultCounts).isEqualTo(Map.of("failed", 1L, "unknown_topic", 2L));
   }
 
   @Test
-  void tooManyPartitions_failTheCall() {
+  void tooManyHistoryEntries_failsWithLimitExceeded() {
     FetchOffsetRequest request = request("c", "b").setHistory(51).build();
 
     WhenceException failure =
@@ -82,7 +82,7 @@ class FetchHandlerTest {
         new CallListener() {
           @Override
           public void onResults(String rpc, String position, String outcome, long count) {
-            answers.merge(outcome, count, Long::sum);
+            resultCounts.merge(outcome, count, Long::sum);
           }
         });
   }

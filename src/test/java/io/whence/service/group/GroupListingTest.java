@@ -24,7 +24,7 @@ class GroupListingTest {
   private static final int GROUPS = 100_000;
 
   @Test
-  void pages_listEveryGroupOnceInNameOrder() {
+  void paginatedListing_returnsEveryGroupOnceInNameOrder() {
     ScriptedGroups groups = groups(GROUPS);
     List<String> listed = new ArrayList<>();
     String token = "";
@@ -40,7 +40,7 @@ class GroupListingTest {
   }
 
   @Test
-  void prefix_leavesOthersOut() {
+  void prefixFilter_returnsOnlyMatchingGroups() {
     ListGroupsResponse page =
         list(groups(250), ListGroupsRequest.newBuilder().setPrefix("group-24").build());
     assertThat(page.getGroupsList())
@@ -61,7 +61,7 @@ class GroupListingTest {
   }
 
   @Test
-  void fullLastPage_hasNoToken() {
+  void lastPageExactlyFull_hasNoNextPageToken() {
     ListGroupsResponse page =
         list(groups(3), ListGroupsRequest.newBuilder().setPageSize(3).build());
     assertThat(page.getGroupsCount()).isEqualTo(3);
@@ -69,7 +69,7 @@ class GroupListingTest {
   }
 
   @Test
-  void streamsGroup_isAConsumerGroupUnlessMembersAreIncluded() {
+  void streamsGroupWithoutIncludeMembers_isListedAsConsumerGroup() {
     Group group = Group.of("app", new GroupState(GroupKind.STREAMS, 0, -1), new TreeMap<>());
     ScriptedGroups groups = new ScriptedGroups(Map.of("app", group), request -> null);
     var request = ListGroupsRequest.newBuilder();

@@ -33,7 +33,7 @@ public final class KnownGroups implements GroupOffsets {
   private final Map<String, List<ShareOffset>> shareGroups = new ConcurrentHashMap<>();
   private volatile Consumer<String> probe = group -> {};
 
-  /** Calls back before each read. */
+  /** Sets a callback that runs before each read of a group. */
   void probe(Consumer<String> beforeRead) {
     probe = beforeRead;
   }
@@ -57,7 +57,7 @@ public final class KnownGroups implements GroupOffsets {
   public Uni<DescribedGroups> describe(Collection<String> names, BrokerWait wait) {
     Membership share = new Membership(GroupKind.SHARE, Membership.State.EMPTY, List.of());
     DescribedGroups described =
-        name -> Optional.of(share).filter(it -> shareGroups.containsKey(name));
+        name -> Optional.of(share).filter(membership -> shareGroups.containsKey(name));
     return Uni.createFrom().item(described);
   }
 

@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class LagHandlerTest {
   private static final long NOW_MS = 1_000_000;
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final LagHandler handler = new LagHandler(new LagMonitors(InstantSource.system()));
   private final KnownGroups groups = new KnownGroups();
@@ -66,7 +66,7 @@ class LagHandlerTest {
   }
 
   @Test
-  void queryWithoutTopics_allPartitionsOfItsTopics_inOrder() {
+  void queryWithoutTopics_returnsAllPartitionsOfCommittedTopicsSorted() {
     source.append("orders", 0, 100, 200, 300);
     source.append("events", 0, 100);
     groups.commit("g", "orders", 2, Commits.offset(0));
@@ -74,7 +74,7 @@ class LagHandlerTest {
     groups.commit("g", "gone", 4, Commits.offset(7));
     groups.commit("g", "orders", 9, Commits.offset(7));
 
-    GroupLag lag = ask(query("g"));
+    GroupLag lag = groupLag(query("g"));
 
     assertThat(lag.getExists()).isTrue();
     assertThat(rows(lag))
@@ -108,12 +108,13 @@ class LagHandlerTest {
   }
 
   @Test
-  void queryWithTopics_partitions_inTheOrderAsked() {
+  void queryWithTopics_returnsPartitionsInRequestOrder() {
     groups.commit("g", "orders", 1, Commits.offset(0));
     groups.commit("g", "gone", 2, Commits.offset(0));
 
     GroupLag lag =
-        ask(query("g", topic("orders", 2, 1, 5), topic("gone"), topic("never"), topic("events")));
+        groupLag(
+            query("g", topic("orders", 2, 1, 5), topic("gone"), topic("never"), topic("events")));
 
     assertThat(rows(lag))
         .containsExactly(
@@ -128,11 +129,11 @@ class LagHandlerTest {
   }
 
   @Test
-  void partitionAskedTwice_sum_countsItOnce() {
+  void partitionRequestedTwice_isCountedOnceInTheSum() {
     source.append("orders", 0, 100, 200);
     groups.commit("g", "orders", 0, Commits.offset(0));
 
-    GroupLag lag = ask(query("g", topic("orders", 0, 0)));
+    GroupLag lag = groupLag(query("g", topic("orders", 0, 0)));
 
     assertThat(lag.getPartitionsList()).hasSize(2);
     assertThat(lag.getPartitions(0)).isEqualTo(lag.getPartitions(1));
@@ -141,21 +142,22 @@ class LagHandlerTest {
   }
 
   @Test
-  void groupWithoutOffsets_isThereNot() {
-    assertThat(ask(query("nobody")))
+  void groupWithoutOffsets_isReportedAsNonexistent() {
+    assertThat(groupLag(query("nobody")))
         .isEqualTo(
             GroupLag.newBuilder().setGroup("nobody").setSum(LagSum.getDefaultInstance()).build());
-    assertThat(rows(ask(query("nobody", topic("events"))))).containsExactly("events-0 NO_OFFSET");
+    assertThat(rows(groupLag(query("nobody", topic("events")))))
+        .containsExactly("events-0 NO_OFFSET");
   }
 
   @Test
-  void trimmedTopic_lag_saysWhatIsLost() {
+  void offsetsOutsideLogBounds_reportLostOffsetsAndDistanceAhead() {
     source.append("orders", 0, 100, 200, 300);
     source.trim("orders", 0, 2);
     groups.commit("g", "orders", 0, Commits.offset(1));
     groups.commit("g", "orders", 1, Commits.offset(8));
 
-    GroupLag lag = ask(query("g", topic("orders", 0, 1)));
+    GroupLag lag = groupLag(query("g", topic("orders", 0, 1)));
 
     assertThat(rows(lag)).containsExactly("orders-0 BELOW_START", "orders-1 AHEAD_OF_END");
     assertThat(lag.getPartitions(0).getLostOffsets()).isEqualTo(1);
@@ -165,7 +167,7 @@ class LagHandlerTest {
   }
 
   @Test
-  void topicCreatedAgain_duringTheCall_isStale() {
+  void topicRecreatedDuringCall_statusIsStaleTopic() {
     source.append("orders", 0, 100, 200, 300);
     TopicId old = source.topic("orders").topicId().orElseThrow();
     groups.commit("g", "orders", 0, Commits.offset(1, old));
@@ -179,12 +181,13 @@ class LagHandlerTest {
           }
         });
 
-    assertThat(rows(ask(query("g", topic("orders", 0))))).containsExactly("orders-0 STALE_TOPIC");
+    assertThat(rows(groupLag(query("g", topic("orders", 0)))))
+        .containsExactly("orders-0 STALE_TOPIC");
     assertThat(recreated).isTrue();
   }
 
   @Test
-  void partitionThatFails_othersAreTold() {
+  void somePartitionsFail_lagOfTheRestIsReturned() {
     source.append("orders", 2, 100);
     for (int partition = 0; partition < 3; partition++) {
       groups.commit("g", "orders", partition, Commits.offset(0));
@@ -199,7 +202,7 @@ class LagHandlerTest {
           }
         });
 
-    GroupLag lag = ask(query("g"));
+    GroupLag lag = groupLag(query("g"));
 
     assertThat(rows(lag)).containsExactly("orders-0 FAILED", "orders-1 FAILED", "orders-2 BEHIND");
     assertThat(lag.getPartitions(0).getError().getReason())
@@ -211,7 +214,7 @@ class LagHandlerTest {
   }
 
   @Test
-  void groupsThatCantBeRead_othersAreTold() {
+  void someGroupsUnreadable_lagOfTheRestIsReturned() {
     source.append("orders", 0, 100);
     groups.commit("g", "orders", 0, Commits.offset(0));
     groups.probe(
@@ -246,7 +249,7 @@ class LagHandlerTest {
   }
 
   @Test
-  void severalGroups_areReadBeforeTheFirstLog() {
+  void severalGroups_allOffsetsAreReadBeforeAnyLog() {
     groups.commit("a", "orders", 0, Commits.offset(0));
     groups.commit("b", "orders", 0, Commits.offset(0));
     Queue<String> reads = new ConcurrentLinkedQueue<>();
@@ -263,7 +266,7 @@ class LagHandlerTest {
   }
 
   @Test
-  void commitsUnderLoad_noLagIsNegativeOrAheadOfTheEnd() {
+  void concurrentAppendsAndCommits_lagIsNeverNegativeOrAheadOfEnd() {
     AtomicBoolean stop = new AtomicBoolean();
     groups.commit("g", "orders", 0, Commits.offset(0));
     CompletableFuture<Long> writer =
@@ -279,7 +282,7 @@ class LagHandlerTest {
             });
 
     for (int i = 0; i < 10_000; i++) {
-      PartitionLag lag = ask(query("g", topic("orders", 0))).getPartitions(0);
+      PartitionLag lag = groupLag(query("g", topic("orders", 0))).getPartitions(0);
       assertThat(lag.getStatus()).isIn(LagStatus.LAG_STATUS_CAUGHT_UP, LagStatus.LAG_STATUS_BEHIND);
       assertThat(lag.getOffsetLag()).isNotNegative();
       assertThat(lag.getRecordLag()).isEqualTo(lag.getOffsetLag());
@@ -289,13 +292,13 @@ class LagHandlerTest {
   }
 
   @Test
-  void callGivenUp_stopsBetweenPartitions() {
+  void cancelledCall_readsNoFurtherPartition() {
     groups.commit("g", "orders", 0, Commits.offset(0));
     Context.CancellableContext call = Context.current().withCancellation();
-    Queue<TopicPartition> looked = new ConcurrentLinkedQueue<>();
+    Queue<TopicPartition> readPartitions = new ConcurrentLinkedQueue<>();
     source.probe(
         partition -> {
-          looked.add(partition);
+          readPartitions.add(partition);
           call.cancel(null);
         });
 
@@ -307,17 +310,17 @@ class LagHandlerTest {
                     () -> handler.handle(request(query("g")), scope(100)).await().indefinitely()));
 
     assertThat(failure.reason()).isEqualTo(ErrorReason.DEADLINE_EXCEEDED);
-    assertThat(looked).containsExactly(new TopicPartition("orders", 0));
+    assertThat(readPartitions).containsExactly(new TopicPartition("orders", 0));
   }
 
   @Test
-  void tooManyPartitions_areRefusedBeforeAnyLogIsRead() {
+  void tooManyPartitions_callIsRejectedBeforeAnyLogIsRead() {
     groups.commit("g", "orders", 0, Commits.offset(0));
-    Queue<TopicPartition> looked = new ConcurrentLinkedQueue<>();
-    source.probe(looked::add);
+    Queue<TopicPartition> readPartitions = new ConcurrentLinkedQueue<>();
+    source.probe(readPartitions::add);
 
-    assertThat(ask(query("g"), scope(3)).getPartitionsList()).hasSize(3);
-    looked.clear();
+    assertThat(groupLag(query("g"), scope(3)).getPartitionsList()).hasSize(3);
+    readPartitions.clear();
     WhenceException failure =
         catchThrowableOfType(
             WhenceException.class,
@@ -329,7 +332,7 @@ class LagHandlerTest {
 
     assertThat(failure.reason()).isEqualTo(ErrorReason.LIMIT_EXCEEDED);
     assertThat(failure.metadata()).containsEntry("field", "queries[1].topics[0]");
-    assertThat(looked).isEmpty();
+    assertThat(readPartitions).isEmpty();
   }
 
   static Stream<Arguments> badRequests() {
@@ -345,7 +348,7 @@ class LagHandlerTest {
 
   @ParameterizedTest
   @MethodSource("badRequests")
-  void badRequest_failure_namesTheField(GetGroupLagRequest request, String field) {
+  void invalidLagRequest_errorNamesTheField(GetGroupLagRequest request, String field) {
     WhenceException failure =
         catchThrowableOfType(
             WhenceException.class,
@@ -355,11 +358,11 @@ class LagHandlerTest {
     assertThat(failure.metadata()).containsEntry("field", field);
   }
 
-  private GroupLag ask(GroupQuery query) {
-    return ask(query, scope(100));
+  private GroupLag groupLag(GroupQuery query) {
+    return groupLag(query, scope(100));
   }
 
-  private GroupLag ask(GroupQuery query, CallScope scope) {
+  private GroupLag groupLag(GroupQuery query, CallScope scope) {
     return handler.handle(request(query), scope).await().indefinitely().getResults(0);
   }
 
@@ -368,7 +371,7 @@ class LagHandlerTest {
         "GetGroupLag",
         NOW_MS,
         new OpenSources(new SourceCatalog(List.of(source)), Map.of(source.name(), groups)),
-        new CallLimits(partitionLimit, 1, 1, 1, 1, PATIENCE),
+        new CallLimits(partitionLimit, 1, 1, 1, 1, TIMEOUT),
         CallListener.NOOP);
   }
 

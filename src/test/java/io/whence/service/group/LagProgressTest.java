@@ -29,7 +29,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What successive lag polls and GetGroupLag calls share, on two unindexed partitions. */
+/**
+ * Tests the trends, history and cache of successive lag polls and calls, on unindexed partitions.
+ */
 class LagProgressTest {
   private static final long T = 1_700_000_000_000L;
 
@@ -70,7 +72,7 @@ class LagProgressTest {
   }
 
   @Test
-  void secondCall_reportsTheCatchUpTimeOfTheSlowestPartition() {
+  void secondLagCall_reportsCatchUpTimeOfSlowestPartition() {
     commit("g", 0, 100);
     commit("g", 1, 100);
     GroupLag first = call();
@@ -89,7 +91,7 @@ class LagProgressTest {
   }
 
   @Test
-  void polls_giveTheFirstCallATrendAndABoundedHistoryOfTheLastHour() {
+  void firstLagCallAfterManyPolls_hasTrendAndOneHourOfHistory() {
     commit("g", 0, 400);
     for (int i = 0; i < 200; i++) {
       var unused = poll();
@@ -112,7 +114,7 @@ class LagProgressTest {
   }
 
   @Test
-  void callForSomePartitions_addsNoSampleToTheTopicsHistory() {
+  void lagCallForSubsetOfPartitions_addsNoHistorySample() {
     commit("g", 0, 400);
     commit("g", 1, 400);
     var unused = call();
@@ -130,12 +132,12 @@ class LagProgressTest {
   }
 
   @Test
-  void smallBudget_isSpreadOverPollsUntilNothingIsUnknownOrFetched() {
+  void smallScanBudget_successivePollsResolveAllPartitionsThenStopFetching() {
     for (int i = 0; i < 9; i++) {
       commit("g" + i, 0, 100 * i);
       commit("same-as-g" + i, 0, 100 * i);
     }
-    broker.scanBytes = 50_000; // Three fetches.
+    broker.scanBytes = 50_000; // The budget covers three fetches per poll.
 
     assertThat(List.of(poll(), poll(), poll()))
         .extracting(LagPollResult::unknownPartitions)
@@ -149,7 +151,7 @@ class LagProgressTest {
   }
 
   @Test
-  void partitionThatWasNotFetched_makesTheTimeLagUnknownInsteadOf0() {
+  void onePartitionExceedsScanBudget_topicTimeLagIsUnknown() {
     commit("g", 0, 1_000);
     commit("g", 1, 400);
     broker.scanBytes = 0;

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** How group listings and reset plans report a coordinator's description. */
+/** Tests how group listings and reset plans report a group's state and members. */
 class MembershipReportsTest {
   private static final Group GROUP = Group.empty("g");
   private static final Member MEMBER =
@@ -37,7 +37,7 @@ class MembershipReportsTest {
   }
 
   @Test
-  void activeMembers_areListedAndWarnedAbout() {
+  void groupWithActiveMembers_planListsThemAndWarns() {
     DescribedGroups active = described(GroupKind.CLASSIC, State.STABLE, MEMBER);
     var plan = ResetRisks.findings(GROUP, active);
 
@@ -61,7 +61,7 @@ class MembershipReportsTest {
     "SIMPLE, EMPTY, false, false",
     "CONSUMER, EMPTY, false, false"
   })
-  void inactiveGroup_reportsCreationOrExpiry(
+  void inactiveGroup_planWarnsOfGroupCreationOrEarlyExpiry(
       GroupKind kind, State state, boolean creates, boolean expires) {
     var plan = ResetRisks.findings(GROUP, described(kind, state));
 
@@ -72,7 +72,7 @@ class MembershipReportsTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNKNOWN")
-  void everyKafkaState_isReported_andOnlyStableShowsUnsubscribedTopics(
+  void eachKafkaGroupState_isReportedWithUnsubscribedTopicsOnlyIfStable(
       org.apache.kafka.common.GroupState kafka) {
     Membership membership =
         new Membership(GroupKind.CLASSIC, State.valueOf(kafka.name()), List.of(MEMBER));
@@ -83,7 +83,7 @@ class MembershipReportsTest {
   }
 
   @Test
-  void failedDescription_isReportedWithoutFailingTheCall() {
+  void describeGroupsFails_errorIsReportedWithoutFailingTheCall() {
     DescribedGroups failing =
         name -> {
           throw WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "timed out");
@@ -96,7 +96,7 @@ class MembershipReportsTest {
   }
 
   @Test
-  void shareGroup_getsNoPlan() {
+  void shareGroup_resetPlanIsRejected() {
     assertThatThrownBy(() -> ResetRisks.findings(GROUP, described(GroupKind.SHARE, State.EMPTY)))
         .hasMessageContaining("is a share group");
   }

@@ -33,16 +33,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class OffsetProtosTest {
-  private static final int CUT_AT = 80;
+  private static final int TRUNCATION_OFFSET = 80;
   private static final int NO_EPOCH = -1;
 
   @TempDir private Path directory;
   private FollowedLog log;
   private boolean ready = true;
 
-  /** KAFKA-20507: a log of 100 records in epoch 3, cut to 80 in epoch 4. */
+  /**
+   * Writes 100 records in leader epoch 3, and truncates the log to offset 80 in epoch 4
+   * (KAFKA-20507).
+   */
   @BeforeEach
-  void cut() throws IOException {
+  void writeTruncatedLog() throws IOException {
     log =
         FollowedLog.open(
             directory,
@@ -54,8 +57,8 @@ class OffsetProtosTest {
             0);
     append(0, 100, 3);
     assertThat(status(100, 3).getStatus()).isEqualTo(OffsetStatus.OFFSET_STATUS_CURRENT);
-    log.truncateTo(CUT_AT);
-    append(CUT_AT, 150, 4);
+    log.truncateTo(TRUNCATION_OFFSET);
+    append(TRUNCATION_OFFSET, 150, 4);
   }
 
   private void append(int from, int end, int epoch) throws IOException {
@@ -75,15 +78,17 @@ class OffsetProtosTest {
     OffsetResult result = status(100, 3);
 
     assertThat(result.getStatus()).isEqualTo(OffsetStatus.OFFSET_STATUS_TRUNCATED);
-    assertThat(result.getSafeNextOffset()).isEqualTo(CUT_AT);
+    assertThat(result.getSafeNextOffset()).isEqualTo(TRUNCATION_OFFSET);
     assertThat(result.getCommitted().getNextOffset()).isEqualTo(100);
-    assertThat(status(CUT_AT + 1, 3).getStatus()).isEqualTo(OffsetStatus.OFFSET_STATUS_TRUNCATED);
+    assertThat(status(TRUNCATION_OFFSET + 1, 3).getStatus())
+        .isEqualTo(OffsetStatus.OFFSET_STATUS_TRUNCATED);
   }
 
   @Test
-  void offsetAtTheTruncationOrWithoutTheOldEpoch_isCurrent() {
+  void offsetUnaffectedByTruncation_statusIsCurrent() {
     for (OffsetResult result :
-        List.of(status(CUT_AT, 3), status(100, 4), status(150, 4), status(100, NO_EPOCH))) {
+        List.of(
+            status(TRUNCATION_OFFSET, 3), status(100, 4), status(150, 4), status(100, NO_EPOCH))) {
       assertThat(result.getStatus()).isEqualTo(OffsetStatus.OFFSET_STATUS_CURRENT);
       assertThat(result.hasSafeNextOffset()).isFalse();
     }

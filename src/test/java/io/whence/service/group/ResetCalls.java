@@ -50,8 +50,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
 /**
- * Plans and applies over real logs and real group offsets. Partition 0 has four records, one a
- * second; partition 1 two; partition 2 none. Thread safety: single-writer.
+ * A fixture that calls PlanReset and ApplyReset on an embedded source. Partition 0 of its topic has
+ * four records one second apart, partition 1 has two records, and partition 2 is empty. Thread
+ * safety: single-writer.
  */
 final class ResetCalls implements AutoCloseable {
   static final long NOW_MS = 1_700_000_100_000L;
@@ -70,12 +71,12 @@ final class ResetCalls implements AutoCloseable {
   final EmbeddedSource source;
   final EmbeddedGroupOffsets offsets;
 
-  /** Opens a topic of three partitions, the last of them empty. */
+  /** Opens a source named "local" and creates the topic. */
   ResetCalls(Path directory) throws IOException {
     this(directory, "local");
   }
 
-  /** Opens the same topic in a source with this name. */
+  /** Opens a source with the given name and creates the topic. */
   ResetCalls(Path directory, String name) throws IOException {
     source =
         EmbeddedSource.open(

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Plans and applies over real logs and real group offsets. */
+/** Tests PlanReset and ApplyReset on an embedded source. */
 class ResetCallsTest {
   @TempDir Path directory;
   private ResetCalls calls;
@@ -51,7 +51,7 @@ class ResetCallsTest {
   }
 
   @Test
-  void planThenApply_movesTheGroupAndIsInItsHistory() {
+  void planThenApply_commitsOffsetsAndRecordsResetInHistory() {
     calls.commit("g", 0, 4);
     calls.commit("g", 1, 2);
 
@@ -96,7 +96,7 @@ class ResetCallsTest {
   }
 
   @Test
-  void newGroup_isCreatedByAResetToATime() {
+  void resetOfUnknownGroupToTimestamp_createsTheGroup() {
     PlanResetResponse plan = calls.plan(atMs(FIRST_MS + 1_000), topic("orders", 0));
 
     ApplyResetResponse applied = calls.apply(plan.getPlanId(), decision -> {});
@@ -131,7 +131,7 @@ class ResetCallsTest {
   }
 
   @Test
-  void fallback_mustBeAccepted() {
+  void fallbackOffsetNotAccepted_applyIsRejected() {
     PlanResetResponse plan = calls.plan(atMs(FIRST_MS + 1_000), topic("orders"));
 
     assertThat(plan.getReady()).isFalse();
@@ -208,14 +208,14 @@ class ResetCallsTest {
     assertThat(shift.getPartitions(0).getOutcome()).isEqualTo(PlanOutcome.PLAN_OUTCOME_SKIP);
     assertThat(shift.getPartitions(0).getWarnings(0)).contains("predates the recreation");
     assertThat(((WhenceException) thrown.getCause()).reason()).isEqualTo(ErrorReason.PLAN_OUTDATED);
-    PlanResetResponse anew = calls.plan(LATEST);
-    assertThat(calls.apply(anew.getPlanId(), decision -> {}).getPartitions(0).hasOffsetBefore())
+    PlanResetResponse newPlan = calls.plan(LATEST);
+    assertThat(calls.apply(newPlan.getPlanId(), decision -> {}).getPartitions(0).hasOffsetBefore())
         .isFalse();
     assertThat(calls.committed(0)).isZero();
   }
 
   @Test
-  void otherGroup_givesPartitionsAndOffsets() {
+  void resetToAnotherGroup_plansThatGroupsOffsets() {
     calls.commit("other", 0, 3);
     calls.commit("g", 1, 1);
     ResetTarget target = ResetTarget.newBuilder().setGroup("other").build();
@@ -232,7 +232,7 @@ class ResetCallsTest {
   }
 
   @Test
-  void listOfOffsets_givesPartitions() {
+  void resetToOffsetList_plansTheListedPartitions() {
     PlanResetResponse plan = calls.plan(offsets(offset(1, 2), offset(0, 9)));
 
     assertThat(plan.getPartitionsList())
@@ -243,7 +243,7 @@ class ResetCallsTest {
   }
 
   @Test
-  void fractionsOfAMillisecond_roundUp() {
+  void targetTimeWithNanoseconds_isRoundedUpToNextMillisecond() {
     TimePoint.Builder time =
         TimePoint.newBuilder()
             .setTimestamp(Timestamp.newBuilder().setSeconds(FIRST_MS / 1000).setNanos(1));

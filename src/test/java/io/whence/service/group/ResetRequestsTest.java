@@ -46,7 +46,7 @@ class ResetRequestsTest {
   }
 
   @Test
-  void tooManyPartitions_areRejected() {
+  void planWithTooManyPartitions_failsWithLimitExceeded() {
     calls.commit("g", 0, 0);
     calls.commit("g", 1, 0);
     CallScope scope = calls.scope("PlanReset", 1);
@@ -99,7 +99,7 @@ class ResetRequestsTest {
 
   @ParameterizedTest
   @MethodSource("badRequests")
-  void badPlanRequest_failure_namesTheField(PlanResetRequest.Builder request, String field) {
+  void invalidPlanRequest_errorNamesTheField(PlanResetRequest.Builder request, String field) {
     WhenceException failure =
         catchThrowableOfType(
             WhenceException.class,
@@ -115,7 +115,7 @@ class ResetRequestsTest {
   }
 
   @Test
-  void badApplyRequest_failure_namesTheField() {
+  void invalidApplyRequest_errorNamesTheField() {
     String planId = calls.plan(LATEST, topic("orders", 0)).getPlanId();
 
     assertThat(calls.rejection("", decision -> {}).metadata()).containsEntry("field", "plan_id");

@@ -72,7 +72,7 @@ class ResetScopeTest {
         "g-orders-changelog",
         "g-repartition-input"
       })
-  void similarlyNamedTopic_isReset(String input) {
+  void topicNamedLikeStreamsInternalTopic_isReset(String input) {
     consume(input);
 
     PlanResetResponse plan = calls.plan(LATEST);
@@ -82,7 +82,7 @@ class ResetScopeTest {
   }
 
   @Test
-  void partitionsWithoutAnOffset_areReported() {
+  void partitionsWithoutCommittedOffset_planWarnsThatTheyAreOmitted() {
     calls.commit("g", 0, 0);
 
     assertThat(calls.plan(LATEST).getWarningsList())
@@ -93,7 +93,7 @@ class ResetScopeTest {
   }
 
   @Test
-  void unknownGroup_isReportedAsSuch() {
+  void unknownGroupWithoutTopics_failsWithNoSuchGroup() {
     assertThatThrownBy(() -> calls.plan(LATEST)).hasMessageStartingWith("no such group: 'g'");
   }
 

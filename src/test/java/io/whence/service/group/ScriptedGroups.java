@@ -126,7 +126,7 @@ public final class ScriptedGroups implements GroupOffsets {
 
     @Override
     public PartitionLogs logs(String topic) {
-      throw new IllegalStateException("no test asks for logs");
+      throw new IllegalStateException("tests do not read logs");
     }
   }
 }

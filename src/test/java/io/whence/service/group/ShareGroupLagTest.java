@@ -46,7 +46,7 @@ class ShareGroupLagTest {
   }
 
   @Test
-  void namedPartitions_keepTheirOrderAndCountOnce() throws IOException {
+  void requestedPartitions_keepRequestOrderAndCountOnceInSum() throws IOException {
     groups.share("jobs", offset(0, OptionalLong.of(5)), offset(1, OptionalLong.of(7)));
     request.addQueriesBuilder().setGroup("jobs").addTopics(ResetCalls.topic("orders", 2, 1, 1));
     for (int partition : List.of(2, 1, 1)) {
@@ -69,7 +69,7 @@ class ShareGroupLagTest {
   }
 
   @Test
-  void otherGroupWithoutOffsets_isUnchanged() throws IOException {
+  void consumerGroupWithoutOffsets_resultIsUnchanged() throws IOException {
     request.addQueriesBuilder().setGroup("jobs");
 
     assertThat(result()).isEqualTo(withoutOffsets.build());

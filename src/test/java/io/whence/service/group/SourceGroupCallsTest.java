@@ -32,22 +32,22 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Plans moves of a group between two embedded sources. */
+/** Tests resets to a group's position in another embedded source. */
 class SourceGroupCallsTest {
   @TempDir Path directory;
-  private ResetCalls old;
-  private ResetCalls now;
+  private ResetCalls origin;
+  private ResetCalls destination;
 
   @BeforeEach
   void open() throws IOException {
-    old = new ResetCalls(directory.resolve("old"), "old");
-    now = new ResetCalls(directory.resolve("now"), "now");
+    origin = new ResetCalls(directory.resolve("old"), "old");
+    destination = new ResetCalls(directory.resolve("now"), "now");
   }
 
   @AfterEach
   void close() throws IOException {
-    old.close();
-    now.close();
+    origin.close();
+    destination.close();
   }
 
   private PlanResetResponse plan(String source, String group) {
@@ -60,11 +60,12 @@ class SourceGroupCallsTest {
             "PlanReset",
             ResetCalls.NOW_MS,
             new OpenSources(
-                new SourceCatalog(List.of(old.source, now.source)),
-                Map.of("old", old.offsets, "now", now.offsets)),
+                new SourceCatalog(List.of(origin.source, destination.source)),
+                Map.of("old", origin.offsets, "now", destination.offsets)),
             new CallLimits(100, 1, 1, 1, 1, Duration.ofMinutes(2)),
             CallListener.NOOP);
-    return now.planner
+    return destination
+        .planner
         .handle(
             PlanResetRequest.newBuilder()
                 .setSource("now")
@@ -81,9 +82,9 @@ class SourceGroupCallsTest {
   }
 
   @Test
-  void groupWithTheSameName_isTranslatedByTimestamp() {
-    old.commit("g", 0, 2);
-    old.commit("g", 1, 2);
+  void sameGroupInOriginSource_offsetsAreTranslatedByTimestamp() {
+    origin.commit("g", 0, 2);
+    origin.commit("g", 1, 2);
 
     PlanResetResponse plan = plan("old", "");
 
@@ -95,43 +96,44 @@ class SourceGroupCallsTest {
         .containsExactly(tuple(0, 2L), tuple(1, 1L));
     assertThat(plan.getPartitions(0).getOutcome()).isEqualTo(PlanOutcome.PLAN_OUTCOME_MOVE);
 
-    assertThat(now.apply(plan.getPlanId(), decision -> {}).getPartitionsCount()).isEqualTo(2);
-    assertThat(now.committed(0)).isEqualTo(2);
+    assertThat(destination.apply(plan.getPlanId(), decision -> {}).getPartitionsCount())
+        .isEqualTo(2);
+    assertThat(destination.committed(0)).isEqualTo(2);
   }
 
   @Test
-  void groupWithAnotherName_canBeTheOrigin() {
-    old.commit("h", 0, 3);
+  void differentlyNamedOriginGroup_itsOffsetsAreTranslated() {
+    origin.commit("h", 0, 3);
 
     assertThat(plan("old", "h").getPartitions(0).getPlannedOffset()).isEqualTo(3);
     assertThat(rejection("old", "").reason()).isEqualTo(ErrorReason.UNKNOWN_GROUP);
   }
 
   @Test
-  void invalidOrigin_isRejected() {
+  void invalidOriginSource_isRejected() {
     assertThat(rejection("", "").reason()).isEqualTo(ErrorReason.INVALID_ARGUMENT);
     assertThat(rejection("now", "").reason()).isEqualTo(ErrorReason.INVALID_ARGUMENT);
     assertThat(rejection("now", "")).hasMessageContaining("target.source_group.source");
     assertThat(rejection("never", "").reason()).isEqualTo(ErrorReason.UNKNOWN_SOURCE);
   }
 
-  private static ResetToSourceGroup.Builder fromOld() {
+  private static ResetToSourceGroup.Builder fromOrigin() {
     return ResetToSourceGroup.newBuilder().setSource("old");
   }
 
   @Test
-  void renamedMirror_isFoundByPrefixOrName() {
-    old.commit("g", 0, 2);
-    now.source.createTopic("east.orders", 3, Map.of());
-    now.append(
+  void renamedMirrorTopic_isMappedByPrefixOrExplicitName() {
+    origin.commit("g", 0, 2);
+    destination.source.createTopic("east.orders", 3, Map.of());
+    destination.append(
         new TopicPartition("east.orders", 0),
         ResetCalls.FIRST_MS + 1_000,
         ResetCalls.FIRST_MS + 2_000);
 
     for (var target :
         List.of(
-            fromOld().setTopicPrefix("east."),
-            fromOld().setTopicPrefix("west.").putTopicNames("orders", "east.orders"))) {
+            fromOrigin().setTopicPrefix("east."),
+            fromOrigin().setTopicPrefix("west.").putTopicNames("orders", "east.orders"))) {
       PlanResetResponse plan = plan(target);
       assertThat(plan.getCreatesGroup()).isTrue();
       assertThat(plan.getPartitionsList())
@@ -143,21 +145,23 @@ class SourceGroupCallsTest {
 
   @Test
   void invalidTopicMapping_isRejected() {
-    old.commit("g", 0, 2);
-    Group group = old.offsets.group("g").orElseThrow();
+    origin.commit("g", 0, 2);
+    Group group = origin.offsets.group("g").orElseThrow();
     Group twoTopics =
         group.with(Map.of("clicks", new TreeMap<>(Map.of(0, group.offset("orders", 0)))));
 
-    assertThatThrownBy(() -> plan(fromOld().putTopicNames("east.orders", "orders")))
+    assertThatThrownBy(() -> plan(fromOrigin().putTopicNames("east.orders", "orders")))
         .hasMessageContaining("no offsets for topic 'east.orders'");
-    assertThatThrownBy(() -> plan(fromOld().putTopicNames("orders", "")))
+    assertThatThrownBy(() -> plan(fromOrigin().putTopicNames("orders", "")))
         .hasMessageContaining("specify the mirror");
-    assertThatThrownBy(() -> plan(fromOld().setTopicPrefix("x".repeat(40_000))))
+    assertThatThrownBy(() -> plan(fromOrigin().setTopicPrefix("x".repeat(40_000))))
         .hasMessageContaining("topic_prefix");
     assertThatThrownBy(
             () ->
                 MirrorTopics.target(
-                    fromOld().putTopicNames("clicks", "orders").build(), old.source, twoTopics))
+                    fromOrigin().putTopicNames("clicks", "orders").build(),
+                    origin.source,
+                    twoTopics))
         .hasMessageContaining("both map to 'orders'");
   }
 }

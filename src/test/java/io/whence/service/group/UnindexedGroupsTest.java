@@ -93,7 +93,7 @@ class UnindexedGroupsTest {
   }
 
   @Test
-  void lag_isCountedWithinTheBudget_andStartsNoIndex() {
+  void lagWithinScanBudget_countsRecordsWithoutStartingAnIndex() {
     var sum = lag(ScanOptions.newBuilder()).getSum();
 
     assertThat(sum.getRecordLag()).isEqualTo(600);
@@ -102,7 +102,7 @@ class UnindexedGroupsTest {
   }
 
   @Test
-  void uncountedLag_marksTheSumInAWayThatTheClientUnderstands() {
+  void lagBeyondScanBudget_countsAsFailedUnlessAllowBounded() {
     for (boolean optIn : List.of(false, true)) {
       GroupLag lag = lag(ScanOptions.newBuilder().setMaxBytes(1).setAllowBounded(optIn));
 
@@ -116,7 +116,7 @@ class UnindexedGroupsTest {
   }
 
   @Test
-  void lagMetrics_neitherScanNorIndex() {
+  void lagPoll_reportsTimeLagWithoutCountingOrIndexing() {
     LagSurvey survey =
         new LagSurvey(
             source, () -> new GroupsRead(List.of(GROUP), List.of()), new LagMonitor(CLOCK));
@@ -127,7 +127,7 @@ class UnindexedGroupsTest {
   }
 
   @Test
-  void reset_hasItsTargetWithoutABudget_andItsCountWithOne() {
+  void resetPlan_resolvesTargetAlwaysAndCountsRecordsOnlyWithBudget() {
     ResetTarget target = new ResetTarget.AtOrAfter(T + 100);
     var uncounted = plan(target, ScanLimits.POLL);
 
@@ -139,7 +139,7 @@ class UnindexedGroupsTest {
   }
 
   @Test
-  void lagMetricsBeyondTheBudget_keepTheOffsetLag() {
+  void lagPollWithoutScanBudget_stillReportsOffsetLag() {
     broker.scanBytes = 0;
     var found =
         new LagSurvey(
@@ -153,7 +153,7 @@ class UnindexedGroupsTest {
   }
 
   @Test
-  void resetToLatest_worksWhileOldRecordsAreUnavailable() {
+  void resetToLatestWithOldRecordsUnavailable_isPlannedWithAWarning() {
     broker.unreadableBelow = 900;
     var plan = plan(new ResetTarget.Latest(), ScanLimits.DEFAULT);
 
@@ -163,7 +163,7 @@ class UnindexedGroupsTest {
   }
 
   @Test
-  void moveBetweenSources_scansTheUnreadRecordsOrFails() {
+  void resetFromUnindexedSource_succeedsOnlyWithinScanBudget() {
     UnindexedSource origin = new UnindexedSource(FakeBrokers.ordered(T - 150, 100), 1, null);
     ResetTarget target = new ResetTarget.OfSourceGroup(origin, GROUP);
 

@@ -22,7 +22,7 @@ class OffsetBatchesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {10_000, 700, 1})
-  void offsets_areSentOnceAndInOrder_whateverTheCoordinatorsLimit(int limit) {
+  void coordinatorRejectsLargeBatches_everyOffsetIsSentOnceInOrder(int limit) {
     List<Map.Entry<TopicPartition, OffsetAndMetadata>> written = new ArrayList<>();
 
     OffsetBatches.send(
@@ -39,7 +39,7 @@ class OffsetBatchesTest {
   }
 
   @Test
-  void errorOfASingleOffset_isThrown() {
+  void coordinatorRejectsEvenOneOffset_errorIsThrown() {
     var failure = new UnknownServerException("broken");
 
     assertThatThrownBy(

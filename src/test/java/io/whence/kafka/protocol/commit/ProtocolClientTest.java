@@ -59,7 +59,7 @@ class ProtocolClientTest {
   }
 
   @Test
-  void coordinator_isLookedUpOnce_andAgainAfterItMoves() {
+  void repeatedRequests_sendFindCoordinatorOnlyAfterItMoves() {
     assertThat(fetch(requests)).isEqualTo(1);
     assertThat(fetch(requests)).isEqualTo(1);
     assertThat(count(ApiKeys.FIND_COORDINATOR)).isEqualTo(1);
@@ -71,7 +71,7 @@ class ProtocolClientTest {
   }
 
   @Test
-  void stoppedCoordinator_isReplaced() {
+  void coordinatorStops_requestGoesToNewCoordinator() {
     fetch(requests);
     cluster.broker(1).stop();
     coordinator = 2;
@@ -80,7 +80,7 @@ class ProtocolClientTest {
   }
 
   @Test
-  void newClient_worksWithoutTheBootstrapAddress() {
+  void bootstrapAddressUnreachable_newClientUsesKnownBrokers() {
     var settings = Map.copyOf(clients.settings());
     clients.rememberBrokers(List.of(cluster.broker(2).node()));
     cluster.retireBootstrapAddress();
@@ -128,7 +128,7 @@ class ProtocolClientTest {
   }
 
   @Test
-  void silentCluster_timesOutAtTheDeadline() {
+  void brokersDoNotRespond_commitTimesOut() {
     cluster.broker(1).silence();
     cluster.broker(2).silence();
 
@@ -137,7 +137,7 @@ class ProtocolClientTest {
   }
 
   @Test
-  void requests_useVersionsThatNameTheirTopics() {
+  void offsetFetchAndCommit_useVersionsWithTopicNames() {
     fetch(requests);
     requests.commit("g", offsets(1), deadline());
 
