@@ -43,8 +43,7 @@ public final class OffsetBatches {
         request.accept(offsets.subList(from, to));
         from = to;
       } catch (UnknownServerException | InvalidCommitOffsetSizeException e) {
-        // The broker's size limit may be below the default. Nothing was written, so halve the
-        // batch.
+        // The broker's limit may be below the default. Nothing was written, so halve the batch.
         if (to - from == 1) {
           throw e;
         }
