@@ -3,9 +3,9 @@ package io.whence.lookup;
 import java.util.BitSet;
 
 /**
- * The partitions of a topic whose results wait for a confirmation of the log end. A result computed
- * in the meantime is provisional, and stands unless its partition is marked as outdated. Thread
- * safety: single-writer.
+ * The partitions of a topic whose results need a confirmation of the log end. A result computed
+ * before the confirmation is provisional, and remains valid unless its partition is marked as
+ * outdated. Thread safety: single-writer.
  */
 final class DeferredPartitions {
   private final BitSet all = new BitSet();

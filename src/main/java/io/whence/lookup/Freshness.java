@@ -8,8 +8,9 @@ import io.whence.source.LogSource;
 
 /**
  * Decides which of a request's results need a confirmation of the log end. A record found by
- * searching forward remains the result whatever is appended later, so it needs none. Nor does the
- * log start. Every other result depends on the log end. Thread safety: immutable.
+ * searching forward remains the result whatever is appended later, so it needs no confirmation. The
+ * log start offset needs none either. Every other result depends on the log end. Thread safety:
+ * immutable.
  *
  * @param usesBrokers whether the source is a replica and the request allows contacting its brokers
  * @param sourceStalenessMs the source's staleness at the start of the request
@@ -21,12 +22,17 @@ record Freshness(
         source, source.isFollower() && !localOnly, maxStalenessMs, source.stalenessMs());
   }
 
-  /** Returns the staleness up to which a FOUND result may be served unconfirmed, or else -1. */
+  /**
+   * Returns the maximum staleness at which a FOUND result needs no confirmation, or -1 if it always
+   * needs one.
+   */
   long maxFreshMs(Position position) {
     return needsConfirmation(position, Outcome.FOUND, 0) ? -1 : maxStalenessMs;
   }
 
-  /** Staleness is rounded down, so a limit of 0 needs the leader even if the staleness is 0. */
+  /**
+   * Staleness is rounded down, so a limit of 0 requires a confirmation even if the staleness is 0.
+   */
   boolean needsConfirmation(Position position, Outcome outcome, long stalenessMs) {
     return usesBrokers
         && (stalenessMs > maxStalenessMs || maxStalenessMs == 0 || dependsOnEnd(position, outcome));

@@ -28,11 +28,12 @@ public final class FreshnessRule<K, T> {
   }
 
   /**
-   * Confirms only some partitions.
+   * Returns a rule that confirms only the partitions whose result depends on the log end.
    *
    * @param anticipated predicts from the local snapshot whether a key's result depends on the log
-   *     end; throwing counts as true
-   * @param needed decides it from the result, which fails if the confirmation did
+   *     end; an exception counts as true
+   * @param needed determines the same from the actual result; such a result is replaced by an error
+   *     if the confirmation failed
    */
   public static <K, T> FreshnessRule<K, T> when(
       BiPredicate<K, Supplier<LogSnapshot>> anticipated, BiPredicate<K, T> needed) {

@@ -37,21 +37,27 @@ final class LogViews {
   private final Map<Key, CombinedView> remoteViews = new HashMap<>();
   private final Map<Key, RemoteSearch> leaders = new HashMap<>();
 
-  /** Why partitions have no local replica. One that appears later is ignored (I4). */
-  private final Map<TopicPartition, WhenceException> missing = new HashMap<>();
+  /**
+   * The reason why each partition has no local replica. A replica that is opened later in the
+   * request is ignored (invariant I4).
+   */
+  private final Map<TopicPartition, WhenceException> missingReplicas = new HashMap<>();
 
   private final Map<TopicPartition, Boolean> prefersPeers = new HashMap<>();
   private final boolean clustered;
 
   /** The views of other sources that this request reads. */
-  private final List<LogViews> others = new ArrayList<>();
+  private final List<LogViews> otherSources = new ArrayList<>();
 
-  /** The misses already reported, so that a request with several runs counts once. */
-  private final Map<String, Miss> reported = new HashMap<>();
+  /**
+   * The index misses that were already reported, by topic, so that a request with several runs is
+   * counted once.
+   */
+  private final Map<String, IndexMiss> reportedMisses = new HashMap<>();
 
-  private record Miss(long fromMs, boolean neededIndex) {
-    Miss plus(Miss other) {
-      return new Miss(Math.min(fromMs, other.fromMs), neededIndex || other.neededIndex);
+  private record IndexMiss(long fromMs, boolean neededIndex) {
+    IndexMiss plus(IndexMiss other) {
+      return new IndexMiss(Math.min(fromMs, other.fromMs), neededIndex || other.neededIndex);
     }
   }
 
@@ -71,7 +77,7 @@ final class LogViews {
   /** Returns views of a second source that share this request's budget and rounds. */
   LogViews and(PartitionReads other) {
     LogViews views = new LogViews(other, rounds, cancellation);
-    others.add(views);
+    otherSources.add(views);
     return views;
   }
 
@@ -108,7 +114,7 @@ final class LogViews {
     return topic.snapshot(number);
   }
 
-  /** Throws why the local log end could not be confirmed, unless the view does not use it. */
+  /** Throws the failure of the log end confirmation, unless the partition is read from a peer. */
   void requireConfirmed(TopicPartition partition) {
     if (preferredPeer(partition, IsolationLevel.READ_UNCOMMITTED).isEmpty()) {
       reads.requireConfirmed(partition);
@@ -135,7 +141,7 @@ final class LogViews {
     if (view != null) {
       return view;
     }
-    WhenceException cause = missing.get(partition);
+    WhenceException cause = missingReplicas.get(partition);
     if (cause != null) {
       return withoutReplica(key, cause);
     }
@@ -147,7 +153,7 @@ final class LogViews {
       if (!reads.lacksReplica(e)) {
         throw e;
       }
-      missing.put(partition, e);
+      missingReplicas.put(partition, e);
       return withoutReplica(key, e);
     }
     UnfollowedHead head = log.head();
@@ -158,7 +164,8 @@ final class LogViews {
         new LogBounds(head.startOffset(), Math.min(head.endOffset(), log.endOffset(isolation)));
     long maxMs =
         head.belowMs() == Long.MAX_VALUE ? Long.MAX_VALUE : Math.max(0, head.belowMs()) - 1;
-    return keep(key, log, new RemoteSearch(open(key, bounds), ErrorReason.NOT_FOLLOWED, maxMs));
+    return storeRemoteView(
+        key, log, new RemoteSearch(open(key, bounds), ErrorReason.NOT_FOLLOWED, maxMs));
   }
 
   private LogView withoutReplica(Key key, WhenceException cause) {
@@ -181,7 +188,8 @@ final class LogViews {
           : cause;
     }
     reads.requireConfirmed(key.partition());
-    return keep(key, null, new RemoteSearch(open(key, null), cause.reason(), Long.MAX_VALUE));
+    return storeRemoteView(
+        key, null, new RemoteSearch(open(key, null), cause.reason(), Long.MAX_VALUE));
   }
 
   /** Returns a search of the leader's whole log, for positions that no replica has. */
@@ -205,7 +213,7 @@ final class LogViews {
         bounds);
   }
 
-  private LogView keep(Key key, @Nullable LogSnapshot log, RemoteSearch remote) {
+  private LogView storeRemoteView(Key key, @Nullable LogSnapshot log, RemoteSearch remote) {
     CombinedView view = new CombinedView(log, remote, key.isolation(), cancellation);
     remoteViews.put(key, view);
     return view;
@@ -216,11 +224,11 @@ final class LogViews {
   }
 
   /**
-   * Reports the topics and times that lookups read from the brokers, and requests the indexes that
-   * a lookup needed or that the source considers due.
+   * Reports the topics and times that lookups had to read from the brokers. Requests an index if a
+   * lookup could not complete without one, or if the topic has had enough such lookups.
    */
   void requestIndexes() {
-    Map<String, Miss> topics = new HashMap<>();
+    Map<String, IndexMiss> topics = new HashMap<>();
     remoteViews.forEach(
         (key, view) ->
             view.missedFromMs()
@@ -228,15 +236,15 @@ final class LogViews {
                     ms ->
                         topics.merge(
                             key.partition().topic(),
-                            new Miss(ms, view.neededIndex()),
-                            Miss::plus)));
+                            new IndexMiss(ms, view.neededIndex()),
+                            IndexMiss::plus)));
     topics.forEach(
         (topic, miss) -> {
-          if (!miss.equals(reported.put(topic, miss))
+          if (!miss.equals(reportedMisses.put(topic, miss))
               && (miss.neededIndex() || reads.source().countMiss(topic, miss.fromMs()))) {
             rounds.peers().requestIndex(reads.source(), topic, miss.fromMs());
           }
         });
-    others.forEach(LogViews::requestIndexes);
+    otherSources.forEach(LogViews::requestIndexes);
   }
 }

@@ -7,7 +7,7 @@ import io.whence.source.BrokerWait;
 /**
  * The lookup options of one request.
  *
- * @param localOnly never contacts the brokers
+ * @param localOnly whether the request must not contact the brokers
  * @param maxStalenessMs the maximum age of a replica or partition list
  * @param requestsIndexes whether the request counts as a query, which can start, extend and keep an
  *     on-demand index

@@ -11,33 +11,36 @@ public final class LookupResults<K, T> {
   private final Function<K, TopicPartition> partitionOf;
   private final PartitionLookups lookups;
 
-  /** Null where the shortcut gave no result. */
+  /** The results of {@link Search#searchInMemory} by key index; null where it returned none. */
   private final List<@Nullable T> inMemory;
 
-  private final Function<K, T> searched;
+  private final Function<K, T> viewResults;
 
   LookupResults(
       List<K> keys,
       Function<K, TopicPartition> partitionOf,
       PartitionLookups lookups,
       List<@Nullable T> inMemory,
-      Function<K, T> searched) {
+      Function<K, T> viewResults) {
     this.keys = keys;
     this.partitionOf = partitionOf;
     this.lookups = lookups;
     this.inMemory = inMemory;
-    this.searched = searched;
+    this.viewResults = viewResults;
   }
 
   /** Returns the result of the key at an index, or throws its failure. */
   public T at(int index) {
     T result = inMemory.get(index);
-    return result == null ? searched.apply(keys.get(index)) : result;
+    return result == null ? viewResults.apply(keys.get(index)) : result;
   }
 
-  /** Returns a key's result, or throws its failure. The search must have no shortcut. */
+  /**
+   * Returns a key's result, or throws its failure. The search must not implement {@link
+   * Search#searchInMemory}.
+   */
   public T of(K key) {
-    return searched.apply(key);
+    return viewResults.apply(key);
   }
 
   /** Returns the staleness of a successful result. */

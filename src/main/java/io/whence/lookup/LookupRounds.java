@@ -22,7 +22,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a request's lookups, exchanging rounds of requests with peers and brokers until none is
+ * Runs a request's lookups, exchanging rounds of requests with peers and brokers until no lookup is
  * suspended. Thread safety: one thread at a time.
  */
 final class LookupRounds {

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Confirm.</b> If a result depends on the log end, the leader reports its high watermark
  *       and the request waits for the local replica to reach it. All partitions share one round
  *       trip.
- *   <li><b>Search locally.</b> A search reads one snapshot of the replica (I4). If it has a
- *       shortcut, that runs during the confirmation, and its result stands unless the snapshot has
- *       changed by the end.
+ *   <li><b>Search locally.</b> A search reads one snapshot of the replica (I4). An in-memory search
+ *       runs during the confirmation, and its result remains valid unless the snapshot changes
+ *       meanwhile.
  *   <li><b>Try peers.</b> In a Whence cluster, a partition whose local replica is missing,
  *       unhealthy or still warming up skips step 3. It is searched on another node, which confirms
  *       its own log end.
@@ -87,7 +87,9 @@ public final class PartitionLookups {
         options);
   }
 
-  /** Only checks metadata, for a request that reads it from the source. Fails if required to. */
+  /**
+   * Checks the metadata of topics without beginning any lookups. Fails if a required check fails.
+   */
   public static Uni<Void> checkTopics(
       LogSource source, MetadataCheck check, Collection<String> topics, BrokerWait wait) {
     return source
@@ -134,7 +136,7 @@ public final class PartitionLookups {
 
   /**
    * Runs a search for each key. Keys fail independently. Only a request's first run confirms log
-   * ends, so it must cover every partition that needs it.
+   * ends, so that run must include every partition that needs a confirmation.
    */
   public <K, T> Uni<LookupResults<K, T>> run(
       List<K> keys,
@@ -149,8 +151,8 @@ public final class PartitionLookups {
   }
 
   /**
-   * Starts confirming the {@linkplain TopicReads#defer deferred} partitions, unless that is under
-   * way. It does not block. Call {@link #applyConfirmation} once it has completed.
+   * Starts confirming the {@linkplain TopicReads#defer deferred} partitions, unless that has
+   * already started. It does not block. Call {@link #applyConfirmation} once it has completed.
    */
   public CompletableFuture<?> startConfirmation(BrokerWait wait) {
     return reads.confirmDeferred(wait);
@@ -160,7 +162,7 @@ public final class PartitionLookups {
    * Ends a confirmation. A deferred partition keeps its snapshot and its provisional results if it
    * was confirmed and has not changed since.
    *
-   * @return whether all provisional results stand, with a staleness of 0
+   * @return whether all provisional results are still valid, with a staleness of 0
    */
   public boolean applyConfirmation() {
     return reads.applyConfirmation();
@@ -229,22 +231,25 @@ public final class PartitionLookups {
       return rule.anticipates(key, () -> reads.snapshot(partition));
     }
 
-    /** Replaces missing and outdated shortcut results, and returns the keys that need a view. */
+    /**
+     * Repeats the in-memory search for missing and outdated results, and returns the keys that need
+     * a view.
+     */
     List<K> searchInMemory() {
       if (!search.hasShortcut()) {
         return keys;
       }
-      List<K> rest = new ArrayList<>();
+      List<K> remaining = new ArrayList<>();
       for (int i = 0; i < keys.size(); i++) {
         TopicPartition partition = partitionOf.apply(keys.get(i));
         if (inMemory.get(i) == null || topic(partition.topic()).isOutdated(partition.partition())) {
           inMemory.set(i, shortcut(keys.get(i)));
         }
         if (inMemory.get(i) == null) {
-          rest.add(keys.get(i));
+          remaining.add(keys.get(i));
         }
       }
-      return rest;
+      return remaining;
     }
 
     private @Nullable T shortcut(K key) {

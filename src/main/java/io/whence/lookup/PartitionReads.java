@@ -81,7 +81,7 @@ public final class PartitionReads {
     snapshots = table;
   }
 
-  /** Sizes the snapshot table, unless one is in use. */
+  /** Creates a snapshot table for {@code count} entries, unless the request already has one. */
   void expectSnapshots(int count) {
     if (snapshots == null) {
       useTable(new SnapshotTable(), count);
@@ -118,7 +118,8 @@ public final class PartitionReads {
     if (info == null) {
       info = source.topic(topic);
       if (topics.containsKey(topic)) {
-        topic(topic).requireValid(); // The metadata must not belong to the logs' successor.
+        // The topic must not have been recreated since its logs were read.
+        topic(topic).requireValid();
       }
       infos.put(topic, info);
     }
@@ -163,7 +164,10 @@ public final class PartitionReads {
         && (canFallBack() || (usesBrokers() && source.eventTime().isPresent()));
   }
 
-  /** Returns whether a failure concerns only this node's replica, so that others can serve. */
+  /**
+   * Returns whether a failure concerns only this node's replica, so that a peer or broker can serve
+   * the lookup.
+   */
   boolean lacksReplica(RuntimeException localFailure) {
     return localFailure instanceof WhenceException known
         && switch (known.reason()) {
@@ -208,7 +212,10 @@ public final class PartitionReads {
     }
   }
 
-  /** Throws why a partition's confirmation failed, unless its view will not use the replica. */
+  /**
+   * Throws the failure of a partition's confirmation, unless the lookup will use a peer or broker
+   * instead of the replica.
+   */
   void requireConfirmed(TopicPartition partition) {
     if (!usesBrokers()) {
       return;
@@ -233,12 +240,14 @@ public final class PartitionReads {
     freshness.requireWithinLimit(partition.topic(), partition.partition(), stalenessMs);
   }
 
-  /** Returns the staleness up to which a FOUND result may be served unconfirmed, or else -1. */
+  /** See {@link Freshness#maxFreshMs}. */
   public long maxFreshMs(Position position) {
     return freshness.maxFreshMs(position);
   }
 
-  /** Returns whether this node is still loading its share of a cluster's replicas. */
+  /**
+   * Returns whether this node is still loading the replicas that its Whence cluster assigned to it.
+   */
   boolean isWarming() {
     if (warming == null) {
       warming = source.cluster().filter(Cluster::isWarming).isPresent();
@@ -314,8 +323,8 @@ public final class PartitionReads {
   }
 
   /**
-   * Returns whether a timestamp lookup's result may be served. If not, defer the partition and
-   * repeat the lookup.
+   * Returns whether a timestamp lookup's result may be served. If not, the caller must defer the
+   * partition and repeat the lookup.
    *
    * @throws WhenceException if the result is not fresh and confirmation failed or is not allowed
    */

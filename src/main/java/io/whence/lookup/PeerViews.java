@@ -25,7 +25,7 @@ public interface PeerViews {
     return Optional.empty();
   }
 
-  /** Returns the age that a partition's peer reported. See {@link PartitionLogs}. */
+  /** Returns the {@link PartitionLogs#compactionCheckAgeMs} that a partition's peer reported. */
   default long compactionCheckAgeMs(PartitionReads reads, TopicPartition partition) {
     return PartitionLogs.NO_AGE;
   }
@@ -36,8 +36,8 @@ public interface PeerViews {
   }
 
   /**
-   * Returns whether a view lost its snapshot after it had been read. If so, all views are
-   * discarded, and the caller can repeat its work on new ones.
+   * Returns whether a peer lost a pinned snapshot that this request had already read. If so, all
+   * views are discarded, and the caller can repeat its work on new ones.
    */
   default boolean restartIfLost() {
     return false;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * the request, not by the topics. Thread safety: single-writer.
  */
 public final class SnapshotTable {
-  private static final int MAX_KEPT_SLOTS = 1 << 16;
+  private static final int MAX_RETAINED_SLOTS = 1 << 16;
 
   /** Fibonacci hashing spreads consecutive keys. */
   private static final long SPREAD = 0x9E3779B97F4A7C15L;
@@ -39,7 +39,7 @@ public final class SnapshotTable {
 
   /** Drops all snapshots, so that they can be garbage collected. */
   public void clear() {
-    if (keys.length > MAX_KEPT_SLOTS) {
+    if (keys.length > MAX_RETAINED_SLOTS) {
       stalenessMs = new long[0];
       keys = new long[0];
       values = new LogSnapshot[0];
@@ -60,7 +60,7 @@ public final class SnapshotTable {
     return slot(key(topic, partition));
   }
 
-  /** Consecutive partitions get consecutive slots. Collisions step by a second, scattering hash. */
+  /** Uses double hashing. Consecutive partitions get consecutive slots unless they collide. */
   private int slot(long key) {
     int slot = ((int) key + (int) (key >>> 32) * TOPIC_SPACING) & (slots - 1);
     while (keys[slot] != key && keys[slot] != 0) {
@@ -78,7 +78,7 @@ public final class SnapshotTable {
     return stalenessMs[slot];
   }
 
-  /** Call it before {@link #set}. */
+  /** Stores a snapshot's staleness. Call it before {@link #set}, which invalidates the slot. */
   void setStalenessMs(int slot, long ms) {
     stalenessMs[slot] = ms;
   }
@@ -111,7 +111,7 @@ public final class SnapshotTable {
     }
   }
 
-  /** Never 0, which marks a free slot. */
+  /** Returns a key that is never 0, because 0 marks a free slot. */
   private static long key(int topic, int partition) {
     return (topic + 1L) << 32 | partition;
   }

@@ -45,7 +45,7 @@ public final class TopicReads {
     }
   }
 
-  /** Throws if the topic has been deleted or recreated since its logs were pinned. */
+  /** Throws if the topic has been deleted or recreated since this request obtained its logs. */
   void requireValid() {
     WhenceException invalidation = logs == null ? null : logs.invalidation();
     if (invalidation != null) {
@@ -62,7 +62,8 @@ public final class TopicReads {
 
   /**
    * Returns whether the partition list must be checked with Kafka to meet the request's staleness
-   * limit. Halfway there it starts a background check, so that a steady caller never waits.
+   * limit. At half of the limit it starts a background check, so that a client that queries
+   * regularly never waits.
    */
   public boolean needsListCheck() {
     long limitMs = freshness.maxStalenessMs();
@@ -100,13 +101,16 @@ public final class TopicReads {
   public RuntimeException explain(RuntimeException failed) {
     WhenceException invalidation = logs == null ? null : logs.invalidation();
     return invalidation != null
-            && failed instanceof WhenceException known
-            && known.reason() == ErrorReason.STORAGE_ERROR
+            && failed instanceof WhenceException cause
+            && cause.reason() == ErrorReason.STORAGE_ERROR
         ? invalidation
         : failed;
   }
 
-  /** Returns a query's cost against the partition limit. An unknown topic costs one error. */
+  /**
+   * Returns how many partitions a query counts towards the request's limit. An unknown topic counts
+   * as one.
+   */
   public int cost(int listedPartitions) {
     if (listedPartitions > 0) {
       return listedPartitions;
@@ -181,15 +185,15 @@ public final class TopicReads {
    */
   public void anticipate(
       int[] partitions, int length, Position position, IsolationLevel isolation) {
-    PartitionLogs known = logs;
+    PartitionLogs topicLogs = logs;
     long maxFreshMs = freshness.maxFreshMs(position);
-    for (int i = 0; known != null && i < length; i++) {
-      LogSnapshot log = maxFreshMs < 0 ? null : known.peek(partitions[i]);
+    for (int i = 0; topicLogs != null && i < length; i++) {
+      LogSnapshot log = maxFreshMs < 0 ? null : topicLogs.peek(partitions[i]);
       if (log == null
           || (position instanceof Position.AtOrAfter after
               && log.mayMiss(after.targetTimestampMs(), isolation))
           || (maxFreshMs != LookupOptions.ANY_STALENESS
-              && known.stalenessMs(partitions[i], sourceStalenessMs) > maxFreshMs)) {
+              && topicLogs.stalenessMs(partitions[i], sourceStalenessMs) > maxFreshMs)) {
         defer(partitions[i]);
       }
     }
@@ -238,7 +242,7 @@ public final class TopicReads {
       return true;
     }
     if (logs != null && failure == null) {
-      failure = logs.invalidation(); // The confirmation may have been for the topic's successor.
+      failure = logs.invalidation(); // The topic may have been recreated before the confirmation.
     }
     SnapshotTable table = request.table();
     boolean unchanged = true;

@@ -19,10 +19,11 @@ import java.util.function.Supplier;
 /**
  * Lets one request wait for broker responses without holding a thread. Thread safety: thread-safe.
  *
- * @param cancellation ends a wait early
+ * @param cancellation ends the wait early when the request is cancelled
  * @param executor runs the request's work that may block
  * @param permits bounds the outstanding waits of all requests that share it
- * @param resumer runs the code that follows a wait, which keeps it off Kafka's network threads
+ * @param resumer runs the continuation of a wait, so that it does not run on a Kafka client's
+ *     network thread
  */
 public record BrokerWait(
     Cancellation cancellation, Executor executor, Semaphore permits, Executor resumer) {
@@ -32,7 +33,7 @@ public record BrokerWait(
     this(cancellation, executor, permits, executor);
   }
 
-  /** Returns a wait for code that never blocks, which can therefore skip the workers. */
+  /** Returns a copy that resumes on an event loop. Use it only if the continuation never blocks. */
   public BrokerWait resumingOn(Executor loop) {
     return new BrokerWait(cancellation, executor, permits, loop);
   }
@@ -58,20 +59,20 @@ public record BrokerWait(
                     ErrorReason.OVERLOADED,
                     "too many requests are waiting for Kafka brokers; retry later");
               }
-              T sent;
+              T requests;
               CompletableFuture<Void> all;
               try {
-                sent = send.get();
+                requests = send.get();
                 all =
                     CompletableFuture.allOf(
-                        responses.apply(sent).toArray(CompletableFuture<?>[]::new));
+                        responses.apply(requests).toArray(CompletableFuture<?>[]::new));
               } catch (RuntimeException e) {
                 permits.release();
                 throw e;
               }
               return resumeAfter(
                       all.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS), permits::release)
-                  .replaceWith(sent);
+                  .replaceWith(requests);
             });
   }
 
@@ -81,10 +82,10 @@ public record BrokerWait(
   }
 
   private Uni<Void> resumeAfter(CompletableFuture<?> event, Runnable onWake) {
-    CompletableFuture<Boolean> woken = event.handle((ignored, failure) -> true);
-    Runnable unregister = cancellation.onCancel(() -> woken.complete(false));
+    CompletableFuture<Boolean> wakeup = event.handle((ignored, failure) -> true);
+    Runnable unregister = cancellation.onCancel(() -> wakeup.complete(false));
     return Uni.createFrom()
-        .completionStage(woken)
+        .completionStage(wakeup)
         .eventually(unregister)
         .eventually(onWake)
         .chain(() -> Uni.createFrom().voidItem().runSubscriptionOn(resumer))
@@ -96,7 +97,10 @@ public record BrokerWait(
     return resumeAfter(event, () -> {});
   }
 
-  /** Runs an operation to completion on the calling thread, for callers that own their thread. */
+  /**
+   * Runs an operation to completion on the calling thread, which blocks. Never call it on an event
+   * loop.
+   */
   public static <T> T block(Cancellation cancellation, Function<BrokerWait, Uni<T>> operation) {
     BlockingQueue<Runnable> steps = new LinkedBlockingQueue<>();
     BrokerWait wait = new BrokerWait(cancellation, steps::add, new Semaphore(Integer.MAX_VALUE));

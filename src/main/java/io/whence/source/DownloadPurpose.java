@@ -2,13 +2,13 @@ package io.whence.source;
 
 /** Why a Kafka source downloads records. */
 public enum DownloadPurpose {
-  /** Catch-up and new records of indexed partitions. */
+  /** The initial catch-up and the new records of indexed partitions. */
   FOLLOW,
   BACKFILL,
   /** Rereads of compacted topics. */
   COMPACTION,
-  /** Lookups and lag outside the index. */
+  /** Lookups and lag calculations on offsets that are not indexed. */
   LOOKUP,
-  /** Read and ExportRecords. */
+  /** The Read and ExportRecords RPCs. */
   READ
 }

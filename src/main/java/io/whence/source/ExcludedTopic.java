@@ -23,7 +23,7 @@ public final class ExcludedTopic {
         true);
   }
 
-  /** Distinguishes an excluded topic from a deleted one. */
+  /** Returns whether a failure is due to an excluded topic, as opposed to a deleted one. */
   public static boolean isCauseOf(WhenceException failure) {
     return failure.metadata().containsKey(EXCLUDED);
   }

@@ -6,8 +6,8 @@ import io.whence.model.OffsetRange;
  * An estimate of what catch-up and backfill will fetch.
  *
  * @param offsets the offsets that the replicas lack
- * @param remoteOffsets those that exist only in tiered storage
- * @param bytes their size, extrapolated from the leaders' local logs
+ * @param remoteOffsets the missing offsets that exist only in tiered storage
+ * @param bytes the size of the missing records, extrapolated from the leaders' local logs
  * @param unsizedPartitions the partitions that {@code bytes} omits because their size is unknown
  */
 public record ExpectedDownload(
@@ -18,10 +18,10 @@ public record ExpectedDownload(
   /**
    * Estimates one partition.
    *
-   * @param fromOffset where its index should start
+   * @param fromOffset the offset at which the index should start
    * @param indexed the offsets that the replica has
    * @param local the offsets on the leader's disk
-   * @param localBytes their size, or 0 if it is unknown
+   * @param localBytes the size of the leader's local log, or 0 if it is unknown
    */
   public static ExpectedDownload of(
       long fromOffset, OffsetRange indexed, OffsetRange local, long localBytes) {

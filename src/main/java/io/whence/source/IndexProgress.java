@@ -6,8 +6,8 @@ import java.util.OptionalLong;
  * The state of a Kafka partition's index and of its running download, if any.
  *
  * @param fetchedOffsets the offsets that the download has covered
- * @param remainingOffsets the offsets that it still needs
- * @param remainingMs the time left at the average rate so far; empty until that is known
+ * @param remainingOffsets the offsets that remain to be downloaded
+ * @param remainingMs the remaining time at the average rate so far; empty until a rate is known
  */
 public record IndexProgress(
     State state, long fetchedOffsets, long remainingOffsets, OptionalLong remainingMs) {

@@ -18,8 +18,9 @@ public interface InternalTopic {
    * Appends one batch, provided that its first record gets the expected offset. It does not block:
    * the stage completes with the batch's offsets once the batch is durable.
    *
-   * @param expectedBaseOffset the end of everything that the caller has appended, durable or not.
-   *     If an earlier append fails on disk, the log end moves back.
+   * @param expectedBaseOffset the offset after the caller's previous append, whether or not that
+   *     append is durable yet. If that append fails on disk, the log end moves back and no longer
+   *     matches.
    * @return a stage that fails with a {@link io.whence.model.WhenceException} if the batch is not
    *     in the log; the reason is {@code CONFLICT} if the log ends at another offset
    */

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * What a Kafka source reports without downloading records. A result omits whatever the brokers did
- * not provide in time. Thread safety: thread-safe.
+ * Statistics that a Kafka source can report without downloading records. A result omits any value
+ * that the brokers did not return in time. Thread safety: thread-safe.
  */
 public interface KafkaStatistics {
   /** The earliest timestamp among the partitions' first records, and the largest timestamp. */

@@ -7,8 +7,9 @@ import io.whence.model.IsolationLevel;
 import java.util.List;
 
 /**
- * Scans ranges of local logs, one after another. Each chunk uses a new snapshot, because a slow
- * client can outlast the files of an old one. Thread safety: one thread at a time.
+ * Scans ranges of local logs, one after another. Each chunk uses a new snapshot, because the files
+ * of an old snapshot may be deleted while a slow client is reading. Thread safety: one thread at a
+ * time.
  */
 final class LocalScan implements RecordScan {
   private static final int CHUNK_RECORDS = 10_000;

@@ -33,8 +33,8 @@ public interface LogSource {
   SourceKind kind();
 
   /**
-   * Returns what the index holds in place of the record timestamp. Records from {@link #read} and
-   * {@link #scan} keep their record timestamp.
+   * Returns the event-time setting if the index stores event times instead of record timestamps.
+   * Records from {@link #read} and {@link #scan} keep their record timestamp.
    */
   default Optional<EventTimeSetting> eventTime() {
     return Optional.empty();
@@ -50,7 +50,7 @@ public interface LogSource {
   /** Returns warnings for the operator, such as unreadable directories. */
   List<String> warnings();
 
-  /** Returns the write side; empty if the source is read-only. */
+  /** Returns the writer, or empty if the source is read-only. */
   default Optional<SourceWriter> writer() {
     return Optional.empty();
   }
@@ -64,8 +64,9 @@ public interface LogSource {
   TopicInfo topic(String topic);
 
   /**
-   * Emits once {@link #topic} and {@link #logs} reflect the topics as of the check's maximum age.
-   * Use it through {@code PartitionLookups}. It does not block.
+   * Refreshes the metadata behind {@link #topic} and {@link #logs} if it is older than the check
+   * allows, and emits when that is done. Use it through {@code PartitionLookups}. It does not
+   * block.
    *
    * @return the topics whose check failed, with the reason
    */
@@ -74,14 +75,18 @@ public interface LogSource {
     return Uni.createFrom().item(Map.of());
   }
 
-  /** Emits the topics that Kafka has now, for {@link #checkTopics}. Call it on a worker. */
+  /**
+   * Emits the names of Kafka's current topics, to be passed to {@link #checkTopics}. Call it on a
+   * worker.
+   */
   default Uni<List<String>> listTopicNames(BrokerWait wait) {
     return Uni.createFrom().item(List.of());
   }
 
   /**
-   * Emits the settings of existing topics under Kafka's names. They are empty if Kafka denies
-   * DescribeConfigs, and a topic is omitted if they cannot be read now. It does not block.
+   * Emits the configuration of existing topics, keyed by Kafka's setting names. A topic's map is
+   * empty if Kafka denies DescribeConfigs, and a topic is omitted if its configuration cannot be
+   * read now. It does not block.
    */
   default Uni<Map<String, Map<String, String>>> topicConfigs(
       Collection<String> topics, BrokerWait wait) {
@@ -90,7 +95,7 @@ public interface LogSource {
       try {
         configs.put(name, topic(name).config());
       } catch (WhenceException e) {
-        wait.cancellation().check(); // Otherwise the topic was just deleted.
+        wait.cancellation().check(); // Unless the call was cancelled, the topic was just deleted.
       }
     }
     return Uni.createFrom().item(configs);
@@ -147,14 +152,16 @@ public interface LogSource {
 
   /**
    * Reports a client's query, which keeps an on-demand index from expiring. With {@code localOnly},
-   * it also starts the index of a topic that had a {@linkplain #countMiss miss}. Never blocks.
+   * it also starts the index of a topic for which {@link #countMiss} was called earlier. Never
+   * blocks.
    */
   default void recordQuery(String topic, boolean localOnly) {}
 
   /**
-   * Reports a request that the brokers served because the index lacked a time. Never blocks.
+   * Counts a request that the brokers served because the index did not cover the queried time.
+   * Never blocks.
    *
-   * @return false while there have been too few to justify {@link #requestIndex}
+   * @return whether there have been enough such requests to justify {@link #requestIndex}
    */
   default boolean countMiss(String topic, long fromMs) {
     return true;
@@ -196,7 +203,9 @@ public interface LogSource {
     return List.of();
   }
 
-  /** Returns the nodes that share this source; empty if this server runs it alone. */
+  /**
+   * Returns the Whence cluster whose nodes share this source; empty if this server runs it alone.
+   */
   default Optional<Cluster> cluster() {
     return Optional.empty();
   }
@@ -207,8 +216,8 @@ public interface LogSource {
   }
 
   /**
-   * Emits once the replicas contain everything their leaders had at this call. Use it through
-   * {@code PartitionLookups}. It does not block.
+   * Emits once the replicas contain all records that their leaders had when this method was called.
+   * Use it through {@code PartitionLookups}. It does not block.
    *
    * @return the partitions that did not catch up, with the reason
    */
@@ -243,7 +252,7 @@ public interface LogSource {
   }
 
   /**
-   * Returns how long the logs may have changed unobserved: 0 for owned logs, and the time since
+   * Returns how outdated the logs may be: 0 for logs that this server writes, and the time since
    * opening for an archive. See {@link PartitionLogs#stalenessMs} for per-partition values.
    */
   long stalenessMs();

@@ -3,7 +3,8 @@ package io.whence.source;
 /**
  * How recent a request needs the ID and partition count of a Kafka topic to be.
  *
- * @param maxAgeMs older metadata is checked with Kafka first; 0 always checks
+ * @param maxAgeMs metadata older than this is first checked with Kafka; with 0, it is always
+ *     checked
  * @param required whether a failed check is an error, instead of falling back to the cache
  */
 public record MetadataCheck(long maxAgeMs, boolean required) {
@@ -13,6 +14,9 @@ public record MetadataCheck(long maxAgeMs, boolean required) {
   /** Like {@link #CURRENT}, for requests that must also work while Kafka is unreachable. */
   public static final MetadataCheck IF_REACHABLE = new MetadataCheck(0, false);
 
-  /** Never waits for a topic that is queried continuously, whose metadata is always this recent. */
+  /**
+   * Accepts recent metadata. A continuously queried topic is refreshed often enough that this check
+   * never waits.
+   */
   public static final MetadataCheck RECENT = new MetadataCheck(3_000, false);
 }

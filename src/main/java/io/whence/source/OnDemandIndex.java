@@ -15,9 +15,10 @@ public interface OnDemandIndex {
   /**
    * The index of one topic.
    *
-   * @param fromMs the requested start; empty without an index, or if it has only new records
-   * @param pinned whether {@link #start} exempted it from idle expiry and the backfill limit
-   * @param expiresMs when it is dropped unless it is queried
+   * @param fromMs the time from which records are indexed; empty if there is no index, or if it
+   *     covers only new records
+   * @param pinned whether {@link #start} exempted the index from idle expiry and the backfill limit
+   * @param expiresMs the time at which the index is dropped unless it is queried again
    */
   record State(
       boolean started,
@@ -27,7 +28,7 @@ public interface OnDemandIndex {
       long maxBackfillBytes) {}
 
   /**
-   * Reports queries on this node to the other nodes of a cluster.
+   * A message that reports a topic's queries on this node to the other Whence nodes.
    *
    * @param started true if the topic's index is in use, and false if the brokers served a lookup
    */
@@ -36,17 +37,21 @@ public interface OnDemandIndex {
   State state(String topic);
 
   /**
-   * Emits what {@link #start} would download, or empty if the brokers did not respond in time.
+   * Emits an estimate of the download that {@link #start} would cause, or empty if the brokers did
+   * not respond in time.
    *
    * @param indexed by partition, the offsets that other nodes have indexed
    */
   Uni<Optional<ExpectedDownload>> estimate(
       String topic, long fromMs, Map<Integer, OffsetRange> indexed, BrokerWait wait);
 
-  /** Starts or extends a topic's index and pins it. Blocks until that is on disk. */
+  /** Starts or extends a topic's index and pins it. Blocks until the change is stored on disk. */
   void start(String topic, long fromMs);
 
-  /** Stops indexing a topic. Blocks until that is on disk; the files are deleted shortly after. */
+  /**
+   * Stops indexing a topic. Blocks until the change is stored on disk. The index files are deleted
+   * shortly afterwards.
+   */
   void drop(String topic);
 
   /** Removes and returns a bounded number of pending notices. Does not block. */

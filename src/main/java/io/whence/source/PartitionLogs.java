@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  * after the topic is deleted. Thread safety: implementations are thread-safe.
  */
 public interface PartitionLogs {
-  /** Beyond this, routing prefers another replica. */
+  /** A replica that is staler than this is unhealthy, and requests prefer a peer's replica. */
   long HEALTHY_STALENESS_MS = 10_000;
 
-  /** An age that does not apply. */
+  /** The value of an age that is not applicable to the source or partition. */
   long NO_AGE = -1;
 
   /** The compaction check age of a replica that has not been checked since startup. */
@@ -27,9 +27,9 @@ public interface PartitionLogs {
   }
 
   /**
-   * Returns how long records that compaction has removed may have stayed in a partition's replica,
-   * or {@link #NO_AGE} if it has none or is not compacted. On {@link #asOfNow} logs, it holds for
-   * every snapshot that they return.
+   * Returns the time since a partition's replica was last checked for records that Kafka's log
+   * cleaner removed. Returns {@link #NO_AGE} if there is no replica or the topic is not compacted.
+   * On the result of {@link #asOfNow}, the age applies to every snapshot.
    */
   default long compactionCheckAgeMs(int partition) {
     return NO_AGE;
@@ -58,8 +58,8 @@ public interface PartitionLogs {
   LogSnapshot snapshot(int partition);
 
   /**
-   * Returns a recent snapshot for predictions, without the checks of {@link #snapshot}. Returns
-   * null if there is no usable log.
+   * Returns a recent snapshot for predicting whether a lookup needs a confirmation, without the
+   * checks of {@link #snapshot}. Returns null if there is no usable log.
    */
   default @Nullable LogSnapshot peek(int partition) {
     try {
@@ -73,7 +73,8 @@ public interface PartitionLogs {
    * Returns the time since a partition's log was last known to be complete.
    *
    * @param partition a partition that has a snapshot
-   * @param ofSource {@link LogSource#stalenessMs()}, which applies unless partitions differ
+   * @param ofSource {@link LogSource#stalenessMs()}, which is the result unless the source tracks
+   *     staleness per partition
    */
   default long stalenessMs(int partition, long ofSource) {
     return ofSource;

@@ -33,7 +33,7 @@ public final class PartitionsByTopic extends AbstractCollection<TopicPartition> 
     return set;
   }
 
-  /** Sets a topic's partitions, which must be sorted and distinct. Keeps the array. */
+  /** Sets a topic's partitions, which must be sorted and distinct. The array is not copied. */
   public void put(String topic, int[] partitions) {
     topics.put(topic, partitions);
   }

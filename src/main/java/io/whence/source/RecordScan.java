@@ -25,12 +25,14 @@ public interface RecordScan extends AutoCloseable {
     }
   }
 
-  /** All visible records of a range from its previous chunk up to {@code nextOffset}. */
+  /**
+   * The visible records of a range between the end of its previous chunk and {@code nextOffset}.
+   */
   record Chunk(int rangeIndex, List<StoredRecord> records, long nextOffset) {}
 
   boolean hasNext();
 
-  /** Blocks until some range advances. */
+  /** Returns the next chunk of any range, and blocks until one is available. */
   Chunk next();
 
   /** Throws if a broker reports that a topic was recreated. Call it after the last chunk. */

@@ -7,7 +7,8 @@ import java.util.OptionalLong;
  * The state of one local replica of a Kafka partition.
  *
  * @param lagOffsets the distance to the leader's last known high watermark, if there is one
- * @param stalenessMs the time since it was in sync with the leader; empty until it has caught up
+ * @param stalenessMs the time since the replica was in sync with the leader; empty until it has
+ *     caught up
  */
 public record ReplicaProgress(
     TopicPartition partition,
@@ -18,7 +19,7 @@ public record ReplicaProgress(
     return index.state() != IndexProgress.State.FOLLOWING;
   }
 
-  /** Returns the offsets still to fetch, at both ends of the log. */
+  /** Returns the number of offsets that catch-up and backfill still have to fetch. */
   public long missingOffsets() {
     return lagOffsets.orElse(0)
         + (index.state() == IndexProgress.State.BACKFILLING ? index.remainingOffsets() : 0);

@@ -27,9 +27,10 @@ public record SourceHealth(State state, Partitions partitions, String reason) {
    * Statistics of a source's replicas.
    *
    * @param followed the number of replicas
-   * @param caughtUp those that have caught up with their leaders since startup
-   * @param serving those that serve lookups: caught up, and confirmed recently enough
-   * @param failing those whose fetches currently fail for a known reason
+   * @param caughtUp the replicas that have caught up with their leaders since startup
+   * @param serving the replicas that serve lookups, because they have caught up and are not too
+   *     stale
+   * @param failing the replicas whose fetches currently fail for a known reason
    * @param oldestMs the longest time since a leader confirmed a replica; negative if none has been
    *     confirmed yet
    * @param compactionCheckAgeMs the age of the oldest compaction check, which bounds how long

@@ -27,8 +27,8 @@ public interface SourceWriter {
   TopicInfo deleteTopic(String topic, Optional<TopicId> expected);
 
   /**
-   * Checks that a topic accepts appends, and returns the settings that govern them and that {@link
-   * TopicInfo#config} lacks. This may wait for brokers.
+   * Checks that a topic accepts appends, and returns the settings that affect appends and are
+   * missing from {@link TopicInfo#config}. This may wait for brokers.
    */
   default Map<String, String> appendSettings(String topic) {
     return Map.of();

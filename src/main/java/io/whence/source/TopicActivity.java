@@ -19,7 +19,10 @@ public record TopicActivity(
     return new TopicActivity(asOfMs, OptionalLong.empty(), 0, true);
   }
 
-  /** Adds a partition. The maximum is unknown if that of any partition with offsets is. */
+  /**
+   * Adds another partition's activity. The maximum timestamp is unknown if it is unknown for any
+   * nonempty partition.
+   */
   public TopicActivity plus(TopicActivity other) {
     if (empty || other.empty) {
       return empty ? other : this;

@@ -8,7 +8,7 @@ import java.util.Map;
  * A change that Kafka has acknowledged, and that replicas would otherwise discover only by polling.
  */
 public sealed interface TopicChange {
-  /** A topic exists. */
+  /** A topic was created. */
   record Created(String topic, TopicId id, int partitionCount) implements TopicChange {}
 
   /** The topic with this ID no longer exists. */

@@ -1,5 +1,6 @@
 /**
- * The interface to a named set of topics, and waiting for its brokers.
+ * The interface of a source, which is a named set of topics, and the non-blocking wait for broker
+ * responses.
  *
  * <p>Entry point: {@link io.whence.source.LogSource}.
  */

@@ -19,7 +19,7 @@ class SnapshotTableTest {
   @TempDir Path directory;
 
   @Test
-  void anyPartitions_likeAHashMap() throws IOException {
+  void randomPartitions_returnTheSameSnapshotsAsAHashMap() throws IOException {
     long seed = System.nanoTime();
     System.out.println("SnapshotTableTest seed " + seed);
     Random random = new Random(seed);

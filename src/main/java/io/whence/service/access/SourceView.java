@@ -39,9 +39,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A source restricted to one call's topics. It must override every method, including default ones.
- * Partition logs are not wrapped, so a lookup pays for one check per topic. Thread safety:
- * thread-safe.
+ * Restricts a source to the topics that one call may access. It must override every method,
+ * including default ones, so that none bypasses the checks. Partition logs are not wrapped, so a
+ * lookup needs only one check per topic. Thread safety: thread-safe.
  */
 final class SourceView implements LogSource {
   private final LogSource source;
@@ -106,7 +106,7 @@ final class SourceView implements LogSource {
     return source.writer().map(writer -> new WriterView(source, writer, access));
   }
 
-  /** The write that caused the change was authorized. */
+  /** Needs no check, because the write that caused the change was already authorized. */
   @Override
   public void awaitChange(TopicChange change, Duration timeout) {
     source.awaitChange(change, timeout);
@@ -207,7 +207,10 @@ final class SourceView implements LogSource {
     return source.catchUp(allowed, wait).invoke(failures::putAll).replaceWith(failures);
   }
 
-  /** Its requests need a topic ID, which callers obtain from {@link #topic}. */
+  /**
+   * Needs no check: every broker request requires a topic ID, which callers obtain from {@link
+   * #topic} after its permission check.
+   */
   @Override
   public Optional<Brokers> brokers() {
     return source.brokers();
@@ -288,7 +291,8 @@ final class SourceView implements LogSource {
   }
 
   /**
-   * A snapshot exposes records, so an operation that returns them needs that permission up front.
+   * Requires {@code lookup} on a topic. An operation that returns records requires {@code
+   * read-records} instead, because a snapshot gives direct access to them.
    */
   private void require(String topic) {
     if (access.permission() == Permission.READ_RECORDS) {

@@ -20,9 +20,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the timestamp lookups that replicas cannot serve, in one batch. It takes over every
- * lookup of an affected partition, so that they share one view of the log (I4). Thread safety: one
- * thread at a time.
+ * Resolves the timestamp lookups that replicas cannot serve, in one batch. It resolves every lookup
+ * of an affected partition, so that they share one view of the log (I4). Thread safety: one thread
+ * at a time.
  */
 final class BrokerFallback {
   private final PartitionLookups lookups;
@@ -46,7 +46,7 @@ final class BrokerFallback {
     return results != null;
   }
 
-  /** Resolves those of the request's lookups whose partition was added. */
+  /** Resolves the request's lookups on the partitions that were passed to {@link #add}. */
   Uni<Void> resolveAll(Stream<Lookup> all) {
     return lookups
         .run(

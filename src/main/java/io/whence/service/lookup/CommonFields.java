@@ -15,27 +15,35 @@ import io.whence.v1.RecordInfo;
 final class CommonFields {
   private CommonFields() {}
 
-  /** A negative timestamp or leader epoch is left unset. */
+  /** Writes a {@code RecordInfo}. A negative timestamp or leader epoch is omitted. */
   static int record(
-      byte[] to, int start, int field, long offset, long timestampMs, long type, long leaderEpoch) {
-    int begun = beginShort(to, start, field);
-    int at = numberUnlessZero(to, begun, RecordInfo.OFFSET_FIELD_NUMBER, offset);
+      byte[] buffer,
+      int start,
+      int field,
+      long offset,
+      long timestampMs,
+      long type,
+      long leaderEpoch) {
+    int bodyStart = beginShort(buffer, start, field);
+    int position = numberUnlessZero(buffer, bodyStart, RecordInfo.OFFSET_FIELD_NUMBER, offset);
     if (timestampMs >= 0) {
-      at = number(to, at, RecordInfo.TIMESTAMP_MS_FIELD_NUMBER, timestampMs);
+      position = number(buffer, position, RecordInfo.TIMESTAMP_MS_FIELD_NUMBER, timestampMs);
     }
-    at = numberUnlessZero(to, at, RecordInfo.TIMESTAMP_TYPE_FIELD_NUMBER, type);
+    position = numberUnlessZero(buffer, position, RecordInfo.TIMESTAMP_TYPE_FIELD_NUMBER, type);
     if (leaderEpoch >= 0) {
-      at = number(to, at, RecordInfo.LEADER_EPOCH_FIELD_NUMBER, leaderEpoch);
+      position = number(buffer, position, RecordInfo.LEADER_EPOCH_FIELD_NUMBER, leaderEpoch);
     }
-    endShort(to, begun, at);
-    return at;
+    endShort(buffer, bodyStart, position);
+    return position;
   }
 
-  static int bounds(byte[] to, int start, int field, long logStartOffset, long endOffset) {
-    int begun = beginShort(to, start, field);
-    int at = numberUnlessZero(to, begun, LogBounds.LOG_START_OFFSET_FIELD_NUMBER, logStartOffset);
-    at = numberUnlessZero(to, at, LogBounds.END_OFFSET_FIELD_NUMBER, endOffset);
-    endShort(to, begun, at);
-    return at;
+  static int bounds(byte[] buffer, int start, int field, long logStartOffset, long endOffset) {
+    int bodyStart = beginShort(buffer, start, field);
+    int position =
+        numberUnlessZero(
+            buffer, bodyStart, LogBounds.LOG_START_OFFSET_FIELD_NUMBER, logStartOffset);
+    position = numberUnlessZero(buffer, position, LogBounds.END_OFFSET_FIELD_NUMBER, endOffset);
+    endShort(buffer, bodyStart, position);
+    return position;
   }
 }

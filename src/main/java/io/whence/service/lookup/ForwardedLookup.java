@@ -15,7 +15,7 @@ import io.whence.v1.peer.TopicRef;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Runs a peer's timestamp request, provided that both nodes mean the same topics. */
+/** Runs a peer's timestamp request, provided that both nodes have the same IDs for its topics. */
 public final class ForwardedLookup implements SlicedTask<BytesValue> {
   private final LogSource source;
   private final List<TopicRef> topics;

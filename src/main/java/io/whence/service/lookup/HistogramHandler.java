@@ -58,7 +58,8 @@ public final class HistogramHandler {
     LookupOptions options =
         PeerReplicas.options(scope, isolation, ScanLimits.DEFAULT)
             .withLocalOnly(request.getLocalOnly());
-    if (request.getLocalOnly()) { // Keeps an on-demand index, but never starts one.
+    // This postpones the expiry of an on-demand index, but never starts one.
+    if (request.getLocalOnly()) {
       options = options.withoutIndexRequests();
       scope.source(request.getSource()).recordQuery(request.getTopic(), false);
     }

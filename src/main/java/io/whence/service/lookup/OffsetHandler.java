@@ -101,7 +101,7 @@ public final class OffsetHandler {
                       query.getOffsetsList().stream()
                           .map(offset -> new Lookup(partition(query), offset)))
               .toList();
-      // The offsets come first, because a peer returns the bounds with them.
+      // Resolve the offsets first, because a peer's response also contains the log bounds.
       return lookups
           .run(keys, Lookup::partition, freshness(), this::resolve)
           .chain(
@@ -128,7 +128,10 @@ public final class OffsetHandler {
       return response.build();
     }
 
-    /** The leader may have a record where the replica has none. A peer confirms its own log end. */
+    /**
+     * Confirms the log end if no record was found, because the leader may have one. A peer confirms
+     * its own log end.
+     */
     private FreshnessRule<Lookup, OffsetAnswer> freshness() {
       return FreshnessRule.when(
           (key, log) ->

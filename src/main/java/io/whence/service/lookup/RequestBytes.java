@@ -7,17 +7,17 @@ import io.whence.v1.TimestampQuery;
 /** Estimates a request's heap size from its wire size. Thread safety: immutable. */
 public final class RequestBytes {
   /**
-   * Measured: 12 for queries with one partition and a timestamp, 20 for minimal queries, and up to
-   * 32 for unknown fields.
+   * Heap bytes per wire byte. Measurements gave 12 for queries with one partition and a timestamp,
+   * 20 for minimal queries, and up to 32 for unknown fields.
    */
   private static final int PER_WIRE_BYTE = 20;
 
-  /** Measured: less than 6. */
+  /** Heap bytes per listed partition. Measurements gave less than 6. */
   private static final int PER_PARTITION = 8;
 
   private RequestBytes() {}
 
-  /** Errs on the high side. */
+  /** Returns the estimate in bytes, which tends to be too high. */
   public static long of(ResolveTimestampRequest request) {
     long partitions = 0;
     long partitionBytes = 0;

@@ -32,7 +32,7 @@ final class RowBatch {
 
   private boolean hasSnapshots;
 
-  /** {@code distinct} promises that no partition has two rows. */
+  /** {@code distinct} must be true only if no partition has two rows. */
   RowBatch(
       PartitionResolver resolver,
       PartitionReads reads,
@@ -105,7 +105,7 @@ final class RowBatch {
     return hasSnapshots && row >= start && row < end ? space.batch().log(row - start) : null;
   }
 
-  /** Forgets the batch, whose snapshots a confirmation may have outdated. */
+  /** Discards the batch, because its snapshots may be outdated after a confirmation. */
   void clear() {
     start = 0;
     end = 0;

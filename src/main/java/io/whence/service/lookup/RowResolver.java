@@ -34,7 +34,7 @@ final class RowResolver {
   private final PartitionLookups lookups;
   private final PositionResult answer = new PositionResult();
   private final RowBatch batch;
-  private @Nullable BrokerFallback fallback;
+  private @Nullable BrokerFallback brokerFallback;
 
   RowResolver(
       PartitionResolver resolver,
@@ -62,11 +62,11 @@ final class RowResolver {
     int partition = query.partition(index);
     int row = query.firstRow() + index;
     try {
-      if (fallback != null && takeFromBroker(fallback, query, partition, row)) {
+      if (brokerFallback != null && takeFromBroker(brokerFallback, query, partition, row)) {
         return true;
       }
-      LogSnapshot searched = batch.snapshot(row);
-      LogSnapshot log = searched == null ? topic.snapshot(partition) : searched;
+      LogSnapshot batchSnapshot = batch.snapshot(row);
+      LogSnapshot log = batchSnapshot == null ? topic.snapshot(partition) : batchSnapshot;
 
       if (!resolver.resolveFromMemory(log, position, isolation, answer)) {
         if (postpone(topic, partition)) {
@@ -82,7 +82,7 @@ final class RowResolver {
           query,
           partition,
           row,
-          searched == null ? topic.stalenessMs(partition) : results.stalenessMs[row]);
+          batchSnapshot == null ? topic.stalenessMs(partition) : results.stalenessMs[row]);
     } catch (RuntimeException e) {
       if (!postpone(topic, partition)
           && (!reads.canFallBack(e) || !deferToBroker(query, partition))) {
@@ -103,7 +103,10 @@ final class RowResolver {
     results.set(row, partition, answer, isProvisional(topic, partition) ? 0 : stalenessMs);
   }
 
-  /** A provisional result is not worth reading a file or reporting a failure. */
+  /**
+   * Postpones a deferred partition until after the confirmation, instead of reading a file or
+   * reporting a failure for a provisional result.
+   */
   private boolean postpone(TopicReads topic, int partition) {
     return isProvisional(topic, partition) && topic.deferWithoutResult(partition);
   }
@@ -114,11 +117,11 @@ final class RowResolver {
 
   /** Returns whether rows wait for {@link #resolveOnBrokers}. */
   boolean needsBrokers() {
-    return fallback != null && !fallback.isResolved();
+    return brokerFallback != null && !brokerFallback.isResolved();
   }
 
   Uni<Void> resolveOnBrokers(Stream<BrokerFallback.Lookup> all) {
-    return Objects.requireNonNull(fallback, "rows that need the brokers").resolveAll(all);
+    return Objects.requireNonNull(brokerFallback, "rows that need the brokers").resolveAll(all);
   }
 
   /** Returns false if the brokers cannot serve the partition. */
@@ -129,12 +132,12 @@ final class RowResolver {
     if (!reads.hasConfirmed()) {
       return query.topic().deferWithoutResult(partition);
     }
-    if (fallback == null) {
-      fallback = new BrokerFallback(lookups, scope.serverTimeMs());
-    } else if (fallback.isResolved()) {
+    if (brokerFallback == null) {
+      brokerFallback = new BrokerFallback(lookups, scope.serverTimeMs());
+    } else if (brokerFallback.isResolved()) {
       return false;
     }
-    fallback.add(new TopicPartition(query.query().getTopic(), partition));
+    brokerFallback.add(new TopicPartition(query.query().getTopic(), partition));
     return true;
   }
 

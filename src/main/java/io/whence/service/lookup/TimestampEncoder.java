@@ -26,9 +26,10 @@ import java.util.Map;
  * Encodes a {@link ResolveTimestampResponse} into a reusable buffer without allocating per
  * partition. The bytes equal those of the generated classes, so fields are in number order.
  *
- * <p>Prefixes are backfilled: the length of a message under 128 bytes into one reserved byte, a
- * result's length into a gap that is then closed, and a stream message's header into space reserved
- * at the start. Thread safety: single-writer.
+ * <p>Length prefixes are written after their content. A message under 128 bytes has one reserved
+ * byte for its length. A query result has a gap of the maximum prefix size, which is closed
+ * afterwards. A stream message's header goes into space reserved at the start of the buffer. Thread
+ * safety: single-writer.
  */
 public final class TimestampEncoder {
   /**
@@ -36,8 +37,8 @@ public final class TimestampEncoder {
    */
   private static final int STREAM_HEADER_BYTES = 1 + 10 + 1 + 5;
 
-  /** The tag of a result and its length. */
-  private static final int GAP = 1 + 5;
+  /** The space reserved for a query result's tag and length. */
+  private static final int RESULT_PREFIX_BYTES = 1 + 5;
 
   /** An answer without an error takes less than 128 bytes, its tag and length included. */
   private static final int MAX_ANSWER_BYTES = 128;
@@ -60,8 +61,8 @@ public final class TimestampEncoder {
   }
 
   void beginResult(int queryIndex, String topic, Target target) {
-    out.ensure(GAP + MAX_RESULT_FIELDS_BYTES);
-    resultStart = out.position() + GAP;
+    out.ensure(RESULT_PREFIX_BYTES + MAX_RESULT_FIELDS_BYTES);
+    resultStart = out.position() + RESULT_PREFIX_BYTES;
     out.moveTo(resultStart);
     out.numberUnlessZero(TimestampQueryResult.QUERY_INDEX_FIELD_NUMBER, queryIndex);
     out.text(TimestampQueryResult.TOPIC_FIELD_NUMBER, topic);
@@ -72,13 +73,13 @@ public final class TimestampEncoder {
     }
   }
 
-  /** Call it before writing the query's answers. */
+  /** Writes the query's partition count. Call it before writing the query's answers. */
   void partitionCount(int count) {
     out.ensure(MessageBytes.MAX_NUMBER_BYTES);
     out.number(TimestampQueryResult.PARTITION_COUNT_FIELD_NUMBER, count);
   }
 
-  /** Call it after writing the query's answers. */
+  /** Writes the age of the partition list. Call it after writing the query's answers. */
   void partitionListAge(long ageMs) {
     if (ageMs != PartitionLogs.NO_AGE) {
       out.ensure(MessageBytes.MAX_NUMBER_BYTES);
@@ -94,39 +95,40 @@ public final class TimestampEncoder {
       return;
     }
     out.ensure(MAX_ANSWER_BYTES + Long.BYTES);
-    byte[] to = out.array();
+    byte[] buffer = out.array();
 
     boolean found = rows.outcome[row] == Outcome.OUTCOME_FOUND_VALUE;
     long recordMs = rows.timestampMs[row];
-    int begun = beginShort(to, out.position(), TimestampQueryResult.ANSWERS_FIELD_NUMBER);
+    int bodyStart = beginShort(buffer, out.position(), TimestampQueryResult.ANSWERS_FIELD_NUMBER);
     int at =
-        numberUnlessZero(to, begun, TimestampAnswer.PARTITION_FIELD_NUMBER, rows.partition[row]);
-    at = number(to, at, TimestampAnswer.OUTCOME_FIELD_NUMBER, rows.outcome[row]);
+        numberUnlessZero(
+            buffer, bodyStart, TimestampAnswer.PARTITION_FIELD_NUMBER, rows.partition[row]);
+    at = number(buffer, at, TimestampAnswer.OUTCOME_FIELD_NUMBER, rows.outcome[row]);
     if (found) {
-      at = number(to, at, TimestampAnswer.OFFSET_FIELD_NUMBER, rows.offset[row]);
+      at = number(buffer, at, TimestampAnswer.OFFSET_FIELD_NUMBER, rows.offset[row]);
     }
     if (rows.hasRecord(row)) {
-      at = record(to, at, rows, row);
+      at = record(buffer, at, rows, row);
     }
     at =
         CommonFields.bounds(
-            to,
+            buffer,
             at,
             TimestampAnswer.BOUNDS_FIELD_NUMBER,
             rows.logStartOffset[row],
             rows.endOffset[row]);
     if (found && target.timed() && recordMs >= 0) {
       long distanceMs = TimestampProtos.distance(recordMs, target.timestampMs());
-      at = number(to, at, TimestampAnswer.DISTANCE_MS_FIELD_NUMBER, distanceMs);
+      at = number(buffer, at, TimestampAnswer.DISTANCE_MS_FIELD_NUMBER, distanceMs);
     }
-    at = flags(to, at, rows, row, target);
-    endShort(to, begun, at);
+    at = flags(buffer, at, rows, row, target);
+    endShort(buffer, bodyStart, at);
     out.moveTo(at);
   }
 
-  private static int record(byte[] to, int at, TimestampResults rows, int row) {
+  private static int record(byte[] buffer, int at, TimestampResults rows, int row) {
     return CommonFields.record(
-        to,
+        buffer,
         at,
         TimestampAnswer.RECORD_FIELD_NUMBER,
         rows.recordOffset[row],
@@ -135,26 +137,28 @@ public final class TimestampEncoder {
         rows.leaderEpoch[row]);
   }
 
-  private int flags(byte[] to, int start, TimestampResults rows, int row, Target target) {
+  private int flags(byte[] buffer, int start, TimestampResults rows, int row, Target target) {
     int at =
-        numberUnlessZero(to, start, TimestampAnswer.START_CUT_FIELD_NUMBER, rows.startCut[row]);
+        numberUnlessZero(buffer, start, TimestampAnswer.START_CUT_FIELD_NUMBER, rows.startCut[row]);
     if (rows.timestampMs[row] > Math.max(serverTimeMs, -1)) {
-      at = number(to, at, TimestampAnswer.FUTURE_TIMESTAMP_FIELD_NUMBER, 1);
+      at = number(buffer, at, TimestampAnswer.FUTURE_TIMESTAMP_FIELD_NUMBER, 1);
     }
     if (target.position() instanceof Position.AllAfter) {
-      at = number(to, at, TimestampAnswer.BOUNDARY_OFFSET_FIELD_NUMBER, rows.boundaryOffset[row]);
+      at =
+          number(
+              buffer, at, TimestampAnswer.BOUNDARY_OFFSET_FIELD_NUMBER, rows.boundaryOffset[row]);
     }
-    at = number(to, at, TimestampAnswer.ORIGIN_FIELD_NUMBER, rows.origin[row]);
-    at = number(to, at, TimestampAnswer.STALENESS_MS_FIELD_NUMBER, rows.stalenessMs[row]);
+    at = number(buffer, at, TimestampAnswer.ORIGIN_FIELD_NUMBER, rows.origin[row]);
+    at = number(buffer, at, TimestampAnswer.STALENESS_MS_FIELD_NUMBER, rows.stalenessMs[row]);
     long compactionMs = rows.compactionCheckAgeMs[row];
     return compactionMs == PartitionLogs.NO_AGE
         ? at
-        : number(to, at, TimestampAnswer.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER, compactionMs);
+        : number(buffer, at, TimestampAnswer.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER, compactionMs);
   }
 
   /** Writes the rows {@code [first, end)} as packed arrays. */
   void columns(TimestampResults rows, int first, int end, Target target, boolean compacted) {
-    int begun = out.beginLong(TimestampQueryResult.COLUMNS_FIELD_NUMBER);
+    int bodyStart = out.beginLong(TimestampQueryResult.COLUMNS_FIELD_NUMBER);
     if (first < end) {
       PackedFields packed = new PackedFields(out, first, end);
       packed.int32(TimestampColumns.PARTITION_FIELD_NUMBER, rows.partition);
@@ -180,7 +184,7 @@ public final class TimestampEncoder {
       new PackedFields(out, first, end)
           .sint64(TimestampColumns.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER, rows.compactionCheckAgeMs);
     }
-    out.endLong(begun);
+    out.endLong(bodyStart);
   }
 
   private void errorsAndBounds(TimestampResults rows, int first, int end) {
@@ -208,7 +212,7 @@ public final class TimestampEncoder {
     int end = out.position();
     int length = end - resultStart;
     int header = resultStart - 1 - MessageBytes.varintBytes(length);
-    int gap = resultStart - GAP;
+    int gap = resultStart - RESULT_PREFIX_BYTES;
     int slack = header - gap;
     out.moveTo(header);
     out.lengthDelimited(ResolveTimestampResponse.RESULTS_FIELD_NUMBER, length);
@@ -223,12 +227,12 @@ public final class TimestampEncoder {
     }
   }
 
-  /** Call it after the last result. */
+  /** Writes the topics' event-time specs. Call it after the last result. */
   void eventTimes(Map<String, String> specs) {
     out.fields(ResolveTimestampResponse.newBuilder().putAllEventTimes(specs).build());
   }
 
-  /** The returned bytes are valid until the next {@link #begin}. */
+  /** Returns the encoded response, which is valid until the next {@link #begin}. */
   EncodedMessage response() {
     return new EncodedMessage(out.array(), start, out.position() - start);
   }

@@ -40,18 +40,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   /**
-   * A larger request needs tens of KiB of buffers. It yields before taking them, so that the
-   * scheduler can limit how many run at once.
+   * A request with more rows than this needs tens of KiB of buffers. It yields before taking them,
+   * so that the scheduler can limit how many run at once.
    */
   static final int LARGE = 256;
 
   private static final int MAX_CONFIRMED_ON_LOOP = 2_048;
 
-  /** The result, snapshot, encoded answer and confirmation of one partition. */
+  /** The memory for the result, snapshot, encoded answer and confirmation of one partition. */
   private static final long BYTES_PER_ROW = 256;
 
   private enum Pass {
-    /** Defers the partitions that need a confirmation, so that it runs during the next pass. */
+    /**
+     * Defers the partitions that need a confirmation, so that the confirmation runs during the next
+     * pass.
+     */
     ANTICIPATE,
     RESOLVE,
     /** Repeats every lookup of a partition that changed meanwhile, on one new snapshot (I4). */
@@ -156,7 +159,10 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     return Step.DONE;
   }
 
-  /** Starting and ending a confirmation is not sliced, so a very large one needs a worker. */
+  /**
+   * Returns whether this thread may run the confirmation. Starting and applying it cannot yield, so
+   * a very large one needs a worker.
+   */
   private boolean mayConfirm(TimeSlice slice) {
     return onWorker
         || reads().hasStartedConfirmation()
@@ -175,7 +181,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
         return Step.NEEDS_IO;
       }
       if (!awaited().isDone()) {
-        // Provisional results usually stand, so they are encoded during the wait.
+        // Provisional results usually remain valid, so they are encoded during the wait.
         return !reads().hasProvisionalResults() || write(slice) ? Step.WAITING : Step.YIELD;
       }
       if (!lookups().applyConfirmation()) {
@@ -228,7 +234,10 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
         .chain(this::finish);
   }
 
-  /** Starts again on partition lists that meet the request's staleness limit. */
+  /**
+   * Refreshes the partition lists that exceed the request's staleness limit, and restarts the
+   * lookup.
+   */
   private Uni<?> checkTopics() {
     MetadataCheck check = new MetadataCheck(options.maxStalenessMs(), true);
     return PartitionLookups.open(reads().source(), options, check, queries.wholeTopics())

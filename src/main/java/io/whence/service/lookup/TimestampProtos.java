@@ -52,7 +52,7 @@ public record TimestampProtos(long serverTimeMs, long stalenessMs) {
         .build();
   }
 
-  /** Saturates, because allow_unusual_time permits any long as the target. */
+  /** Subtracts with saturation, because allow_unusual_time permits any long as the target. */
   static long distance(long timestampMs, long targetMs) {
     long distance = timestampMs - targetMs;
     boolean overflow = ((timestampMs ^ targetMs) & (timestampMs ^ distance)) < 0;

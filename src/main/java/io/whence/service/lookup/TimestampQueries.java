@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * one thread at a time.
  */
 final class TimestampQueries {
-  /** Validating more partitions than this takes longer than a unit of work should. */
+  /** After validating a query with more partitions than this, the time slice checks the clock. */
   private static final int MANY_PARTITIONS = 64;
 
   private final List<TimestampQuery> queries;

@@ -11,7 +11,7 @@ import java.util.List;
  * time.
  */
 final class TimestampResponseWriter {
-  /** The rows that take about as long to encode as a unit of a time slice should. */
+  /** The number of rows that are encoded as one unit of work in a time slice. */
   private static final int ROWS_PER_UNIT = 8;
 
   private final Workspace space;

@@ -173,7 +173,10 @@ final class TimestampResults {
         from.getCompactionCheckAgeMsCount() == 0 ? UNSET : from.getCompactionCheckAgeMs(index);
   }
 
-  /** Completes the local rows in {@code [first, end)}, and returns whether any row is compacted. */
+  /**
+   * Sets the compaction check age of the local rows in {@code [first, end)}, and returns whether
+   * any row has one.
+   */
   boolean setCompactionCheckAges(TopicReads topic, int first, int end) {
     boolean any = false;
     for (int row = first; row < end; row++) {
@@ -189,7 +192,7 @@ final class TimestampResults {
     return (byte) (value ? 1 : 0);
   }
 
-  /** Applies to rows without a {@link #message}. */
+  /** Returns whether a row without a {@link #message} has a record. */
   boolean hasRecord(int row) {
     return content[row] == HAS_RECORD;
   }

@@ -50,7 +50,7 @@ final class TimestampRouter {
     return remote(query, partition) != null;
   }
 
-  /** Takes over a row and returns true, unless this node must resolve it. */
+  /** Queues a row for a peer and returns true, or returns false if this node must resolve it. */
   boolean claim(QueryRows query, int partition, int row) {
     Partition remote = remote(query, partition);
     if (remote != null) {

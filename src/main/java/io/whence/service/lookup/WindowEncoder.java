@@ -65,46 +65,53 @@ final class WindowEncoder {
             .build());
   }
 
-  /** Writes the same bytes as the generated classes. */
+  /** Writes one partition's answer, with the same bytes as the generated classes. */
   void answer(
       int partition, Bounded<WindowResolution> result, long stalenessMs, long compactionMs) {
-    int begun = out.beginMessage(WindowQueryResult.ANSWERS_FIELD_NUMBER, MAX_ANSWER_BYTES);
-    fields(partition, result.value(), stalenessMs, begun);
+    int bodyStart = out.beginMessage(WindowQueryResult.ANSWERS_FIELD_NUMBER, MAX_ANSWER_BYTES);
+    fields(partition, result.value(), stalenessMs, bodyStart);
     ScanProtos.bounded(result)
         .ifPresent(bounded -> out.message(WindowAnswer.BOUNDED_FIELD_NUMBER, bounded));
     age(WindowAnswer.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER, compactionMs);
-    out.endMessage(begun);
+    out.endMessage(bodyStart);
   }
 
-  private void fields(int partition, WindowResolution window, long stalenessMs, int begun) {
-    byte[] to = out.array();
-    int at = numberUnlessZero(to, begun, WindowAnswer.PARTITION_FIELD_NUMBER, partition);
+  private void fields(int partition, WindowResolution window, long stalenessMs, int bodyStart) {
+    byte[] buffer = out.array();
+    int at = numberUnlessZero(buffer, bodyStart, WindowAnswer.PARTITION_FIELD_NUMBER, partition);
     at =
         number(
-            to,
+            buffer,
             at,
             WindowAnswer.OUTCOME_FIELD_NUMBER,
             Protos.outcome(window.outcome()).getNumber());
-    at = range(to, at, window.range());
-    at = numberUnlessZero(to, at, WindowAnswer.RECORD_COUNT_FIELD_NUMBER, window.recordCount());
-    at = numberUnlessZero(to, at, WindowAnswer.OUTSIDE_COUNT_FIELD_NUMBER, window.outsideCount());
-    at = record(to, at, WindowAnswer.FIRST_RECORD_FIELD_NUMBER, window.firstRecord());
-    at = record(to, at, WindowAnswer.LAST_RECORD_FIELD_NUMBER, window.lastRecord());
+    at = range(buffer, at, window.range());
+    at = numberUnlessZero(buffer, at, WindowAnswer.RECORD_COUNT_FIELD_NUMBER, window.recordCount());
+    at =
+        numberUnlessZero(
+            buffer, at, WindowAnswer.OUTSIDE_COUNT_FIELD_NUMBER, window.outsideCount());
+    at = record(buffer, at, WindowAnswer.FIRST_RECORD_FIELD_NUMBER, window.firstRecord());
+    at = record(buffer, at, WindowAnswer.LAST_RECORD_FIELD_NUMBER, window.lastRecord());
     at =
         CommonFields.bounds(
-            to,
+            buffer,
             at,
             WindowAnswer.BOUNDS_FIELD_NUMBER,
             window.bounds().logStartOffset(),
             window.bounds().endOffset());
-    at = numberUnlessZero(to, at, WindowAnswer.START_CUT_FIELD_NUMBER, window.startCut() ? 1 : 0);
+    at =
+        numberUnlessZero(
+            buffer, at, WindowAnswer.START_CUT_FIELD_NUMBER, window.startCut() ? 1 : 0);
     at =
         number(
-            to, at, WindowAnswer.ORIGIN_FIELD_NUMBER, Protos.origin(window.origin()).getNumber());
-    out.moveTo(number(to, at, WindowAnswer.STALENESS_MS_FIELD_NUMBER, stalenessMs));
+            buffer,
+            at,
+            WindowAnswer.ORIGIN_FIELD_NUMBER,
+            Protos.origin(window.origin()).getNumber());
+    out.moveTo(number(buffer, at, WindowAnswer.STALENESS_MS_FIELD_NUMBER, stalenessMs));
   }
 
-  /** Call it after writing the query's answers. */
+  /** Writes the age of the partition list. Call it after writing the query's answers. */
   void partitionListAge(long ageMs) {
     age(WindowQueryResult.PARTITION_LIST_AGE_MS_FIELD_NUMBER, ageMs);
   }
@@ -116,23 +123,24 @@ final class WindowEncoder {
     }
   }
 
-  private static int range(byte[] to, int start, io.whence.model.@Nullable OffsetRange range) {
+  private static int range(byte[] buffer, int start, io.whence.model.@Nullable OffsetRange range) {
     if (range == null) {
       return start;
     }
-    int begun = beginShort(to, start, WindowAnswer.RANGE_FIELD_NUMBER);
+    int bodyStart = beginShort(buffer, start, WindowAnswer.RANGE_FIELD_NUMBER);
     int at =
-        numberUnlessZero(to, begun, OffsetRange.START_OFFSET_FIELD_NUMBER, range.startOffset());
-    at = numberUnlessZero(to, at, OffsetRange.END_OFFSET_FIELD_NUMBER, range.endOffset());
-    endShort(to, begun, at);
+        numberUnlessZero(
+            buffer, bodyStart, OffsetRange.START_OFFSET_FIELD_NUMBER, range.startOffset());
+    at = numberUnlessZero(buffer, at, OffsetRange.END_OFFSET_FIELD_NUMBER, range.endOffset());
+    endShort(buffer, bodyStart, at);
     return at;
   }
 
-  private static int record(byte[] to, int at, int field, @Nullable RecordStamp record) {
+  private static int record(byte[] buffer, int at, int field, @Nullable RecordStamp record) {
     return record == null
         ? at
         : CommonFields.record(
-            to,
+            buffer,
             at,
             field,
             record.offset(),
@@ -150,7 +158,7 @@ final class WindowEncoder {
     out.endLong(result);
   }
 
-  /** Call it after the last result. */
+  /** Writes the topics' event-time specs. Call it after the last result. */
   void eventTimes(Map<String, String> specs) {
     if (!specs.isEmpty()) {
       out.fields(ResolveWindowResponse.newBuilder().putAllEventTimes(specs).build());

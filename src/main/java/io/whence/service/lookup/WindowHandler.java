@@ -45,7 +45,8 @@ public final class WindowHandler {
     if (request.hasMaxStalenessMs()) {
       long limitMs = QueryChecks.requireStaleness(request.getMaxStalenessMs());
       check = new MetadataCheck(limitMs, true);
-      // Without local_only, a window is confirmed, or comes from an archive that cannot be.
+      // The replica's staleness matters only with local_only. Otherwise the log end is confirmed,
+      // or the source is an archive.
       options = request.getLocalOnly() ? options.withMaxStalenessMs(limitMs) : options;
     }
     List<String> wholeTopics =

@@ -45,7 +45,7 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
   record Key(TopicPartition partition, TimeWindow window) {}
 
   /**
-   * A query and the end of its keys.
+   * A query. Its entries in {@code keys} end before {@code endKey}.
    *
    * @param error set if the whole query failed, in which case it has no keys
    */

@@ -6,8 +6,8 @@ import io.whence.service.request.ResultTally;
 
 /** Reusable buffers for timestamp lookups. Thread safety: one thread at a time. */
 public final class Workspace {
-  private static final int MAX_KEPT_BYTES = 1 << 20;
-  private static final int MAX_KEPT_ROWS = 1 << 14;
+  private static final int MAX_POOLED_BYTES = 1 << 20;
+  private static final int MAX_POOLED_ROWS = 1 << 14;
 
   private final TimestampEncoder encoder = new TimestampEncoder();
   private final TimestampResults results = new TimestampResults();
@@ -57,6 +57,6 @@ public final class Workspace {
     }
     results.reset(0);
     tally.clear();
-    return encoder.capacityBytes() <= MAX_KEPT_BYTES && results.capacity() <= MAX_KEPT_ROWS;
+    return encoder.capacityBytes() <= MAX_POOLED_BYTES && results.capacity() <= MAX_POOLED_ROWS;
   }
 }

@@ -4,19 +4,19 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /** A small lock-free pool of workspaces. Thread safety: thread-safe. */
 public final class Workspaces {
-  private static final int KEPT = 16;
+  private static final int POOL_SIZE = 16;
 
-  private final AtomicReferenceArray<Workspace> kept = new AtomicReferenceArray<>(KEPT);
+  private final AtomicReferenceArray<Workspace> pool = new AtomicReferenceArray<>(POOL_SIZE);
 
   /** Returns a workspace for exclusive use. */
   public Workspace take() {
-    int first = first();
-    for (int i = 0; i < KEPT; i++) {
-      int slot = (first + i) % KEPT;
-      if (kept.get(slot) != null) {
-        Workspace taken = kept.getAndSet(slot, null);
-        if (taken != null) {
-          return taken;
+    int first = firstSlot();
+    for (int i = 0; i < POOL_SIZE; i++) {
+      int slot = (first + i) % POOL_SIZE;
+      if (pool.get(slot) != null) {
+        Workspace workspace = pool.getAndSet(slot, null);
+        if (workspace != null) {
+          return workspace;
         }
       }
     }
@@ -26,9 +26,9 @@ public final class Workspaces {
   /** Returns a workspace to the pool. */
   public void give(Workspace workspace) {
     if (workspace.clear()) {
-      int first = first();
-      for (int i = 0; i < KEPT; i++) {
-        if (kept.compareAndSet((first + i) % KEPT, null, workspace)) {
+      int first = firstSlot();
+      for (int i = 0; i < POOL_SIZE; i++) {
+        if (pool.compareAndSet((first + i) % POOL_SIZE, null, workspace)) {
           return;
         }
       }
@@ -36,7 +36,7 @@ public final class Workspaces {
   }
 
   /** Threads start at different slots to reduce contention. */
-  private static int first() {
-    return (int) (Thread.currentThread().getId() % KEPT);
+  private static int firstSlot() {
+    return (int) (Thread.currentThread().getId() % POOL_SIZE);
   }
 }

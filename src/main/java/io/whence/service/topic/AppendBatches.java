@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates the entries of an Append call and converts them to batches. */
 final class AppendBatches {
-  /** The log assigns the timestamp. */
+  /** Marks a record whose timestamp the log assigns. */
   private static final long NO_TIMESTAMP = -1;
 
   private AppendBatches() {}

@@ -25,7 +25,9 @@ import java.util.concurrent.CompletionStage;
 
 /** Appends all entries concurrently, and returns results in request order. */
 public final class AppendHandler {
-  /** The header that {@code whence replay} adds to each copy, after the original ones. */
+  /**
+   * The header that {@code whence replay} adds to each replayed record, after its original headers.
+   */
   private static final String ORIGIN_HEADER = "whence.origin";
 
   private AppendHandler() {}
@@ -46,7 +48,7 @@ public final class AppendHandler {
         .invoke(response -> auditReplay(request, response, source, scope));
   }
 
-  /** Other appends are too frequent to audit. */
+  /** Audits the entries that come from a replay. Other appends are too frequent to audit. */
   private static void auditReplay(
       AppendRequest request, AppendResponse response, String source, CallScope scope) {
     for (int i = 0; i < request.getEntriesCount(); i++) {
@@ -85,12 +87,12 @@ public final class AppendHandler {
                 failure == null
                     ? result(entry).setRange(Protos.range(range)).build()
                     : result(entry).setError(error(entry, scope, failure)).build())
-        .thenApply(result -> counted(result, scope))
+        .thenApply(result -> countResult(result, scope))
         .toCompletableFuture();
   }
 
   /** Counts each entry's outcome, because a failed entry does not fail the call. */
-  private static AppendResult counted(AppendResult result, CallScope scope) {
+  private static AppendResult countResult(AppendResult result, CallScope scope) {
     String reason =
         result.hasError()
             ? result.getError().getReason().name().replace("ERROR_REASON_", "")

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delays the response to a topic change until every reachable node serves it. The change is already
- * durable, so a node that does not respond cannot fail the call; it learns of the change from
- * Kafka.
+ * durable, so a node that does not respond cannot fail the call; that node finds the change in its
+ * next metadata refresh.
  *
  * @param <Q> the message that describes the change
  */
@@ -50,7 +50,10 @@ public record ChangeBarrier<Q extends Message>(
     return Empty.getDefaultInstance();
   }
 
-  /** Blocks for this node and its peers. Peers are notified even if the client has cancelled. */
+  /**
+   * Blocks until this node and its peers have applied the change. Peers are notified even if the
+   * client has cancelled.
+   */
   void await(Q change, LogSource source, CallScope scope) {
     if (!source.isFollower()) {
       return;
@@ -79,7 +82,9 @@ public record ChangeBarrier<Q extends Message>(
     try {
       return KafkaWait.begin();
     } catch (WhenceException overloaded) {
-      return null; // Keep the pool slot: a completed write must not be reported as rejected.
+      // Wait without releasing the worker pool slot, because a completed write must not be reported
+      // as rejected.
+      return null;
     }
   }
 

@@ -28,7 +28,7 @@ final class ClusterDescription {
   private final TopicInfo topic;
   private final TopicId topicId;
   private final List<Integer> partitions;
-  private final Map<Integer, PartitionDescription> best = new HashMap<>();
+  private final Map<Integer, PartitionDescription> descriptions = new HashMap<>();
   private final Map<Integer, Map<String, ReplicaDescription>> replicas = new HashMap<>();
 
   ClusterDescription(CallScope scope, LogSource source, TopicInfo topic, List<Integer> partitions) {
@@ -43,7 +43,7 @@ final class ClusterDescription {
   Uni<DescribeTopicResponse> describe(
       DescribeTopicRequest request, Function<List<Integer>, DescribeTopicResponse> local) {
     Cluster cluster = source.cluster().orElseThrow();
-    Map<Member, List<Integer>> shares = new HashMap<>();
+    Map<Member, List<Integer>> partitionsByMember = new HashMap<>();
     partitions.stream()
         .distinct()
         .filter(number -> number < topic.partitionCount())
@@ -53,24 +53,28 @@ final class ClusterDescription {
                     .replicas(topicId, number)
                     .forEach(
                         member ->
-                            shares.computeIfAbsent(member, key -> new ArrayList<>()).add(number)));
-    shares.remove(cluster.self());
+                            partitionsByMember
+                                .computeIfAbsent(member, key -> new ArrayList<>())
+                                .add(number)));
+    partitionsByMember.remove(cluster.self());
     Map<Member, DescribeTopicRequest> requests = new HashMap<>();
-    shares.forEach(
-        (member, share) ->
+    partitionsByMember.forEach(
+        (member, memberPartitions) ->
             requests.put(
-                member, request.toBuilder().clearPartitions().addAllPartitions(share).build()));
+                member,
+                request.toBuilder().clearPartitions().addAllPartitions(memberPartitions).build()));
     return PeerReply.gather(scope, source, TopicDescriptions.PEER_METHOD, requests)
         .invoke(
             replies ->
                 replies.forEach(
                     (member, reply) ->
-                        addReply(member, Objects.requireNonNull(shares.get(member)), reply)))
+                        addReply(
+                            member, Objects.requireNonNull(partitionsByMember.get(member)), reply)))
         .replaceWith(() -> complete(local));
   }
 
   private void addReply(
-      Member member, List<Integer> share, PeerReply<DescribeTopicResponse> reply) {
+      Member member, List<Integer> memberPartitions, PeerReply<DescribeTopicResponse> reply) {
     if (reply.response().getTopic().getTopicId().equals(topicId.toString())) {
       reply.response().getPartitionsList().forEach(this::add);
       return;
@@ -79,12 +83,12 @@ final class ClusterDescription {
         reply.problem().isEmpty() ? "the topic was just recreated; retry" : reply.problem();
     ReplicaDescription failed =
         ReplicaDescription.newBuilder().setNodeId(member.id()).setProblem(problem).build();
-    share.forEach(number -> replicasOf(number).put(member.id(), failed));
+    memberPartitions.forEach(number -> replicasOf(number).put(member.id(), failed));
   }
 
   private void add(PartitionDescription description) {
     int number = description.getPartition();
-    best.merge(
+    descriptions.merge(
         number, description, (known, next) -> isIndexed(known) && !isIndexed(next) ? known : next);
     description
         .getReplicasList()
@@ -96,21 +100,21 @@ final class ClusterDescription {
         source.replicas(topic.name()::equals).stream()
             .map(replica -> replica.partition().partition())
             .collect(Collectors.toSet());
-    DescribeTopicResponse own =
+    DescribeTopicResponse localResponse =
         local.apply(
             partitions.stream()
                 .distinct()
                 .filter(
                     number ->
                         hosted.contains(number)
-                            || !best.containsKey(number)
-                            || best.get(number).hasError())
+                            || !descriptions.containsKey(number)
+                            || descriptions.get(number).hasError())
                 .toList());
-    own.getPartitionsList().forEach(this::add);
-    DescribeTopicResponse.Builder response = own.toBuilder().clearPartitions();
+    localResponse.getPartitionsList().forEach(this::add);
+    DescribeTopicResponse.Builder response = localResponse.toBuilder().clearPartitions();
     for (int number : partitions) {
       response.addPartitions(
-          Objects.requireNonNull(best.get(number)).toBuilder()
+          Objects.requireNonNull(descriptions.get(number)).toBuilder()
               .clearReplicas()
               .addAllReplicas(replicasOf(number).values()));
     }

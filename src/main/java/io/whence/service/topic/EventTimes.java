@@ -14,17 +14,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads the event times of one request's records, from the field that the request names or else the
- * one that the source indexes. This can wait for the registry. Thread safety: thread-safe.
+ * Reads the event times of one request's records, using the request's event-time spec, or else the
+ * source's. Extraction can block on the Schema Registry. Thread safety: thread-safe.
  */
 final class EventTimes {
   private final Map<String, EventTimeExtractor> extractors = new HashMap<>();
 
   EventTimes(String requested, Collection<String> topics, LogSource source, CallScope scope) {
-    Optional<EventTimeSpec> named =
+    Optional<EventTimeSpec> requestedSpec =
         requested.isEmpty() ? Optional.empty() : Optional.of(parse(requested));
     for (String topic : topics) {
-      named
+      requestedSpec
           .or(() -> source.eventTime().map(setting -> setting.of(topic)))
           .ifPresent(
               spec -> extractors.put(topic, new EventTimeExtractor(spec, scope.decoder(source))));
@@ -44,7 +44,7 @@ final class EventTimes {
     return !extractors.isEmpty();
   }
 
-  /** Returns the field of a topic's event times, or an empty string. */
+  /** Returns a topic's event-time spec, or an empty string if it has none. */
   String field(String topic) {
     EventTimeExtractor extractor = extractors.get(topic);
     return extractor == null ? "" : extractor.spec().toString();

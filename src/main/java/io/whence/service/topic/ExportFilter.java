@@ -24,7 +24,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects an export's records, and decodes only what it must. Thread safety: one thread at a time.
+ * Selects an export's records. It decodes a key or value only after the cheaper filters have
+ * matched. Thread safety: one thread at a time.
  */
 final class ExportFilter {
   private static final int MAX_SUBSTRING_BYTES = 1024;
@@ -36,7 +37,10 @@ final class ExportFilter {
   private final byte[] key;
   private final Object keyDocument;
 
-  /** Latin-1 maps each byte to one character, so a search for this is a search for bytes. */
+  /**
+   * Latin-1 maps each byte to one character, so searching for this string is equivalent to
+   * searching for the bytes.
+   */
   private final String substring;
 
   private long undecodableOmitted;
@@ -75,7 +79,7 @@ final class ExportFilter {
     return mapper.decodes() || eventTimes.isEnabled();
   }
 
-  /** Adds what the filter did since the previous response. */
+  /** Adds the applied options, and the counters since the previous response. */
   void report(ExportRecordsResponse.Builder response) {
     response
         .setDecoded(mapper.decodes())
@@ -145,17 +149,18 @@ final class ExportFilter {
   }
 
   private boolean hasHeaders(StoredRecord record) {
-    for (RecordHeader wanted : request.getHeadersList()) {
-      if (record.headers().stream().noneMatch(header -> matches(header, wanted))) {
+    for (RecordHeader expected : request.getHeadersList()) {
+      if (record.headers().stream().noneMatch(header -> matches(header, expected))) {
         return false;
       }
     }
     return true;
   }
 
-  private static boolean matches(SourceRecord.Header header, RecordHeader wanted) {
-    return header.key().equals(wanted.getKey())
-        && (!wanted.hasValue() || Arrays.equals(header.value(), wanted.getValue().toByteArray()));
+  private static boolean matches(SourceRecord.Header header, RecordHeader expected) {
+    return header.key().equals(expected.getKey())
+        && (!expected.hasValue()
+            || Arrays.equals(header.value(), expected.getValue().toByteArray()));
   }
 
   private boolean isKey(Optional<Decoded> decoded) {
@@ -178,8 +183,8 @@ final class ExportFilter {
   }
 
   /**
-   * Ignores the order of fields. Compares numbers as text, because Gson would round them to doubles
-   * and Protobuf's mapping quotes 64-bit integers.
+   * Converts JSON to a value whose equality ignores the order of fields. Numbers are compared as
+   * text, because Gson would round them to doubles and Protobuf's mapping quotes 64-bit integers.
    */
   private static Object comparable(JsonElement json) {
     if (json.isJsonObject()) {

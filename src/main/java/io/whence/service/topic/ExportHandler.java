@@ -37,7 +37,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  * capacity for it, so a slow client holds no thread. Thread safety: thread-safe.
  */
 public final class ExportHandler {
-  /** One per 128 MiB of heap, because each export buffers several fetches. */
+  /**
+   * The limit of concurrent exports: one per 128 MiB of heap, because each export buffers several
+   * fetches.
+   */
   static final int MAX_EXPORTS =
       (int) Math.max(2, Math.min(16, Runtime.getRuntime().maxMemory() >> 27));
 
@@ -181,7 +184,10 @@ public final class ExportHandler {
       }
     }
 
-    /** A cancellation arrives on an event loop, and closing a consumer can block briefly. */
+    /**
+     * Releases the export on a worker, because a cancellation arrives on an event loop and closing
+     * a consumer can block.
+     */
     void end() {
       if (!submit(this::release)) {
         release();

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 final class ExportResponses implements AutoCloseable {
   private static final int RESPONSE_BYTES = 256 << 10;
 
-  /** A selective filter still reports progress and yields its worker this often. */
+  /**
+   * The maximum time spent on one response, so that an export with few matches still reports
+   * progress and releases its worker.
+   */
   private static final long RESPONSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final RecordScan scan;
@@ -47,7 +50,7 @@ final class ExportResponses implements AutoCloseable {
         response.addChunks(take(pending == null ? scan.next() : pending));
       } while (hasNext() && responseBytes < RESPONSE_BYTES && !isOverdue());
     } finally {
-      topicCheck.run(); // A recreated topic also explains a failed read.
+      topicCheck.run(); // If the topic was recreated, report that instead of the read failure.
     }
     if (!hasNext()) {
       scan.verifyTopics();
@@ -56,7 +59,7 @@ final class ExportResponses implements AutoCloseable {
     return response.build();
   }
 
-  /** Any record can wait for the registry, so such an export checks the time for each one. */
+  /** If the filter can block on the Schema Registry, the time limit is checked for every record. */
   private boolean isFull() {
     return responseBytes >= RESPONSE_BYTES || (filter.mayWait() && isOverdue());
   }

@@ -15,7 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** A peer's response, or the default message and the reason why there is none. */
+/**
+ * A peer's response, or the default message and a {@code problem} that explains why the call
+ * failed.
+ */
 record PeerReply<R extends Message>(R response, String problem) {
   /**
    * Sends the requests concurrently, and keeps half of the call's remaining time for local work.
@@ -41,7 +44,7 @@ record PeerReply<R extends Message>(R response, String problem) {
                                       : new PeerReply<>(method.response(), explain(failure)))));
           return pending;
         };
-    PeerReply<R> late = new PeerReply<>(method.response(), "the node did not respond in time");
+    PeerReply<R> timedOut = new PeerReply<>(method.response(), "the node did not respond in time");
     return scope
         .brokerWait()
         .await(timeout, send, Map::values)
@@ -50,7 +53,7 @@ record PeerReply<R extends Message>(R response, String problem) {
                 pending.entrySet().stream()
                     .collect(
                         Collectors.toMap(
-                            Map.Entry::getKey, entry -> entry.getValue().getNow(late))));
+                            Map.Entry::getKey, entry -> entry.getValue().getNow(timedOut))));
   }
 
   private static String explain(Throwable failure) {

@@ -15,7 +15,8 @@ import io.whence.source.LogSource;
 import java.util.List;
 
 /**
- * Makes acknowledged appends visible to the RPCs that otherwise use a replica's bounds unconfirmed.
+ * Makes acknowledged appends visible to Read and DescribeTopic, which otherwise use a replica's log
+ * bounds without confirming them with the leader.
  */
 final class ReadYourWrites {
   private ReadYourWrites() {}
@@ -23,7 +24,7 @@ final class ReadYourWrites {
   /** The outcome of {@link #confirm}. */
   @FunctionalInterface
   interface Confirmed {
-    /** Throws why a partition has not caught up. */
+    /** Throws the cause if a partition has not caught up. */
     void requireConfirmed(TopicPartition partition);
   }
 

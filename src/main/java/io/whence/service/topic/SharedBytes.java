@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Obtains the array behind a {@link ByteString}, which saves an append one copy of every payload.
+ * Obtains the array behind a {@link ByteString}, so that an append need not copy every payload.
  * Thread safety: an instance serves one call.
  */
 final class SharedBytes extends ByteOutput {
@@ -21,8 +21,8 @@ final class SharedBytes extends ByteOutput {
   }
 
   /**
-   * Returns an array that must not be modified. It is a copy unless one array holds just these
-   * bytes.
+   * Returns an array that must not be modified. It is the backing array if that contains exactly
+   * these bytes, and otherwise a copy.
    */
   static byte[] of(ByteString bytes) {
     SharedBytes output = new SharedBytes(bytes.size());

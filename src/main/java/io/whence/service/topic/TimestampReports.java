@@ -31,17 +31,19 @@ final class TimestampReports {
     this.retention = RetentionRule.of(source, topic.config());
   }
 
-  /** A read failure becomes the report's error. */
+  /**
+   * Returns a partition's report. A read failure is returned in the report's {@code error} field.
+   */
   TimestampReport report(TopicPartition partition, LogSnapshot log) {
     return PartitionGuard.isolate(
         scope,
         partition.topic(),
         partition.partition(),
-        () -> found(log),
+        () -> buildReport(log),
         error -> TimestampReport.newBuilder().setError(error).build());
   }
 
-  private TimestampReport found(LogSnapshot log) {
+  private TimestampReport buildReport(LogSnapshot log) {
     if (log.segmentCount() == 0) { // An unindexed partition must not look free of problems.
       log.requireReadable(
           log.logStartOffset(), log.highWatermark(), IsolationLevel.READ_UNCOMMITTED);

@@ -76,7 +76,7 @@ public final class TopicEstimates {
       DescribeTopicRequest request, DescribeTopicResponse.Builder response, CallScope scope) {
     LogSource source = scope.source(request.getSource());
     Optional<KafkaStatistics> statistics = source.statistics();
-    // ListOffsets returns record timestamps, which must not appear among event times.
+    // ListOffsets returns record timestamps, which a client must not mix with event times.
     if (statistics.isEmpty() || !request.getIncludeTimeRange() || source.eventTime().isPresent()) {
       return Uni.createFrom().voidItem();
     }

@@ -91,12 +91,18 @@ public final class TopicHandlers {
     return refreshed.replaceWith(response::build);
   }
 
-  /** A Kafka source is not ready while a new partition catches up, but it keeps serving. */
+  /**
+   * Returns whether a source can list its topics. A Kafka source can do so even while it is not
+   * ready because a new partition is catching up.
+   */
   private static boolean hasTopics(LogSource source) {
     return source.isReady() || source.health().isServing();
   }
 
-  /** A failure leaves the cached listing, which may still serve during an outage. */
+  /**
+   * Refreshes a source's topics. On failure, the response has the cached listing and reports the
+   * problem.
+   */
   private static Uni<Void> refresh(
       LogSource source, ListTopicsResponse.Builder response, CallScope scope) {
     if (!hasTopics(source)) {
@@ -127,9 +133,9 @@ public final class TopicHandlers {
     if (!ready) {
       return Uni.createFrom().voidItem();
     }
-    Uni<Map<String, TopicActivity>> measured =
+    Uni<Map<String, TopicActivity>> activities =
         withActivity ? TopicActivities.of(source, scope) : Uni.createFrom().item(Map.of());
-    return measured
+    return activities
         .invoke(
             activity -> {
               for (TopicInfo topic : source.topics()) {

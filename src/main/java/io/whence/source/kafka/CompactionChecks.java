@@ -3,7 +3,7 @@ package io.whence.source.kafka;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
-import io.whence.source.kafka.CleanerQueries.LeaderSize;
+import io.whence.source.kafka.PartitionAdminQueries.LeaderSize;
 import io.whence.source.kafka.replica.Fetched;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.LeaderOffset;
@@ -42,9 +42,9 @@ final class CompactionChecks {
   private static final long UNKNOWN_END = -1;
 
   private final Leaders leaders;
-  private final CleanerQueries queries;
-  private final CleaningPolicies policies;
-  private final CleaningReads reads;
+  private final PartitionAdminQueries queries;
+  private final CleanupPolicies policies;
+  private final CompactionFetcher reads;
   private final Duration interval;
   private final ObjLongConsumer<TopicPartition> onRemoved;
   private final long originNanos = System.nanoTime();
@@ -65,13 +65,13 @@ final class CompactionChecks {
     private boolean disabled;
 
     /** The measurement before the last successful check. */
-    private @Nullable CleaningMeasure before;
+    private @Nullable SizeMeasurement before;
 
     private volatile @Nullable String failure;
   }
 
   /** One partition in one round. */
-  private record Check(State state, CleaningMeasure measure, long inFlightBytes, long roundNanos) {
+  private record Check(State state, SizeMeasurement measure, long inFlightBytes, long roundNanos) {
     long expectedBytes() {
       return measure.size().map(LeaderSize::sizeBytes).orElse(UNKNOWN_SIZE_FETCH_BYTES);
     }
@@ -79,9 +79,9 @@ final class CompactionChecks {
 
   CompactionChecks(
       Leaders leaders,
-      CleanerQueries queries,
-      CleaningPolicies policies,
-      CleaningReads reads,
+      PartitionAdminQueries queries,
+      CleanupPolicies policies,
+      CompactionFetcher reads,
       Duration interval,
       ObjLongConsumer<TopicPartition> onRemoved) {
     this.leaders = leaders;
@@ -102,7 +102,7 @@ final class CompactionChecks {
     Map<FollowedPartition, Long> offsetCounts = new HashMap<>();
     checks.forEach(
         (replica, check) -> {
-          if (!settleBySize(replica, check)) {
+          if (!canSkipReread(replica, check)) {
             offsetCounts.put(
                 replica, replica.log().snapshot().highWatermark() - check.state().firstOffset);
           }
@@ -115,7 +115,7 @@ final class CompactionChecks {
                 .map(Map.Entry::getKey)
                 .toList());
     while (!queue.isEmpty()) {
-      for (CleaningPass pass : reads.begin(queue, each -> of(checks, each).expectedBytes())) {
+      for (CompactionPass pass : reads.begin(queue, each -> of(checks, each).expectedBytes())) {
         reads.cancellation().check();
         reread(pass, of(checks, pass.replica()));
       }
@@ -153,19 +153,19 @@ final class CompactionChecks {
       fetched.put(replica, replica.fetchedSoFar());
       ends.put(replica.partition(), new Position.Latest());
     }
-    CleanerQueries.Sizes sizes = queries.describeSizes(ends.keySet());
+    PartitionAdminQueries.Sizes sizes = queries.describeSizes(ends.keySet());
     sizeFailure = sizes.failure();
     var responses = leaders.listOffsets(ends, IsolationLevel.READ_UNCOMMITTED, reads.timeout());
-    Map<FollowedPartition, CleaningMeasure> measures = new HashMap<>();
+    Map<FollowedPartition, SizeMeasurement> measures = new HashMap<>();
     for (FollowedPartition replica : due) {
       measures.put(
           replica,
-          new CleaningMeasure(
+          new SizeMeasurement(
               Optional.ofNullable(sizes.known().get(replica.partition())),
               of(fetched, replica),
               await(Objects.requireNonNull(responses.get(replica.partition())))));
     }
-    boolean busy = measures.values().stream().anyMatch(CleaningMeasure::isBusy);
+    boolean busy = measures.values().stream().anyMatch(SizeMeasurement::isBusy);
     reads.sleep(busy ? IN_FLIGHT_MS : 0);
     Map<FollowedPartition, Check> checks = new HashMap<>();
     measures.forEach(
@@ -191,26 +191,28 @@ final class CompactionChecks {
   }
 
   /** Returns whether the partition's size makes a reread unnecessary in this round. */
-  private boolean settleBySize(FollowedPartition replica, Check check) {
+  private boolean canSkipReread(FollowedPartition replica, Check check) {
     State state = check.state();
     long firstOffset = replica.log().firstOffset();
     if (firstOffset < state.firstOffset) {
-      state.before = null; // Backfilled records may predate a compaction that the last pass saw.
+      // Backfilled records may have been fetched before the compaction that the last pass detected.
+      state.before = null;
     }
     state.firstOffset = firstOffset;
     if (state.deferrals + 1 < state.backoff.busyIntervals()
         && check.measure().suggestsNothingRemovedSince(state.before, state.inFlightBytes)) {
-      state.deferrals++; // This is no proof, so the check time stays.
+      // A removal is unlikely but possible, so the time of the last check is not advanced.
+      state.deferrals++;
       return true;
     }
     if (!check.measure().provesNothingRemovedSince(state.before)) {
       return false;
     }
-    succeeded(replica, check, check.roundNanos(), firstOffset);
+    recordSuccess(replica, check, check.roundNanos(), firstOffset);
     return true;
   }
 
-  private void reread(CleaningPass pass, Check check) {
+  private void reread(CompactionPass pass, Check check) {
     FollowedPartition replica = pass.replica();
     State state = check.state();
     OptionalLong removed;
@@ -236,7 +238,7 @@ final class CompactionChecks {
       state.dueNanos += (state.backoff.intervals() - 1) * interval.toNanos();
     }
     state.firstOffset = pass.firstOffset();
-    succeeded(replica, check, pass.startNanos(), pass.firstOffset());
+    recordSuccess(replica, check, pass.startNanos(), pass.firstOffset());
   }
 
   /** Retries early only once, because a failure near the end of a pass wastes its download. */
@@ -249,7 +251,7 @@ final class CompactionChecks {
     state.before = null;
   }
 
-  private void succeeded(FollowedPartition replica, Check check, long nanos, long firstOffset) {
+  private void recordSuccess(FollowedPartition replica, Check check, long nanos, long firstOffset) {
     State state = check.state();
     state.before = check.measure();
     state.inFlightBytes = check.inFlightBytes();

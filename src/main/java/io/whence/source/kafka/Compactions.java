@@ -15,22 +15,23 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Removes compacted records from the replicas. Kafka does not announce compaction, so one thread
- * polls the topics' policies and another checks the partitions. They are separate because a reread
- * can take minutes, during which a newly compacted topic must still get its status. Thread-safe.
+ * Removes compacted records from the replicas. Kafka does not notify clients of compaction, so one
+ * thread polls the topics' policies and another checks the partitions. The threads are separate
+ * because a reread can take minutes, and a change of {@code cleanup.policy} must still be detected
+ * meanwhile. Thread-safe.
  */
 final class Compactions implements AutoCloseable {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
 
-  /** How soon a new replica is noticed. */
+  /** The interval at which both threads look for new replicas. */
   private static final Duration TICK = Duration.ofMillis(500);
 
   private final String source;
   private final Supplier<List<FollowedPartition>> replicas;
   private final KafkaEvents events;
   private final LeaderClient leaders;
-  private final CleaningReads reads;
-  private final CleaningPolicies policies;
+  private final CompactionFetcher reads;
+  private final CleanupPolicies policies;
   private final CompactionChecks checks;
   private final DownloadLedger downloads;
   private final Duration interval;
@@ -51,8 +52,8 @@ final class Compactions implements AutoCloseable {
     this.events = options.resources().events();
     this.interval = options.timing().compactionCheck();
     Duration refresh = options.timing().refresh();
-    CleanerQueries queries = admin.cleaning();
-    // Its own connections, so that rereads never delay lookups.
+    PartitionAdminQueries queries = admin.partitionQueries();
+    // A separate client, so that rereads never delay lookups.
     this.leaders =
         new LeaderClient(
             "compaction",
@@ -61,9 +62,9 @@ final class Compactions implements AutoCloseable {
             0,
             options.resources().threads(),
             this::countReread);
-    this.reads = new CleaningReads(leaders, queries, bandwidth);
+    this.reads = new CompactionFetcher(leaders, queries, bandwidth);
     this.policies =
-        new CleaningPolicies(queries, refresh.isZero() ? interval : min(interval, refresh));
+        new CleanupPolicies(queries, refresh.isZero() ? interval : min(interval, refresh));
     this.checks =
         new CompactionChecks(
             admin,
@@ -82,8 +83,8 @@ final class Compactions implements AutoCloseable {
     events.reread(source, bytes);
   }
 
-  private static Duration min(Duration one, Duration other) {
-    return one.compareTo(other) < 0 ? one : other;
+  private static Duration min(Duration first, Duration second) {
+    return first.compareTo(second) < 0 ? first : second;
   }
 
   void start() {
@@ -111,7 +112,9 @@ final class Compactions implements AutoCloseable {
     } while (task.pause(tick));
   }
 
-  /** Returns the cost of checking compacted partitions whose size is unknown, if there are any. */
+  /**
+   * Returns a warning about the download cost if DescribeLogDirs failed for compacted partitions.
+   */
   Optional<String> sizeWarning() {
     return checks
         .sizeFailure()

@@ -34,14 +34,18 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans ranges with one groupless consumer. It never resets an offset, so retention and truncation
- * fail the scan. Thread safety: one thread at a time.
+ * Scans ranges with one consumer that has no group. The consumer never resets an offset, so the
+ * scan fails if retention or truncation removes unread records. Thread safety: one thread at a
+ * time.
  */
 final class ConsumerScan implements RecordScan {
   /** Bounds the fetch buffers, however many partitions and brokers there are. */
   private static final int MAX_ASSIGNED = 8;
 
-  /** A poll decompresses its records. At 1 MiB each, they take a quarter of the heap. */
+  /**
+   * A poll decompresses all records that it returns. This many records of 1 MiB take at most a
+   * quarter of the heap.
+   */
   private static final int MAX_POLL_RECORDS =
       (int) Math.min(250, Runtime.getRuntime().maxMemory() >> 22);
 
@@ -55,12 +59,12 @@ final class ConsumerScan implements RecordScan {
   private final Duration timeout;
   private final List<Range> ranges;
   private final Runnable topicCheck;
-  private final ConsumerBytes received;
+  private final ConsumerBytes receivedBytes;
   private final Cancellation cancellation;
   private final Map<TopicPartition, Cursor> assigned = new LinkedHashMap<>();
   private final Queue<Chunk> chunks = new ArrayDeque<>();
   private @Nullable KafkaConsumer<byte[], byte[]> consumer;
-  private int started;
+  private int startedRanges;
   private long checkedNanos;
 
   private record Cursor(int rangeIndex, long offset) {}
@@ -73,7 +77,7 @@ final class ConsumerScan implements RecordScan {
       Runnable topicCheck,
       LongConsumer onBytes,
       Cancellation cancellation) {
-    this.received = new ConsumerBytes(onBytes);
+    this.receivedBytes = new ConsumerBytes(onBytes);
     this.ranges = ranges;
     this.topicCheck = topicCheck;
     this.cancellation = cancellation;
@@ -88,7 +92,7 @@ final class ConsumerScan implements RecordScan {
 
   @Override
   public boolean hasNext() {
-    return started < ranges.size() || !assigned.isEmpty() || !chunks.isEmpty();
+    return startedRanges < ranges.size() || !assigned.isEmpty() || !chunks.isEmpty();
   }
 
   @Override
@@ -136,14 +140,14 @@ final class ConsumerScan implements RecordScan {
   }
 
   private void assign(KafkaConsumer<byte[], byte[]> open) {
-    int first = started;
-    for (; started < ranges.size() && assigned.size() < MAX_ASSIGNED; started++) {
-      Range range = ranges.get(started);
-      assigned.put(partition(range), new Cursor(started, range.startOffset()));
+    int first = startedRanges;
+    for (; startedRanges < ranges.size() && assigned.size() < MAX_ASSIGNED; startedRanges++) {
+      Range range = ranges.get(startedRanges);
+      assigned.put(partition(range), new Cursor(startedRanges, range.startOffset()));
     }
     open.assign(assigned.keySet());
     ranges
-        .subList(first, started)
+        .subList(first, startedRanges)
         .forEach(range -> open.seek(partition(range), range.startOffset()));
   }
 
@@ -158,7 +162,7 @@ final class ConsumerScan implements RecordScan {
       assign(open);
     }
     if (System.nanoTime() - checkedNanos > TOPIC_CHECK_INTERVAL.toNanos()) {
-      received.report(open);
+      receivedBytes.report(open);
       verifyTopics();
     }
   }
@@ -204,7 +208,7 @@ final class ConsumerScan implements RecordScan {
   @Override
   public void close() {
     if (consumer != null) {
-      received.report(consumer);
+      receivedBytes.report(consumer);
       consumer.close(CloseOptions.timeout(POLL));
     }
   }

@@ -23,22 +23,24 @@ import org.jboss.logging.Logger;
 /** Estimates what indexing will download, from ListOffsets and DescribeLogDirs. Thread-safe. */
 final class DownloadForecast {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
-  private static final String RULE = "*".repeat(100);
+  private static final String SEPARATOR_LINE = "*".repeat(100);
   private static final long LARGE_BYTES = 10_000_000_000L;
 
-  /** Applies if sizes are unknown. At 1 kB per record, it equals {@link #LARGE_BYTES}. */
+  /**
+   * The warning threshold if sizes are unknown. At 1 kB per record, it equals {@link #LARGE_BYTES}.
+   */
   private static final long LARGE_OFFSETS = 10_000_000;
 
   private final String source;
-  private final CleanerQueries cluster;
+  private final PartitionAdminQueries queries;
   private final IndexDemand demand;
   private final KafkaOptions options;
   private volatile Optional<String> startupWarning = Optional.empty();
 
   DownloadForecast(
-      String source, CleanerQueries cluster, IndexDemand demand, KafkaOptions options) {
+      String source, PartitionAdminQueries queries, IndexDemand demand, KafkaOptions options) {
     this.source = source;
-    this.cluster = cluster;
+    this.queries = queries;
     this.demand = demand;
     this.options = options;
   }
@@ -52,7 +54,7 @@ final class DownloadForecast {
     }
   }
 
-  /** Reports the startup download once, on a thread of its own. */
+  /** Estimates and logs the startup download on a new thread, once {@code listing} completes. */
   void announceAfter(CompletionStage<Void> listing, Supplier<List<FollowedPartition>> partitions) {
     listing.thenRunAsync(
         () -> announce(partitions.get()),
@@ -69,7 +71,10 @@ final class DownloadForecast {
       ExpectedDownload download = replicas.isEmpty() ? ExpectedDownload.NONE : estimate(replicas);
       startupWarning = warning(source, download, demand.isOnDemand());
       startupWarning.ifPresent(
-          text -> LOG.warnf("%n%s%nLARGE DOWNLOAD: source '%s' %s%n%s", RULE, source, text, RULE));
+          text ->
+              LOG.warnf(
+                  "%n%s%nLARGE DOWNLOAD: source '%s' %s%n%s",
+                  SEPARATOR_LINE, source, text, SEPARATOR_LINE));
       options.resources().events().expectsDownload(source, download);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -97,7 +102,7 @@ final class DownloadForecast {
     return Optional.of("needs to download " + size + " from Kafka for its index. " + alternative);
   }
 
-  /** Returns the warning about the startup download until {@code finished} first holds. */
+  /** Returns the warning about the startup download until {@code finished} first returns true. */
   Optional<String> startupWarning(BooleanSupplier finished) {
     if (startupWarning.isPresent() && finished.getAsBoolean()) {
       startupWarning = Optional.empty();
@@ -106,7 +111,7 @@ final class DownloadForecast {
   }
 
   /**
-   * Estimates the download for indexing a topic from a time, and blocks meanwhile.
+   * Estimates the download for indexing a topic from the given time. It blocks on admin requests.
    *
    * @param indexed by partition, the offsets that other nodes have indexed
    */
@@ -132,19 +137,19 @@ final class DownloadForecast {
 
   private ExpectedDownload estimate(Map<TopicPartition, Replica> replicas)
       throws InterruptedException {
-    Set<TopicPartition> led = cluster.leaders(replicas.keySet()).keySet();
-    var starts = cluster.offsets(led, name -> OffsetSpec.earliest());
-    var localStarts = cluster.offsets(starts.keySet(), name -> OffsetSpec.earliestLocal());
-    var wanted =
-        cluster.offsets(
+    Set<TopicPartition> partitionsWithLeader = queries.leaders(replicas.keySet()).keySet();
+    var starts = queries.offsets(partitionsWithLeader, name -> OffsetSpec.earliest());
+    var localStarts = queries.offsets(starts.keySet(), name -> OffsetSpec.earliestLocal());
+    var firstOffsets =
+        queries.offsets(
             starts.keySet(), name -> Objects.requireNonNull(replicas.get(name)).start());
-    var ends = cluster.offsets(starts.keySet(), name -> OffsetSpec.latest());
-    var sizes = cluster.sizes(ends.keySet());
+    var ends = queries.offsets(starts.keySet(), name -> OffsetSpec.latest());
+    var sizes = queries.sizes(ends.keySet());
     ExpectedDownload total = ExpectedDownload.NONE;
     for (Map.Entry<TopicPartition, Replica> replica : replicas.entrySet()) {
       TopicPartition name = replica.getKey();
       Long start = starts.get(name);
-      Long first = wanted.get(name);
+      Long first = firstOffsets.get(name);
       Long end = ends.get(name);
       if (start == null || first == null || end == null) {
         total = total.plus(ExpectedDownload.UNKNOWN);

@@ -100,8 +100,11 @@ final class DownloadLedger {
 
     @Override
     public void feedFailed(
-        String fetcher, TopicPartition partition, int inRow, RuntimeException failure) {
-      events.feedFailed(fetcher, partition, inRow, failure);
+        String fetcher,
+        TopicPartition partition,
+        int consecutiveFailures,
+        RuntimeException failure) {
+      events.feedFailed(fetcher, partition, consecutiveFailures, failure);
     }
 
     @Override

@@ -23,7 +23,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The clock of a Kafka source that indexes event time. Thread safety: immutable.
+ * Holds the extraction rules of a Kafka source that indexes event time. A rule is a topic's
+ * event-time spec, plus whether a Schema Registry is used. Thread safety: immutable.
  *
  * <p>Invariant: all timestamps in a replica were extracted by the same rule. The file {@code
  * event-time.properties} holds each topic's rule, and changes only after the replicas of other
@@ -61,7 +62,10 @@ public final class EventTimeIndex {
     return new EventTimeBatches(new EventTimeExtractor(setting.of(topic), decoder));
   }
 
-  /** Warns of overrides that match no topic, because a misspelled one has no other symptom. */
+  /**
+   * Warns of overrides that match no topic, because a misspelled topic name would otherwise go
+   * unnoticed.
+   */
   List<String> warnings(Set<String> topics) {
     return setting.overrides().keySet().stream()
         .filter(topic -> !topics.contains(topic))
@@ -99,7 +103,10 @@ public final class EventTimeIndex {
     file.write(bytes.toByteArray());
   }
 
-  /** Adding a registry makes more keys and values readable, so it is part of their rule. */
+  /**
+   * Adding a registry makes more keys and values readable, so the rule for a key or value includes
+   * whether there is one.
+   */
   private String rule(EventTimeSpec spec) {
     boolean decodes = decoder.isPresent() && spec.part() != EventTimeSpec.Part.HEADER;
     return (decodes ? "registry " : "plain ") + spec;

@@ -15,7 +15,7 @@ final class FirstFailure {
   }
 
   /** Runs a step. Failures after the first are added to it as suppressed. */
-  void keep(Step step) {
+  void run(Step step) {
     try {
       step.run();
     } catch (IOException | RuntimeException e) {

@@ -14,15 +14,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives a source's health from its replicas. After its initial catch-up a source never returns to
- * loading, and replicas that cannot serve make it stale. Thread-safe.
+ * Derives a source's health from its replicas. After its initial catch-up, a source is never {@code
+ * LOADING} again. It is {@code STALE} while some replicas cannot serve lookups. Thread-safe.
  */
 final class FollowingHealth {
   private final long maxStalenessMs;
   private final LongSupplier nanoTime;
 
   /** Whether every partition has caught up once or failed persistently. */
-  private volatile boolean settled;
+  private volatile boolean startupComplete;
 
   /** {@code maxStaleness} is also how long startup waits for a partition with a retriable fault. */
   FollowingHealth(Duration maxStaleness, LongSupplier nanoTime) {
@@ -34,7 +34,7 @@ final class FollowingHealth {
    * Returns the current health.
    *
    * @param hasMetadata whether the topics were listed since startup
-   * @param listed whether their replicas were opened since
+   * @param listed whether the replicas of those topics have been opened
    * @param problem why some topic is not followed, or null
    */
   SourceHealth evaluate(
@@ -48,7 +48,7 @@ final class FollowingHealth {
     if (!hasMetadata) {
       return SourceHealth.of(State.LOADING, "waiting for topic metadata from the cluster");
     }
-    Count count = new Count();
+    ReplicaCounts count = new ReplicaCounts();
     partitions.forEach(count::add);
     if (!listed) {
       return new SourceHealth(State.LOADING, count.partitions(), "opening local replicas");
@@ -59,13 +59,13 @@ final class FollowingHealth {
   }
 
   /**
-   * Returns the health of a listed source that serves unindexed partitions from the brokers. A
-   * replica that is still catching up does not affect it.
+   * Returns the health of a source that has listed its topics and serves unindexed partitions from
+   * the brokers. A replica that is still catching up does not affect it.
    */
   SourceHealth withOptionalIndex(
       boolean reachable, @Nullable String problem, List<FollowedPartition> partitions) {
-    Count all = new Count();
-    Count relevant = new Count();
+    ReplicaCounts all = new ReplicaCounts();
+    ReplicaCounts relevant = new ReplicaCounts();
     partitions.forEach(all::add);
     partitions.stream().filter(p -> p.isCaughtUp() || p.fault().isPresent()).forEach(relevant::add);
     String reason = problem == null ? relevant.reason : problem;
@@ -73,15 +73,16 @@ final class FollowingHealth {
     return new SourceHealth(reason.isEmpty() ? State.READY : degraded, all.partitions(), reason);
   }
 
-  private State state(Count count, @Nullable String problem) {
+  private State state(ReplicaCounts count, @Nullable String problem) {
     if (count.followed > 0 && count.failing == count.followed && count.serving == 0) {
       return State.NOT_SERVING;
     }
-    settled = settled || isSettled(count);
-    if (!settled) {
+    startupComplete = startupComplete || isStartupComplete(count);
+    if (!startupComplete) {
       return State.LOADING;
     }
-    // Every caught-up replica is stale. The first replicas of an empty cluster will serve soon.
+    // Every caught-up replica is stale. If none has caught up yet, the first topic was just created
+    // and will be served soon.
     if (count.serving == 0 && count.caughtUp > 0) {
       return State.NOT_SERVING;
     }
@@ -90,12 +91,12 @@ final class FollowingHealth {
   }
 
   /** Startup waits for a briefly unreachable leader, but not beyond the maximum staleness. */
-  private boolean isSettled(Count count) {
+  private boolean isStartupComplete(ReplicaCounts count) {
     boolean isCatchingUp = count.followed > 0 && (count.pending > 0 || count.caughtUp == 0);
     return !isCatchingUp && count.newestFaultAgeMs >= maxStalenessMs;
   }
 
-  private final class Count {
+  private final class ReplicaCounts {
     private int followed;
     private int caughtUp;
     private int serving;

@@ -24,14 +24,15 @@ final class FollowingProgress {
 
   void report() {
     List<FollowedPartition> all = partitions.get();
-    State now =
+    State current =
         new State(
             all.size(),
             (int) all.stream().filter(FollowedPartition::isCaughtUp).count(),
             all.stream().flatMap(partition -> failing(partition).stream()).findFirst().orElse(""));
-    if (!now.equals(reported)) {
-      reported = now;
-      events.progressed(source, now.partitionCount(), now.caughtUpCount(), now.failing());
+    if (!current.equals(reported)) {
+      reported = current;
+      events.progressed(
+          source, current.partitionCount(), current.caughtUpCount(), current.failing());
     }
   }
 

@@ -27,10 +27,12 @@ public interface KafkaEvents extends FetchEvents, MembershipEvents {
   /** A compaction check removed records that Kafka's log cleaner had removed. */
   default void removed(String source, TopicPartition partition, long recordCount) {}
 
-  /** A corrupt replica is refetched from an offset, and serves nothing until it catches up. */
+  /**
+   * A corrupt replica is being refetched from an offset. It serves no lookups until it catches up.
+   */
   default void repaired(String source, TopicPartition partition, long fromOffset) {}
 
-  /** Reports once, after startup, what catch-up and backfill still have to fetch. */
+  /** Reports the estimated download of catch-up and backfill, once after startup. */
   default void expectsDownload(String source, ExpectedDownload download) {}
 
   /** A compaction check has downloaded more bytes. */

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Resolves topic names for {@link OnDemandTopics} and adds estimates. Thread-safe. */
+/**
+ * Implements {@link OnDemandIndex} for a Kafka source, by resolving topic names and delegating to
+ * {@link OnDemandTopics} and {@link DownloadForecast}. Thread-safe.
+ */
 record KafkaIndexControl(
     ServedTopics served,
     KafkaTopicCache topics,

@@ -47,7 +47,7 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
   private final int timeoutMs;
 
   /**
-   * Connects on first use.
+   * Creates a client that connects on first use.
    *
    * @throws IllegalArgumentException if a setting is invalid
    */
@@ -95,7 +95,7 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
         .toCompletableFuture();
   }
 
-  /** Describes topics by name. One that does not exist or is internal gets an empty result. */
+  /** Describes topics by name. A topic that does not exist or is internal gets an empty result. */
   Map<String, CompletableFuture<Optional<Topic>>> topics(Collection<String> names) {
     long sentNanos = System.nanoTime();
     return Map.copyOf(
@@ -191,8 +191,8 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
         : org.apache.kafka.common.IsolationLevel.READ_UNCOMMITTED;
   }
 
-  private static LeaderOffset leaderOffset(ListOffsetsResultInfo listed) {
-    return new LeaderOffset(listed.offset(), listed.timestamp(), listed.leaderEpoch().orElse(-1));
+  private static LeaderOffset leaderOffset(ListOffsetsResultInfo info) {
+    return new LeaderOffset(info.offset(), info.timestamp(), info.leaderEpoch().orElse(-1));
   }
 
   @Override
@@ -206,7 +206,7 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
   }
 
   private <T> Map<String, CompletableFuture<T>> describe(
-      Collection<String> topics, Function<TopicDescription, T> wanted) {
+      Collection<String> topics, Function<TopicDescription, T> extractor) {
     if (topics.isEmpty()) {
       return Map.of();
     }
@@ -219,7 +219,7 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
             (topic, description) ->
                 responses.put(
                     topic,
-                    description.toCompletionStage().thenApply(wanted).toCompletableFuture()));
+                    description.toCompletionStage().thenApply(extractor).toCompletableFuture()));
     return responses;
   }
 
@@ -256,8 +256,8 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
     return admin;
   }
 
-  CleanerQueries cleaning() {
-    return new CleanerQueries(admin, Duration.ofMillis(timeoutMs));
+  PartitionAdminQueries partitionQueries() {
+    return new PartitionAdminQueries(admin, Duration.ofMillis(timeoutMs));
   }
 
   @Override

@@ -32,7 +32,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
  * Reads a few records from the brokers, because replicas have no keys or values. Each read uses a
- * new groupless consumer. Thread-safe.
+ * new consumer without a group. Thread-safe.
  */
 final class KafkaRecordReader {
   /** Bounds memory: a consumer decompresses a whole batch, whose size only the producer limits. */
@@ -117,7 +117,7 @@ final class KafkaRecordReader {
     List<StoredRecord> records = new ArrayList<>();
     long bytes = 0;
     long endNanos = System.nanoTime() + timeout.toNanos();
-    while (isBelow(consumer, partition, endOffset)) {
+    while (isPositionBelow(consumer, partition, endOffset)) {
       for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL).records(partition)) {
         long size = sizeOf(record);
         if (size > StoredRecord.LARGEST_BYTES) {
@@ -144,8 +144,10 @@ final class KafkaRecordReader {
     return records;
   }
 
-  /** Also returns true while the position is being validated. */
-  private static boolean isBelow(
+  /**
+   * Returns whether the consumer's position is below the end offset, or is still being validated.
+   */
+  private static boolean isPositionBelow(
       KafkaConsumer<byte[], byte[]> consumer, TopicPartition partition, long endOffset) {
     try {
       return consumer.position(partition, POLL) < endOffset;

@@ -101,8 +101,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private final LogEndClient logEnds;
   private final SourceTasks tasks;
   private final ReplicaFetchers fetchers;
-  private final StartOffsets configured;
-  private final StartOffsets earliest;
+  private final StartOffsets configuredStart;
+  private final StartOffsets earliestStart;
   private final StartOffsetResolver resolver;
   private final KafkaTopicCache topics;
   private final TopicFilter filter;
@@ -117,7 +117,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private final Bandwidth bandwidth;
   private final IndexDemand demand;
   private final Indexer indexer;
-  private final ServedTopics served;
+  private final ServedTopics servedTopics;
   private final DownloadForecast forecast;
   private final ReportThreads reports;
   private final KafkaStatistics statistics;
@@ -150,9 +150,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.bandwidth = newBandwidth();
     this.demand = newDemand();
     this.fetchers = startFetchers(processLock == null ? 0 : options.lanes());
-    this.configured = startOffsets(options.limits().clamp(options.start()));
-    this.earliest = startOffsets(new StartPoint.Earliest());
-    this.resolver = new StartOffsetResolver(admin, configured, fetchers, tasks);
+    this.configuredStart = startOffsets(options.limits().clamp(options.start()));
+    this.earliestStart = startOffsets(new StartPoint.Earliest());
+    this.resolver = new StartOffsetResolver(admin, configuredStart, fetchers, tasks);
     this.topics = newTopicCache();
     this.filter = new TopicFilter(name, options.topics(), membership);
     this.refresh = newRefresh();
@@ -161,9 +161,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.limitations = new BrokerLimitations(name, topics, fetchers::fetchesByName, compactions);
     this.indexer = newIndexer();
     this.checks = newChecks();
-    this.served = new ServedTopics(topics, filter, refresh, resolver, checks);
+    this.servedTopics = new ServedTopics(topics, filter, refresh, resolver, checks);
     this.records = newRecordReads();
-    this.forecast = new DownloadForecast(name, admin.cleaning(), demand, options);
+    this.forecast = new DownloadForecast(name, admin.partitionQueries(), demand, options);
     this.reports = newReportThreads();
     this.statistics = newStatistics();
     this.onDemand = demand.isOnDemand() ? Optional.of(newIndexControl()) : Optional.empty();
@@ -223,7 +223,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private RecordReads newRecordReads() {
     return new RecordReads(
         name,
-        served,
+        servedTopics,
         admin,
         checks,
         options.timing(),
@@ -245,7 +245,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   private OnDemandIndex newIndexControl() {
     return new KafkaIndexControl(
-        served, topics, indexer.onDemand(), forecast, reports, options.directory());
+        servedTopics, topics, indexer.onDemand(), forecast, reports, options.directory());
   }
 
   private void taskFailed(RuntimeException failure) {
@@ -253,9 +253,10 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   private TopicRefresh newRefresh() {
-    ForgottenTopics forgotten =
-        new ForgottenTopics(options.directory(), admin::ids, options.timing().request());
-    return new TopicRefresh(name, options, () -> admin.topics(filter), topics, resolver, forgotten);
+    DeletedTopicCleaner deletedTopics =
+        new DeletedTopicCleaner(options.directory(), admin::ids, options.timing().request());
+    return new TopicRefresh(
+        name, options, () -> admin.topics(filter), topics, resolver, deletedTopics);
   }
 
   private MetadataChecks newChecks() {
@@ -277,7 +278,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     BatchProducer producer =
         new BatchProducer(name, clients, request, total, options.resources().threads());
     return new KafkaWriter(
-        name, served, admin.client(), producer, total, options.resources().clock());
+        name, servedTopics, admin.client(), producer, total, options.resources().clock());
   }
 
   private Indexer newIndexer() {
@@ -334,7 +335,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
             name,
             id,
             log,
-            new ResetOffsetLookup(usesConfiguredStart ? configured : earliest, fetchers),
+            new ResetOffsetLookup(usesConfiguredStart ? configuredStart : earliestStart, fetchers),
             options.timing().maxStaleness(),
             hasRateLimit || !options.start().isEager() ? bandwidth : Bandwidth.UNLIMITED,
             !hasRateLimit);
@@ -353,13 +354,19 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     return open(name, options, Optional.empty());
   }
 
-  /** Opens a source that, with {@code membership}, hosts only its share of the partitions. */
+  /**
+   * Opens a source. With {@code membership}, it joins a Whence cluster and hosts only the
+   * partitions assigned to this node.
+   */
   public static KafkaSource open(
       String name, KafkaOptions options, Optional<ClusterOptions> membership) throws IOException {
     return open(name, options, membership, Optional.empty());
   }
 
-  /** Opens a source that, with {@code eventIndex}, must index whole partitions. */
+  /**
+   * Opens a source. With {@code eventIndex}, it indexes event times, and its start point must be
+   * {@code earliestStart}.
+   */
   public static KafkaSource open(
       String name,
       KafkaOptions options,
@@ -393,7 +400,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     HeadBoundProber headProber =
         new HeadBoundProber(admin, topics::partitions, tasks, options.timing().request());
     FollowingProgress progress = new FollowingProgress(name, topics::supportedPartitions, events);
-    DamageRepair repair = new DamageRepair(name, topics::partitions, fetchers, events);
+    CorruptionRepair repair = new CorruptionRepair(name, topics::partitions, fetchers, events);
     indexer.start();
     rebalancer.ifPresent(Rebalancer::start);
     refresh.start();
@@ -421,7 +428,10 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     return name;
   }
 
-  /** Returns the factory through which other clients of this cluster share its known brokers. */
+  /**
+   * Returns the factory for other clients of this Kafka cluster, which shares the known broker
+   * addresses with them.
+   */
   public ClientFactory clients() {
     return clients;
   }
@@ -490,9 +500,10 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     if (warnings.size() <= MAX_WARNINGS) {
       return List.copyOf(warnings);
     }
-    int more = warnings.size() - MAX_WARNINGS;
+    int omittedCount = warnings.size() - MAX_WARNINGS;
     List<String> first = new ArrayList<>(warnings.subList(0, MAX_WARNINGS));
-    first.add("and " + more + " more; run whence describe to see every partition of a topic");
+    first.add(
+        "and " + omittedCount + " more; run whence describe to see every partition of a topic");
     return List.copyOf(first);
   }
 
@@ -660,7 +671,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   @Override
   public void awaitChange(TopicChange change, Duration timeout) {
-    ChangeWait.await(served, change, Deadline.in(timeout));
+    ChangeWait.await(servedTopics, change, Deadline.in(timeout));
   }
 
   @Override
@@ -714,7 +725,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   private FollowedTopic requireTopic(String topic) {
-    return served.require(topic);
+    return servedTopics.require(topic);
   }
 
   /**
@@ -724,7 +735,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
    */
   @Override
   public void close() throws IOException {
-    refresh.stop(); // First, so that it does not report the failures caused by closing.
+    refresh.stop(); // Stop it first, so that it does not report the failures caused by closing.
     checks.stop();
     indexer.stop();
     reports.close();

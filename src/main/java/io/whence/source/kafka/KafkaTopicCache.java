@@ -41,9 +41,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The followed topics and their replicas, kept in line with Kafka. Directories are named by topic
- * ID, so a recreated topic never mixes with its predecessor. Changes are synchronized, and readers
- * take no lock.
+ * The followed topics and their replicas, kept consistent with Kafka's metadata. Directories are
+ * named by topic ID, so a recreated topic never mixes with its predecessor. Changes are
+ * synchronized, and readers take no lock.
  */
 final class KafkaTopicCache implements Indexer.Topics {
   /** A single listing may come from a broker with stale metadata. */
@@ -53,7 +53,10 @@ final class KafkaTopicCache implements Indexer.Topics {
   private static final String DELETE = "delete the local replica";
   private static final int CLOSING_THREADS = 8;
 
-  /** Longer than a response can be outdated. It expires in case the ID was retired by mistake. */
+  /**
+   * How long the ID of a deleted or recreated topic is ignored. This outlasts stale metadata, but
+   * ends in case the ID was retired by mistake.
+   */
   private static final Duration RETIREMENT = Duration.ofMinutes(2);
 
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
@@ -61,12 +64,12 @@ final class KafkaTopicCache implements Indexer.Topics {
   private final String source;
   private final Path directory;
   private final LogEnvironment environment;
-  private final PartitionMaker maker;
+  private final ReplicaFactory replicaFactory;
   private final Follower follower;
   private final Map<String, Integer> absences = new TreeMap<>();
-  private final ToIntBiFunction<String, TopicId> indexed;
+  private final ToIntBiFunction<String, TopicId> indexedPartitionCount;
 
-  /** Recently deleted or replaced topics, which an outdated response must not bring back. */
+  /** The IDs of recently deleted or recreated topics, which stale metadata must not restore. */
   private final Set<TopicId> retiredIds =
       Collections.newSetFromMap(
           CacheBuilder.newBuilder().expireAfterWrite(RETIREMENT).<TopicId, Boolean>build().asMap());
@@ -87,23 +90,26 @@ final class KafkaTopicCache implements Indexer.Topics {
 
   /** Wraps an opened log in a replica. */
   @FunctionalInterface
-  interface PartitionMaker {
-    FollowedPartition make(TopicId id, FollowedLog log);
+  interface ReplicaFactory {
+    FollowedPartition create(TopicId id, FollowedLog log);
   }
 
-  /** {@code indexed} returns how many of a topic's first partitions need replicas. */
+  /**
+   * {@code indexedPartitionCount} returns the number of a topic's partitions, counted from
+   * partition 0, that need replicas.
+   */
   KafkaTopicCache(
       String source,
       Path directory,
       LogEnvironment environment,
-      PartitionMaker maker,
+      ReplicaFactory replicaFactory,
       Follower follower,
-      ToIntBiFunction<String, TopicId> indexed) {
-    this.indexed = indexed;
+      ToIntBiFunction<String, TopicId> indexedPartitionCount) {
+    this.indexedPartitionCount = indexedPartitionCount;
     this.source = source;
     this.directory = directory;
     this.environment = environment;
-    this.maker = maker;
+    this.replicaFactory = replicaFactory;
     this.follower = follower;
     this.released = new ReleasedReplicas(follower);
   }
@@ -148,7 +154,8 @@ final class KafkaTopicCache implements Indexer.Topics {
     roles = assigned;
     Map<String, WhenceException> failed = new TreeMap<>(failures);
     for (FollowedTopic topic : topics.values()) {
-      keep(failed, topic.name(), topic.id(), OPEN, () -> index(topic.name(), closed));
+      runAndRecordFailure(
+          failed, topic.name(), topic.id(), OPEN, () -> index(topic.name(), closed));
     }
     failures = Collections.unmodifiableMap(failed);
   }
@@ -168,7 +175,8 @@ final class KafkaTopicCache implements Indexer.Topics {
   }
 
   /**
-   * Deletes the files of closed replicas whose owners are warm, including those of earlier runs.
+   * Deletes the files of closed replicas that this node no longer needs because their new owners
+   * are warm. This includes files from earlier runs.
    */
   synchronized void deleteUnassigned(BooleanSupplier closed) throws IOException {
     FirstFailure failed = new FirstFailure();
@@ -177,7 +185,7 @@ final class KafkaTopicCache implements Indexer.Topics {
         TopicPartition partition = new TopicPartition(topic.name(), number);
         boolean isOpen = topic.hosts(number) || released.find(partition).isPresent();
         if (!isOpen && roles.of(topic.id(), number) == Role.NONE && !closed.getAsBoolean()) {
-          failed.keep(() -> ReplicaDirectories.delete(directory, topic.id(), partition));
+          failed.run(() -> ReplicaDirectories.delete(directory, topic.id(), partition));
         }
       }
     }
@@ -212,15 +220,15 @@ final class KafkaTopicCache implements Indexer.Topics {
       listing.values().forEach(topic -> counts.put(topic.id(), topic.partitionCount()));
       initialCounts = Map.copyOf(counts);
     }
-    Map<String, WhenceException> now = new TreeMap<>();
+    Map<String, WhenceException> newFailures = new TreeMap<>();
     for (FollowedTopic topic : topics.values()) {
-      if (!listing.containsKey(topic.name()) && isGone(topic.name())) {
+      if (!listing.containsKey(topic.name()) && recordAbsence(topic.name())) {
         publish(topic.name(), null);
-        keep(now, topic.name(), topic.id(), DELETE, () -> end(topic));
+        runAndRecordFailure(newFailures, topic.name(), topic.id(), DELETE, () -> end(topic));
       }
     }
-    listing.forEach((name, seen) -> update(now, name, seen, closed));
-    failures = Collections.unmodifiableMap(now);
+    listing.forEach((name, metadata) -> update(newFailures, name, metadata, closed));
+    failures = Collections.unmodifiableMap(newFailures);
   }
 
   boolean isRetired(TopicId id) {
@@ -233,7 +241,7 @@ final class KafkaTopicCache implements Indexer.Topics {
     }
   }
 
-  /** Follows a new, recreated or repartitioned topic ahead of the next listing. */
+  /** Follows a new, recreated or repartitioned topic without waiting for the next listing. */
   synchronized void update(String name, KafkaMetadataClient.Topic topic, BooleanSupplier closed) {
     Map<String, WhenceException> failed = new TreeMap<>(failures);
     failed.remove(name);
@@ -242,8 +250,8 @@ final class KafkaTopicCache implements Indexer.Topics {
   }
 
   /**
-   * Drops a topic ahead of the next {@link #update}. {@link ForgottenTopics} removes any remaining
-   * files.
+   * Removes a deleted topic without waiting for the next {@link #update}. {@link
+   * DeletedTopicCleaner} removes any remaining files.
    */
   synchronized void deleted(String name, TopicId id) {
     retire(id);
@@ -252,39 +260,39 @@ final class KafkaTopicCache implements Indexer.Topics {
       topic.status().invalidate(topic.deleted(), System.nanoTime());
       publish(name, null);
       Map<String, WhenceException> failed = new TreeMap<>(failures);
-      keep(failed, name, id, DELETE, () -> delete(topic));
+      runAndRecordFailure(failed, name, id, DELETE, () -> delete(topic));
       failures = Collections.unmodifiableMap(failed);
     }
   }
 
-  /** Replaces a recreated topic atomically, so that watchers of the old one find its successor. */
+  /** Replaces a recreated topic atomically, so that watchers of the old topic find the new one. */
   private void update(
       Map<String, WhenceException> failed,
       String name,
-      KafkaMetadataClient.Topic seen,
+      KafkaMetadataClient.Topic metadata,
       BooleanSupplier closed) {
-    if (isRetired(seen.id())) {
+    if (isRetired(metadata.id())) {
       return;
     }
     absences.remove(name);
     FollowedTopic known = topics.get(name);
-    FollowedTopic old = known == null || known.id().equals(seen.id()) ? null : known;
+    FollowedTopic old = known == null || known.id().equals(metadata.id()) ? null : known;
     if (old != null) {
-      old.status().invalidate(old.recreatedAs(seen.id()), System.nanoTime());
+      old.status().invalidate(old.recreatedAs(metadata.id()), System.nanoTime());
       retire(old.id());
-    } else if (known != null && known.count() >= seen.partitionCount()) {
-      known.status().confirm(seen.asOfNanos());
+    } else if (known != null && known.count() >= metadata.partitionCount()) {
+      known.status().confirm(metadata.asOfNanos());
     }
-    keep(failed, name, seen.id(), OPEN, () -> reconcile(name, seen, closed));
+    runAndRecordFailure(failed, name, metadata.id(), OPEN, () -> reconcile(name, metadata, closed));
     if (old != null) {
       if (failed.containsKey(name)) {
         publish(name, null);
       }
-      keep(failed, name, old.id(), DELETE, () -> delete(old));
+      runAndRecordFailure(failed, name, old.id(), DELETE, () -> delete(old));
     }
   }
 
-  private void keep(
+  private void runAndRecordFailure(
       Map<String, WhenceException> failed,
       String topic,
       TopicId id,
@@ -313,51 +321,53 @@ final class KafkaTopicCache implements Indexer.Topics {
     }
   }
 
-  private boolean isGone(String name) {
-    boolean gone = absences.merge(name, 1, Integer::sum) >= ABSENCES_UNTIL_CLOSED;
-    if (gone) {
+  /** Counts a listing that omits the topic, and returns whether the topic should now be closed. */
+  private boolean recordAbsence(String name) {
+    boolean isAbsenceConfirmed = absences.merge(name, 1, Integer::sum) >= ABSENCES_UNTIL_CLOSED;
+    if (isAbsenceConfirmed) {
       absences.remove(name);
     }
-    return gone;
+    return isAbsenceConfirmed;
   }
 
   /**
-   * Publishes a topic with the replicas that this node should host, or fails and keeps the old
-   * ones.
+   * Publishes a topic with the replicas that this node should host. On failure, the previous
+   * replicas stay published.
    */
-  private void reconcile(String name, KafkaMetadataClient.Topic seen, BooleanSupplier closed)
+  private void reconcile(String name, KafkaMetadataClient.Topic metadata, BooleanSupplier closed)
       throws IOException {
-    FollowedTopic empty = new FollowedTopic(source, name, seen.id(), 0, List.of());
+    FollowedTopic empty = new FollowedTopic(source, name, metadata.id(), 0, List.of());
     FollowedTopic previous = topics.getOrDefault(name, empty);
-    boolean recreated = !previous.id().equals(seen.id());
+    boolean recreated = !previous.id().equals(metadata.id());
     FollowedTopic known = recreated ? empty : previous;
     if (recreated) {
       released.closeTopic(previous.id());
     }
     // A lagging broker can report fewer partitions, but a topic never shrinks.
-    int count = Math.max(seen.partitionCount(), known.count());
+    int count = Math.max(metadata.partitionCount(), known.count());
     List<FollowedPartition> hosted = new ArrayList<>();
     List<FollowedPartition> dropped = new ArrayList<>();
-    int wanted = Math.min(count, indexed.applyAsInt(name, seen.id()));
+    int indexedCount = Math.min(count, indexedPartitionCount.applyAsInt(name, metadata.id()));
     known
         .partitions()
-        .forEach(replica -> (wanted > 0 && isNeeded(replica) ? hosted : dropped).add(replica));
+        .forEach(
+            replica -> (indexedCount > 0 && isNeeded(replica) ? hosted : dropped).add(replica));
     List<TopicPartition> missing = new ArrayList<>();
-    IntStream.range(0, wanted)
-        .filter(number -> !known.hosts(number) && owns(seen.id(), number))
+    IntStream.range(0, indexedCount)
+        .filter(number -> !known.hosts(number) && owns(metadata.id(), number))
         .mapToObj(number -> new TopicPartition(name, number))
         .forEach(
             added -> released.find(added).ifPresentOrElse(hosted::add, () -> missing.add(added)));
     hosted.addAll(
-        follow(missing, seen.id(), recreated ? previous.partitions() : List.of(), closed));
+        follow(missing, metadata.id(), recreated ? previous.partitions() : List.of(), closed));
     hosted.forEach(released::remove);
     dropped.forEach(released::add);
     boolean unchanged = count == known.count() && hosted.equals(known.partitions());
     TopicStatus status =
-        count == known.count() ? known.status() : new TopicStatus(seen.asOfNanos());
+        count == known.count() ? known.status() : new TopicStatus(metadata.asOfNanos());
     publish(
         name,
-        unchanged ? known : new FollowedTopic(source, name, seen.id(), count, hosted, status));
+        unchanged ? known : new FollowedTopic(source, name, metadata.id(), count, hosted, status));
     dropped.forEach(replica -> replica.log().notifyWatchers());
   }
 
@@ -386,7 +396,7 @@ final class KafkaTopicCache implements Indexer.Topics {
       return added;
     } catch (IOException | RuntimeException e) {
       FirstFailure failures = new FirstFailure();
-      added.forEach(partition -> failures.keep(() -> end(partition, FollowedLog::close)));
+      added.forEach(partition -> failures.run(() -> end(partition, FollowedLog::close)));
       throw e;
     }
   }
@@ -396,18 +406,18 @@ final class KafkaTopicCache implements Indexer.Topics {
     Files.createDirectories(path);
     FollowedLog log =
         FollowedLog.open(path, partition, LogConfig.of(Map.of()), environment, source, 0);
-    return maker.make(id, log);
+    return replicaFactory.create(id, log);
   }
 
   /**
    * Closes an unlisted topic but keeps its files, because it may only be unauthorized. {@link
-   * ForgottenTopics} decides whether to delete them.
+   * DeletedTopicCleaner} decides whether to delete them.
    */
   private void end(FollowedTopic topic) throws IOException {
     FirstFailure failures = new FirstFailure();
-    failures.keep(() -> released.closeTopic(topic.id()));
+    failures.run(() -> released.closeTopic(topic.id()));
     for (FollowedPartition partition : topic.partitions()) {
-      failures.keep(() -> end(partition, FollowedLog::abandon));
+      failures.run(() -> end(partition, FollowedLog::abandon));
     }
     failures.throwIfAny();
   }
@@ -418,8 +428,8 @@ final class KafkaTopicCache implements Indexer.Topics {
       return;
     }
     FirstFailure failures = new FirstFailure();
-    failures.keep(() -> end(topic));
-    failures.keep(() -> ReplicaDirectories.delete(directory, topic.id()));
+    failures.run(() -> end(topic));
+    failures.run(() -> ReplicaDirectories.delete(directory, topic.id()));
     failures.throwIfAny();
   }
 
@@ -441,11 +451,11 @@ final class KafkaTopicCache implements Indexer.Topics {
    * @return false if it timed out, in which case files are still being written
    */
   boolean close(ThreadFactory threads) throws IOException {
-    Queue<FollowedPartition> left = new ConcurrentLinkedQueue<>(partitions());
-    left.addAll(released.all());
+    Queue<FollowedPartition> remaining = new ConcurrentLinkedQueue<>(partitions());
+    remaining.addAll(released.all());
     FirstFailure failures = new FirstFailure();
     List<BackgroundTask> closers =
-        Stream.generate(() -> new BackgroundTask(threads, () -> closeAll(left, failures)))
+        Stream.generate(() -> new BackgroundTask(threads, () -> closeAll(remaining, failures)))
             .limit(CLOSING_THREADS)
             .toList();
     closers.forEach(BackgroundTask::start);
@@ -457,9 +467,9 @@ final class KafkaTopicCache implements Indexer.Topics {
     return isClosed;
   }
 
-  private static void closeAll(Queue<FollowedPartition> left, FirstFailure failures) {
-    for (FollowedPartition next = left.poll(); next != null; next = left.poll()) {
-      failures.keep(next.log()::close);
+  private static void closeAll(Queue<FollowedPartition> remaining, FirstFailure failures) {
+    for (FollowedPartition next = remaining.poll(); next != null; next = remaining.poll()) {
+      failures.run(next.log()::close);
     }
   }
 }

@@ -47,13 +47,13 @@ final class MetadataChecks implements AutoCloseable {
   /** A queried topic is checked this often. It is below the age of {@link MetadataCheck#RECENT}. */
   private static final long INTERVAL_MS = 2_000;
 
-  /** The least time between round trips that no request waits for. */
+  /** The minimum interval between DescribeTopics requests that no client request is waiting for. */
   private static final long BACKGROUND_SPACING_MS = 20;
 
   private static final long FAULT_SCAN_MS = 1_000;
   private static final long IDLE = Long.MIN_VALUE;
 
-  /** How long a request waits for a check that it can do without. */
+  /** How long a request waits for a check that is not required. */
   private static final Duration OPTIONAL_WAIT = Duration.ofSeconds(1);
 
   /** Requests can name any number of missing topics, so only this many a second are checked. */
@@ -135,7 +135,10 @@ final class MetadataChecks implements AutoCloseable {
         && recentlyUnknown.add(name);
   }
 
-  /** Handles a topic in any response from Kafka. A recreated topic stops being served at once. */
+  /**
+   * Handles the topic metadata in any response from Kafka. A recreated topic immediately stops
+   * being served.
+   */
   void observed(String name, TopicId id, int partitionCount) {
     FollowedTopic known = topics.find(name).orElse(null);
     if (invalidateIfRecreated(known, id)
@@ -160,8 +163,8 @@ final class MetadataChecks implements AutoCloseable {
       due.forEach(this::checkSoon);
       return Uni.createFrom().item(Map.of());
     }
-    boolean waitsLong = check.required() || limit.compareTo(OPTIONAL_WAIT) < 0;
-    return wait.await(waitsLong ? limit : OPTIONAL_WAIT, () -> queueNow(due), Map::values)
+    boolean usesFullTimeout = check.required() || limit.compareTo(OPTIONAL_WAIT) < 0;
+    return wait.await(usesFullTimeout ? limit : OPTIONAL_WAIT, () -> queueNow(due), Map::values)
         .map(this::failures)
         .onFailure(BrokerWait::isOverloaded)
         .recoverWithItem(overload -> Maps.toMap(due, name -> (WhenceException) overload));
@@ -185,7 +188,7 @@ final class MetadataChecks implements AutoCloseable {
       return true;
     }
     if (check.required() && ageMs > check.maxAgeMs() / 2) {
-      checkSoon(name); // So that a steady caller never waits.
+      checkSoon(name); // Refresh early, so that a client that queries regularly never waits.
     }
     return false;
   }
@@ -260,17 +263,20 @@ final class MetadataChecks implements AutoCloseable {
     }
   }
 
-  /** A Fetch cannot distinguish a deleted topic from a broker that lags behind the controller. */
+  /**
+   * Queues checks for topics whose fetches fail. A Fetch error does not show whether the topic was
+   * deleted or the broker's metadata is stale.
+   */
   private void queueFailingTopics() {
     for (FollowedTopic topic : topics.all().values()) {
       if (topic.invalidation() != null
-          || topic.partitions().stream().anyMatch(MetadataChecks::isLost)) {
+          || topic.partitions().stream().anyMatch(MetadataChecks::mayBeDeleted)) {
         checkSoon(topic.name());
       }
     }
   }
 
-  private static boolean isLost(FollowedPartition replica) {
+  private static boolean mayBeDeleted(FollowedPartition replica) {
     ErrorReason reason = replica.fault().map(KafkaFault::reason).orElse(null);
     return reason == ErrorReason.STALE_TOPIC || reason == ErrorReason.LEADER_UNAVAILABLE;
   }
@@ -308,7 +314,8 @@ final class MetadataChecks implements AutoCloseable {
     try {
       response
           .get(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS)
-          .ifPresentOrElse(seen -> found(name, seen, check), () -> missing(name, check));
+          .ifPresentOrElse(
+              metadata -> handleFound(name, metadata, check), () -> handleMissing(name, check));
     } catch (ExecutionException | TimeoutException e) {
       // Without the DESCRIBE ACL, Kafka does not reveal whether a topic exists.
       if (e.getCause() instanceof TopicAuthorizationException && topics.find(name).isEmpty()) {
@@ -319,8 +326,11 @@ final class MetadataChecks implements AutoCloseable {
     }
   }
 
-  /** The replicas stay until the periodic listing agrees. */
-  private void missing(String name, CompletableFuture<Void> check) {
+  /**
+   * Invalidates a topic that does not exist. Its replicas are kept until the periodic listing also
+   * omits it.
+   */
+  private void handleMissing(String name, CompletableFuture<Void> check) {
     long now = System.nanoTime();
     topics
         .find(name)
@@ -329,14 +339,17 @@ final class MetadataChecks implements AutoCloseable {
     check.complete(null);
   }
 
-  private void found(String name, KafkaMetadataClient.Topic seen, CompletableFuture<Void> check) {
+  private void handleFound(
+      String name, KafkaMetadataClient.Topic metadata, CompletableFuture<Void> check) {
     FollowedTopic known = topics.find(name).orElse(null);
-    if (known != null && known.id().equals(seen.id()) && known.count() >= seen.partitionCount()) {
-      known.status().confirm(seen.asOfNanos());
+    if (known != null
+        && known.id().equals(metadata.id())
+        && known.count() >= metadata.partitionCount()) {
+      known.status().confirm(metadata.asOfNanos());
       check.complete(null);
     } else {
-      invalidateIfRecreated(known, seen.id());
-      changes.merge(name, new Change(seen, List.of(check)), Change::then);
+      invalidateIfRecreated(known, metadata.id());
+      changes.merge(name, new Change(metadata, List.of(check)), Change::then);
       updater.wakeUp();
     }
   }
@@ -347,7 +360,10 @@ final class MetadataChecks implements AutoCloseable {
     }
   }
 
-  /** A change that is replaced meanwhile stays queued, and has woken the thread again. */
+  /**
+   * Applies a change. If a newer change replaces it meanwhile, the newer one stays queued for the
+   * next iteration.
+   */
   private void apply(String name, Change change) {
     RuntimeException failure;
     try {

@@ -30,8 +30,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a source's membership and applies each placement to its replicas. The two have separate
- * threads, because opening logs can outlast the group's rebalance timeout. Thread-safe.
+ * Runs a source's membership in a Whence cluster, and applies each partition placement to its
+ * replicas. These two tasks have separate threads, because opening logs can outlast the group's
+ * rebalance timeout. Thread-safe.
  */
 final class Rebalancer {
   private static final Duration INTERVAL = Duration.ofMillis(200);
@@ -47,13 +48,13 @@ final class Rebalancer {
   private final BackgroundTask membershipTask;
   private final BackgroundTask placementTask;
   private final CompletableFuture<Void> firstPlacement = new CompletableFuture<>();
-  private volatile @Nullable Placement applied;
-  private volatile boolean served;
+  private volatile @Nullable Placement appliedPlacement;
+  private volatile boolean hasServed;
 
   private Map<TopicId, Long> mergedDemand = Map.of();
 
-  /** When the directory must next be updated; null while it is current. */
-  private @Nullable Deadline cleanUp;
+  /** When to next delete unassigned replicas and store the roster; null if neither is needed. */
+  private @Nullable Deadline nextCleanup;
 
   /** The parts of the source that a placement affects. */
   record Parts(KafkaTopicCache topics, TopicRefresh refresh, Indexer indexer, IndexDemand demand) {}
@@ -86,7 +87,10 @@ final class Rebalancer {
     this.placementTask = new BackgroundTask(resources.threads(), this::run);
   }
 
-  /** Must precede the first topic refresh, which would otherwise open every partition. */
+  /**
+   * Starts both threads. Call it before the first topic refresh, which would otherwise open every
+   * partition.
+   */
   void start() {
     file.ifPresent(stored -> cluster.restore(stored.read()));
     parts.topics().assign(cluster.placement()::role, placementTask::isStopped);
@@ -104,7 +108,7 @@ final class Rebalancer {
 
   /** Returns whether this node is admitted and has opened its replicas. */
   boolean isPlaced() {
-    Placement placement = applied;
+    Placement placement = appliedPlacement;
     return placement != null && !placement.members().isEmpty();
   }
 
@@ -114,7 +118,8 @@ final class Rebalancer {
   }
 
   /**
-   * Returns the source's health. Once it has served, warming up more replicas does not affect it.
+   * Returns the source's health. Once the source has served requests, replicas that are warming up
+   * no longer affect its health.
    */
   SourceHealth health(FollowingHealth health) {
     TopicRefresh refresh = parts.refresh();
@@ -124,12 +129,12 @@ final class Rebalancer {
               .or(cluster::problem)
               .orElse("opening local replicas");
       return SourceHealth.of(
-          served ? SourceHealth.State.NOT_SERVING : SourceHealth.State.LOADING, reason);
+          hasServed ? SourceHealth.State.NOT_SERVING : SourceHealth.State.LOADING, reason);
     }
     String problem = cluster.problem().orElse(refresh.problem());
     List<FollowedPartition> replicas = parts.topics().supportedPartitions();
     SourceHealth result =
-        served || cluster.isWarm() || !options.start().isEager()
+        hasServed || cluster.isWarm() || !options.start().isEager()
             ? health.withOptionalIndex(refresh.isReachable(), problem, replicas)
             : health.evaluate(true, true, problem, replicas);
     SourceHealth.Partitions counts = result.partitions();
@@ -137,7 +142,7 @@ final class Rebalancer {
       return new SourceHealth(SourceHealth.State.NOT_SERVING, counts, result.reason());
     }
     if (result.isServing()) {
-      served = true;
+      hasServed = true;
     }
     return result;
   }
@@ -163,33 +168,36 @@ final class Rebalancer {
   private void update() throws IOException {
     KafkaTopicCache topics = parts.topics();
     Placement placement = cluster.placement();
-    if (!placement.equals(applied)) {
+    if (!placement.equals(appliedPlacement)) {
       mergeDemand();
       topics.assign(placement::role, placementTask::isStopped);
-      applied = placement;
+      appliedPlacement = placement;
       if (isPlaced()) {
         firstPlacement.complete(null);
       }
-      cleanUp = Deadline.in(Duration.ZERO);
+      nextCleanup = Deadline.in(Duration.ZERO);
     }
     placement.retain(
         topics.all().values().stream().map(FollowedTopic::id).collect(Collectors.toSet()));
     if (topics.closeReleased(drainTime)) {
-      cleanUp = Deadline.in(Duration.ZERO);
+      nextCleanup = Deadline.in(Duration.ZERO);
     }
-    if (file.isPresent() && isPlaced() && cleanUp != null && cleanUp.isOver()) {
-      cleanUp = Deadline.in(RETRY_DELAY);
+    if (file.isPresent() && isPlaced() && nextCleanup != null && nextCleanup.isOver()) {
+      nextCleanup = Deadline.in(RETRY_DELAY);
       topics.deleteUnassigned(
           placementTask::isStopped); // First, because it frees space on a full disk.
       file.get().write(placement.nodes());
-      cleanUp = null;
+      nextCleanup = null;
     }
     if (!cluster.isWarm() && isCaughtUp()) {
       cluster.markWarm(placement);
     }
   }
 
-  /** Merges each roster once, because it may list an index that has been dropped since. */
+  /**
+   * Merges the index demand of each roster only once, because the roster may list an index that has
+   * been dropped since.
+   */
   @SuppressWarnings("ReferenceEquality")
   private void mergeDemand() {
     Map<TopicId, Long> demand = cluster.demand();
@@ -211,7 +219,10 @@ final class Rebalancer {
                     parts.indexer().progress(replica).state() == IndexProgress.State.FOLLOWING);
   }
 
-  /** Such a partition fails on its previous owner too, so it must not block the handover. */
+  /**
+   * Returns whether no node can fetch the partition. It then fails on its previous owner too, so it
+   * must not block the handover.
+   */
   private static boolean isUnreadable(FollowedPartition replica) {
     return replica
         .fault()
@@ -231,7 +242,7 @@ final class Rebalancer {
   /** Waits briefly after {@link #stop}; returns whether both threads have ended. */
   boolean awaitStop() {
     Deadline deadline = Deadline.in(STOP_TIMEOUT);
-    boolean left = membershipTask.awaitStop(deadline);
-    return placementTask.awaitStop(deadline) && left;
+    boolean membershipStopped = membershipTask.awaitStop(deadline);
+    return placementTask.awaitStop(deadline) && membershipStopped;
   }
 }

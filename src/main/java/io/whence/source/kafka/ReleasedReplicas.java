@@ -57,15 +57,15 @@ final class ReleasedReplicas {
   }
 
   private boolean close(Predicate<Release> filter) throws IOException {
-    List<FollowedPartition> due =
+    List<FollowedPartition> toClose =
         releases.values().stream().filter(filter).map(Release::replica).toList();
     FirstFailure failures = new FirstFailure();
-    for (FollowedPartition replica : due) {
+    for (FollowedPartition replica : toClose) {
       remove(replica);
       follower.unfollow(replica);
-      failures.keep(replica.log()::abandon);
+      failures.run(replica.log()::abandon);
     }
     failures.throwIfAny();
-    return !due.isEmpty();
+    return !toClose.isEmpty();
   }
 }

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 
 /**
  * Runs the blocking admin requests behind estimates and statistics, each on its own thread. These
- * are optional parts of a response, so a failure or overload yields no result instead of an error.
- * Closing the admin client ends the threads. Thread-safe.
+ * are optional parts of a response, so a report that fails or finds no free thread returns an empty
+ * result instead of an error. Closing the admin client ends the threads. Thread-safe.
  */
 final class ReportThreads implements AutoCloseable {
   private static final int MAX_RUNNING = 8;
@@ -58,7 +58,7 @@ final class ReportThreads implements AutoCloseable {
     return Optional.empty();
   }
 
-  /** Waits for at most half of the caller's remaining time. */
+  /** Waits for a report, for at most half of the caller's remaining time. */
   <T> Uni<Optional<T>> await(BrokerWait wait, Supplier<CompletableFuture<Optional<T>>> start) {
     long nanos = Math.min(maxWait.toNanos(), wait.cancellation().remainingNanos() / 2);
     return wait.await(Duration.ofNanos(Math.max(0, nanos)), start, List::of)

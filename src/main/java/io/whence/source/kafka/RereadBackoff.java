@@ -1,20 +1,23 @@
 package io.whence.source.kafka;
 
 /**
- * Spaces out the rereads of a compacted partition while they remove nothing. Distances are in check
- * intervals. Not thread-safe.
+ * Increases the delay between rereads of a compacted partition while they find no removed records.
+ * Delays are multiples of the compaction check interval. Not thread-safe.
  */
 final class RereadBackoff {
   /** With the default interval, this allows nine rereads on the first day and five afterwards. */
   static final int MAX_INTERVALS = 64;
 
-  /** The first distance for a busy partition whose size suggests that nothing was removed. */
+  /** The initial delay for a busy partition whose size suggests that nothing was removed. */
   private static final int BUSY_INTERVALS = 12;
 
   private int factor = 1;
   private int failureFactor;
 
-  /** Returns the distance to the next attempt. A failed reread may have downloaded almost all. */
+  /**
+   * Records a failed reread and returns the delay until the next attempt. Failures back off too,
+   * because each may have downloaded most of the partition.
+   */
   int failed() {
     failureFactor = Math.min(Math.max(1, 2 * failureFactor), MAX_INTERVALS);
     return failureFactor;
@@ -25,12 +28,12 @@ final class RereadBackoff {
     factor = removedRecords ? 1 : Math.min(2 * factor, MAX_INTERVALS);
   }
 
-  /** Returns the distance to the next reread if the partition's size is unknown. */
+  /** Returns the delay until the next reread if the partition's size is unknown. */
   int intervals() {
     return factor;
   }
 
-  /** Returns the distance to the next reread of a busy partition. */
+  /** Returns the delay until the next reread of a busy partition. */
   int busyIntervals() {
     return Math.min(MAX_INTERVALS, BUSY_INTERVALS * Math.max(1, factor / 2));
   }

@@ -32,10 +32,10 @@ final class SourceStatistics implements KafkaStatistics {
   private final InstantSource clock;
 
   @GuardedBy("this")
-  private CompletableFuture<Optional<Surveyed>> last =
+  private CompletableFuture<Optional<SurveyResult>> lastSurvey =
       CompletableFuture.completedFuture(Optional.empty());
 
-  private record Surveyed(
+  private record SurveyResult(
       List<FollowedTopic> topics, Map<String, TopicActivity> activity, Deadline expiry) {}
 
   SourceStatistics(
@@ -74,22 +74,24 @@ final class SourceStatistics implements KafkaStatistics {
   public Uni<Map<String, TopicActivity>> activity(BrokerWait wait) {
     return threads
         .await(wait, this::recentSurvey)
-        .map(surveyed -> surveyed.map(this::withoutRecreated).orElse(Map.of()));
+        .map(result -> result.map(this::withoutRecreated).orElse(Map.of()));
   }
 
-  private synchronized CompletableFuture<Optional<Surveyed>> recentSurvey() {
-    if (last.isDone() && last.join().filter(done -> !done.expiry().isOver()).isEmpty()) {
+  private synchronized CompletableFuture<Optional<SurveyResult>> recentSurvey() {
+    if (lastSurvey.isDone()
+        && lastSurvey.join().filter(completed -> !completed.expiry().isOver()).isEmpty()) {
       List<FollowedTopic> all = List.copyOf(topics.all().values());
       Deadline expiry = Deadline.in(ACTIVITY_AGE);
-      last = threads.submit(() -> new Surveyed(all, survey.activity(all, clock.millis()), expiry));
+      lastSurvey =
+          threads.submit(() -> new SurveyResult(all, survey.activity(all, clock.millis()), expiry));
     }
-    return last;
+    return lastSurvey;
   }
 
-  private Map<String, TopicActivity> withoutRecreated(Surveyed surveyed) {
-    Map<String, TopicActivity> current = new HashMap<>(surveyed.activity());
-    for (FollowedTopic topic : surveyed.topics()) {
-      if (topics.find(topic.name()).filter(now -> now.id().equals(topic.id())).isEmpty()) {
+  private Map<String, TopicActivity> withoutRecreated(SurveyResult result) {
+    Map<String, TopicActivity> current = new HashMap<>(result.activity());
+    for (FollowedTopic topic : result.topics()) {
+      if (topics.find(topic.name()).filter(latest -> latest.id().equals(topic.id())).isEmpty()) {
         current.remove(topic.name());
       }
     }

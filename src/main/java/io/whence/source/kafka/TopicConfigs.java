@@ -17,16 +17,16 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** Implements {@link io.whence.source.LogSource#topicConfigs} with DescribeConfigs. */
 final class TopicConfigs {
-  /** Callers can do without the settings, so an unresponsive broker must not delay them long. */
+  /** The settings are optional for callers, so the wait for an unresponsive broker is short. */
   private static final long MAX_WAIT_MS = 2_000;
 
-  private static final int SHARE_OF_TIMEOUT = 4;
+  private static final int TIMEOUT_DIVISOR = 4;
 
   private TopicConfigs() {}
 
   static Uni<Map<String, Map<String, String>>> describe(
       RenewedAdmin admin, Collection<String> topics, Duration timeout, BrokerWait wait) {
-    int waitMs = (int) Math.min(MAX_WAIT_MS, timeout.toMillis() / SHARE_OF_TIMEOUT);
+    int waitMs = (int) Math.min(MAX_WAIT_MS, timeout.toMillis() / TIMEOUT_DIVISOR);
     return wait.await(Duration.ofMillis(waitMs), () -> send(admin, topics, waitMs), Map::values)
         .map(TopicConfigs::completed)
         .onFailure(BrokerWait::isOverloaded)

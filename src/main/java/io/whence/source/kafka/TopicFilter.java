@@ -14,7 +14,7 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.Uuid;
 
-/** Selects the topics to follow and remembers why the others are excluded. Thread-safe. */
+/** Selects the topics to follow and records why the others are excluded. Thread-safe. */
 final class TopicFilter {
   /** Tiered storage metadata, which brokers do not flag as internal. */
   private static final String REMOTE_LOG_METADATA = "__remote_log_metadata";

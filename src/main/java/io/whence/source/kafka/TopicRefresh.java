@@ -28,14 +28,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class TopicRefresh implements AutoCloseable {
 
-  private static final Duration FIRST_PAUSE = Duration.ofSeconds(2);
+  private static final Duration INITIAL_RETRY_DELAY = Duration.ofSeconds(2);
 
   private final String source;
   private final KafkaOptions options;
   private final Lister lister;
   private final KafkaTopicCache topics;
   private final StartOffsetResolver startResolver;
-  private final ForgottenTopics forgotten;
+  private final DeletedTopicCleaner deletedTopics;
 
   private final BackgroundTask task;
 
@@ -62,13 +62,13 @@ final class TopicRefresh implements AutoCloseable {
       Lister lister,
       KafkaTopicCache topics,
       StartOffsetResolver startResolver,
-      ForgottenTopics forgotten) {
+      DeletedTopicCleaner deletedTopics) {
     this.source = source;
     this.options = options;
     this.lister = lister;
     this.topics = topics;
     this.startResolver = startResolver;
-    this.forgotten = forgotten;
+    this.deletedTopics = deletedTopics;
     this.task = new BackgroundTask(options.resources().threads(), this::run);
   }
 
@@ -90,7 +90,10 @@ final class TopicRefresh implements AutoCloseable {
     } while (!listsOnce() && task.pause(pause()));
   }
 
-  /** A serverless command lists the topics once, and has no settings to mention in errors. */
+  /**
+   * Returns whether this is a serverless command, which lists the topics only once. Its errors must
+   * not mention server settings.
+   */
   private boolean listsOnce() {
     return options.timing().refresh().isZero();
   }
@@ -98,7 +101,9 @@ final class TopicRefresh implements AutoCloseable {
   /** Retries sooner until the first listing succeeds, unless access was denied. */
   private Duration pause() {
     Duration refresh = options.timing().refresh();
-    return listed || denied || refresh.compareTo(FIRST_PAUSE) < 0 ? refresh : FIRST_PAUSE;
+    return listed || denied || refresh.compareTo(INITIAL_RETRY_DELAY) < 0
+        ? refresh
+        : INITIAL_RETRY_DELAY;
   }
 
   private void refresh() throws InterruptedException {
@@ -111,7 +116,7 @@ final class TopicRefresh implements AutoCloseable {
       }
       boolean hasFiles = !(options.start() instanceof StartPoint.Never);
       if (hasFiles && !scannedDirectory) {
-        forgotten.begin();
+        deletedTopics.begin();
         scannedDirectory = true;
       }
       topics.update(listing, task::isStopped);
@@ -119,14 +124,14 @@ final class TopicRefresh implements AutoCloseable {
         return;
       }
       startResolver.lookUpOffsets();
-      String undeleted = hasFiles && listed ? deleteForgotten(listing) : null;
+      String deletionFailure = hasFiles && listed ? removeDeletedTopics(listing) : null;
       listed = true;
       firstListing.complete(null);
       report(
           topics.failures().values().stream()
               .findFirst()
               .map(Throwable::getMessage)
-              .orElse(undeleted));
+              .orElse(deletionFailure));
     } catch (IOException e) {
       report("cannot read the data directory: " + e);
     } catch (ExecutionException | TimeoutException | RuntimeException e) {
@@ -141,28 +146,28 @@ final class TopicRefresh implements AutoCloseable {
   }
 
   /** Returns why a deletion failed, or null. */
-  private @Nullable String deleteForgotten(Map<String, KafkaMetadataClient.Topic> listing)
+  private @Nullable String removeDeletedTopics(Map<String, KafkaMetadataClient.Topic> listing)
       throws InterruptedException {
     Set<TopicId> followed = new HashSet<>();
     listing.values().forEach(topic -> followed.add(topic.id()));
     topics.all().values().forEach(topic -> followed.add(topic.id()));
     try {
-      forgotten.check(followed);
+      deletedTopics.check(followed);
       return null;
     } catch (IOException e) {
       return "cannot remove the local replicas of deleted topics: " + e;
     }
   }
 
-  private void report(@Nullable String now) {
+  private void report(@Nullable String currentProblem) {
     if (task.isStopped()) {
       return; // Shutdown itself causes failures.
     }
-    options.resources().events().refreshed(source, now == null);
-    if (now != null && !now.equals(problem)) {
-      options.resources().events().refreshFailed(source, now);
+    options.resources().events().refreshed(source, currentProblem == null);
+    if (currentProblem != null && !currentProblem.equals(problem)) {
+      options.resources().events().refreshFailed(source, currentProblem);
     }
-    problem = now;
+    problem = currentProblem;
   }
 
   private static boolean isDenied(@Nullable Throwable cause) {
@@ -194,13 +199,13 @@ final class TopicRefresh implements AutoCloseable {
     return problem;
   }
 
-  /** Returns all such problems, or a warning if no topic is followed. */
+  /** Returns every {@link #problem}, or a warning if no topic is followed. */
   List<String> warnings() {
     List<String> all = new ArrayList<>();
     topics.failures().values().forEach(failure -> all.add(failure.getMessage()));
-    String now = problem;
-    if (now != null && !all.contains(now)) {
-      all.add(0, now);
+    String currentProblem = problem;
+    if (currentProblem != null && !all.contains(currentProblem)) {
+      all.add(0, currentProblem);
     }
     if (listed && !listsOnce() && all.isEmpty() && topics.all().isEmpty()) {
       all.add(
@@ -247,15 +252,15 @@ final class TopicRefresh implements AutoCloseable {
    */
   void requireListed() {
     if (!listed) {
-      String now = problem;
+      String currentProblem = problem;
       throw WhenceException.of(
-          now != null && denied ? ErrorReason.NOT_AUTHORIZED : ErrorReason.NOT_READY,
+          currentProblem != null && denied ? ErrorReason.NOT_AUTHORIZED : ErrorReason.NOT_READY,
           "source '"
               + source
               + (hasMetadata
                   ? "' is still opening its local replicas"
                   : "' has no topic metadata yet")
-              + (now == null ? "; retry shortly" : ": " + now),
+              + (currentProblem == null ? "; retry shortly" : ": " + currentProblem),
           "source",
           source);
     }

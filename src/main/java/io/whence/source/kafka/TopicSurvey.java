@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * methods block. Thread-safe.
  */
 record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
-  /** The responses about the partitions whose bounds are known. */
+  /** The ListOffsets responses for the partitions whose bounds are known. */
   private record Listing(
       Set<TopicPartition> empty,
       Map<TopicPartition, LeaderOffset> ends,
@@ -52,7 +52,7 @@ record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
     }
   }
 
-  /** Omits a topic if any of its partitions failed. */
+  /** Returns the activity by topic name, omitting a topic if any of its partitions failed. */
   Map<String, TopicActivity> activity(List<FollowedTopic> topics, long nowMs)
       throws InterruptedException {
     Listing listing = list(topics, Math.max(0, nowMs - TopicActivity.RECENT.toMillis()));
@@ -68,19 +68,22 @@ record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
     return result;
   }
 
-  /** Each end of the range is known only if every partition with offsets reported it. */
+  /**
+   * Returns a topic's time range. Each end is present only if ListOffsets returned it for every
+   * nonempty partition.
+   */
   TimeRange timeRange(FollowedTopic topic) throws InterruptedException {
     Listing listing = list(List.of(topic), 0);
-    List<TopicPartition> used =
+    List<TopicPartition> nonEmpty =
         partitions(topic).filter(each -> !listing.empty().contains(each)).toList();
     return new TimeRange(
-        listing.firstSince().keySet().containsAll(used)
-            ? used.stream()
+        listing.firstSince().keySet().containsAll(nonEmpty)
+            ? nonEmpty.stream()
                 .flatMapToLong(each -> timestamp(listing.firstSince(), each).stream())
                 .min()
             : OptionalLong.empty(),
-        listing.largest().keySet().containsAll(used)
-            ? used.stream().flatMapToLong(each -> listing.maxMs(each).stream()).max()
+        listing.largest().keySet().containsAll(nonEmpty)
+            ? nonEmpty.stream().flatMapToLong(each -> listing.maxMs(each).stream()).max()
             : OptionalLong.empty());
   }
 
@@ -98,27 +101,32 @@ record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
 
   private Listing list(List<FollowedTopic> topics, long sinceMs) throws InterruptedException {
     // A partition without a leader would hold up the requests for all others.
-    Set<TopicPartition> led =
+    Set<TopicPartition> partitionsWithLeader =
         admin
-            .cleaning()
+            .partitionQueries()
             .leaders(topics.stream().flatMap(TopicSurvey::partitions).collect(Collectors.toSet()))
             .keySet();
-    var starts = offsets(led, new Position.Earliest());
+    var starts = offsets(partitionsWithLeader, new Position.Earliest());
     var ends = offsets(starts.keySet(), new Position.Latest());
     Set<TopicPartition> empty = new HashSet<>();
-    Set<TopicPartition> used = new HashSet<>();
+    Set<TopicPartition> nonEmpty = new HashSet<>();
     ends.forEach(
         (partition, end) ->
-            (Objects.requireNonNull(starts.get(partition)).offset() < end.offset() ? used : empty)
+            (Objects.requireNonNull(starts.get(partition)).offset() < end.offset()
+                    ? nonEmpty
+                    : empty)
                 .add(partition));
     return new Listing(
         empty,
         ends,
-        offsets(used, new Position.MaxTimestamp()),
-        offsets(used, new Position.AtOrAfter(sinceMs)));
+        offsets(nonEmpty, new Position.MaxTimestamp()),
+        offsets(nonEmpty, new Position.AtOrAfter(sinceMs)));
   }
 
-  /** Omits failures, such as MAX_TIMESTAMP before Kafka 3.0. */
+  /**
+   * Lists one position for each partition, omitting failures such as MAX_TIMESTAMP before Kafka
+   * 3.0.
+   */
   private Map<TopicPartition, LeaderOffset> offsets(
       Collection<TopicPartition> partitions, Position position) {
     Map<TopicPartition, CompletableFuture<LeaderOffset>> responses =

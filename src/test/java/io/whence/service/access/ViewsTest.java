@@ -65,7 +65,7 @@ class ViewsTest {
 
   @ParameterizedTest
   @ValueSource(classes = {SourceView.class, WriterView.class, GroupOffsetsView.class})
-  void view_overridesEveryInterfaceMethod(Class<?> view) {
+  void accessCheckingView_overridesEveryInterfaceMethod(Class<?> view) {
     assertThat(view.getMethods())
         .filteredOn(method -> method.getDeclaringClass().isInterface())
         .as("inherited defaults, which neither check access nor reach the real implementation")
@@ -73,7 +73,7 @@ class ViewsTest {
   }
 
   @Test
-  void warnings_keepTheirTextOnlyForCallersWhoSeeEverything() {
+  void sourceWarnings_areRedactedUnlessCallerSeesAllTopicsAndGroups() {
     List<String> warnings = List.of("payroll-0 is corrupt");
     assertThat(access.redact("a", warnings)).singleElement().asString().doesNotContain("payroll");
     assertThat(access.redact("b", warnings)).isEqualTo(warnings);
@@ -138,7 +138,7 @@ class ViewsTest {
   }
 
   @Test
-  void listingFailure_doesNotNameAHiddenGroup() {
+  void groupListingError_omitsNameOfUnauthorizedGroup() {
     WhenceException failure =
         WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "group 'hr' failed", "group", "hr");
     WhenceException redacted = new GroupErrors("hidden", access).redact(failure);
@@ -147,7 +147,7 @@ class ViewsTest {
   }
 
   @Test
-  void partialDeletion_isAuditedAndSurvivesRedaction() {
+  void partialOffsetDeletion_isAuditedAndStillReportedInRedactedError() {
     WhenceException active =
         WhenceException.of(ErrorReason.GROUP_ACTIVE, "reads payroll", "group", "g");
     WhenceException partial =
@@ -172,7 +172,7 @@ class ViewsTest {
   }
 
   @Test
-  void denials_areQueued_andOverflowIsCounted() {
+  void fullAuditQueue_dropsDenialsAndReportsSuppressedCount() {
     Queue<Runnable> queue = new ArrayBlockingQueue<>(1);
     AuditLog log =
         new AuditLog(

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Staleness limits on a query whose partitions have different ages. */
+/** Tests {@code max_staleness_ms} on a query whose replicas differ in staleness. */
 class BatchFreshnessTest extends TimestampLookupFixture {
   private final long[] agesMs = {10, 500, 20};
   private final List<Integer> confirmed = new ArrayList<>();
@@ -70,20 +70,20 @@ class BatchFreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void allWithinTheLimit_areResolvedByOneBatch() {
+  void allReplicasWithinMaxStaleness_areResolvedInOneBatchWithoutConfirmation() {
     assertThat(stalenessMs(500, false)).containsExactly(10L, 500L, 20L);
     assertThat(confirmed).isEmpty();
     assertThat(resolverCalls).containsExactly("resolveBatch");
   }
 
   @Test
-  void oneBeyondTheLimit_isConfirmed() {
+  void oneReplicaBeyondMaxStaleness_isTheOnlyOneConfirmed() {
     assertThat(stalenessMs(499, false)).containsExactly(10L, 0L, 20L);
     assertThat(confirmed).containsExactly(1);
   }
 
   @Test
-  void oneThatExceedsTheLimitDuringTheRequest_isConfirmed() {
+  void replicaThatExceedsMaxStalenessDuringTheRequest_isConfirmed() {
     agingMs = 1;
 
     assertThat(stalenessMs(500, false)).containsExactly(10L, 0L, 20L);
@@ -91,7 +91,7 @@ class BatchFreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void oneBeyondTheLimit_localOnly_failsAlone() {
+  void localOnlyWithOneReplicaBeyondMaxStaleness_failsOnlyThatPartition() {
     stalenessMs(499, true);
 
     assertThat(reasons(response(), 0)).containsExactly("", "ERROR_REASON_LEADER_UNAVAILABLE", "");
@@ -104,14 +104,16 @@ class BatchFreshnessTest extends TimestampLookupFixture {
             .setLocalOnly(localOnly)
             .build();
     GrpcCalls.sliced(
-        runner, answers, scope -> new TimestampLookup(recording(), request, scope, workspaces));
+        runner,
+        answers,
+        scope -> new TimestampLookup(recordingResolver(), request, scope, workspaces));
     loop.runAll();
     return response().getResults(0).getAnswersList().stream()
         .map(TimestampAnswer::getStalenessMs)
         .toList();
   }
 
-  private PartitionResolver recording() {
+  private PartitionResolver recordingResolver() {
     return (PartitionResolver)
         Proxy.newProxyInstance(
             getClass().getClassLoader(),

@@ -65,7 +65,7 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void noRecordFound_confirmsWithLeadersAndSeesTheirRecords() {
+  void noRecordFoundInTheReplica_confirmsTheLogEndAndReturnsTheLeadersNewRecord() {
     send(false, 1, 0, 0);
     loop.runWork();
 
@@ -79,7 +79,7 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void oneIdlePartition_isTheOnlyOneConfirmed() {
+  void onePartitionWithoutAMatch_isTheOnlyOneConfirmed() {
     leader.append("real", 1, 1_690_000_000_001L);
     send(false);
     leader.append("real", 1, 1_690_000_000_002L);
@@ -92,7 +92,7 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void confirmedPartition_repeatsItsEarlierResultsOnTheNewSnapshot() {
+  void partitionThatGrowsDuringConfirmation_resolvesAllItsQueriesOnTheNewSnapshot() {
     leader.append("real", 0, 1_690_000_000_001L);
     TimestampQuery latest =
         query("followed", 0).toBuilder()
@@ -119,7 +119,7 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void recordFound_needsNoConfirmation() {
+  void atOrAfterFindsARecord_skipsTheLogEndConfirmation() {
     leader.append("real", 0, 1_690_000_000_001L);
 
     send(false, 0);
@@ -175,7 +175,7 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void localOnlyBeyondMaxStaleness_fails() {
+  void localOnlyBeyondMaxStaleness_failsWithLeaderUnavailable() {
     leader.append("real", 0, 1_690_000_000_001L);
     logs.stalenessMs(500);
 
@@ -191,10 +191,10 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void replicaCatchingUp_isServedByTheBroker_andOthersFromMemory() {
-    FakeBrokers broker = catchingUp();
+  void oneReplicaCatchingUp_usesTheBrokerForItAndMemoryForTheOthers() {
+    FakeBrokers broker = addTopicThatIsCatchingUp();
 
-    send(request(query("begun"), query("begun", 1, 1)));
+    send(request(query("loading"), query("loading", 1, 1)));
     loop.runWork();
 
     assertThat(broker.rounds).isEqualTo(4);
@@ -211,14 +211,14 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void scanBeyondTheBudget_failsWithTheReplicasReason() {
+  void scanBeyondTheBudgetDuringCatchUp_failsWithNotReady() {
     sendWithoutBudget(false);
 
     assertThat(reasons(response(), 0)).containsExactly("", "ERROR_REASON_NOT_READY");
   }
 
   @Test
-  void scanBeyondTheBudget_isMarkedIfTheRequestAllowsIt() {
+  void scanBeyondTheBudgetWithAllowBounded_returnsABoundedResult() {
     sendWithoutBudget(true);
 
     assertThat(results().get(0).hasBounded()).isFalse();
@@ -227,11 +227,11 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   private void sendWithoutBudget(boolean allowBounded) {
-    catchingUp();
+    addTopicThatIsCatchingUp();
     send(
         request(
                 TimestampQuery.newBuilder()
-                    .setTopic("begun")
+                    .setTopic("loading")
                     .setPosition(
                         Position.newBuilder()
                             .setAtOrBefore(TimePoint.newBuilder().setEpochMs(1_690_000_000_000L)))
@@ -243,10 +243,10 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   /** Adds a topic whose second partition has not caught up. */
-  private FakeBrokers catchingUp() {
+  private FakeBrokers addTopicThatIsCatchingUp() {
     leader.append("real", 0, 1_690_000_000_007L);
     logs.put(
-        "begun",
+        "loading",
         2,
         partition -> {
           if (partition == 1) {
@@ -275,7 +275,7 @@ class FreshnessTest extends TimestampLookupFixture {
           leader.append("real", 0, 1_690_000_000_005L);
           return Map.of(
               new TopicPartition("followed", 1),
-              WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "gone"));
+              WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "no leader"));
         });
 
     send(false);

@@ -40,7 +40,7 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Limits, freshness and partitions without an index. */
+/** Tests the limits and freshness of GetHistogram, and its results for unindexed partitions. */
 class HistogramHandlerTest {
   private static final long NOW = 1_700_000_000_000L;
 
@@ -75,7 +75,7 @@ class HistogramHandlerTest {
   }
 
   @Test
-  void noIndex_marksEveryBucket_andRequestsTheIndexWithoutScanning() {
+  void topicWithoutAnIndex_marksAllBucketsAsUnindexedAndRequestsTheIndexWithoutFetching() {
     UnindexedSource source = new UnindexedSource(brokers, 2, null);
     GetHistogramResponse response = call(source);
     assertThat(response.getIncompleteBuckets()).isEqualTo(100);
@@ -86,7 +86,7 @@ class HistogramHandlerTest {
   }
 
   @Test
-  void unindexedHead_requestsABackfill_unlessLocalOnly() {
+  void olderRecordsNotIndexed_requestsABackfillUnlessLocalOnly() {
     UnindexedSource source =
         new UnindexedSource(brokers, 1, LogSnapshot.unindexed("cluster", 0, 30, 30));
     request.setLocalOnly(true);
@@ -98,7 +98,7 @@ class HistogramHandlerTest {
   }
 
   @Test
-  void replica_catchesUpFirst_andUnconfirmedPartitionsFail(@TempDir Path directory)
+  void laggingReplicas_areCountedAfterCatchUpOrFailIfTheyHaveNoLeader(@TempDir Path directory)
       throws IOException {
     try (ProbedSource logs = new ProbedSource(directory, NOW)) {
       logs.createTopic("t", 2);
@@ -127,7 +127,7 @@ class HistogramHandlerTest {
   }
 
   @Test
-  void manyPartitions_limitTheBuckets() {
+  void manyPartitions_lowerTheMaximumBucketCount() {
     LogSnapshot empty = LogSnapshot.unindexed("cluster", 0, 0, 0);
     assertThat(call(new UnindexedSource(brokers, 10_000, empty)).getTotalsCount()).isEqualTo(50);
     assertRejected(10_001, "10001 partitions exceed");
@@ -137,7 +137,7 @@ class HistogramHandlerTest {
   }
 
   @Test
-  void invalidRequest_isRejected() {
+  void invalidBucketPeriodPartitionOrTopic_isRejectedBeforeContactingBrokers() {
     request.setBucketMs(-1);
     assertRejected(1, "bucket_ms: -1 is not positive");
     request.setAllowUnusualTime(true).setFrom(at(-1)).setTo(at(Long.MAX_VALUE));

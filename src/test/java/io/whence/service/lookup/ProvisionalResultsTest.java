@@ -35,7 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Results that are computed while the leaders confirm the log ends. */
+/** Tests the provisional results that a lookup computes while the leaders confirm the log ends. */
 class ProvisionalResultsTest extends TimestampLookupFixture {
   private static final long T = 1_690_000_000_000L;
 
@@ -88,7 +88,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void unchangedReplicas_areResolvedOnce_withoutAWorker() {
+  void replicasUnchangedDuringConfirmation_areResolvedOnceOnTheEventLoop() {
     GrpcCalls.sliced(many, answers, scope -> call(request(atOrBefore("wide")), scope));
     loop.runLoop();
     assertThat(resolver.fromMemory).isEqualTo(1_000);
@@ -102,7 +102,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void replicaThatChangesDuringTheWait_repeatsAllItsLookups() {
+  void replicaThatChangesDuringConfirmation_hasAllItsLookupsRepeated() {
     send(answers, query("followed", 1, 0), atOrBefore("followed", 1, 2));
 
     replicate(0, T + 2);
@@ -120,7 +120,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void failedConfirmation_withdrawsOnlyResultsThatDependOnTheEnd() {
+  void failedConfirmation_failsOnlyResultsThatDependOnTheLogEnd() {
     send(answers, query("followed", 1), atOrBefore("followed"));
 
     failConfirmation(1);
@@ -152,8 +152,8 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void partitionThatWasExpectedToHaveTheRecord_isStillConfirmed() {
-    // The prediction sees a record, and the lookup an empty log.
+  void partitionTruncatedAfterThePrediction_isStillConfirmed() {
+    // The snapshot used to predict confirmations has a record, but the lookup's snapshot is empty.
     List<LogSnapshot> truncated = new ArrayList<>(List.of(replicas[0], inMemory));
     logs.put("truncated", 1, partition -> truncated.size() > 1 ? truncated.remove(0) : inMemory);
     send(answers, atOrBefore("followed", 0), query("truncated"));
@@ -167,7 +167,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void callsBeyondTheWaitingBudget_moveToWorkers_andGetTheSameResponse() {
+  void callsBeyondTheEventLoopsWaitLimit_runOnWorkersAndReturnTheSameResponse() {
     Context connection =
         Context.current().withValue(GrpcCalls.CALLER, new Caller(null, new Connection()));
     List<RecordedResponses> clients = Stream.generate(RecordedResponses::new).limit(40).toList();
@@ -188,7 +188,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void cancellation_endsTheWait() {
+  void cancellationDuringConfirmation_endsTheCallWithoutWaitingForTheLeader() {
     try (Context.CancellableContext client = Context.current().withCancellation()) {
       client.run(() -> send(answers, atOrBefore("wide")));
       client.cancel(null);
@@ -200,7 +200,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void repeatedPartition_usesOneSnapshot_evenAcrossBatches() {
+  void partitionListedSeveralTimes_usesOneSnapshotAcrossBatches() {
     List<LogSnapshot> growing = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       replicate(0, T + 1);
@@ -224,7 +224,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void lookupThatNeedsAFile_keepsItsConfirmation_andThenMovesToAWorker() {
+  void lookupThatNeedsAFile_movesToAWorkerWithoutRepeatingTheConfirmation() {
     logs.put("files", 1, partition -> onDisk);
     TimestampQuery earliest =
         query("files").toBuilder()
@@ -255,7 +255,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void window_reflectsChangesAndFailuresDuringTheWait() throws IOException {
+  void windowLookup_reflectsAppendsAndFailuresDuringTheConfirmation() throws IOException {
     WindowQuery query =
         WindowQuery.newBuilder()
             .setTopic("followed")

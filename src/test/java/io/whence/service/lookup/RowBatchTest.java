@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A query for one partition uses no batch, so it serves as the reference. */
+/** Compares batched lookups with single-partition queries, which do not use {@link RowBatch}. */
 class RowBatchTest extends TimestampLookupFixture {
   private static final int LOGS = 40;
   private static final int PARTITIONS = 150;

@@ -34,7 +34,7 @@ public final class SharedLogs extends GivenSource {
   int topicLookups;
   int confirmations;
 
-  /** If set, confirmations wait for it. */
+  /** If set, confirmations complete only after this future. */
   @Nullable CompletableFuture<Void> roundTrip;
 
   public SharedLogs() {

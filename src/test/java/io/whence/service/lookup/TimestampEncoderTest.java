@@ -57,12 +57,12 @@ class TimestampEncoderTest {
   private final PositionResult answer = new PositionResult();
 
   @Test
-  void randomResponses_equalTheBytesOfTheGeneratedClasses() throws IOException {
+  void randomResponses_encodeToTheSameBytesAsGeneratedProtobufCode() throws IOException {
     long seed = System.nanoTime();
     System.out.println("TimestampEncoderTest seed " + seed);
     Random random = new Random(seed);
     for (int i = 0; i < 3_000; i++) {
-      ResolveTimestampResponse expected = encodeAny(random);
+      ResolveTimestampResponse expected = encodeRandomResponse(random);
       assertThat(bytes(encoder.response()))
           .as("response %d of seed %d", i, seed)
           .isEqualTo(expected.toByteArray());
@@ -80,7 +80,8 @@ class TimestampEncoderTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3, 100, 101, 5_000, 70_000})
-  void everyLengthPrefixSize_equalsTheBytesOfTheGeneratedClasses(int count) throws IOException {
+  void resultsOfEveryLengthPrefixSize_encodeToTheSameBytesAsGeneratedProtobufCode(int count)
+      throws IOException {
     Target target =
         new Target(PositionKind.POSITION_KIND_AT_OR_AFTER, new Position.AtOrAfter(5), 5, true);
     Resolution resolution = found(7);
@@ -149,7 +150,7 @@ class TimestampEncoderTest {
   }
 
   @Test
-  void columns_holdTheSameValuesAsAnswers() throws IOException {
+  void columnarEncoding_containsTheSameValuesAsPerPartitionAnswers() throws IOException {
     long seed = System.nanoTime();
     System.out.println("TimestampEncoderTest seed " + seed);
     Random random = new Random(seed);
@@ -160,7 +161,7 @@ class TimestampEncoderTest {
       rows.reset(first + count);
       TimestampColumns.Builder expected = TimestampColumns.newBuilder();
       for (int i = 0; i < count; i++) {
-        addToColumns(storeAny(random, first + i, target), target, expected);
+        addToColumns(storeRandomRow(random, first + i, target), target, expected);
       }
       boolean compacted = count > 0 && random.nextBoolean();
       for (int i = 0; compacted && i < count; i++) {
@@ -180,7 +181,7 @@ class TimestampEncoderTest {
     }
   }
 
-  private TimestampAnswer storeAny(Random random, int row, Target target) {
+  private TimestampAnswer storeRandomRow(Random random, int row, Target target) {
     Resolution resolution = resolution(random);
     TimestampAnswer message =
         new TimestampProtos(3, number(random)).answer((int) number(random), target, resolution);
@@ -201,19 +202,23 @@ class TimestampEncoderTest {
   }
 
   private static void addToColumns(
-      TimestampAnswer row, Target target, TimestampColumns.Builder to) {
+      TimestampAnswer row, Target target, TimestampColumns.Builder columns) {
     boolean failed = row.hasError();
     if (failed) {
-      to.addErrorsBuilder().setIndex(to.getPartitionCount()).setError(row.getError());
+      columns.addErrorsBuilder().setIndex(columns.getPartitionCount()).setError(row.getError());
     }
     if (row.hasBounded()) {
-      to.addBoundedBuilder().setIndex(to.getPartitionCount()).setBounded(row.getBounded());
+      columns
+          .addBoundedBuilder()
+          .setIndex(columns.getPartitionCount())
+          .setBounded(row.getBounded());
     }
     if (target.position() instanceof Position.AllAfter) {
-      to.addBoundaryOffset(failed ? -1 : row.getBoundaryOffset());
+      columns.addBoundaryOffset(failed ? -1 : row.getBoundaryOffset());
     }
     var record = row.getRecord();
-    to.addPartition(row.getPartition())
+    columns
+        .addPartition(row.getPartition())
         .addOutcome(row.getOutcome())
         .addOffset(row.hasOffset() ? row.getOffset() : -1)
         .addRecordOffset(row.hasRecord() ? record.getOffset() : -1)
@@ -227,7 +232,7 @@ class TimestampEncoderTest {
         .addStalenessMs(failed ? -1 : row.getStalenessMs());
   }
 
-  private ResolveTimestampResponse encodeAny(Random random) {
+  private ResolveTimestampResponse encodeRandomResponse(Random random) {
     long serverTimeMs = number(random) & Long.MAX_VALUE;
     stalenessMs = number(random);
     String source = text(random);
@@ -344,7 +349,7 @@ class TimestampEncoderTest {
     return CallErrors.partitionError(
         WhenceException.of(
             ErrorReason.values()[random.nextInt(ErrorReason.values().length)],
-            "what: " + text(random),
+            "problem: " + text(random),
             "topic",
             text(random),
             "partition",
@@ -366,9 +371,9 @@ class TimestampEncoderTest {
   private static byte[] bytes(EncodedMessage message) throws IOException {
     ByteArrayOutputStream target = new ByteArrayOutputStream();
     try (InputStream stream = GrpcCalls.bytes(message)) {
-      int announced = stream.available();
+      int availableBytes = stream.available();
       int drained = ((io.grpc.Drainable) stream).drainTo(target);
-      assertThat(drained).isEqualTo(announced);
+      assertThat(drained).isEqualTo(availableBytes);
       assertThat(stream.read()).isEqualTo(-1);
     }
     return target.toByteArray();

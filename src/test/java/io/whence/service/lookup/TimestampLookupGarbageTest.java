@@ -69,9 +69,9 @@ class TimestampLookupGarbageTest {
       real.createTopic("real", 1);
       real.createTopic("empty", 1);
       real.append("real", 0, 1_690_000_000_000L);
-      // A batch resolves the first log, and leaves the second to a single lookup.
-      LogSnapshot[] both = {real.logs("real").snapshot(0), real.logs("empty").snapshot(0)};
-      logs.put("orders", PARTITIONS, partition -> both[partition % 2]);
+      // The nonempty log is resolved in a batch, and the empty log by a single-row lookup.
+      LogSnapshot[] snapshots = {real.logs("real").snapshot(0), real.logs("empty").snapshot(0)};
+      logs.put("orders", PARTITIONS, partition -> snapshots[partition % 2]);
       ResolveTimestampRequest request = request(listPartitions);
       for (int i = 0; i < WARM_UP; i++) {
         lookUp(request);

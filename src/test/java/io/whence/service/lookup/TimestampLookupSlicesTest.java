@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class TimestampLookupSlicesTest extends TimestampLookupFixture {
   @Test
   void unknownTopic_countsTowardsThePartitionLimit() {
-    send(query("memory"), query("memory"), query("gone"));
+    send(query("memory"), query("memory"), query("unknown"));
 
     assertThat(answers.status()).isEqualTo("INVALID_ARGUMENT");
     assertThat(String.valueOf(answers.failure)).contains("queries[2]: 20001 partitions");
@@ -49,11 +49,11 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
     for (int i = 0; i < 300; i++) {
       request.addQueries(query);
     }
-    CallThreads ticking =
+    CallThreads threadsWithAdvancingClock =
         new CallThreads(loop.threads().workers(), () -> loop, () -> loop.nanos += 200_000);
     Dispatcher slow =
         new Dispatcher(
-            ticking,
+            threadsWithAdvancingClock,
             () -> Instant.EPOCH,
             new CallLimits(LIMIT, 1, 1, 1, 1, Duration.ofMinutes(1)),
             () -> new OpenSources(new SourceCatalog(List.of(logs)), Map.of()),
@@ -68,13 +68,13 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
   }
 
   @Test
-  void repeatedPartition_usesOneSnapshotAcrossThreads() {
-    List<Integer> taken = new ArrayList<>();
+  void partitionListedSeveralTimes_usesOneSnapshotAcrossThreads() {
+    List<Integer> snapshotRequests = new ArrayList<>();
     logs.put(
         "moving",
         3,
         partition -> {
-          taken.add(partition);
+          snapshotRequests.add(partition);
           return partition == 2 ? onDisk : inMemory;
         });
 
@@ -82,11 +82,11 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
     loop.runAll();
 
     assertThat(partitions()).containsExactly(0, 0, 2, 0, 1, 2, 1, 0);
-    assertThat(taken).containsExactly(0, 2, 1);
+    assertThat(snapshotRequests).containsExactly(0, 2, 1);
   }
 
   @Test
-  void failures_affectOnlyTheirQueryOrPartition() {
+  void unknownTopicOrCorruptPartition_failsOnlyItsOwnQueryOrPartition() {
     logs.put(
         "faulty",
         3,
@@ -98,8 +98,8 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
         });
 
     send(
-        query("gone"),
-        query("gone", 4),
+        query("unknown"),
+        query("unknown", 4),
         query("faulty", 0, 1, 7),
         query("memory", 1).toBuilder().setExpectPartitionCount(3).build());
 
@@ -158,7 +158,7 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
 
   @Test
   void reusedWorkspace_producesTheSameResponse() {
-    send(query("memory"), query("gone", 1), query("mixed", 1, 2));
+    send(query("memory"), query("unknown", 1), query("mixed", 1, 2));
     loop.runLoop();
     byte[] first = answers.messages.get(0);
     RecordedResponses second = new RecordedResponses();
@@ -166,14 +166,14 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
     GrpcCalls.sliced(
         runner,
         second,
-        scope -> call(request(query("memory"), query("gone", 1), query("mixed", 1, 2)), scope));
+        scope -> call(request(query("memory"), query("unknown", 1), query("mixed", 1, 2)), scope));
     loop.runLoop();
 
     assertThat(second.messages.get(0)).isEqualTo(first);
   }
 
   @Test
-  void latest_hasNoTarget() {
+  void latestQuery_returnsNoTargetTimestampOrDistance() {
     send(
         TimestampQuery.newBuilder()
             .setTopic("memory")

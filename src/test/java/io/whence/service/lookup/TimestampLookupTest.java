@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class TimestampLookupTest extends TimestampLookupFixture {
   @Test
-  void allInMemory_respondsImmediatelyEvenIfWorkersAreFull() {
+  void allPartitionsInMemory_respondsImmediatelyEvenIfTheWorkerPoolIsFull() {
     loop.workersAreFull = true;
 
     send(query("memory", 3, 1, 3));
@@ -106,7 +106,7 @@ class TimestampLookupTest extends TimestampLookupFixture {
   }
 
   @Test
-  void largeCallsThatNeedFiles_useLimitedWorkerSlots() {
+  void largeCallsThatNeedFiles_occupyABoundedNumberOfWorkers() {
     logs.put("files", 300, partition -> onDisk);
     List<RecordedResponses> large = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
@@ -147,7 +147,7 @@ class TimestampLookupTest extends TimestampLookupFixture {
   void largeCalls_areScheduledRoundRobinByConnection() {
     Caller first = new Caller(null, new Connection());
     Caller second = new Caller(null, new Connection());
-    List<String> ends = new ArrayList<>();
+    List<String> completionOrder = new ArrayList<>();
     List<RecordedResponses> all = new ArrayList<>();
     for (Caller caller : List.of(first, first, first, second)) {
       RecordedResponses answer = new RecordedResponses();
@@ -160,19 +160,19 @@ class TimestampLookupTest extends TimestampLookupFixture {
     while (!loop.loopTasks.isEmpty()) {
       loop.loopTasks.remove().run();
       for (int i = 0; i < all.size(); i++) {
-        if (all.get(i).completed && !ends.contains("call " + i)) {
-          ends.add("call " + i);
+        if (all.get(i).completed && !completionOrder.contains("call " + i)) {
+          completionOrder.add("call " + i);
         }
       }
     }
 
-    assertThat(ends).containsExactly("call 0", "call 1", "call 3", "call 2");
+    assertThat(completionOrder).containsExactly("call 0", "call 1", "call 3", "call 2");
   }
 
   @Test
-  void manyQueriesOfUnknownTopics_countAsPartitions() {
+  void tooManyQueriesForUnknownTopics_areRejectedByThePartitionLimit() {
     TimestampQuery[] queries = new TimestampQuery[LIMIT + 1];
-    Arrays.fill(queries, query("gone"));
+    Arrays.fill(queries, query("unknown"));
     send(queries);
 
     assertThat(answers.status()).isEqualTo("INVALID_ARGUMENT");

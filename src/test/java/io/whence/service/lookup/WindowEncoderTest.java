@@ -23,13 +23,13 @@ import org.junit.jupiter.api.Test;
 class WindowEncoderTest {
   private final long seed = Long.getLong("whence.seed", System.nanoTime());
   private final Random random = new Random(seed);
-  private boolean largest;
+  private boolean usesLargestNumbers;
 
   @Test
-  void randomResults_equalTheBytesOfTheGeneratedClasses() {
+  void randomResults_encodeToTheSameBytesAsGeneratedProtobufCode() {
     System.out.println("WindowEncoderTest seed " + seed);
     for (int round = 0; round < 200; round++) {
-      largest = round % 10 == 0; // These answers need a two-byte length.
+      usesLargestNumbers = round % 10 == 0; // These answers need a two-byte length.
       WindowEncoder encoder = new WindowEncoder("prod", round, 0);
       var expected = ResolveWindowResponse.newBuilder().setSource("prod").setServerTimeMs(round);
       for (int query = 0; query < 3; query++) {
@@ -78,10 +78,10 @@ class WindowEncoderTest {
   }
 
   private WindowResolution window() {
-    boolean found = largest || random.nextBoolean();
+    boolean found = usesLargestNumbers || random.nextBoolean();
     long start = number();
     return new WindowResolution(
-        any(Outcome.values()),
+        randomElement(Outcome.values()),
         found ? new OffsetRange(start, start + number()) : null,
         number(),
         number(),
@@ -89,20 +89,20 @@ class WindowEncoderTest {
         found ? record() : null,
         new LogBounds(start, start + number()),
         random.nextBoolean(),
-        any(Origin.values()));
+        randomElement(Origin.values()));
   }
 
   private RecordStamp record() {
     return new RecordStamp(
-        number(), number() - 1, any(TimestampType.values()), random.nextInt(300) - 1);
+        number(), number() - 1, randomElement(TimestampType.values()), random.nextInt(300) - 1);
   }
 
   /** Returns a non-negative number of any varint length. */
   private long number() {
-    return random.nextLong() >>> 2 >>> (largest ? 0 : random.nextInt(Long.SIZE));
+    return random.nextLong() >>> 2 >>> (usesLargestNumbers ? 0 : random.nextInt(Long.SIZE));
   }
 
-  private <T> T any(T[] values) {
+  private <T> T randomElement(T[] values) {
     return values[random.nextInt(values.length)];
   }
 }

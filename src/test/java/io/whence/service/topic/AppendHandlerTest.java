@@ -29,17 +29,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** Metrics count each entry's result, because a failed entry does not fail the call. */
+/**
+ * Tests that metrics count the result of each entry, because a failed entry does not fail the call.
+ */
 class AppendHandlerTest {
   private static final WhenceException FULL =
       WhenceException.of(ErrorReason.STORAGE_FULL, "the disk is full", "path", "/d");
 
-  private final Map<String, Integer> counted = new HashMap<>();
+  private final Map<String, Integer> countsByResult = new HashMap<>();
 
   @Test
   void rejectedAndAppendedEntries_areCountedByReason() {
     CompletableFuture<OffsetRange> disk = new CompletableFuture<>();
-    CompletableFuture<AppendResponse> answer =
+    CompletableFuture<AppendResponse> response =
         append(
             partition ->
                 switch (partition.partition()) {
@@ -47,28 +49,29 @@ class AppendHandlerTest {
                   case 1 -> throw WhenceException.of(ErrorReason.UNKNOWN_PARTITION, "none");
                   default -> disk;
                 });
-    assertThat(answer).isNotDone();
-    assertThat(counted).isEqualTo(Map.of("appended", 1, "unknown_partition", 1));
+    assertThat(response).isNotDone();
+    assertThat(countsByResult).isEqualTo(Map.of("appended", 1, "unknown_partition", 1));
 
     disk.completeExceptionally(FULL);
 
-    assertThat(answer.join().getResultsList())
+    assertThat(response.join().getResultsList())
         .extracting(AppendResult::hasError)
         .containsExactly(false, true, true, true);
-    assertThat(answer.join().getResults(3).getError().getReason())
+    assertThat(response.join().getResults(3).getError().getReason())
         .isEqualTo(io.whence.v1.ErrorReason.ERROR_REASON_STORAGE_FULL);
-    assertThat(counted).isEqualTo(Map.of("appended", 1, "unknown_partition", 1, "storage_full", 2));
+    assertThat(countsByResult)
+        .isEqualTo(Map.of("appended", 1, "unknown_partition", 1, "storage_full", 2));
   }
 
   @Test
-  void serverFault_isCountedAsInternal() {
+  void unexpectedExceptionInAnAppend_isCountedAsAnInternalError() {
     append(
             partition -> {
               throw new IllegalStateException("a secret");
             })
         .join();
 
-    assertThat(counted).isEqualTo(Map.of("internal", 4));
+    assertThat(countsByResult).isEqualTo(Map.of("internal", 4));
   }
 
   /** Appends a record to each of four partitions. */
@@ -90,7 +93,7 @@ class AppendHandlerTest {
         new CallListener() {
           @Override
           public void onAppends(String result, int count) {
-            counted.merge(result, count, Integer::sum);
+            countsByResult.merge(result, count, Integer::sum);
           }
         };
     CallLimits limits = new CallLimits(100, 100, 100, 1, 1, Duration.ofSeconds(10));

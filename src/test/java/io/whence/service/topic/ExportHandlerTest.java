@@ -22,7 +22,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Exports from an embedded source, with the test controlling demand and the workers. */
+/**
+ * Exports from an embedded source, while the test controls the stream's flow control and the worker
+ * tasks.
+ */
 class ExportHandlerTest {
   private static final long NOW = 1_700_000_000_000L;
   private static final int RECORDS = 40_000;
@@ -49,7 +52,7 @@ class ExportHandlerTest {
   }
 
   @Test
-  void window_isStreamedOnlyOnDemand() {
+  void exportOfAWindow_sendsResponsesOnlyWhenTheClientRequestsThem() {
     request.setFromMs(NOW + 5).setToMs(NOW + RECORDS - 5);
     var stream = start().assertNotTerminated();
     assertThat(stream.getItems()).hasSize(1);
@@ -64,14 +67,14 @@ class ExportHandlerTest {
   }
 
   @Test
-  void retentionOvertakingTheClient_failsTheStream() {
+  void unreadRecordsDeletedDuringAnExport_failsWithOffsetOutOfRange() {
     var stream = start();
     source.trim("t", 0, RECORDS - 1);
     assertFails(stream, ErrorReason.OFFSET_OUT_OF_RANGE);
   }
 
   @Test
-  void recreatedTopic_failsRunningAndResumedStreams() {
+  void recreatedTopic_failsRunningAndResumedExportsWithStaleTopic() {
     request.getRangesBuilder(0).setTopicId(source.topic("t").id().toString());
     var stream = start();
     source.deleteTopic("t");
@@ -81,7 +84,7 @@ class ExportHandlerTest {
   }
 
   @Test
-  void invalidRanges_areRejected() {
+  void rangeBeyondTheLogEndOrDuplicatePartition_isRejected() {
     request.getRangesBuilder(0).setEndOffset(RECORDS + 1);
     assertFails(start(), ErrorReason.OFFSET_OUT_OF_RANGE);
     request.addRanges(request.getRanges(0));
@@ -89,7 +92,7 @@ class ExportHandlerTest {
   }
 
   @Test
-  void concurrentExports_areLimitedUntilOneEnds() {
+  void exportBeyondTheConcurrencyLimit_isRejectedUntilAnotherEnds() {
     var running = Stream.generate(this::start).limit(ExportHandler.MAX_EXPORTS).toList();
     assertFails(start(), ErrorReason.OVERLOADED);
     running.get(0).cancel();

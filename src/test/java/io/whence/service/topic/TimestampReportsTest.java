@@ -8,7 +8,7 @@ import io.whence.service.topic.TimestampReports.RetentionRule;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Finds the first segment that time-based retention cannot delete. */
+/** Tests that a report names the first segment that time-based retention cannot delete. */
 class TimestampReportsTest {
   private static final long NOW_MS = 1_000;
   private static final RetentionRule DEFAULT_RULE = new RetentionRule(true, true);

@@ -37,13 +37,13 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.apache.kafka.clients.admin.OffsetSpec;
 
 /**
- * Queries a source continuously while faults hit its Kafka cluster. At checkpoints, when nothing is
- * being written, it compares all results with a brute-force scan of the brokers' files. One thread
- * controls it; the queries run on a background thread.
+ * Queries a source continuously while faults are injected into its Kafka cluster. At checkpoints,
+ * when nothing is being written, it compares all results with a brute-force scan of the brokers'
+ * files. One thread controls it; the queries run on a background thread.
  */
 final class Campaign implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final long FAR_MS = 4_000_000_000_000L;
+  private static final long FAR_FUTURE_MS = 4_000_000_000_000L;
   private static final int SAMPLE = 2_000;
 
   /** The errors that a source may return while its cluster has a fault. */
@@ -67,17 +67,17 @@ final class Campaign implements AutoCloseable {
   private final Random random;
   private final Random liveRandom;
   private final ScheduledExecutorService queryThread = Executors.newSingleThreadScheduledExecutor();
-  private final Map<Key, PartitionTruth> truths = new ConcurrentHashMap<>();
+  private final Map<Key, PartitionOracle> oracles = new ConcurrentHashMap<>();
   private final Map<ErrorReason, Integer> errors = new ConcurrentHashMap<>();
-  private final Queue<String> wrong = new ConcurrentLinkedQueue<>();
+  private final Queue<String> mismatches = new ConcurrentLinkedQueue<>();
   private final AtomicInteger confirmed = new AtomicInteger();
 
   /** Queries hold the read lock, and {@link #reopen} holds the write lock. */
   private final ReentrantReadWriteLock open = new ReentrantReadWriteLock(true);
 
-  private KafkaSourceRig followed;
+  private KafkaSourceRig rig;
   private volatile List<Long> times = List.of(0L);
-  private int answers;
+  private int verifiedCount;
 
   /**
    * Opens the source and starts the queries.
@@ -101,19 +101,19 @@ final class Campaign implements AutoCloseable {
     this.liveRandom = new Random(random.nextLong());
     this.checkpointQueries = new SteadyQueries(random);
     this.liveQueries = new SteadyQueries(liveRandom);
-    this.followed = KafkaSourceRig.open(directory, cluster.bootstrapServers());
+    this.rig = KafkaSourceRig.open(directory, cluster.bootstrapServers());
     Future<?> unused =
         queryThread.scheduleWithFixedDelay(
             this::queryRandomPartition, 0, paceMs, TimeUnit.MILLISECONDS);
   }
 
   /** Closes the source, runs an action, and reopens the source on the same directory. */
-  void reopen(Runnable meanwhile) throws IOException {
+  void reopen(Runnable whileClosed) throws IOException {
     open.writeLock().lock();
     try {
-      followed.close();
-      meanwhile.run();
-      followed = KafkaSourceRig.open(directory, cluster.bootstrapServers());
+      rig.close();
+      whileClosed.run();
+      rig = KafkaSourceRig.open(directory, cluster.bootstrapServers());
     } finally {
       open.writeLock().unlock();
     }
@@ -121,7 +121,7 @@ final class Campaign implements AutoCloseable {
 
   /** Returns the current snapshot of a partition's replica. */
   LogSnapshot snapshot(TopicPartition partition) {
-    return followed.source().snapshot(partition);
+    return rig.source().snapshot(partition);
   }
 
   private void queryRandomPartition() {
@@ -139,7 +139,7 @@ final class Campaign implements AutoCloseable {
     } catch (WhenceException e) {
       recordError(e);
     } catch (RuntimeException | AssertionError e) {
-      wrong.add("failed with " + e);
+      mismatches.add("failed with " + e);
     } finally {
       open.readLock().unlock();
     }
@@ -148,15 +148,16 @@ final class Campaign implements AutoCloseable {
   private void recordError(WhenceException e) {
     errors.merge(e.reason(), 1, Integer::sum);
     if (!EXPECTED_ERRORS.contains(e.reason())) {
-      wrong.add("unexpected error " + e.reason() + ": " + e.getMessage());
+      mismatches.add("unexpected error " + e.reason() + ": " + e.getMessage());
     }
   }
 
   private void query(TopicPartition partition) {
     Key key = key(partition);
-    LogSnapshot log = followed.source().snapshot(partition);
+    LogSnapshot log = rig.source().snapshot(partition);
     if (key(partition).equals(key)) {
-      truth(key).enqueue(liveQueries.query(log, 2, () -> someTime(log, liveRandom)));
+      partitionOracle(key)
+          .enqueue(liveQueries.query(log, 2, () -> randomTimestamp(log, liveRandom)));
     }
   }
 
@@ -169,25 +170,24 @@ final class Campaign implements AutoCloseable {
     long end = traffic.acknowledgedEnd(partition);
     long stableEnd = stableEnd(partition);
     for (WhenceException failure :
-        followed
-            .source()
+        rig.source()
             .catchUp(List.of(partition), BrokerWaits.inline(Cancellation.NONE))
             .await()
             .indefinitely()
             .values()) {
       throw failure;
     }
-    LogSnapshot log = followed.source().snapshot(partition);
+    LogSnapshot log = rig.source().snapshot(partition);
     if (!key(partition).equals(key)) {
       return;
     }
     confirmed.incrementAndGet();
     if (log.highWatermark() < end || log.lastStableOffset() < stableEnd) {
-      wrong.add(
+      mismatches.add(
           "%s: the replica ends at %d (stable %d), but the leader at %d (stable %d)"
               .formatted(partition, log.highWatermark(), log.lastStableOffset(), end, stableEnd));
     }
-    truth(key).enqueue(liveQueries.query(log, 1, () -> latest(log) + 1));
+    partitionOracle(key).enqueue(liveQueries.query(log, 1, () -> latest(log) + 1));
   }
 
   private long stableEnd(TopicPartition partition) {
@@ -200,39 +200,41 @@ final class Campaign implements AutoCloseable {
   }
 
   private Key key(TopicPartition partition) {
-    TopicId id = followed.source().topic(partition.topic()).topicId().orElseThrow();
+    TopicId id = rig.source().topic(partition.topic()).topicId().orElseThrow();
     return new Key(id, partition);
   }
 
-  private PartitionTruth truth(Key key) {
-    return truths.computeIfAbsent(key, unused -> new PartitionTruth());
+  private PartitionOracle partitionOracle(Key key) {
+    return oracles.computeIfAbsent(key, unused -> new PartitionOracle());
   }
 
   /** Returns a timestamp within 1 ms of a known record's, or a recent one. */
-  private long someTime(LogSnapshot log, Random chance) {
+  private long randomTimestamp(LogSnapshot log, Random generator) {
     List<Long> known = times;
-    return chance.nextBoolean()
-        ? known.get(chance.nextInt(known.size())) + chance.nextInt(3) - 1
-        : Math.max(0, latest(log) - chance.nextInt(8_000));
+    return generator.nextBoolean()
+        ? known.get(generator.nextInt(known.size())) + generator.nextInt(3) - 1
+        : Math.max(0, latest(log) - generator.nextInt(8_000));
   }
 
-  /** Returns an upper bound of the log's timestamps, or {@link #FAR_MS} if it is unknown. */
+  /** Returns an upper bound of the log's timestamps, or {@link #FAR_FUTURE_MS} if it is unknown. */
   private static long latest(LogSnapshot log) {
     // An empty log reports Long.MIN_VALUE, from which callers cannot subtract.
-    return Math.max(0, Math.min(log.largestTimestampMs(0), FAR_MS));
+    return Math.max(0, Math.min(log.largestTimestampMs(0), FAR_FUTURE_MS));
   }
 
-  /** Returns a timestamp of any record, or of one near the end of this log. */
-  private long settledTime(PartitionTruth truth, LogSnapshot log) {
+  /**
+   * Returns a timestamp close to that of a random record, or of a record near the end of this log.
+   */
+  private long settledTime(PartitionOracle partitionOracle, LogSnapshot log) {
     long end = log.highWatermark();
-    List<OracleRecord> newest = truth.records(end - SteadyQueries.NEAR_END, end);
+    List<OracleRecord> newest = partitionOracle.records(end - SteadyQueries.NEAR_END, end);
     return newest.isEmpty() || random.nextBoolean()
-        ? someTime(log, random)
+        ? randomTimestamp(log, random)
         : newest.get(random.nextInt(newest.size())).timestampMs() + random.nextInt(3) - 1;
   }
 
   /** Runs more queries and verifies all pending results. Writers must be paused. */
-  void check(int timesEach) {
+  void check(int timestampsPerPartition) {
     Map<Key, LogSnapshot> settled = new HashMap<>();
     for (Map.Entry<String, Integer> topic : cluster.topics().entrySet()) {
       for (int i = 0; i < topic.getValue(); i++) {
@@ -250,19 +252,22 @@ final class Campaign implements AutoCloseable {
     takeSample(settled);
     settled.forEach(
         (key, log) ->
-            truth(key)
+            partitionOracle(key)
                 .enqueue(
-                    checkpointQueries.query(log, timesEach, () -> settledTime(truth(key), log))));
-    truths.values().forEach(this::verify);
-    truths.keySet().retainAll(settled.keySet());
-    assertThat(wrong).isEmpty();
+                    checkpointQueries.query(
+                        log,
+                        timestampsPerPartition,
+                        () -> settledTime(partitionOracle(key), log))));
+    oracles.values().forEach(this::verify);
+    oracles.keySet().retainAll(settled.keySet());
+    assertThat(mismatches).isEmpty();
     assertThat(traffic.failures()).isEmpty();
   }
 
-  private void verify(PartitionTruth truth) {
-    PartitionTruth.Verdict verdict = truth.verify();
-    answers += verdict.verified();
-    wrong.addAll(verdict.wrong());
+  private void verify(PartitionOracle partitionOracle) {
+    PartitionOracle.Verdict verdict = partitionOracle.verify();
+    verifiedCount += verdict.verified();
+    mismatches.addAll(verdict.mismatches());
   }
 
   /**
@@ -272,7 +277,7 @@ final class Campaign implements AutoCloseable {
   private Optional<LogSnapshot> settled(TopicPartition partition) {
     long start = offset(partition, OffsetSpec.earliest(), IsolationLevel.READ_UNCOMMITTED);
     long end = offset(partition, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
-    LogSnapshot log = followed.source().snapshot(partition);
+    LogSnapshot log = rig.source().snapshot(partition);
     if (offset(partition, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED) != end
         || offset(partition, OffsetSpec.earliest(), IsolationLevel.READ_UNCOMMITTED) != start
         || log.logStartOffset() != start
@@ -280,7 +285,7 @@ final class Campaign implements AutoCloseable {
         || log.lastStableOffset() != end) {
       return Optional.empty();
     }
-    truth(key(partition)).add(files -> addFiles(partition, end, files));
+    partitionOracle(key(partition)).add(files -> addFiles(partition, end, files));
     return Optional.of(log);
   }
 
@@ -297,9 +302,9 @@ final class Campaign implements AutoCloseable {
     }
   }
 
-  private long offset(TopicPartition partition, OffsetSpec which, IsolationLevel isolation) {
+  private long offset(TopicPartition partition, OffsetSpec spec, IsolationLevel isolation) {
     return cluster.offset(
-        partition, which, org.apache.kafka.common.IsolationLevel.valueOf(isolation.name()));
+        partition, spec, org.apache.kafka.common.IsolationLevel.valueOf(isolation.name()));
   }
 
   private void takeSample(Map<Key, LogSnapshot> settled) {
@@ -307,7 +312,7 @@ final class Campaign implements AutoCloseable {
     settled.forEach(
         (key, log) -> {
           List<OracleRecord> records =
-              truth(key).records(log.logStartOffset(), log.highWatermark());
+              partitionOracle(key).records(log.logStartOffset(), log.highWatermark());
           for (int i = 0; i < SAMPLE / settled.size() && !records.isEmpty(); i++) {
             sample.add(records.get(random.nextInt(records.size())).timestampMs());
           }
@@ -318,23 +323,22 @@ final class Campaign implements AutoCloseable {
   /**
    * Asserts that a partition without a leader fails, while another in the same request is served.
    */
-  void assertAnsweredBut(TopicPartition served, TopicPartition unreachable) {
+  void assertOnlyLeaderlessPartitionFails(TopicPartition served, TopicPartition unreachable) {
     await()
         .atMost(LIMIT)
         .untilAsserted(
             () -> {
-              assertThatThrownBy(() -> followed.source().snapshot(unreachable))
+              assertThatThrownBy(() -> rig.source().snapshot(unreachable))
                   .isInstanceOfSatisfying(WhenceException.class, Campaign::assertUnavailable);
               assertThat(
-                      followed
-                          .source()
+                      rig.source()
                           .catchUp(
                               List.of(served, unreachable), BrokerWaits.inline(Cancellation.NONE))
                           .await()
                           .indefinitely())
                   .containsOnlyKeys(unreachable)
                   .hasEntrySatisfying(unreachable, Campaign::assertUnavailable);
-              assertThat(followed.source().snapshot(served).highWatermark()).isZero();
+              assertThat(rig.source().snapshot(served).highWatermark()).isZero();
             });
   }
 
@@ -343,46 +347,49 @@ final class Campaign implements AutoCloseable {
     assertThat(failure.reason().isRetriable()).isTrue();
   }
 
-  /** From now on, results of the lossy topic may also match a new history. */
+  /**
+   * Accepts results of the lossy topic that match its log either before or after an unclean
+   * election.
+   */
   void beginLoss() {
-    lossy().forEach(PartitionTruth::begin);
+    lossyOracles().forEach(PartitionOracle::begin);
   }
 
-  /** From now on, results must match the new history. */
+  /** Accepts only results that match the log after the unclean election. */
   void endLoss() {
-    lossy().forEach(PartitionTruth::forgetOthers);
+    lossyOracles().forEach(PartitionOracle::discardOldHistories);
   }
 
-  private List<PartitionTruth> lossy() {
-    return truths.entrySet().stream()
-        .filter(truth -> truth.getKey().partition().topic().equals(lossyTopic))
+  private List<PartitionOracle> lossyOracles() {
+    return oracles.entrySet().stream()
+        .filter(partitionOracle -> partitionOracle.getKey().partition().topic().equals(lossyTopic))
         .map(Map.Entry::getValue)
         .toList();
   }
 
   /** Waits until the source has a new topic ID for the topic. */
-  void awaitOther(String topic, TopicId before) {
+  void awaitNewTopicId(String topic, TopicId before) {
     await()
         .atMost(LIMIT)
         .ignoreExceptions()
-        .until(() -> !followed.source().topic(topic).topicId().orElseThrow().equals(before));
+        .until(() -> !rig.source().topic(topic).topicId().orElseThrow().equals(before));
   }
 
   TopicId id(String topic) {
-    return followed.source().topic(topic).topicId().orElseThrow();
+    return rig.source().topic(topic).topicId().orElseThrow();
   }
 
   /** Returns the number of verified results. */
-  int answers() {
-    return answers;
+  int verifiedCount() {
+    return verifiedCount;
   }
 
   String summary() {
-    return answers
+    return verifiedCount
         + " results verified, "
         + confirmed
         + " ends confirmed, "
-        + wrong.size()
+        + mismatches.size()
         + " wrong, errors "
         + errors;
   }
@@ -392,7 +399,7 @@ final class Campaign implements AutoCloseable {
     queryThread.shutdownNow();
     open.writeLock().lock();
     try {
-      followed.close();
+      rig.close();
     } finally {
       open.writeLock().unlock();
     }

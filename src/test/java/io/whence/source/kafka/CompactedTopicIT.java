@@ -35,7 +35,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compares replicas with brute force over the records that a real log cleaner has left. */
+/**
+ * Compares replicas with brute force over the records that remain after a real broker's compaction.
+ */
 @Tag(Tags.SLOW)
 class CompactedTopicIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -153,7 +155,7 @@ class CompactedTopicIT {
 
   /** Keeps writing until the cleaner has removed at least half of the given offsets. */
   private void awaitCleaning(KafkaTraffic traffic, List<Set<Long>> before) {
-    long allowed = before.stream().mapToLong(Set::size).sum() / 2;
+    long maxRemaining = before.stream().mapToLong(Set::size).sum() / 2;
     await()
         .atMost(LIMIT)
         // The cleaner can delete a listed file before it is read.
@@ -162,7 +164,7 @@ class CompactedTopicIT {
             () -> {
               // The active segment is never cleaned, so new records must roll it.
               traffic.burst();
-              return remaining(before) <= allowed;
+              return remaining(before) <= maxRemaining;
             });
   }
 
@@ -176,15 +178,15 @@ class CompactedTopicIT {
 
   /** Counts the given offsets that the broker still has. */
   private long remaining(List<Set<Long>> offsets) {
-    long left = 0;
+    long remainingCount = 0;
     for (int i = 0; i < PARTITIONS; i++) {
       Set<Long> before = offsets.get(i);
-      left +=
+      remainingCount +=
           visibleOffsets(oracle(i), IsolationLevel.READ_UNCOMMITTED).stream()
               .filter(before::contains)
               .count();
     }
-    return left;
+    return remainingCount;
   }
 
   /** Returns the offsets in each partition's replica. */
@@ -226,7 +228,7 @@ class CompactedTopicIT {
       for (IsolationLevel isolation : IsolationLevel.values()) {
         assertThat(stable.log().timelines(isolation)).as("%s in memory", isolation).isNotNull();
       }
-      queries.ask(stable.log(), stable.oracle(), QUERIES);
+      queries.verify(stable.log(), stable.oracle(), QUERIES);
     }
   }
 

@@ -48,7 +48,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The cost of compaction checks and the age that they report, against a real log cleaner. */
+/**
+ * Tests the download cost of compaction checks and the check age that they report, against a real
+ * log cleaner.
+ */
 @Tag(Tags.SLOW)
 class CompactionChecksIT {
   private static final Duration LIMIT = Duration.ofSeconds(120);
@@ -95,7 +98,7 @@ class CompactionChecksIT {
   }
 
   @Test
-  void manySmallPartitions_shareTheirFetches() throws Exception {
+  void rereadOfManySmallPartitions_batchesThemIntoFewFetchRequests() throws Exception {
     int partitions = Integer.getInteger("whence.compaction.partitions", 200);
     create("compact", partitions);
     IntStream.range(0, partitions).forEach(partition -> send(partition, 5));
@@ -117,7 +120,7 @@ class CompactionChecksIT {
   }
 
   @Test
-  void policyChanges_startAndEndTheChecks() throws Exception {
+  void enablingAndDisablingCompaction_startsAndStopsTheChecks() throws Exception {
     create("delete", 1);
     send(0, 1_000);
     open();
@@ -134,7 +137,8 @@ class CompactionChecksIT {
   }
 
   @Test
-  void compactedAndDisabledWhileStopped_getsAFinalCheck() throws Exception {
+  void topicCompactedAndThenSetToDeleteDuringDowntime_hasItsRemovedRecordsDropped()
+      throws Exception {
     create("compact", 1);
     send(0, 1_000);
     open();
@@ -173,7 +177,7 @@ class CompactionChecksIT {
   }
 
   @Test
-  void unreadablePolicy_marksTheReplica() throws Exception {
+  void describeConfigsDenied_reportsACheckAgeAndAWarningWithoutRereading() throws Exception {
     create("compact", 1);
     deny(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic);
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);

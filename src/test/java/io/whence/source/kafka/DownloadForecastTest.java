@@ -19,7 +19,7 @@ class DownloadForecastTest {
   }
 
   @Test
-  void largerDownload_namesItsSizeAndTheAlternative() {
+  void downloadAboveTenGigabytes_warnsWithItsSizeAndAnAlternative() {
     assertThat(warning(5, 10_000_000_001L, 0, false).orElseThrow())
         .contains("about 10.0 GB", "-Dwhence.kafka.prod.start=on-demand", "--bootstrap-server");
     assertThat(warning(5, 999_990_000_000L, 1, true).orElseThrow())
@@ -27,7 +27,7 @@ class DownloadForecastTest {
   }
 
   @Test
-  void manyRecordsOfUnknownSize_warnToo() {
+  void manyRecordsOfUnknownSize_warnsWithTheRecordCount() {
     assertThat(warning(20_000_000, 0, 6, false).orElseThrow())
         .contains("20000000 records of unknown size");
   }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class DownloadLedgerTest {
   @Test
-  void bytes_countForOneDayUnderTheirPurpose() {
+  void downloadedBytes_areSummedByPurposeAndExpireAfter24Hours() {
     AtomicLong nanos = new AtomicLong(-5);
     DownloadLedger ledger = new DownloadLedger(nanos::get);
     ledger.add(FOLLOW, 100);

@@ -133,17 +133,17 @@ final class FaultyBrokers implements AutoCloseable {
 
   /** Runs a preferred leader election for the partitions that need one. */
   void electPreferred() {
-    Set<org.apache.kafka.common.TopicPartition> others = new HashSet<>();
+    Set<org.apache.kafka.common.TopicPartition> notOnPreferredLeader = new HashSet<>();
     describe(topics.keySet())
         .forEach(
             (topic, description) ->
                 description.partitions().stream()
                     .filter(p -> p.leader() != null && !p.leader().equals(p.replicas().get(0)))
                     .map(p -> new org.apache.kafka.common.TopicPartition(topic, p.partition()))
-                    .forEach(others::add));
-    if (!others.isEmpty()) {
+                    .forEach(notOnPreferredLeader::add));
+    if (!notOnPreferredLeader.isEmpty()) {
       // Failures of single partitions are ignored; they keep their leader.
-      get(admin.electLeaders(ElectionType.PREFERRED, others).partitions());
+      get(admin.electLeaders(ElectionType.PREFERRED, notOnPreferredLeader).partitions());
     }
   }
 
@@ -217,18 +217,18 @@ final class FaultyBrokers implements AutoCloseable {
   }
 
   /** Runs ListOffsets, and fails after two seconds if the leader is unreachable. */
-  long offset(TopicPartition partition, OffsetSpec which, IsolationLevel isolation) {
-    return offset(partition, which, new ListOffsetsOptions(isolation).timeoutMs(2_000));
+  long offset(TopicPartition partition, OffsetSpec spec, IsolationLevel isolation) {
+    return offset(partition, spec, new ListOffsetsOptions(isolation).timeoutMs(2_000));
   }
 
   /** Like {@link #offset}, but waits for a leader. */
-  long ledOffset(TopicPartition partition, OffsetSpec which) {
-    return offset(partition, which, new ListOffsetsOptions().timeoutMs(60_000));
+  long offsetOnceLeaderIsElected(TopicPartition partition, OffsetSpec spec) {
+    return offset(partition, spec, new ListOffsetsOptions().timeoutMs(60_000));
   }
 
-  private long offset(TopicPartition partition, OffsetSpec which, ListOffsetsOptions options) {
+  private long offset(TopicPartition partition, OffsetSpec spec, ListOffsetsOptions options) {
     return get(admin
-            .listOffsets(Map.of(toKafka(partition), which), options)
+            .listOffsets(Map.of(toKafka(partition), spec), options)
             .partitionResult(toKafka(partition)))
         .offset();
   }

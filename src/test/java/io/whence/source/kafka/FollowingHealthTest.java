@@ -76,20 +76,20 @@ class FollowingHealthTest {
   }
 
   /** Simulates a Fetch response whose high watermark is ahead of the replica. */
-  private void fetchSome(int partition) {
+  private void reportLag(int partition) {
     partitions.get(partition).unchanged(new FetchedBounds(0, 9, 9, 0, System.nanoTime()));
   }
 
-  private SourceHealth look() {
+  private SourceHealth currentHealth() {
     return health.evaluate(true, true, null, partitions);
   }
 
-  private State stateBy(FollowingHealth other) {
-    return other.evaluate(true, true, null, partitions).state();
+  private State stateOf(FollowingHealth evaluator) {
+    return evaluator.evaluate(true, true, null, partitions).state();
   }
 
   @Test
-  void noMetadata_isLoadingUntilTheRequestFails() {
+  void noMetadataYet_isLoadingAndBecomesNotServingIfTheRequestFails() {
     assertThat(health.evaluate(false, false, null, List.of()).state()).isEqualTo(State.LOADING);
 
     SourceHealth unreachable = health.evaluate(false, false, "request timed out", List.of());
@@ -104,7 +104,7 @@ class FollowingHealthTest {
 
     assertThat(opening.state()).isEqualTo(State.LOADING);
     assertThat(opening.reason()).isEqualTo("opening local replicas");
-    assertThat(opening.partitions().followed()).as("so far").isEqualTo(1);
+    assertThat(opening.partitions().followed()).as("replicas opened so far").isEqualTo(1);
     assertThat(health.evaluate(true, false, "could not open", List.of()).state())
         .isEqualTo(State.NOT_SERVING);
   }
@@ -112,15 +112,17 @@ class FollowingHealthTest {
   @Test
   void allPartitionsCaughtUp_isReady() {
     confirm(0, 0);
-    assertThat(look().state()).isEqualTo(State.LOADING);
-    assertThat(look().reason()).isEqualTo("orders-1: has not caught up with the leader yet");
+    assertThat(currentHealth().state()).isEqualTo(State.LOADING);
+    assertThat(currentHealth().reason())
+        .isEqualTo("orders-1: has not caught up with the leader yet");
 
     confirm(1, 0);
 
-    assertThat(look().state()).isEqualTo(State.READY);
-    assertThat(look().reason()).isEmpty();
-    assertThat(look().partitions().oldestStalenessMs().orElseThrow()).isLessThan(MAX.toMillis());
-    assertThat(look().partitions())
+    assertThat(currentHealth().state()).isEqualTo(State.READY);
+    assertThat(currentHealth().reason()).isEmpty();
+    assertThat(currentHealth().partitions().oldestStalenessMs().orElseThrow())
+        .isLessThan(MAX.toMillis());
+    assertThat(currentHealth().partitions())
         .usingRecursiveComparison()
         .ignoringFields("oldestMs")
         .isEqualTo(new Partitions(2, 2, 2, 0, 0, -1));
@@ -132,32 +134,33 @@ class FollowingHealthTest {
   }
 
   @Test
-  void onePartitionFails_stale_withItsReason() {
+  void onePartitionFails_isStaleAndReportsThatPartitionsFault() {
     confirm(0, 0);
     confirm(1, 0);
     partitions.get(1).failed(UNREACHABLE);
 
-    assertThat(look().state()).isEqualTo(State.STALE);
-    assertThat(look().reason()).isEqualTo("orders-1: broker 1 can't be reached");
-    assertThat(look().partitions().failing()).isEqualTo(1);
-    assertThat(look().partitions().serving()).isEqualTo(2);
+    assertThat(currentHealth().state()).isEqualTo(State.STALE);
+    assertThat(currentHealth().reason()).isEqualTo("orders-1: broker 1 can't be reached");
+    assertThat(currentHealth().partitions().failing()).isEqualTo(1);
+    assertThat(currentHealth().partitions().serving()).isEqualTo(2);
   }
 
   @Test
   void maxStalenessExceeded_isStaleForOnePartitionAndNotServingForAll() {
     confirm(0, MAX.toMillis() + 9_000);
     confirm(1, MAX.toMillis() + 5_000);
-    assertThat(look().state()).isEqualTo(State.NOT_SERVING);
-    assertThat(look().partitions().oldestMs()).isGreaterThanOrEqualTo(39_000);
+    assertThat(currentHealth().state()).isEqualTo(State.NOT_SERVING);
+    assertThat(currentHealth().partitions().oldestMs()).isGreaterThanOrEqualTo(39_000);
 
     confirm(0, 0);
-    assertThat(look().state()).isEqualTo(State.STALE);
-    assertThat(look().reason()).startsWith("orders-1: was last in sync with the leader 35");
-    assertThat(look().partitions().serving()).isEqualTo(1);
+    assertThat(currentHealth().state()).isEqualTo(State.STALE);
+    assertThat(currentHealth().reason())
+        .startsWith("orders-1: was last in sync with the leader 35");
+    assertThat(currentHealth().partitions().serving()).isEqualTo(1);
 
     confirm(0, 0);
     confirm(1, 0);
-    assertThat(look().state()).isEqualTo(State.READY);
+    assertThat(currentHealth().state()).isEqualTo(State.READY);
   }
 
   @Test
@@ -166,40 +169,42 @@ class FollowingHealthTest {
     assertThat(health.evaluate(true, true, null, partitions.subList(0, 1)).state())
         .isEqualTo(State.READY);
 
-    assertThat(look().state()).isEqualTo(State.STALE);
-    assertThat(look().partitions().caughtUp()).isEqualTo(1);
+    assertThat(currentHealth().state()).isEqualTo(State.STALE);
+    assertThat(currentHealth().partitions().caughtUp()).isEqualTo(1);
   }
 
   @Test
-  void firstTopicOfAnEmptyCluster_isStaleUntilCaughtUp_andNotServingIfItFails() {
+  void firstTopicOfAnEmptyCluster_isStaleUntilCaughtUpAndNotServingIfAllPartitionsFail() {
     assertThat(health.evaluate(true, true, null, List.of()).state()).isEqualTo(State.READY);
-    assertThat(look().state()).isEqualTo(State.STALE);
-    assertThat(look().partitions().serving()).isZero();
+    assertThat(currentHealth().state()).isEqualTo(State.STALE);
+    assertThat(currentHealth().partitions().serving()).isZero();
 
     partitions.get(0).failed(UNREACHABLE);
-    assertThat(look().state()).isEqualTo(State.STALE);
+    assertThat(currentHealth().state()).isEqualTo(State.STALE);
     partitions.get(1).failed(UNREACHABLE);
-    assertThat(look().state()).isEqualTo(State.NOT_SERVING);
+    assertThat(currentHealth().state()).isEqualTo(State.NOT_SERVING);
 
     confirm(0, 0);
     confirm(1, 0);
-    assertThat(look().state()).isEqualTo(State.READY);
+    assertThat(currentHealth().state()).isEqualTo(State.READY);
   }
 
   @Test
-  void allPartitionsFailAtStartup_isNotServing_thenLoadingUntilCaughtUp() {
+  void allPartitionsFailAtStartup_isNotServingAndThenLoadingUntilCaughtUp() {
     partitions.get(0).failed(UNREACHABLE);
     partitions.get(1).failed(UNREACHABLE);
-    assertThat(look().state()).isEqualTo(State.NOT_SERVING);
+    assertThat(currentHealth().state()).isEqualTo(State.NOT_SERVING);
 
-    fetchSome(0);
-    fetchSome(1);
-    assertThat(look().state()).as("fetching again, but not caught up").isEqualTo(State.LOADING);
+    reportLag(0);
+    reportLag(1);
+    assertThat(currentHealth().state())
+        .as("fetching again, but not caught up")
+        .isEqualTo(State.LOADING);
 
     confirm(0, 0);
-    assertThat(look().state()).isEqualTo(State.LOADING);
+    assertThat(currentHealth().state()).isEqualTo(State.LOADING);
     confirm(1, 0);
-    assertThat(look().state()).isEqualTo(State.READY);
+    assertThat(currentHealth().state()).isEqualTo(State.READY);
   }
 
   @Test
@@ -209,22 +214,22 @@ class FollowingHealthTest {
     confirm(0, 0);
     partitions.get(1).failed(UNREACHABLE);
     nanos = TimeUnit.MINUTES.toNanos(30);
-    assertThat(stateBy(hourly)).isEqualTo(State.LOADING);
+    assertThat(stateOf(hourly)).isEqualTo(State.LOADING);
 
-    fetchSome(1);
+    reportLag(1);
     nanos = TimeUnit.MINUTES.toNanos(61);
-    assertThat(stateBy(hourly)).as("catching up").isEqualTo(State.LOADING);
+    assertThat(stateOf(hourly)).as("catching up").isEqualTo(State.LOADING);
 
     nanos = 0;
     partitions.get(1).failed(UNREACHABLE);
     partitions.get(1).failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "still unreachable"));
-    assertThat(stateBy(hourly)).as("a new failure restarts the wait").isEqualTo(State.LOADING);
+    assertThat(stateOf(hourly)).as("a new failure restarts the wait").isEqualTo(State.LOADING);
     nanos = TimeUnit.MINUTES.toNanos(61);
-    assertThat(stateBy(hourly))
+    assertThat(stateOf(hourly))
         .as("the wait ends regardless of earlier checks")
         .isEqualTo(State.STALE);
-    fetchSome(1);
-    assertThat(stateBy(hourly)).as("never loading again").isEqualTo(State.STALE);
+    reportLag(1);
+    assertThat(stateOf(hourly)).as("never loading again").isEqualTo(State.STALE);
   }
 
   @Test
@@ -232,30 +237,30 @@ class FollowingHealthTest {
     confirm(0, 0);
     partitions.get(1).failed(DENIED);
 
-    assertThat(look().state()).isEqualTo(State.STALE);
+    assertThat(currentHealth().state()).isEqualTo(State.STALE);
   }
 
   @Test
-  void topicsNotRefreshed_isStale() {
+  void topicRefreshFails_isStale() {
     confirm(0, 0);
     confirm(1, 0);
 
-    SourceHealth now = health.evaluate(true, true, "timed out", partitions);
+    SourceHealth result = health.evaluate(true, true, "timed out", partitions);
 
-    assertThat(now.state()).isEqualTo(State.STALE);
-    assertThat(now.reason()).endsWith("timed out");
+    assertThat(result.state()).isEqualTo(State.STALE);
+    assertThat(result.reason()).endsWith("timed out");
   }
 
   @Test
-  void compactionCheckAge_isThatOfTheOldestCheck() throws IOException {
-    assertThat(look().partitions().compactionCheckAgeMs()).isNegative();
+  void severalCompactedPartitions_reportsTheAgeOfTheOldestCheck() throws IOException {
+    assertThat(currentHealth().partitions().compactionCheckAgeMs()).isNegative();
 
     partitions.get(0).compaction().policyCompacts();
     partitions.get(0).compaction().checked(System.nanoTime() - TimeUnit.SECONDS.toNanos(50), 0);
-    assertThat(look().partitions().compactionCheckAgeMs()).isBetween(50_000L, 60_000L);
+    assertThat(currentHealth().partitions().compactionCheckAgeMs()).isBetween(50_000L, 60_000L);
 
     partitions.get(1).compaction().policyCompacts();
     partitions.get(1).compaction().checked(System.nanoTime() - TimeUnit.SECONDS.toNanos(90), 0);
-    assertThat(look().partitions().compactionCheckAgeMs()).isBetween(90_000L, 100_000L);
+    assertThat(currentHealth().partitions().compactionCheckAgeMs()).isBetween(90_000L, 100_000L);
   }
 }

@@ -52,15 +52,17 @@ class HangingBrokerIT {
           Stream.generate(() -> new KafkaMetadataClient(new ClientFactory(client), REQUEST_TIMEOUT))
               .limit(CLIENTS)
               .toList();
-      ExecutorService all = Executors.newFixedThreadPool(CLIENTS);
+      ExecutorService executor = Executors.newFixedThreadPool(CLIENTS);
       try {
         List<Future<Map<String, KafkaMetadataClient.Topic>>> responses =
-            clients.stream().map(one -> all.submit(() -> awaitTopics(one))).toList();
+            clients.stream()
+                .map(metadataClient -> executor.submit(() -> awaitTopics(metadataClient)))
+                .toList();
         for (Future<Map<String, KafkaMetadataClient.Topic>> response : responses) {
           assertThat(response.get()).containsOnlyKeys("orders");
         }
       } finally {
-        all.shutdownNow();
+        executor.shutdownNow();
         clients.forEach(KafkaMetadataClient::close);
       }
       try (KafkaSourceRig cluster = KafkaSourceRig.open(directory, brokers.bootstrapServers())) {
@@ -74,16 +76,19 @@ class HangingBrokerIT {
   }
 
   private static Map<String, KafkaMetadataClient.Topic> awaitTopics(KafkaMetadataClient client) {
-    KafkaOptions.Topics all = new KafkaOptions.Topics(Pattern.compile(".*"), Pattern.compile(""));
+    KafkaOptions.Topics allTopics =
+        new KafkaOptions.Topics(Pattern.compile(".*"), Pattern.compile(""));
     return await()
         .atMost(RETRY_LIMIT)
         .ignoreExceptionsMatching(e -> e.getCause() instanceof TimeoutException)
-        .until(() -> client.topics(new TopicFilter("prod", all, Optional.empty())), topics -> true);
+        .until(
+            () -> client.topics(new TopicFilter("prod", allTopics, Optional.empty())),
+            topics -> true);
   }
 
   @Test
   void configuredTimeouts_overrideTheDefaults() {
-    Map<String, Object> given =
+    Map<String, Object> configured =
         Map.of(
             "bootstrap.servers",
             "127.0.0.1:1",
@@ -92,7 +97,7 @@ class HangingBrokerIT {
             "socket.connection.setup.timeout.ms",
             "8000");
     AdminClientConfig client =
-        new AdminClientConfig(KafkaMetadataClient.settings(given, REQUEST_TIMEOUT));
+        new AdminClientConfig(KafkaMetadataClient.settings(configured, REQUEST_TIMEOUT));
     assertThat(client.getInt("request.timeout.ms")).isEqualTo(9_000);
     assertThat(client.getInt("default.api.timeout.ms")).isGreaterThan(9_000);
     assertThat(client.getLong("socket.connection.setup.timeout.ms")).isEqualTo(8_000);

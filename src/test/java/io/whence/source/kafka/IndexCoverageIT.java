@@ -56,7 +56,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On-demand indexing, backfill, retention and download accounting against a real broker. */
+/** Tests on-demand indexing, backfill, retention and download accounting against a real broker. */
 @Tag(Tags.SLOW)
 class IndexCoverageIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -76,12 +76,12 @@ class IndexCoverageIT {
   private final AtomicInteger refreshes = new AtomicInteger();
   private final AtomicReference<ExpectedDownload> forecast = new AtomicReference<>();
   private final List<RuntimeException> failures = new CopyOnWriteArrayList<>();
-  private KafkaSourceRig cluster;
+  private KafkaSourceRig rig;
   private KafkaSource source;
 
   private final class Events implements KafkaEvents {
     @Override
-    public void fetchCompleted(String lane, int node, long records, long bytes, long nanos) {
+    public void fetchCompleted(String fetcher, int node, long records, long bytes, long nanos) {
       fetchedBytes.addAndGet(bytes);
     }
 
@@ -91,7 +91,7 @@ class IndexCoverageIT {
     }
 
     @Override
-    public void refreshed(String name, boolean whole) {
+    public void refreshed(String name, boolean complete) {
       refreshes.incrementAndGet();
     }
 
@@ -126,8 +126,8 @@ class IndexCoverageIT {
 
   @AfterEach
   void closeSource() throws IOException {
-    if (cluster != null) {
-      cluster.close();
+    if (rig != null) {
+      rig.close();
     }
     assertThat(failures).isEmpty();
   }
@@ -157,15 +157,15 @@ class IndexCoverageIT {
     fetchedBytes.set(0);
     Map<String, Object> client =
         Map.of("bootstrap.servers", broker.bootstrapServers(), "max.partition.fetch.bytes", 20_000);
-    cluster =
+    rig =
         KafkaSourceRig.open(
             directory(), client, start, topic, Duration.ofMillis(250), limits, new Events());
-    source = cluster.source();
+    source = rig.source();
     await().atMost(LIMIT).ignoreExceptions().until(() -> source.topics().size() == 1);
   }
 
   /** A bandwidth limit so low that no download gets past its first batch. */
-  private static IndexLimits crawl() {
+  private static IndexLimits minimalBandwidth() {
     return new IndexLimits(Optional.empty(), Optional.of(1L));
   }
 
@@ -225,7 +225,7 @@ class IndexCoverageIT {
   }
 
   @Test
-  void never_ignoresRequestsAndCreatesNoFiles() throws IOException {
+  void startNever_ignoresIndexRequestsAndCreatesNoFiles() throws IOException {
     create("delete");
     restart(new StartPoint.Never(), IndexLimits.DEFAULT);
     source.requestIndex(topic, 0);
@@ -235,7 +235,7 @@ class IndexCoverageIT {
   }
 
   @Test
-  void onDemand_histogram_isExactFromTheRequestedTime() throws IOException {
+  void histogramOnAnOnDemandSource_isExactFromTheIndexedTime() throws IOException {
     create("delete");
     restart(new StartPoint.OnDemand(), IndexLimits.DEFAULT);
     TimeBuckets buckets = new TimeBuckets(timeOf(0), nowMs, 100 * HOUR_MS);
@@ -261,9 +261,9 @@ class IndexCoverageIT {
   }
 
   @Test
-  void onDemand_coversQueriedTimesAndResumesAfterARestart() throws IOException {
+  void onDemandIndex_backfillsToTheQueriedTimeAndResumesAfterARestart() throws IOException {
     create("delete");
-    restart(new StartPoint.OnDemand(), crawl());
+    restart(new StartPoint.OnDemand(), minimalBandwidth());
     assertUnindexed();
     assertThat(directory()).isDirectoryNotContaining(Files::isDirectory);
     source.requestIndex(topic, Long.MAX_VALUE);
@@ -297,7 +297,7 @@ class IndexCoverageIT {
   }
 
   @Test
-  void earlierStart_fetchesOnlyTheMissingRange() throws IOException {
+  void restartWithAnEarlierStart_fetchesOnlyTheMissingRange() throws IOException {
     create("delete");
     restart(new StartPoint.Ago(Duration.ofHours(250)), IndexLimits.DEFAULT);
     awaitIndexFrom(50);
@@ -305,7 +305,7 @@ class IndexCoverageIT {
     awaitIndexFrom(0);
     assertThat(fetchedBytes.get()).isBetween(50L * VALUE_BYTES, 150L * VALUE_BYTES);
     new SnapshotQueries(nowMs, new Random(nowMs))
-        .ask(source.snapshot(partition), BrokerComparison.oracle(broker, admin, partition), 50);
+        .verify(source.snapshot(partition), BrokerComparison.oracle(broker, admin, partition), 50);
 
     restart(new StartPoint.OnDemand(), IndexLimits.DEFAULT);
     await().atMost(LIMIT).until(source::isReady);
@@ -316,7 +316,7 @@ class IndexCoverageIT {
   }
 
   @Test
-  void retention_dropsOldSegmentsAndLimitsBackfill() throws IOException {
+  void indexRetention_dropsOldSegmentsAndLimitsBackfill() throws IOException {
     create("delete");
     restart(
         new StartPoint.Earliest(),
@@ -336,9 +336,10 @@ class IndexCoverageIT {
   }
 
   @Test
-  void limitedCatchUp_isAnnouncedAndDoesNotStarveOtherPartitions() throws IOException {
+  void bandwidthLimitedCatchUp_reportsItsExpectedSizeAndDoesNotStarveOtherPartitions()
+      throws IOException {
     create("delete");
-    restart(new StartPoint.Earliest(), crawl());
+    restart(new StartPoint.Earliest(), minimalBandwidth());
     TopicPartition live = new TopicPartition(topic, 1);
     await()
         .atMost(LIMIT)
@@ -352,14 +353,14 @@ class IndexCoverageIT {
   }
 
   @Test
-  void compactionCheck_countsItsBytes() throws IOException {
+  void compactionCheck_reportsItsDownloadedBytes() throws IOException {
     create("compact");
     restart(new StartPoint.Earliest(), IndexLimits.DEFAULT);
     await().atMost(LIMIT).until(() -> rereadBytes.get() > RECORDS * VALUE_BYTES);
   }
 
   @Test
-  void idlePartition_indexesItsTailAndNotifiesAWatch() throws IOException {
+  void watchOnAnIdlePartition_indexesItsLastRecordsAndIsNotifiedOfANewOne() throws IOException {
     create("delete");
     IntStream.range(0, 100).forEach(i -> send(0, timeOf(RECORDS - 1), 1));
     producer.flush();
@@ -395,11 +396,12 @@ class IndexCoverageIT {
       assertThat(chunks.get(first).remainingOffsets()).isEqualTo(first);
     }
     new SnapshotQueries(nowMs, new Random(nowMs))
-        .ask(source.snapshot(partition), BrokerComparison.oracle(broker, admin, partition), 20);
+        .verify(source.snapshot(partition), BrokerComparison.oracle(broker, admin, partition), 20);
   }
 
   @Test
-  void expiredFutureTimestamp_isFetchedAgainOnlyWithALongerRetention() throws IOException {
+  void expiredSegmentWithAFutureTimestamp_isBackfilledAgainOnlyWithALongerRetention()
+      throws IOException {
     create("delete");
     send(0, nowMs + HOUR_MS / 2, 1);
     producer.flush();

@@ -26,10 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag(Tags.ENDURANCE)
 class KafkaClusterIT {
-  private static final int ANSWERS = Integer.getInteger("whence.campaign.answers", 5_000);
+  private static final int TARGET_RESULTS = Integer.getInteger("whence.campaign.answers", 5_000);
 
   /** Verifying is slower than querying, so a short campaign sends fewer queries. */
-  private static final long PACE_MS = ANSWERS > 10_000 ? 30 : 120;
+  private static final long PACE_MS = TARGET_RESULTS > 10_000 ? 30 : 120;
 
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String TRIMMED = "orders";
@@ -79,18 +79,20 @@ class KafkaClusterIT {
   @Test
   void brokerFaultsAndTopicChanges_everyResultEqualsBruteForce() throws Exception {
     do {
-      trafficWhile(() -> {});
-      trafficWhile(this::trimAndMoveLeaders);
-      trafficWhile(this::growAndReopen);
+      injectDuringTraffic(() -> {});
+      injectDuringTraffic(this::trimAndMoveLeaders);
+      injectDuringTraffic(this::growAndReopen);
       recreate();
-      trafficWhile(() -> cluster.restart(2));
-      trafficWhile(() -> cluster.restart(3));
-      trafficWhile(cluster::electPreferred);
+      injectDuringTraffic(() -> cluster.restart(2));
+      injectDuringTraffic(() -> cluster.restart(3));
+      injectDuringTraffic(cluster::electPreferred);
       loseRecords();
-      trafficWhile(this::trimAndMoveLeaders);
+      injectDuringTraffic(this::trimAndMoveLeaders);
       System.out.println("KafkaClusterIT seed " + seed + ": " + campaign.summary());
-    } while (campaign.answers() < ANSWERS);
-    assertThat(cluster.ledOffset(new TopicPartition(RETAINED, 0), OffsetSpec.earliest()))
+    } while (campaign.verifiedCount() < TARGET_RESULTS);
+    assertThat(
+            cluster.offsetOnceLeaderIsElected(
+                new TopicPartition(RETAINED, 0), OffsetSpec.earliest()))
         .as("retention has deleted records")
         .isPositive();
   }
@@ -100,7 +102,7 @@ class KafkaClusterIT {
     void inject() throws Exception;
   }
 
-  private void trafficWhile(Fault fault) throws Exception {
+  private void injectDuringTraffic(Fault fault) throws Exception {
     traffic.resume();
     try {
       awaitBursts(3);
@@ -113,15 +115,15 @@ class KafkaClusterIT {
   }
 
   private void awaitBursts(int count) {
-    int enough = traffic.bursts() + count;
-    await().atMost(LIMIT).until(() -> traffic.bursts() >= enough);
+    int target = traffic.bursts() + count;
+    await().atMost(LIMIT).until(() -> traffic.bursts() >= target);
   }
 
   private void trimAndMoveLeaders() {
     for (String topic : new String[] {TRIMMED, RECREATED}) {
       TopicPartition partition = new TopicPartition(topic, random.nextInt(2));
-      long start = cluster.ledOffset(partition, OffsetSpec.earliest());
-      long end = cluster.ledOffset(partition, OffsetSpec.latest());
+      long start = cluster.offsetOnceLeaderIsElected(partition, OffsetSpec.earliest());
+      long end = cluster.offsetOnceLeaderIsElected(partition, OffsetSpec.latest());
       cluster.trim(partition, start + random.nextLong(1 + (end - start) / 2));
     }
     cluster.topics().keySet().forEach(cluster::swapLeaders);
@@ -140,7 +142,7 @@ class KafkaClusterIT {
     cluster.delete(RECREATED);
     traffic.forget(RECREATED);
     createPayments();
-    trafficWhile(() -> campaign.awaitOther(RECREATED, before));
+    injectDuringTraffic(() -> campaign.awaitNewTopicId(RECREATED, before));
   }
 
   /**
@@ -153,7 +155,7 @@ class KafkaClusterIT {
     cluster.stop(3);
     writeLossy(20 + random.nextInt(20), 20 + random.nextInt(20), LOST_MS);
     long longest = lossyEnd(1);
-    campaign.assertAnsweredBut(
+    campaign.assertOnlyLeaderlessPartitionFails(
         new TopicPartition(UNREPLICATED, 0), new TopicPartition(UNREPLICATED, 1));
     campaign.check(5);
     int lostEpoch = lastEpoch(new TopicPartition(LOSSY, 1));
@@ -162,9 +164,9 @@ class KafkaClusterIT {
     cluster.startAgain(3);
     // Divergence is hardest to detect if the new leader's log is already longer than the replica.
     if (losses++ % 2 == 0) {
-      campaign.reopen(this::writeAnotherHistory);
+      campaign.reopen(this::electUncleanAndWriteNewRecords);
     } else {
-      writeAnotherHistory();
+      electUncleanAndWriteNewRecords();
     }
     cluster.startAgain(2);
     cluster.awaitInSync();
@@ -191,17 +193,18 @@ class KafkaClusterIT {
   }
 
   /** Makes partition 0 longer than before the loss, and leaves partition 1 shorter. */
-  private void writeAnotherHistory() {
+  private void electUncleanAndWriteNewRecords() {
     cluster.electUnclean(LOSSY);
     writeLossy(100, 5, LOST_MS + 77);
   }
 
   private long lossyEnd(int partition) {
-    return cluster.ledOffset(new TopicPartition(LOSSY, partition), OffsetSpec.latest());
+    return cluster.offsetOnceLeaderIsElected(
+        new TopicPartition(LOSSY, partition), OffsetSpec.latest());
   }
 
-  private void writeLossy(int first, int second, long fromMs) {
-    cluster.write(new TopicPartition(LOSSY, 0), first, fromMs);
-    cluster.write(new TopicPartition(LOSSY, 1), second, fromMs);
+  private void writeLossy(int firstPartitionCount, int secondPartitionCount, long fromMs) {
+    cluster.write(new TopicPartition(LOSSY, 0), firstPartitionCount, fromMs);
+    cluster.write(new TopicPartition(LOSSY, 1), secondPartitionCount, fromMs);
   }
 }

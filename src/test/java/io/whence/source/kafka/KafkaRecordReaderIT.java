@@ -91,7 +91,7 @@ class KafkaRecordReaderIT {
   }
 
   @Test
-  void removedRecords_areOutOfRange() throws Exception {
+  void readOfDeletedRecords_failsWithOffsetOutOfRange() throws Exception {
     KafkaTopics.create(admin, "trimmed", 1);
     produce("trimmed", 10);
     assertThat(read("admin", from("trimmed", 2), 10)).hasSize(8);
@@ -107,7 +107,7 @@ class KafkaRecordReaderIT {
   }
 
   @Test
-  void wrongPassword_isNotAuthorized() {
+  void readWithAWrongPassword_failsWithNotAuthorized() {
     assertReason(ErrorReason.NOT_AUTHORIZED, () -> read("stranger", from("any", 0), 10));
   }
 
@@ -120,44 +120,44 @@ class KafkaRecordReaderIT {
 
   @Test
   void recreatedTopic_failsReadsFromTheOldSnapshot() throws Exception {
-    KafkaTopics.create(admin, "anew", 1);
-    produce("anew", 10);
-    TopicPartition partition = new TopicPartition("anew", 0);
-    try (KafkaSourceRig cluster =
-        KafkaSourceRig.open(directory, client("admin"), "anew", Duration.ofHours(1))) {
-      await().atMost(LIMIT).ignoreExceptions().until(() -> end(cluster, partition) == 10);
-      LogSnapshot log = cluster.source().snapshot(partition);
-      assertThat(cluster.source().read(log, from("anew", 2), Cancellation.NONE)).hasSize(8);
-      Optional<TopicId> id = cluster.source().topic("anew").topicId();
-      Supplier<?> read = () -> cluster.source().read(log, from("anew", 2), Cancellation.NONE);
-      admin.deleteTopics(List.of("anew")).all().get();
+    KafkaTopics.create(admin, "recreated", 1);
+    produce("recreated", 10);
+    TopicPartition partition = new TopicPartition("recreated", 0);
+    try (KafkaSourceRig rig =
+        KafkaSourceRig.open(directory, client("admin"), "recreated", Duration.ofHours(1))) {
+      await().atMost(LIMIT).ignoreExceptions().until(() -> end(rig, partition) == 10);
+      LogSnapshot log = rig.source().snapshot(partition);
+      assertThat(rig.source().read(log, from("recreated", 2), Cancellation.NONE)).hasSize(8);
+      Optional<TopicId> id = rig.source().topic("recreated").topicId();
+      Supplier<?> read = () -> rig.source().read(log, from("recreated", 2), Cancellation.NONE);
+      admin.deleteTopics(List.of("recreated")).all().get();
       await().atMost(LIMIT).until(KafkaRecordReaderIT::tryRecreate);
-      produce("anew", 12);
+      produce("recreated", 12);
 
       assertReason(
-          ErrorReason.STALE_TOPIC, () -> SameTopic.read(cluster.source(), "anew", id, read));
+          ErrorReason.STALE_TOPIC, () -> SameTopic.read(rig.source(), "recreated", id, read));
       admin
           .deleteRecords(
               Map.of(
-                  new org.apache.kafka.common.TopicPartition("anew", 0),
+                  new org.apache.kafka.common.TopicPartition("recreated", 0),
                   RecordsToDelete.beforeOffset(5)))
           .all()
           .get();
       assertReason(
-          ErrorReason.STALE_TOPIC, () -> SameTopic.read(cluster.source(), "anew", id, read));
+          ErrorReason.STALE_TOPIC, () -> SameTopic.read(rig.source(), "recreated", id, read));
     }
   }
 
   private static boolean tryRecreate() {
     try {
-      KafkaTopics.create(admin, "anew", 1);
+      KafkaTopics.create(admin, "recreated", 1);
       return true;
     } catch (IllegalStateException e) {
       return false; // Still being deleted.
     }
   }
 
-  private static long end(KafkaSourceRig cluster, TopicPartition partition) {
-    return cluster.source().snapshot(partition).highWatermark();
+  private static long end(KafkaSourceRig rig, TopicPartition partition) {
+    return rig.source().snapshot(partition).highWatermark();
   }
 }

@@ -56,7 +56,7 @@ class KafkaSourceIT {
   private final LogResolver resolver = new LogResolver();
   private KafkaBroker broker;
   private Admin admin;
-  private KafkaSourceRig cluster;
+  private KafkaSourceRig rig;
 
   @BeforeEach
   void start() throws Exception {
@@ -68,21 +68,21 @@ class KafkaSourceIT {
                 "group.initial.rebalance.delay.ms", "0"));
     admin = broker.admin();
     topics.forEach((topic, partitions) -> KafkaTopics.create(admin, topic, partitions));
-    cluster = KafkaSourceRig.open(directory, broker.bootstrapServers());
+    rig = KafkaSourceRig.open(directory, broker.bootstrapServers());
   }
 
   @AfterEach
   void stop() throws Exception {
     System.out.println("KafkaSourceIT seed " + seed + ", " + queries.count() + " results checked");
-    if (cluster != null) {
-      cluster.close();
+    if (rig != null) {
+      rig.close();
     }
     admin.close();
     broker.close();
   }
 
   @Test
-  void liveTopics_resultsEqualBruteForce() throws Exception {
+  void topicsWithOngoingTransactions_resultsEqualBruteForce() throws Exception {
     try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       for (int round = 0; round < 8; round++) {
         traffic.burst();
@@ -104,9 +104,9 @@ class KafkaSourceIT {
         trim("orders", round % 3);
         checkAll();
         if (round == 1) {
-          cluster.close();
+          rig.close();
           traffic.burst();
-          cluster = KafkaSourceRig.open(directory, broker.bootstrapServers());
+          rig = KafkaSourceRig.open(directory, broker.bootstrapServers());
           checkAll();
         } else if (round == 3) {
           broker.stop();
@@ -119,7 +119,7 @@ class KafkaSourceIT {
     admin.createPartitions(Map.of("orders", NewPartitions.increaseTo(5))).all().get();
     topics.put("orders", 5);
     try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
-      await().atMost(LIMIT).until(() -> cluster.source().topic("orders").partitionCount() == 5);
+      await().atMost(LIMIT).until(() -> rig.source().topic("orders").partitionCount() == 5);
       traffic.burst();
       checkAll();
     }
@@ -130,9 +130,9 @@ class KafkaSourceIT {
     try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       traffic.burst();
       checkAll();
-      TopicId before = cluster.source().topic("payments").topicId().orElseThrow();
+      TopicId before = rig.source().topic("payments").topicId().orElseThrow();
       admin.deleteTopics(List.of("payments")).all().get();
-      await().atMost(LIMIT).until(() -> created("payments", 2));
+      await().atMost(LIMIT).until(() -> tryCreate("payments", 2));
       traffic.burst();
       await()
           .atMost(LIMIT)
@@ -154,7 +154,7 @@ class KafkaSourceIT {
         .atMost(LIMIT)
         .untilAsserted(
             () ->
-                assertThatThrownBy(() -> cluster.source().snapshot(partition))
+                assertThatThrownBy(() -> rig.source().snapshot(partition))
                     .isInstanceOfSatisfying(
                         WhenceException.class,
                         failure ->
@@ -166,11 +166,11 @@ class KafkaSourceIT {
   }
 
   /**
-   * The topic ID check must be inside the Kafka wait, during which another thread has the pool
-   * slot.
+   * The topic ID check blocks, so it must run inside the {@link KafkaWait}, which releases the
+   * worker pool slot.
    */
   @Test
-  void readBelowTheLogStart_checksTheTopicIdInsideTheKafkaWait() throws Exception {
+  void readBelowTheLogStart_releasesTheWorkerSlotWhileCheckingTheTopicId() throws Exception {
     TopicPartition partition = new TopicPartition("orders", 0);
     try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       traffic.burst();
@@ -179,13 +179,13 @@ class KafkaSourceIT {
     org.apache.kafka.common.TopicPartition trimmed =
         new org.apache.kafka.common.TopicPartition("orders", 0);
     admin.deleteRecords(Map.of(trimmed, RecordsToDelete.beforeOffset(-1))).all().get();
-    LogSnapshot log = cluster.source().snapshot(partition);
+    LogSnapshot log = rig.source().snapshot(partition);
     ReadRange range = new ReadRange(partition, 0, 1, 1 << 20, IsolationLevel.READ_UNCOMMITTED);
     RecordingWaiter waiter = new RecordingWaiter();
 
     KafkaWait.run(
         () ->
-            assertThatThrownBy(() -> cluster.source().read(log, range, waiter))
+            assertThatThrownBy(() -> rig.source().read(log, range, waiter))
                 .isInstanceOfSatisfying(
                     WhenceException.class,
                     failure ->
@@ -198,24 +198,24 @@ class KafkaSourceIT {
 
   /** Counts cancellation checks, and those outside a Kafka wait. */
   private static final class RecordingWaiter implements KafkaWait.Waiter, Cancellation {
-    private boolean waits;
+    private boolean isWaiting;
     private int checks;
     private int checksOutsideWait;
 
     @Override
     public void waitBegins() {
-      waits = true;
+      isWaiting = true;
     }
 
     @Override
     public void waitEnds() {
-      waits = false;
+      isWaiting = false;
     }
 
     @Override
     public void check() {
       checks++;
-      checksOutsideWait += waits ? 0 : 1;
+      checksOutsideWait += isWaiting ? 0 : 1;
     }
   }
 
@@ -228,9 +228,9 @@ class KafkaSourceIT {
       }
     }
     checkAll();
-    LogSnapshot whole = cluster.source().snapshot(partition);
+    LogSnapshot intact = rig.source().snapshot(partition);
     flipBytes(directory.resolve(id("orders").toString()).resolve("orders-1"));
-    assertThatThrownBy(() -> readAll(whole))
+    assertThatThrownBy(() -> readAll(intact))
         .isInstanceOfSatisfying(
             WhenceException.class,
             failure -> assertThat(failure.reason()).isEqualTo(ErrorReason.DAMAGED_LOG));
@@ -240,7 +240,7 @@ class KafkaSourceIT {
           .until(
               () -> {
                 traffic.burst();
-                return isRepaired(partition, readable(whole));
+                return isRepaired(partition, endOffsetOf(intact));
               });
     }
     checkAll();
@@ -249,9 +249,9 @@ class KafkaSourceIT {
   /** While the replica is repaired, it must never serve a shorter log than before. */
   private boolean isRepaired(TopicPartition partition, long end) {
     try {
-      LogSnapshot now = cluster.source().snapshot(partition);
-      assertThat(readable(now)).as("seed %d", seed).isGreaterThanOrEqualTo(end);
-      readAll(now);
+      LogSnapshot current = rig.source().snapshot(partition);
+      assertThat(endOffsetOf(current)).as("seed %d", seed).isGreaterThanOrEqualTo(end);
+      readAll(current);
       return true;
     } catch (WhenceException e) {
       // On a busy machine, the fetcher's confirmation can be late.
@@ -261,18 +261,20 @@ class KafkaSourceIT {
     }
   }
 
-  private static long readable(LogSnapshot log) {
+  private static long endOffsetOf(LogSnapshot log) {
     return log.bounds(IsolationLevel.READ_UNCOMMITTED).endOffset();
   }
 
-  /** Reads every block by resolving each offset, and returns the end offset. */
-  /** Reads the files too, because the lookups are served from memory. */
+  /**
+   * Resolves every offset and returns the end offset. It also reads the files, because lookups are
+   * served from memory and would not detect corruption.
+   */
   private long readAll(LogSnapshot log) {
     log.readAll(log.logStartOffset(), (batch, record) -> true, Cancellation.NONE);
-    for (long offset = log.logStartOffset(); offset < readable(log); offset++) {
+    for (long offset = log.logStartOffset(); offset < endOffsetOf(log); offset++) {
       resolver.resolveOffset(log, offset, IsolationLevel.READ_UNCOMMITTED, Cancellation.NONE);
     }
-    return readable(log);
+    return endOffsetOf(log);
   }
 
   /** Corrupts the header of the first batch in each segment. */
@@ -281,17 +283,17 @@ class KafkaSourceIT {
       for (Path file : files.filter(path -> path.toString().endsWith(".log")).toList()) {
         try (FileChannel channel =
             FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-          ByteBuffer one = ByteBuffer.allocate(1);
-          if (channel.read(one, 30) == 1) {
-            one.put(0, (byte) (one.get(0) ^ 0x10));
-            channel.write(one.flip(), 30);
+          ByteBuffer firstByte = ByteBuffer.allocate(1);
+          if (channel.read(firstByte, 30) == 1) {
+            firstByte.put(0, (byte) (firstByte.get(0) ^ 0x10));
+            channel.write(firstByte.flip(), 30);
           }
         }
       }
     }
   }
 
-  private boolean created(String topic, int partitions) throws Exception {
+  private boolean tryCreate(String topic, int partitions) throws Exception {
     try {
       KafkaTopics.create(admin, topic, partitions);
       return true;
@@ -301,13 +303,13 @@ class KafkaSourceIT {
   }
 
   private TopicId id(String topic) {
-    TopicInfo info = cluster.source().topic(topic);
+    TopicInfo info = rig.source().topic(topic);
     return info.topicId().orElseThrow();
   }
 
   private boolean ready(String topic) {
     for (int i = 0; i < topics.get(topic); i++) {
-      cluster.source().snapshot(new TopicPartition(topic, i));
+      rig.source().snapshot(new TopicPartition(topic, i));
     }
     return true;
   }
@@ -335,29 +337,29 @@ class KafkaSourceIT {
   }
 
   private void check(TopicPartition partition) {
-    Quiet quiet =
+    Stable stable =
         await()
             .atMost(LIMIT)
             .ignoreExceptions()
-            .until(() -> quiet(partition), Optional::isPresent)
+            .until(() -> stable(partition), Optional::isPresent)
             .orElseThrow();
-    queries.ask(quiet.log(), quiet.oracle(), TIMESTAMPS);
+    queries.verify(stable.log(), stable.oracle(), TIMESTAMPS);
   }
 
   /**
    * A snapshot and an oracle of the same records. Markers can arrive after a commit has returned.
    */
-  private record Quiet(LogSnapshot log, BruteForce oracle) {}
+  private record Stable(LogSnapshot log, BruteForce oracle) {}
 
-  private Optional<Quiet> quiet(TopicPartition partition) {
+  private Optional<Stable> stable(TopicPartition partition) {
     BruteForce before = BrokerComparison.oracle(broker, admin, partition);
-    LogSnapshot log = cluster.source().snapshot(partition);
+    LogSnapshot log = rig.source().snapshot(partition);
     BruteForce after = BrokerComparison.oracle(broker, admin, partition);
-    boolean isQuiet =
+    boolean isStable =
         before.records().equals(after.records())
             && hasSameBounds(log, before)
             && hasSameBounds(log, after);
-    return isQuiet ? Optional.of(new Quiet(log, after)) : Optional.empty();
+    return isStable ? Optional.of(new Stable(log, after)) : Optional.empty();
   }
 
   private static boolean hasSameBounds(LogSnapshot log, BruteForce oracle) {

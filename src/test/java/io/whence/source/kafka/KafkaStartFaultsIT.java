@@ -45,7 +45,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A partition whose start offset cannot be resolved, or that cannot be read, fails alone. */
+/**
+ * Tests that a partition whose start offset cannot be resolved, or that cannot be read, does not
+ * affect the other partitions.
+ */
 @Tag(Tags.ENDURANCE)
 class KafkaStartFaultsIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -67,15 +70,15 @@ class KafkaStartFaultsIT {
   }
 
   private static Supplier<Resolution> resolve(
-      KafkaSourceRig cluster, TopicPartition partition, long ms) {
-    return resolve(cluster, List.of(partition), ms).get(0);
+      KafkaSourceRig rig, TopicPartition partition, long ms) {
+    return resolve(rig, List.of(partition), ms).get(0);
   }
 
   private static List<Supplier<Resolution>> resolve(
-      KafkaSourceRig cluster, List<TopicPartition> partitions, long ms) {
+      KafkaSourceRig rig, List<TopicPartition> partitions, long ms) {
     var results =
         ViewOracle.run(
-            cluster.source(),
+            rig.source(),
             partitions,
             IsolationLevel.READ_UNCOMMITTED,
             ScanLimits.DEFAULT,
@@ -85,33 +88,33 @@ class KafkaStartFaultsIT {
         .toList();
   }
 
-  private static ErrorReason reason(Supplier<Resolution> answer) {
+  private static ErrorReason reason(Supplier<Resolution> lookup) {
     try {
-      throw new AssertionError(answer.get());
+      throw new AssertionError(lookup.get());
     } catch (WhenceException e) {
       return e.reason();
     }
   }
 
-  private static boolean isFollowed(KafkaSourceRig cluster, TopicPartition partition, long end) {
+  private static boolean isFollowed(KafkaSourceRig rig, TopicPartition partition, long end) {
     try {
-      return cluster.source().snapshot(partition).highWatermark() == end;
+      return rig.source().snapshot(partition).highWatermark() == end;
     } catch (WhenceException e) {
       return false;
     }
   }
 
-  private static void awaitWarning(KafkaSourceRig cluster, String... parts) {
+  private static void awaitWarning(KafkaSourceRig rig, String... parts) {
     await()
         .atMost(LIMIT)
         .untilAsserted(
             () ->
-                assertThat(cluster.source().warnings())
+                assertThat(rig.source().warnings())
                     .anySatisfy(warning -> assertThat(warning).contains(parts)));
   }
 
   @Test
-  void leaderlessPartition_failsAloneUntilItHasALeader() throws Exception {
+  void leaderlessPartition_failsWithoutAffectingOthersUntilItHasALeader() throws Exception {
     TopicPartition leaderless = new TopicPartition("alone", 0);
     TopicPartition available = new TopicPartition("alone", 1);
     try (KafkaCluster brokers = KafkaCluster.start(Map.of());
@@ -121,69 +124,66 @@ class KafkaStartFaultsIT {
       produce(client, "alone", 0, 1_000);
       produce(client, "alone", 1, 1_000);
       brokers.broker(2).stop();
-      try (KafkaSourceRig cluster =
-          KafkaSourceRig.open(directory, client, new StartPoint.Latest())) {
-        await().atMost(LIMIT).until(() -> isFollowed(cluster, available, COUNT));
-        assertThat(cluster.source().snapshot(available).firstOffset()).isEqualTo(COUNT);
-        awaitWarning(cluster, "alone-0", "has no leader");
-        List<Supplier<Resolution>> answers =
-            resolve(cluster, List.of(leaderless, available), 1_005);
-        assertThat(reason(answers.get(0))).isEqualTo(ErrorReason.LEADER_UNAVAILABLE);
-        assertThat(answers.get(1).get().offset()).isEqualTo(5);
+      try (KafkaSourceRig rig = KafkaSourceRig.open(directory, client, new StartPoint.Latest())) {
+        await().atMost(LIMIT).until(() -> isFollowed(rig, available, COUNT));
+        assertThat(rig.source().snapshot(available).firstOffset()).isEqualTo(COUNT);
+        awaitWarning(rig, "alone-0", "has no leader");
+        List<Supplier<Resolution>> outcomes = resolve(rig, List.of(leaderless, available), 1_005);
+        assertThat(reason(outcomes.get(0))).isEqualTo(ErrorReason.LEADER_UNAVAILABLE);
+        assertThat(outcomes.get(1).get().offset()).isEqualTo(5);
 
         brokers.broker(2).restart();
-        await().atMost(LIMIT).until(() -> isFollowed(cluster, leaderless, COUNT));
-        assertThat(cluster.source().snapshot(leaderless).firstOffset()).isEqualTo(COUNT);
-        assertThat(cluster.source().warnings()).isEmpty();
+        await().atMost(LIMIT).until(() -> isFollowed(rig, leaderless, COUNT));
+        assertThat(rig.source().snapshot(leaderless).firstOffset()).isEqualTo(COUNT);
+        assertThat(rig.source().warnings()).isEmpty();
       }
     }
   }
 
   @Test
-  void unauthorizedPartition_failsAloneUntilItGetsTheAcl() throws Exception {
+  void partitionWithoutTheReadAcl_failsWithoutAffectingOthersUntilItIsGranted() throws Exception {
     KafkaSecurity security = KafkaSecurity.create(directory);
     TopicPartition open = new TopicPartition("open", 0);
     TopicPartition closed = new TopicPartition("closed", 0);
     try (KafkaBroker broker = KafkaBroker.start(security.brokerSettings());
         Admin admin = Admin.create(security.clientSettings(broker, "admin"))) {
       createTopics(admin, security.clientSettings(broker, "admin"));
-      try (KafkaSourceRig cluster =
+      try (KafkaSourceRig rig =
           KafkaSourceRig.open(
               directory.resolve("followed"),
               security.clientSettings(broker, "reader"),
               new StartPoint.Latest())) {
-        await().atMost(LIMIT).until(() -> isFollowed(cluster, open, COUNT));
-        awaitWarning(cluster, "closed-0");
+        await().atMost(LIMIT).until(() -> isFollowed(rig, open, COUNT));
+        awaitWarning(rig, "closed-0");
         // The missing ACL is unknown until the first Fetch is denied.
         await()
             .atMost(LIMIT)
             .untilAsserted(
                 () -> {
-                  List<Supplier<Resolution>> answers =
-                      resolve(cluster, List.of(closed, open), 1_003);
-                  assertThat(reason(answers.get(0))).isEqualTo(ErrorReason.NOT_AUTHORIZED);
-                  assertThat(answers.get(1).get().offset()).isEqualTo(3);
+                  List<Supplier<Resolution>> outcomes = resolve(rig, List.of(closed, open), 1_003);
+                  assertThat(reason(outcomes.get(0))).isEqualTo(ErrorReason.NOT_AUTHORIZED);
+                  assertThat(outcomes.get(1).get().offset()).isEqualTo(3);
                 });
-        assertThatThrownBy(() -> cluster.source().snapshot(closed))
+        assertThatThrownBy(() -> rig.source().snapshot(closed))
             .isInstanceOfSatisfying(
                 WhenceException.class,
                 e -> assertThat(e.reason()).isEqualTo(ErrorReason.NOT_AUTHORIZED));
 
         admin.createAcls(List.of(acl("closed", AclOperation.READ))).all().get(1, TimeUnit.MINUTES);
-        await().atMost(LIMIT.multipliedBy(2)).until(() -> isFollowed(cluster, closed, COUNT));
-        assertThat(resolve(cluster, closed, 1_003).get().offset()).isEqualTo(3);
-        assertThat(resolve(cluster, closed, 9_000).get().outcome()).isEqualTo(Outcome.AFTER_END);
+        await().atMost(LIMIT.multipliedBy(2)).until(() -> isFollowed(rig, closed, COUNT));
+        assertThat(resolve(rig, closed, 1_003).get().offset()).isEqualTo(3);
+        assertThat(resolve(rig, closed, 9_000).get().outcome()).isEqualTo(Outcome.AFTER_END);
       }
     }
   }
 
   @Test
-  void topicHiddenByAcls_keepsItsReplicas_butADeletedOneDoesNot() throws Exception {
+  void topicMissingFromTheListing_keepsItsReplicasIfHiddenByAclsButNotIfDeleted() throws Exception {
     KafkaSecurity security = KafkaSecurity.create(directory);
     Path followed = directory.resolve("followed");
     try (KafkaBroker broker = KafkaBroker.start(security.brokerSettings());
         Admin admin = Admin.create(security.clientSettings(broker, "admin"))) {
-      for (String topic : List.of("open", "hidden", "gone", "later")) {
+      for (String topic : List.of("open", "hidden", "deleted", "later")) {
         KafkaTopics.create(admin, topic, 1);
         // Without this ACL, a compaction check could add its own warning at any time.
         var describeConfigs = acl(topic, AclOperation.DESCRIBE_CONFIGS);
@@ -191,46 +191,41 @@ class KafkaStartFaultsIT {
         admin.createAcls(List.of(acl(topic, AclOperation.READ))).all().get(1, TimeUnit.MINUTES);
       }
       Map<String, Object> reader = security.clientSettings(broker, "reader");
-      List<Path> logs = logsAfterAStart(followed, reader, "open", "hidden", "gone", "later");
+      List<Path> logs = replicateOnce(followed, reader, "open", "hidden", "deleted", "later");
       forbid(admin, "hidden");
-      admin.deleteTopics(List.of("gone")).all().get(1, TimeUnit.MINUTES);
-      try (KafkaSourceRig cluster =
-          KafkaSourceRig.open(followed, reader, new StartPoint.Earliest())) {
+      admin.deleteTopics(List.of("deleted")).all().get(1, TimeUnit.MINUTES);
+      try (KafkaSourceRig rig = KafkaSourceRig.open(followed, reader, new StartPoint.Earliest())) {
         await().atMost(LIMIT).until(() -> !Files.exists(logs.get(2)));
         forbid(admin, "open");
         admin.deleteTopics(List.of("later")).all().get(1, TimeUnit.MINUTES);
         await().atMost(LIMIT).until(() -> !Files.exists(logs.get(3)));
-        await().atMost(LIMIT).until(() -> cluster.source().topics().isEmpty());
+        await().atMost(LIMIT).until(() -> rig.source().topics().isEmpty());
         assertThat(logs.get(0)).exists();
         assertThat(logs.get(1)).exists();
-        assertThat(cluster.source().warnings())
+        assertThat(rig.source().warnings())
             .singleElement()
             .asString()
             .contains("no topic is followed", "has the DESCRIBE ACL");
 
         produce(security.clientSettings(broker, "admin"), "hidden", 0, 1_000);
         admin.createAcls(List.of(acl("hidden", AclOperation.READ))).all().get(1, TimeUnit.MINUTES);
-        await()
-            .atMost(LIMIT)
-            .until(() -> isFollowed(cluster, new TopicPartition("hidden", 0), COUNT));
-        assertThat(cluster.source().warnings()).isEmpty();
+        await().atMost(LIMIT).until(() -> isFollowed(rig, new TopicPartition("hidden", 0), COUNT));
+        assertThat(rig.source().warnings()).isEmpty();
       }
     }
   }
 
   /** Runs the source once, and returns each topic's replica directory. */
-  private static List<Path> logsAfterAStart(
+  private static List<Path> replicateOnce(
       Path directory, Map<String, Object> client, String... topics) throws Exception {
-    try (KafkaSourceRig cluster =
-        KafkaSourceRig.open(directory, client, new StartPoint.Earliest())) {
+    try (KafkaSourceRig rig = KafkaSourceRig.open(directory, client, new StartPoint.Earliest())) {
       await()
           .atMost(LIMIT)
           .ignoreExceptions()
-          .until(() -> cluster.source().topics().size() == topics.length);
+          .until(() -> rig.source().topics().size() == topics.length);
       List<Path> logs = new ArrayList<>();
       for (String topic : topics) {
-        logs.add(
-            directory.resolve(cluster.source().topic(topic).topicId().orElseThrow().toString()));
+        logs.add(directory.resolve(rig.source().topic(topic).topicId().orElseThrow().toString()));
       }
       return logs;
     }

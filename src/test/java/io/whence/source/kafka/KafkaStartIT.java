@@ -38,7 +38,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Partial replicas ({@code start=latest} or an age) and the broker fallback, against a real broker.
+ * Tests partial replicas ({@code start=latest} or an age) and the broker fallback, against a real
+ * broker.
  */
 @Tag(Tags.SLOW)
 class KafkaStartIT {
@@ -54,7 +55,7 @@ class KafkaStartIT {
   private KafkaBroker broker;
   private Admin admin;
   private KafkaProducer<byte[], byte[]> producer;
-  private KafkaSourceRig cluster;
+  private KafkaSourceRig rig;
 
   @BeforeEach
   void start() throws Exception {
@@ -71,8 +72,8 @@ class KafkaStartIT {
 
   @AfterEach
   void stop() throws IOException {
-    if (cluster != null) {
-      cluster.close();
+    if (rig != null) {
+      rig.close();
     }
     producer.close();
     admin.close();
@@ -84,7 +85,7 @@ class KafkaStartIT {
   }
 
   private void open(StartPoint start) throws IOException {
-    cluster =
+    rig =
         KafkaSourceRig.open(
             directory, Map.of("bootstrap.servers", broker.bootstrapServers()), start);
   }
@@ -114,8 +115,8 @@ class KafkaStartIT {
 
   private Optional<LogSnapshot> followed(TopicPartition partition, long endOffset) {
     try {
-      LogSnapshot log = cluster.source().snapshot(partition);
-      return Optional.of(log).filter(it -> it.highWatermark() == endOffset);
+      LogSnapshot log = rig.source().snapshot(partition);
+      return Optional.of(log).filter(replica -> replica.highWatermark() == endOffset);
     } catch (WhenceException e) {
       return Optional.empty();
     }
@@ -146,7 +147,7 @@ class KafkaStartIT {
    * Waits for the timestamp bound of the unindexed records. It must never be too low, and must
    * become exact if the replica has a newer record.
    */
-  private void awaitThreshold(TopicPartition partition) {
+  private void awaitTimestampBound(TopicPartition partition) {
     UnfollowedHead head = awaitFollowed(partition).head();
     assertThat(head).as("%s, seed %d", partition, seed).isNotNull();
     long exactMs = exactMs(partition, head);
@@ -155,17 +156,20 @@ class KafkaStartIT {
         .atMost(LIMIT)
         .untilAsserted(
             () -> {
-              UnfollowedHead now = cluster.source().snapshot(partition).head();
-              if (now.belowMs() < exactMs) {
+              UnfollowedHead currentHead = rig.source().snapshot(partition).head();
+              if (currentHead.belowMs() < exactMs) {
                 throw new IllegalStateException(
-                    "timestamp bound too low: " + now + ", seed " + seed);
+                    "timestamp bound too low: " + currentHead + ", seed " + seed);
               }
-              assertThat(now.belowMs()).as("%s, seed %d", partition, seed).isEqualTo(expected);
+              assertThat(currentHead.belowMs())
+                  .as("%s, seed %d", partition, seed)
+                  .isEqualTo(expected);
             });
   }
 
   @Test
-  void startLatest_findsTheExactTimestampBound_alsoAfterARestart() throws Exception {
+  void startLatest_findsTheExactUpperBoundOfSkippedTimestampsBeforeAndAfterARestart()
+      throws Exception {
     burst("orders", nowMs - 60 * MINUTE_MS, 0, 1, 2, 3);
     burst("orders", nowMs - 50 * MINUTE_MS, 0, 1, 2);
     open(new StartPoint.Latest());
@@ -178,25 +182,25 @@ class KafkaStartIT {
     // Partition 2 gets no new records, 3 gets only older timestamps, and 4 was empty.
     burst("orders", nowMs - 48 * MINUTE_MS, 0, 1);
     burst("orders", nowMs - 120 * MINUTE_MS, 3, 4);
-    awaitThreshold(orders(0));
-    awaitThreshold(orders(1));
-    awaitThreshold(orders(2));
-    awaitThreshold(orders(3));
+    awaitTimestampBound(orders(0));
+    awaitTimestampBound(orders(1));
+    awaitTimestampBound(orders(2));
+    awaitTimestampBound(orders(3));
     assertThat(awaitFollowed(orders(4)).head()).isNull();
 
-    cluster.close();
+    rig.close();
     burst("orders", nowMs - 40 * MINUTE_MS, 0, 3);
     open(new StartPoint.Latest());
     assertThat(awaitFollowed(orders(0)).firstOffset()).isEqualTo(2 * BURST);
     assertThat(awaitFollowed(orders(3)).firstOffset()).isEqualTo(BURST);
     assertThat(awaitFollowed(orders(4)).firstOffset()).isZero();
-    awaitThreshold(orders(0));
-    awaitThreshold(orders(3));
-    assertThat(cluster.source().snapshot(orders(3)).head().belowMs()).isLessThan(nowMs);
+    awaitTimestampBound(orders(0));
+    awaitTimestampBound(orders(3));
+    assertThat(rig.source().snapshot(orders(3)).head().belowMs()).isLessThan(nowMs);
   }
 
   @Test
-  void newTopicsAndPartitions_followedFromTheirBeginning() throws Exception {
+  void partitionsCreatedAfterStartupWithStartLatest_areReplicatedFromOffsetZero() throws Exception {
     burst("orders", nowMs - 60 * MINUTE_MS, 0);
     open(new StartPoint.Latest());
     awaitFollowed(orders(0));
@@ -211,12 +215,13 @@ class KafkaStartIT {
       assertThat(log.firstOffset()).isZero();
       assertThat(log.head()).isNull();
     }
-    assertThat(cluster.source().snapshot(orders(0)).firstOffset()).isEqualTo(BURST);
+    assertThat(rig.source().snapshot(orders(0)).firstOffset()).isEqualTo(BURST);
   }
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void startAge_indexesFromThatTime_withASafeBoundForTrimmedLogs() throws Exception {
+  void startOneHourAgo_indexesFromThatTimeAndNeverUnderestimatesSkippedTimestamps()
+      throws Exception {
     burst("orders", nowMs - 120 * MINUTE_MS, 0, 1, 2, 3);
     burst("orders", nowMs - 50 * MINUTE_MS, 0, 1, 3);
     burst("orders", nowMs - 40 * MINUTE_MS, 0, 4);
@@ -240,15 +245,16 @@ class KafkaStartIT {
               .findFirst()
               .orElse(records.size());
       if (first > 0 && first == records.size()) {
-        awaitCompleteFrom(orders(i), nowMs - 60 * MINUTE_MS); // It is idle and indexes its tail.
+        // An idle partition indexes its last records.
+        awaitCompleteFrom(orders(i), nowMs - 60 * MINUTE_MS);
       } else {
         assertThat(log.firstOffset()).as("partition %d, seed %d", i, seed).isEqualTo(first);
       }
     }
-    awaitThreshold(orders(0));
+    awaitTimestampBound(orders(0));
     for (int trimmed : new int[] {1, 3}) {
       TopicPartition partition = orders(trimmed);
-      UnfollowedHead head = cluster.source().snapshot(partition).head();
+      UnfollowedHead head = rig.source().snapshot(partition).head();
       assertThat(head.belowMs())
           .as("seed %d", seed)
           .isBetween(exactMs(partition, head), nowMs - 59 * MINUTE_MS);
@@ -267,7 +273,7 @@ class KafkaStartIT {
       await().atMost(LIMIT).until(this::transactionsAreComplete);
       Runnable end = traffic.open();
       open(new StartPoint.Latest());
-      await().atMost(LIMIT).until(() -> cluster.source().isReady());
+      await().atMost(LIMIT).until(() -> rig.source().isReady());
       for (IsolationLevel isolation : IsolationLevel.values()) {
         checked += check(isolation);
       }
@@ -295,7 +301,7 @@ class KafkaStartIT {
     int checked = 0;
     for (int i = 0; i < PARTITIONS; i++) {
       ViewOracle views =
-          new ViewOracle(cluster.source(), orders(i), oracle(orders(i)), isolation, random);
+          new ViewOracle(rig.source(), orders(i), oracle(orders(i)), isolation, random);
       views.check(6);
       checked += views.exact;
     }
@@ -306,7 +312,7 @@ class KafkaStartIT {
     await()
         .atMost(Duration.ofSeconds(60))
         .until(
-            () -> cluster.source().snapshot(partition),
+            () -> rig.source().snapshot(partition),
             log -> log.head() == null || !log.head().mayHave(fromMs));
   }
 }

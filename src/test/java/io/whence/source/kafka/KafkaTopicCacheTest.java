@@ -28,7 +28,7 @@ class KafkaTopicCacheTest {
   private static final TopicId OTHER = new TopicId(new UUID(3, 4));
 
   @TempDir private Path directory;
-  private boolean opens = true;
+  private boolean canOpen = true;
 
   private KafkaTopicCache topics() {
     LogEnvironment environment =
@@ -39,7 +39,7 @@ class KafkaTopicCacheTest {
         directory,
         environment,
         (id, log) -> {
-          if (!opens
+          if (!canOpen
               && log.partition().topic().equals("orders")
               && log.partition().partition() == 1) {
             throw new IllegalStateException("disk full");
@@ -52,23 +52,23 @@ class KafkaTopicCacheTest {
   }
 
   @Test
-  void topicThatFailsToOpen_failsAloneAndIsRetried() throws IOException {
-    opens = false;
+  void topicThatFailsToOpen_doesNotAffectOthersAndIsRetried() throws IOException {
+    canOpen = false;
     KafkaTopicCache topics = topics();
-    Map<String, KafkaMetadataClient.Topic> cluster =
+    Map<String, KafkaMetadataClient.Topic> listing =
         Map.of(
             "orders",
             new KafkaMetadataClient.Topic(ORDERS, 3),
             "other",
             new KafkaMetadataClient.Topic(OTHER, 1));
 
-    topics.update(cluster, () -> false);
+    topics.update(listing, () -> false);
     assertThat(topics.all()).containsOnlyKeys("other");
     assertThat(topics.failures().get("orders"))
         .hasMessageContainingAll("open the local replica", "orders", "disk full");
 
-    opens = true;
-    topics.update(cluster, () -> false);
+    canOpen = true;
+    topics.update(listing, () -> false);
     assertThat(topics.failures()).isEmpty();
     assertThat(topics.all().get("orders").count()).isEqualTo(3);
     topics.close(Thread::new);
@@ -123,21 +123,21 @@ class KafkaTopicCacheTest {
   void recreatedTopicThatFailsToOpen_stillRemovesTheOldOne() throws IOException {
     KafkaTopicCache topics = topics();
     topics.update(Map.of("orders", new KafkaMetadataClient.Topic(ORDERS, 2)), () -> false);
-    opens = false;
+    canOpen = false;
 
     topics.update(Map.of("orders", new KafkaMetadataClient.Topic(OTHER, 2)), () -> false);
     assertThat(topics.all()).isEmpty();
     assertThat(topics.failures().get("orders")).hasMessageContaining("disk full");
     assertThat(directory.resolve(ORDERS.toString())).doesNotExist();
 
-    opens = true;
+    canOpen = true;
     topics.update(Map.of("orders", new KafkaMetadataClient.Topic(OTHER, 2)), () -> false);
     assertThat(topics.all().get("orders").id()).isEqualTo(OTHER);
     topics.close(Thread::new);
   }
 
   @Test
-  void partitionsAddedAfterStartup_areNotInitialPartitions() throws IOException {
+  void partitionsAddedAfterStartup_areNotReportedAsPartOfTheFirstListing() throws IOException {
     KafkaTopicCache topics = topics();
     topics.update(Map.of("orders", new KafkaMetadataClient.Topic(ORDERS, 2)), () -> false);
     topics.update(

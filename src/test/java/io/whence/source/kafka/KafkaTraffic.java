@@ -27,7 +27,7 @@ final class KafkaTraffic implements AutoCloseable {
 
   private final Random random;
   private final Map<String, Integer> topics;
-  private final ObjLongConsumer<TopicPartition> acknowledged;
+  private final ObjLongConsumer<TopicPartition> onAcknowledged;
   private final KafkaProducer<byte[], byte[]> plain;
   private final List<KafkaProducer<byte[], byte[]>> transactional = new ArrayList<>();
   private long nowMs = BASE_MS;
@@ -40,16 +40,16 @@ final class KafkaTraffic implements AutoCloseable {
    * Creates producers that report acknowledgements.
    *
    * @param topics each topic's partition count, which may grow
-   * @param acknowledged receives the partition and offset, on any thread
+   * @param onAcknowledged receives the partition and offset, on any thread
    */
   KafkaTraffic(
       String bootstrapServers,
       Map<String, Integer> topics,
       Random random,
-      ObjLongConsumer<TopicPartition> acknowledged) {
+      ObjLongConsumer<TopicPartition> onAcknowledged) {
     this.random = random;
     this.topics = topics;
-    this.acknowledged = acknowledged;
+    this.onAcknowledged = onAcknowledged;
     this.plain = producer(bootstrapServers, Map.of());
     for (int i = 0; i < 2; i++) {
       KafkaProducer<byte[], byte[]> producer =
@@ -62,8 +62,8 @@ final class KafkaTraffic implements AutoCloseable {
   }
 
   private KafkaProducer<byte[], byte[]> producer(
-      String bootstrapServers, Map<String, Object> more) {
-    Map<String, Object> config = new HashMap<>(more);
+      String bootstrapServers, Map<String, Object> overrides) {
+    Map<String, Object> config = new HashMap<>(overrides);
     config.put(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers);
     config.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, CODECS.get(random.nextInt(CODECS.size())));
     config.put(ProducerConfig.LINGER_MS_CONFIG, 2);
@@ -109,7 +109,7 @@ final class KafkaTraffic implements AutoCloseable {
           new ProducerRecord<>(topic, partition, ms, new byte[] {(byte) i}, value),
           (written, failure) -> {
             if (failure == null) {
-              acknowledged.accept(new TopicPartition(topic, partition), written.offset());
+              onAcknowledged.accept(new TopicPartition(topic, partition), written.offset());
             }
           });
     }

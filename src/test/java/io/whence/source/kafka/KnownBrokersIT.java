@@ -31,7 +31,7 @@ class KnownBrokersIT {
 
   /** Without replicas no fetcher runs, so only the topic listing can have found the broker. */
   @Test
-  void bootstrapAddressGone_newClientsStartFromTheKnownBrokers() throws Exception {
+  void bootstrapAddressUnreachable_newClientsConnectToTheKnownBrokers() throws Exception {
     try (KafkaBroker broker = KafkaBroker.start(Map.of());
         Admin admin = broker.admin();
         SlowLink bootstrap = new SlowLink();

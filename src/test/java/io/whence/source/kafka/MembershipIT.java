@@ -56,7 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Several sources in one JVM form a cluster through a real broker. */
+/** Several sources in one JVM form a Whence cluster through a real broker. */
 @Tag(Tags.SLOW)
 class MembershipIT {
   private static final int PARTITIONS = 30;
@@ -80,7 +80,7 @@ class MembershipIT {
 
   private final class Events implements KafkaEvents {
     @Override
-    public void fetchCompleted(String lane, int node, long records, long bytes, long nanos) {
+    public void fetchCompleted(String fetcher, int node, long records, long bytes, long nanos) {
       fetchedRecords.addAndGet(records);
     }
 
@@ -238,7 +238,8 @@ class MembershipIT {
   }
 
   @Test
-  void threeNodes_shareReplicasAndGroups_throughTopicChangesAndNodeLoss() throws Exception {
+  void topicChangesAndNodeLossWithThreeNodes_keepReplicasAndGroupsAssignedConsistently()
+      throws Exception {
     createTopic();
     reassignDelay = Duration.ofMillis(300);
     join("a");
@@ -273,16 +274,19 @@ class MembershipIT {
   }
 
   @Test
-  void handover_waitsForWarmUp_andSurvivesFullRestartWithoutDownloads() throws Exception {
+  void partitionHandover_waitsForTheNewOwnerAndNeedsNoDownloadAfterAFullRestart() throws Exception {
     createTopic();
     replicationFactor = 1;
     KafkaSource first = join("a");
     awaitPlaced(PARTITIONS);
-    Set<Integer> woken = ConcurrentHashMap.newKeySet();
+    Set<Integer> notifiedPartitions = ConcurrentHashMap.newKeySet();
     hosted("a")
         .forEach(
             number ->
-                first.watch(new TopicPartition(topic, number), 9_000, () -> woken.add(number)));
+                first.watch(
+                    new TopicPartition(topic, number),
+                    9_000,
+                    () -> notifiedPartitions.add(number)));
 
     limits = new IndexLimits(Optional.empty(), Optional.of(1L));
     join("b");
@@ -296,10 +300,10 @@ class MembershipIT {
 
     stop("b");
     limits = IndexLimits.DEFAULT;
-    woken.clear();
+    notifiedPartitions.clear();
     join("b");
     awaitPlaced(PARTITIONS);
-    eventually(() -> assertThat(woken).containsAll(moving));
+    eventually(() -> assertThat(notifiedPartitions).containsAll(moving));
     assertThatThrownBy(() -> first.logs(topic).snapshot(moving.get(0)))
         .hasMessageContaining("indexed by other nodes");
     List<Integer> kept = hosted("a");
@@ -318,7 +322,7 @@ class MembershipIT {
   }
 
   @Test
-  void onDemand_newOwnerBackfillsWhatTheOldOneIndexed() throws Exception {
+  void onDemandPartitionMovesToANewNode_newOwnerBackfillsTheSameRange() throws Exception {
     createTopic();
     replicationFactor = 1;
     start = new StartPoint.OnDemand();
@@ -340,7 +344,7 @@ class MembershipIT {
   @ParameterizedTest
   @MethodSource("partialStarts")
   @Tag(Tags.ENDURANCE)
-  void partialIndex_hostsOnlyAssignedPartitions(StartPoint point) throws Exception {
+  void startLatestOrAge_eachNodeHostsOnlyItsAssignedPartitions(StartPoint point) throws Exception {
     KafkaTopics.create(admin, topic, 8);
     replicationFactor = 1;
     start = point;
@@ -351,7 +355,8 @@ class MembershipIT {
   }
 
   @Test
-  void conflictingNodes_areRejectedOnce_untilTheConflictEnds() throws Exception {
+  void duplicateNodeIdOrConflictingSettings_isRejectedWithOneErrorUntilTheConflictEnds()
+      throws Exception {
     start = new StartPoint.Never();
     join("a");
     awaitWarm();
@@ -380,7 +385,7 @@ class MembershipIT {
   }
 
   @Test
-  void invalidSessionTimeoutOrMissingAcl_namesTheRemedy() throws Exception {
+  void invalidSessionTimeoutOrMissingGroupAcl_reportsTheRemedyInTheHealthReason() throws Exception {
     session = Duration.ofSeconds(1);
     join("a");
     eventually(
@@ -424,7 +429,7 @@ class MembershipIT {
   }
 
   @Test
-  void coordinatorOutage_keepsTheViewAndTheReplicas() throws Exception {
+  void coordinatorOutage_keepsTheMemberListAndTheReplicas() throws Exception {
     KafkaTopics.create(admin, topic, 2);
     join("a");
     join("b");

@@ -34,14 +34,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The test answers each DescribeTopics request itself. */
+/** Tests {@link MetadataChecks} with DescribeTopics responses that each test supplies. */
 class MetadataChecksTest {
   private static final TopicId OLD = new TopicId(new UUID(1, 1));
   private static final TopicId NEW = new TopicId(new UUID(2, 2));
   private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
-  private final BlockingQueue<Map<String, CompletableFuture<Optional<Topic>>>> sent =
+  private final BlockingQueue<Map<String, CompletableFuture<Optional<Topic>>>> sentRequests =
       new LinkedBlockingQueue<>();
   private final BrokerWait wait =
       new BrokerWait(Cancellation.NONE, Runnable::run, new Semaphore(100));
@@ -63,7 +63,7 @@ class MetadataChecksTest {
             names -> {
               Map<String, CompletableFuture<Optional<Topic>>> responses =
                   Maps.toMap(names, name -> new CompletableFuture<>());
-              sent.add(responses);
+              sentRequests.add(responses);
               return responses;
             },
             name -> !name.equals("excluded"),
@@ -79,7 +79,8 @@ class MetadataChecksTest {
   }
 
   @Test
-  void newId_invalidatesTheTopicAtOnce_andAnOutdatedResponseCannotRestoreIt() throws Exception {
+  void newTopicId_invalidatesTheOldTopicImmediatelyAndStaleMetadataCannotRestoreIt()
+      throws Exception {
     FollowedTopic old = topic();
     checks.observed("t", NEW, 1);
     assertThat(old.invalidation().reason()).isEqualTo(ErrorReason.STALE_TOPIC);
@@ -100,7 +101,7 @@ class MetadataChecksTest {
   }
 
   @Test
-  void check_neverJoinsARequestThatWasAlreadySent() throws Exception {
+  void checkDuringAnInFlightRequest_waitsForTheNextRequest() throws Exception {
     var early = check(MetadataCheck.CURRENT, "t");
     var first = request();
     var late = check(MetadataCheck.CURRENT, "t");
@@ -117,7 +118,7 @@ class MetadataChecksTest {
   }
 
   @Test
-  void deniedTopic_failsAlone_andLaterChecksStillWait() throws Exception {
+  void topicAuthorizationError_failsOnlyThatCheckWithoutInvalidatingTheTopic() throws Exception {
     var checked = check(MetadataCheck.CURRENT, "t");
     request().completeExceptionally(new TopicAuthorizationException(Set.of("t")));
     assertThat(checked.join().get("t"))
@@ -127,7 +128,10 @@ class MetadataChecksTest {
     assertThat(topic().invalidation()).isNull();
 
     var unknown = check(MetadataCheck.CURRENT, "typo");
-    sent.take().get("typo").completeExceptionally(new TopicAuthorizationException(Set.of("typo")));
+    sentRequests
+        .take()
+        .get("typo")
+        .completeExceptionally(new TopicAuthorizationException(Set.of("typo")));
     assertThat(unknown.join()).isEmpty();
 
     var optional = check(MetadataCheck.IF_REACHABLE, "t");
@@ -136,7 +140,7 @@ class MetadataChecksTest {
   }
 
   @Test
-  void silentBroker_stopsDelayingOptionalChecks() throws Exception {
+  void unresponsiveBroker_optionalChecksCompleteWithoutWaiting() throws Exception {
     checks.checkSoon("t");
     request();
 
@@ -148,7 +152,7 @@ class MetadataChecksTest {
     CompletableFuture<Map<String, WhenceException>> large;
     synchronized (topics) {
       large = check(MetadataCheck.CURRENT, "large");
-      sent.take().get("large").complete(Optional.of(new Topic(NEW, 5_000)));
+      sentRequests.take().get("large").complete(Optional.of(new Topic(NEW, 5_000)));
       var other = check(MetadataCheck.CURRENT, "t");
       request().complete(Optional.of(new Topic(OLD, 2)));
       assertThat(other.join()).isEmpty();
@@ -159,7 +163,7 @@ class MetadataChecksTest {
   }
 
   @Test
-  void missingTopic_isInvalid_untilKafkaReportsItAgainLater() throws Exception {
+  void topicReportedAsUnknown_isInvalidUntilKafkaReportsItAgain() throws Exception {
     var checked = check(MetadataCheck.CURRENT, "t");
     request().complete(Optional.empty());
     assertThat(checked.join()).isEmpty();
@@ -183,7 +187,7 @@ class MetadataChecksTest {
   }
 
   private CompletableFuture<Optional<Topic>> request() throws InterruptedException {
-    return sent.poll(LIMIT.toSeconds(), TimeUnit.SECONDS).get("t");
+    return sentRequests.poll(LIMIT.toSeconds(), TimeUnit.SECONDS).get("t");
   }
 
   private CompletableFuture<Map<String, WhenceException>> check(MetadataCheck check, String name) {

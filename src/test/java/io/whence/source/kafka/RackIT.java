@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Fetching from a follower in the client's rack. Broker 2 leads and broker 3 follows. */
+/** Tests fetching from a follower in the client's rack. Broker 2 leads and broker 3 follows. */
 @Tag(Tags.SLOW)
 class RackIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -43,16 +43,17 @@ class RackIT {
   private final KafkaEvents events =
       new KafkaEvents() {
         @Override
-        public void fetchCompleted(String lane, int broker, long count, long bytes, long nanos) {
+        public void fetchCompleted(String fetcher, int broker, long count, long bytes, long nanos) {
           records.merge(broker, count, Long::sum);
         }
       };
 
   @Test
-  void recordsComeFromTheFollower_freshnessFromTheLeader() throws Exception {
+  void clientRackMatchesAFollower_fetchesRecordsFromItAndConfirmsFreshnessWithTheLeader()
+      throws Exception {
     try (KafkaCluster cluster = KafkaCluster.start(SETTINGS);
         Admin admin = cluster.admin();
-        KafkaSourceRig followed =
+        KafkaSourceRig rig =
             KafkaSourceRig.open(
                 directory,
                 Map.of("bootstrap.servers", cluster.bootstrapServers(), "client.rack", "rack-3"),
@@ -61,7 +62,7 @@ class RackIT {
                 Duration.ofMillis(500),
                 IndexLimits.DEFAULT,
                 events)) {
-      KafkaSource source = followed.source();
+      KafkaSource source = rig.source();
       KafkaTopics.create(admin, new NewTopic("orders", Map.of(0, List.of(2, 3))));
       write(cluster);
       await().atMost(LIMIT).ignoreExceptions().until(() -> source.topics().size() == 1);
@@ -87,7 +88,7 @@ class RackIT {
 
   private static void failBrokers(KafkaCluster cluster, KafkaSource source) {
     cluster.broker(2).pause();
-    await("the follower alone confirms nothing")
+    await("the replica becomes stale while the leader is paused")
         .atMost(LIMIT)
         .until(() -> source.stalenessMs(PARTITION) > 2_500);
     assertThat(source.health().partitions().failing()).isZero();

@@ -12,9 +12,9 @@ class RereadBackoffTest {
 
   private final RereadBackoff backoff = new RereadBackoff();
 
-  private int rereadsInOneDay(ToIntFunction<RereadBackoff> distance) {
+  private int rereadsInOneDay(ToIntFunction<RereadBackoff> delay) {
     int rereads = 0;
-    for (int at = 0; at < INTERVALS_PER_DAY; at += distance.applyAsInt(backoff)) {
+    for (int at = 0; at < INTERVALS_PER_DAY; at += delay.applyAsInt(backoff)) {
       backoff.reread(false);
       rereads++;
     }
@@ -28,7 +28,7 @@ class RereadBackoffTest {
   }
 
   @Test
-  void busyPartitionWithoutRemovals_backsOffToo() {
+  void busyPartitionWithoutRemovals_isRereadSevenTimesOnTheFirstDay() {
     assertThat(rereadsInOneDay(RereadBackoff::busyIntervals)).isEqualTo(7);
   }
 
@@ -41,7 +41,7 @@ class RereadBackoffTest {
   }
 
   @Test
-  void removal_resetsTheDistance() {
+  void rereadThatFindsRemovedRecords_resetsTheBackoff() {
     rereadsInOneDay(RereadBackoff::intervals);
     backoff.reread(true);
     assertThat(backoff.intervals()).isOne();

@@ -39,24 +39,24 @@ final class SnapshotQueries {
    *
    * @param times the number of timestamps to query
    */
-  void ask(LogSnapshot log, BruteForce oracle, int times) {
+  void verify(LogSnapshot log, BruteForce oracle, int times) {
     for (IsolationLevel isolation : IsolationLevel.values()) {
-      ask(log, oracle, new Position.Earliest(), isolation);
-      ask(log, oracle, new Position.Latest(), isolation);
-      ask(log, oracle, new Position.MaxTimestamp(), isolation);
+      verify(log, oracle, new Position.Earliest(), isolation);
+      verify(log, oracle, new Position.Latest(), isolation);
+      verify(log, oracle, new Position.MaxTimestamp(), isolation);
       for (int i = 0; i < times && !oracle.records().isEmpty(); i++) {
         OracleRecord record = oracle.records().get(random.nextInt(oracle.records().size()));
         long ms = record.timestampMs() + random.nextInt(3) - 1;
-        ask(log, oracle, new Position.AtOrAfter(ms), isolation);
-        ask(log, oracle, new Position.AtOrBefore(ms), isolation);
-        ask(log, oracle, new Position.AllAfter(ms), isolation);
-        ask(log, oracle, new TimeWindow(ms, ms + random.nextInt(1_000)), isolation);
-        ask(log, oracle, Math.max(0, record.offset() + random.nextInt(3) - 1), isolation);
+        verify(log, oracle, new Position.AtOrAfter(ms), isolation);
+        verify(log, oracle, new Position.AtOrBefore(ms), isolation);
+        verify(log, oracle, new Position.AllAfter(ms), isolation);
+        verify(log, oracle, new TimeWindow(ms, ms + random.nextInt(1_000)), isolation);
+        verify(log, oracle, Math.max(0, record.offset() + random.nextInt(3) - 1), isolation);
       }
     }
   }
 
-  private void ask(
+  private void verify(
       LogSnapshot log, BruteForce oracle, Position position, IsolationLevel isolation) {
     assertThat(BruteForce.comparable(resolver.resolve(log, position, isolation, Cancellation.NONE)))
         .as("%s %s, seed %d", position, isolation, seed)
@@ -65,7 +65,7 @@ final class SnapshotQueries {
     count++;
   }
 
-  private void ask(
+  private void verify(
       LogSnapshot log, BruteForce oracle, TimeWindow window, IsolationLevel isolation) {
     assertThat(
             BruteForce.comparable(
@@ -75,7 +75,7 @@ final class SnapshotQueries {
     count++;
   }
 
-  private void ask(LogSnapshot log, BruteForce oracle, long offset, IsolationLevel isolation) {
+  private void verify(LogSnapshot log, BruteForce oracle, long offset, IsolationLevel isolation) {
     assertThat(
             BruteForce.comparable(
                 resolver.resolveOffset(log, offset, isolation, Cancellation.NONE)))

@@ -49,7 +49,7 @@ class SourceTasksTest {
   }
 
   @Test
-  void failingTask_isReportedAndTheNextRuns() {
+  void failingTask_isReportedAndTheNextTaskStillRuns() {
     AtomicInteger runs = new AtomicInteger();
     tasks.execute(
         () -> {

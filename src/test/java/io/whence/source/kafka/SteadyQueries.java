@@ -6,8 +6,8 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TimeWindow;
 import io.whence.resolve.LogResolver;
-import io.whence.source.kafka.PartitionTruth.Query;
-import io.whence.source.kafka.PartitionTruth.SnapshotResults;
+import io.whence.source.kafka.PartitionOracle.Query;
+import io.whence.source.kafka.PartitionOracle.SnapshotResults;
 import io.whence.testkit.BruteForce;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
 final class SteadyQueries {
   private static final int MAX_WINDOW_MS = 2_000;
 
-  /** How many offsets are near the end. */
+  /** The number of offsets before the log end that receive extra queries. */
   static final int NEAR_END = 150;
 
   private final LogResolver resolver = new LogResolver();
@@ -35,22 +35,22 @@ final class SteadyQueries {
    * Queries both isolation levels.
    *
    * @param times the number of timestamps to query
-   * @param someTime supplies them
+   * @param timestamps supplies those timestamps
    */
-  SnapshotResults query(LogSnapshot log, int times, LongSupplier someTime) {
+  SnapshotResults query(LogSnapshot log, int times, LongSupplier timestamps) {
     List<Query> queries = new ArrayList<>();
     for (IsolationLevel isolation : IsolationLevel.values()) {
       queries.add(run(log, new Position.Earliest(), isolation));
       queries.add(run(log, new Position.Latest(), isolation));
       queries.add(run(log, new Position.MaxTimestamp(), isolation));
       for (int i = 0; i < times; i++) {
-        long ms = someTime.getAsLong();
+        long ms = timestamps.getAsLong();
         queries.add(run(log, new Position.AtOrAfter(ms), isolation));
         queries.add(run(log, new Position.AtOrBefore(ms), isolation));
         queries.add(run(log, new Position.AllAfter(ms), isolation));
         long toMs = ms + 1 + random.nextInt(MAX_WINDOW_MS);
         queries.add(run(log, new TimeWindow(ms, toMs), isolation));
-        queries.add(run(log, someOffset(log), isolation));
+        queries.add(run(log, randomOffset(log), isolation));
       }
     }
     return new SnapshotResults(
@@ -58,11 +58,11 @@ final class SteadyQueries {
   }
 
   /** Picks half of the offsets near the log end, where logs change. */
-  private long someOffset(LogSnapshot log) {
-    long past = log.highWatermark() + 2;
+  private long randomOffset(LogSnapshot log) {
+    long offsetBound = log.highWatermark() + 2;
     return random.nextBoolean()
-        ? random.nextLong(past)
-        : Math.max(0, past - 1 - random.nextInt(NEAR_END));
+        ? random.nextLong(offsetBound)
+        : Math.max(0, offsetBound - 1 - random.nextInt(NEAR_END));
   }
 
   private Query run(LogSnapshot log, Position position, IsolationLevel isolation) {

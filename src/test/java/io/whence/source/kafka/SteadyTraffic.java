@@ -23,12 +23,12 @@ final class SteadyTraffic implements AutoCloseable {
 
   private final List<KafkaTraffic> producers = new ArrayList<>();
   private final ScheduledExecutorService scheduler;
-  private final Map<TopicPartition, Long> ends = new ConcurrentHashMap<>();
+  private final Map<TopicPartition, Long> acknowledgedEnds = new ConcurrentHashMap<>();
   private final AtomicInteger bursts = new AtomicInteger();
   private final ConcurrentLinkedQueue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
 
   /** Fair, so that continuous writers cannot starve {@link #pause}. */
-  private final ReentrantReadWriteLock gate = new ReentrantReadWriteLock(true);
+  private final ReentrantReadWriteLock pauseLock = new ReentrantReadWriteLock(true);
 
   /**
    * Starts paused.
@@ -37,15 +37,15 @@ final class SteadyTraffic implements AutoCloseable {
    */
   SteadyTraffic(String bootstrapServers, Map<String, Integer> topics, int count, Random random) {
     this.scheduler = Executors.newScheduledThreadPool(count);
-    gate.writeLock().lock();
+    pauseLock.writeLock().lock();
     for (int i = 0; i < count; i++) {
-      Random own = new Random(random.nextLong());
+      Random producerRandom = new Random(random.nextLong());
       KafkaTraffic traffic =
           new KafkaTraffic(
               bootstrapServers,
               topics,
-              own,
-              (partition, offset) -> ends.merge(partition, offset + 1, Math::max));
+              producerRandom,
+              (partition, offset) -> acknowledgedEnds.merge(partition, offset + 1, Math::max));
       producers.add(traffic);
       Future<?> unused =
           scheduler.scheduleWithFixedDelay(() -> burst(traffic), 0, PACE_MS, TimeUnit.MILLISECONDS);
@@ -53,24 +53,24 @@ final class SteadyTraffic implements AutoCloseable {
   }
 
   private void burst(KafkaTraffic traffic) {
-    gate.readLock().lock();
+    pauseLock.readLock().lock();
     try {
       traffic.burst();
       bursts.incrementAndGet();
     } catch (RuntimeException e) {
       failures.add(e);
     } finally {
-      gate.readLock().unlock();
+      pauseLock.readLock().unlock();
     }
   }
 
   /** Waits for the running bursts and blocks new ones. */
   void pause() {
-    gate.writeLock().lock();
+    pauseLock.writeLock().lock();
   }
 
   void resume() {
-    gate.writeLock().unlock();
+    pauseLock.writeLock().unlock();
   }
 
   /** Returns the number of completed bursts. */
@@ -85,12 +85,12 @@ final class SteadyTraffic implements AutoCloseable {
 
   /** Returns the offset after a partition's last acknowledged record, or 0. */
   long acknowledgedEnd(TopicPartition partition) {
-    return ends.getOrDefault(partition, 0L);
+    return acknowledgedEnds.getOrDefault(partition, 0L);
   }
 
   /** Clears a topic's acknowledged offsets before it is recreated. */
   void forget(String topic) {
-    ends.keySet().removeIf(partition -> partition.topic().equals(topic));
+    acknowledgedEnds.keySet().removeIf(partition -> partition.topic().equals(topic));
   }
 
   @Override

@@ -54,7 +54,8 @@ class TopicRefreshTest {
 
   @TempDir private Path directory;
   private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
-  private final ReplicaFetchers idle = new ReplicaFetchers(List.of(KafkaSourceRig.idleFetcher()));
+  private final ReplicaFetchers idleFetchers =
+      new ReplicaFetchers(List.of(KafkaSourceRig.idleFetcher()));
   private final FollowingHealth health =
       new FollowingHealth(Duration.ofSeconds(30), System::nanoTime);
   private final AtomicBoolean unreachable = new AtomicBoolean(true);
@@ -82,8 +83,8 @@ class TopicRefreshTest {
             "prod",
             directory,
             environment,
-            this::slowlyOpened,
-            idle,
+            this::openSlowly,
+            idleFetchers,
             (name, id) -> Integer.MAX_VALUE);
     StartOffsets rule =
         new StartOffsets(leaders, new StartPoint.Earliest(), InstantSource.system(), LIMIT);
@@ -93,8 +94,8 @@ class TopicRefreshTest {
             options(),
             this::listTopics,
             topics,
-            new StartOffsetResolver(leaders, rule, idle, Runnable::run),
-            new ForgottenTopics(directory, leaders::ids, LIMIT));
+            new StartOffsetResolver(leaders, rule, idleFetchers, Runnable::run),
+            new DeletedTopicCleaner(directory, leaders::ids, LIMIT));
   }
 
   @AfterEach
@@ -102,7 +103,7 @@ class TopicRefreshTest {
     mayOpen.countDown();
     refresh.close();
     topics.close(Thread::new);
-    idle.close();
+    idleFetchers.close();
     scheduler.shutdownNow();
   }
 
@@ -141,7 +142,7 @@ class TopicRefreshTest {
     return empty.get() ? Map.of() : Map.of("orders", new KafkaMetadataClient.Topic(ORDERS, 1));
   }
 
-  private FollowedPartition slowlyOpened(TopicId id, FollowedLog log) {
+  private FollowedPartition openSlowly(TopicId id, FollowedLog log) {
     opening.set(true);
     disk.acquireUninterruptibly();
     disk.release();
@@ -153,7 +154,7 @@ class TopicRefreshTest {
     return new FollowedPartition("prod", id, log, new ResetOffsetLookup(null, null), LIMIT);
   }
 
-  private SourceHealth look() {
+  private SourceHealth currentHealth() {
     return health.evaluate(
         refresh.hasMetadata(), refresh.isListed(), refresh.problem(), topics.partitions());
   }
@@ -170,8 +171,8 @@ class TopicRefreshTest {
     refresh.start();
     await(() -> refresh.problem() != null);
     assertThat(refresh.hasMetadata()).isFalse();
-    assertThat(look().state()).isEqualTo(State.NOT_SERVING);
-    assertThat(look().reason())
+    assertThat(currentHealth().state()).isEqualTo(State.NOT_SERVING);
+    assertThat(currentHealth().reason())
         .contains("cannot list the cluster's topics: request timed out; check the connection");
     assertNotReady("has no topic metadata yet: cannot list the cluster's topics");
 
@@ -180,8 +181,8 @@ class TopicRefreshTest {
 
     assertThat(refresh.isListed()).isFalse();
     assertThat(refresh.problem()).as("the timeout is cleared").isNull();
-    assertThat(look().state()).isEqualTo(State.LOADING);
-    assertThat(look().reason()).isEqualTo("opening local replicas");
+    assertThat(currentHealth().state()).isEqualTo(State.LOADING);
+    assertThat(currentHealth().reason()).isEqualTo("opening local replicas");
     assertNotReady("is still opening its local replicas; retry shortly");
 
     mayOpen.countDown();
@@ -189,7 +190,8 @@ class TopicRefreshTest {
 
     refresh.requireListed();
     assertThat(topics.all()).containsOnlyKeys("orders");
-    assertThat(look().reason()).isEqualTo("orders-0: has not caught up with the leader yet");
+    assertThat(currentHealth().reason())
+        .isEqualTo("orders-0: has not caught up with the leader yet");
   }
 
   @Test
@@ -213,21 +215,21 @@ class TopicRefreshTest {
 
   @Test
   void leftoverReplica_isDeletedOnlyAfterKafkaReportsItsTopicAsUnknown() throws IOException {
-    Path gone = directory.resolve(new TopicId(new UUID(5, 6)).toString());
+    Path deleted = directory.resolve(new TopicId(new UUID(5, 6)).toString());
     Path hidden = directory.resolve(new TopicId(new UUID(7, 8)).toString());
     Path followed = directory.resolve(ORDERS.toString());
-    Files.createDirectories(gone.resolve("gone-0"));
+    Files.createDirectories(deleted.resolve("removed-0"));
     Files.createDirectories(hidden.resolve("hidden-0"));
     Files.createDirectories(followed.resolve("orders-0"));
-    leaders.failIds("gone", new UnknownTopicOrPartitionException("none"));
-    leaders.failIds("hidden", new TopicAuthorizationException("may be"));
+    leaders.failIds("removed", new UnknownTopicOrPartitionException("none"));
+    leaders.failIds("hidden", new TopicAuthorizationException("access denied"));
     unreachable.set(false);
     refresh.start();
     await(refresh::hasMetadata);
-    assertThat(gone).exists();
+    assertThat(deleted).exists();
 
     mayOpen.countDown();
-    await(() -> !Files.exists(gone));
+    await(() -> !Files.exists(deleted));
 
     assertThat(hidden).exists();
     assertThat(followed).exists();

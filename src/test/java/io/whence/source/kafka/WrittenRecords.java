@@ -24,8 +24,8 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * committed and has been truncated. Not thread-safe.
  */
 final class WrittenRecords {
-  private static final String HERE = "\\d+\\.log";
-  private static final String HERE_OR_DELETED = "\\d+\\.log(\\.deleted)?";
+  private static final String LIVE_SEGMENTS = "\\d+\\.log";
+  private static final String LIVE_OR_DELETED_SEGMENTS = "\\d+\\.log(\\.deleted)?";
 
   private final NavigableMap<Long, Written> records = new TreeMap<>();
 
@@ -48,12 +48,12 @@ final class WrittenRecords {
 
   /** Adds the records of a partition directory. */
   void add(Path partitionDir, long endOffset) {
-    add(partitionDir, HERE, endOffset);
+    add(partitionDir, LIVE_SEGMENTS, endOffset);
   }
 
   /** Also adds the segments that the broker has marked as deleted. */
   void addWithDeleted(Path partitionDir, long endOffset) {
-    add(partitionDir, HERE_OR_DELETED, endOffset);
+    add(partitionDir, LIVE_OR_DELETED_SEGMENTS, endOffset);
   }
 
   private void add(Path partitionDir, String names, long endOffset) {
@@ -75,7 +75,7 @@ final class WrittenRecords {
         batch.ensureValid();
         for (Record record : batch) {
           if (record.offset() < endOffset) {
-            records.merge(record.offset(), written(batch, record), WrittenRecords::later);
+            records.merge(record.offset(), written(batch, record), WrittenRecords::withHigherEpoch);
           }
         }
       }
@@ -84,7 +84,7 @@ final class WrittenRecords {
     }
   }
 
-  private static Written later(Written known, Written added) {
+  private static Written withHigherEpoch(Written known, Written added) {
     return added.epoch() > known.epoch() ? added : known;
   }
 
@@ -110,26 +110,26 @@ final class WrittenRecords {
   }
 
   /** Returns all records by offset, with their visibility. */
-  NavigableMap<Long, OracleRecord> decided() {
-    NavigableMap<Long, OracleRecord> decided = new TreeMap<>();
+  NavigableMap<Long, OracleRecord> withOutcomes() {
+    NavigableMap<Long, OracleRecord> withOutcomes = new TreeMap<>();
     Map<Long, List<Written>> open = new HashMap<>();
     for (Written record : records.values()) {
       switch (record.role()) {
-        case PLAIN -> decided.put(record.offset(), record.as(Kind.DATA));
+        case PLAIN -> withOutcomes.put(record.offset(), record.as(Kind.DATA));
         case IN_TRANSACTION -> {
-          decided.put(record.offset(), record.as(Kind.OPEN_TXN));
+          withOutcomes.put(record.offset(), record.as(Kind.OPEN_TXN));
           open.computeIfAbsent(record.producerId(), id -> new ArrayList<>()).add(record);
         }
         default -> {
-          decided.put(record.offset(), record.as(Kind.CONTROL));
+          withOutcomes.put(record.offset(), record.as(Kind.CONTROL));
           Kind kind = record.role() == Role.COMMIT ? Kind.DATA : Kind.ABORTED;
           List<Written> ended = open.remove(record.producerId());
           if (ended != null) {
-            ended.forEach(one -> decided.put(one.offset(), one.as(kind)));
+            ended.forEach(member -> withOutcomes.put(member.offset(), member.as(kind)));
           }
         }
       }
     }
-    return decided;
+    return withOutcomes;
   }
 }

@@ -20,8 +20,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches one chunk of the records before one replica into a {@link BackfillLog}. The fetcher
- * writes; any thread may read its state.
+ * Fetches one chunk of the records that precede a replica's first offset into a {@link
+ * BackfillLog}. Only the fetcher writes; any thread may read the state.
  */
 final class Backfill implements PartitionFeed {
   private final FollowedPartition replica;
@@ -61,7 +61,10 @@ final class Backfill implements PartitionFeed {
     return log;
   }
 
-  /** Adds the complete chunk to the replica; returns false if it no longer adjoins the replica. */
+  /**
+   * Adds the complete chunk to the replica; returns false if the chunk no longer ends at the
+   * replica's first offset.
+   */
   boolean prepend() throws IOException {
     return replica.compaction().prepend(log, fetchedSinceNanos);
   }
@@ -70,7 +73,7 @@ final class Backfill implements PartitionFeed {
     return complete;
   }
 
-  /** Returns whether it stopped at its topic's backfill limit. */
+  /** Returns whether the backfill stopped at its topic's backfill limit. */
   boolean isCapped() {
     return capped;
   }
@@ -128,14 +131,15 @@ final class Backfill implements PartitionFeed {
           new FollowedEnds(
               bounds.logStartOffset(), bounds.highWatermark(), bounds.lastStableOffset()));
     } catch (IOException e) {
-      throw reported(StorageFailures.of(e, "backfill " + partition(), replica.log().directory()));
+      throw recordProblem(
+          StorageFailures.of(e, "backfill " + partition(), replica.log().directory()));
     } catch (WhenceException e) {
-      throw reported(e);
+      throw recordProblem(e);
     }
     unchanged(bounds);
   }
 
-  private WhenceException reported(WhenceException failure) {
+  private WhenceException recordProblem(WhenceException failure) {
     problem = failure.getMessage();
     return failure;
   }

@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
 public final class BackfillPlanner {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
-  /** The offsets first fetched from the end of an idle partition, and the most in total. */
+  /**
+   * The initial and the maximum number of offsets that are backfilled from the end of an idle
+   * partition.
+   */
   private static final long MIN_TAIL = 64;
 
   private static final long MAX_TAIL = 1 << 14;
@@ -75,7 +78,7 @@ public final class BackfillPlanner {
   /** Returns whether the partition may still lack records that should be indexed. */
   boolean isPending(FollowedPartition partition) {
     return (isUnchecked(partition) || isPlanned(partition))
-        && mayLack(partition.log().snapshot().head(), demand.fromMs(partition.topicId()));
+        && mayLackRecords(partition.log().snapshot().head(), demand.fromMs(partition.topicId()));
   }
 
   private boolean isUnchecked(FollowedPartition partition) {
@@ -99,7 +102,7 @@ public final class BackfillPlanner {
     checks.remove(partition);
   }
 
-  private static boolean mayLack(@Nullable UnfollowedHead head, long fromMs) {
+  private static boolean mayLackRecords(@Nullable UnfollowedHead head, long fromMs) {
     return head != null && fromMs != IndexDemand.LOG_END && (fromMs == 0 || head.mayHave(fromMs));
   }
 
@@ -124,12 +127,12 @@ public final class BackfillPlanner {
       Goal goal = goal(partition);
       long fromMs = demand.fromMs(partition.topicId());
       UnfollowedHead head = partition.log().snapshot().head();
-      if (head == null || !mayLack(head, fromMs)) {
-        plan.put(partition, finished(partition, goal, Result.REACHED));
+      if (head == null || !mayLackRecords(head, fromMs)) {
+        plan.put(partition, markFinished(partition, goal, Result.REACHED));
       } else if (!partition.log().canPrepend()) {
-        plan.put(partition, finished(partition, goal, Result.BLOCKED));
+        plan.put(partition, markFinished(partition, goal, Result.BLOCKED));
       } else if (fromMs == 0) {
-        plan.put(partition, planned(new Lookup(partition, goal, head, 0), 0));
+        plan.put(partition, markPlanned(new Lookup(partition, goal, head, 0), 0));
       } else {
         lookups.add(new Lookup(partition, goal, head, fromMs));
       }
@@ -139,7 +142,7 @@ public final class BackfillPlanner {
         lookups,
         (lookup, found) -> {
           if (found.isFound()) {
-            plan.put(lookup.partition(), offset(lookup, found.offset()));
+            plan.put(lookup.partition(), planFromOffset(lookup, found.offset()));
           } else {
             idle.add(lookup);
           }
@@ -148,9 +151,9 @@ public final class BackfillPlanner {
     return plan;
   }
 
-  private OptionalLong offset(Lookup lookup, long found) {
+  private OptionalLong planFromOffset(Lookup lookup, long found) {
     if (found >= lookup.head().endOffset()) {
-      return proven(lookup);
+      return storeTimestampBound(lookup);
     }
     FollowedPartition partition = lookup.partition();
     boolean expired =
@@ -158,12 +161,15 @@ public final class BackfillPlanner {
             .retention()
             .filter(age -> RetentionFloor.isReached(partition.log(), age))
             .isPresent();
-    return expired ? finished(partition, lookup.goal(), Result.BLOCKED) : planned(lookup, found);
+    return expired
+        ? markFinished(partition, lookup.goal(), Result.BLOCKED)
+        : markPlanned(lookup, found);
   }
 
   /**
-   * An empty ListOffsets result proves nothing about the head. An idle partition therefore indexes
-   * its last records, back to the first that has their largest timestamp.
+   * Plans the backfill of partitions for which ListOffsets found no record at the requested time.
+   * That result does not bound the timestamps of the unindexed records. Such a partition therefore
+   * indexes its last records, back to the first one that has their largest timestamp.
    */
   private void planTails(List<Lookup> idle, Map<FollowedPartition, OptionalLong> plan) {
     List<Lookup> lookups = new ArrayList<>();
@@ -181,7 +187,7 @@ public final class BackfillPlanner {
       } else {
         plan.put(
             lookup.partition(),
-            tail(lookup, first - Math.max(MIN_TAIL, log.highWatermark() - first)));
+            planTail(lookup, first - Math.max(MIN_TAIL, log.highWatermark() - first)));
       }
     }
     listOffsets(
@@ -190,17 +196,17 @@ public final class BackfillPlanner {
             plan.put(
                 lookup.partition(),
                 found.isFound()
-                    ? tail(lookup, found.offset())
-                    : finished(lookup.partition(), lookup.goal(), Result.REACHED)));
+                    ? planTail(lookup, found.offset())
+                    : markFinished(lookup.partition(), lookup.goal(), Result.REACHED)));
   }
 
-  private OptionalLong tail(Lookup lookup, long offset) {
+  private OptionalLong planTail(Lookup lookup, long offset) {
     if (offset >= lookup.head().endOffset()) {
-      return proven(lookup);
+      return storeTimestampBound(lookup);
     }
     return lookup.partition().log().snapshot().highWatermark() - offset <= MAX_TAIL
-        ? planned(lookup, offset)
-        : finished(lookup.partition(), lookup.goal(), Result.REACHED);
+        ? markPlanned(lookup, offset)
+        : markFinished(lookup.partition(), lookup.goal(), Result.REACHED);
   }
 
   private void listOffsets(List<Lookup> lookups, BiConsumer<Lookup, LeaderOffset> onResponse) {
@@ -223,22 +229,22 @@ public final class BackfillPlanner {
     }
   }
 
-  private OptionalLong planned(Lookup lookup, long offset) {
+  private OptionalLong markPlanned(Lookup lookup, long offset) {
     if (lookup.goal().capped()) {
-      return finished(lookup.partition(), lookup.goal(), Result.BLOCKED);
+      return markFinished(lookup.partition(), lookup.goal(), Result.BLOCKED);
     }
     checks.put(lookup.partition(), new Check(lookup.goal(), Result.PLANNED));
     return OptionalLong.of(Math.max(offset, lookup.head().startOffset()));
   }
 
-  private OptionalLong proven(Lookup lookup) {
+  private OptionalLong storeTimestampBound(Lookup lookup) {
     if (lookup.goal().truncations() == lookup.partition().truncations()) {
       lookup.partition().log().proveHead(lookup.head().endOffset(), lookup.fromMs());
     }
-    return finished(lookup.partition(), lookup.goal(), Result.REACHED);
+    return markFinished(lookup.partition(), lookup.goal(), Result.REACHED);
   }
 
-  private OptionalLong finished(FollowedPartition partition, Goal goal, Result result) {
+  private OptionalLong markFinished(FollowedPartition partition, Goal goal, Result result) {
     checks.put(partition, new Check(goal, result));
     partition.log().notifyWatchers();
     return OptionalLong.empty();

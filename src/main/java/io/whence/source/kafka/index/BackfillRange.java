@@ -17,12 +17,15 @@ record BackfillRange(long startOffset, long endOffset, DownloadMeter meter) {
     return new BackfillRange(offset, endOffset, meter);
   }
 
-  /** Excludes the offsets that an earlier run staged from the rate. */
+  /** Restarts the rate measurement, so that it excludes the offsets staged before a restart. */
   BackfillRange resumed(long staged) {
     return new BackfillRange(startOffset, endOffset, new DownloadMeter(staged, System.nanoTime()));
   }
 
-  /** Chunks grow, because each adds a segment and fetches some records beyond its end. */
+  /**
+   * Returns the size of the next chunk. Chunks grow, because each one adds a segment and fetches
+   * some records beyond its end.
+   */
   long chunkOffsets(long firstOffset) {
     return Math.max(MIN_CHUNK, Math.min(MAX_CHUNK, endOffset - firstOffset));
   }

@@ -54,8 +54,8 @@ public final class Backfills {
   }
 
   /**
-   * Installs completed chunks and starts new ones, which call {@code onComplete} when they are
-   * fetched.
+   * Adds completed chunks to their replicas and starts new chunks. {@code onComplete} runs whenever
+   * a chunk has been fetched.
    */
   void update(Set<FollowedPartition> partitions, Runnable onComplete, BooleanSupplier closed) {
     planner.retain(partitions);
@@ -109,7 +109,10 @@ public final class Backfills {
     }
   }
 
-  /** Prefers running chunks, and then the partitions that have backfilled the least. */
+  /**
+   * Selects the partitions to backfill. Running chunks come first, followed by the partitions that
+   * have backfilled the least.
+   */
   private Set<FollowedPartition> select() {
     Map<FollowedPartition, Long> order = new HashMap<>();
     ranges.forEach(
@@ -154,7 +157,9 @@ public final class Backfills {
     }
   }
 
-  /** Frees the partition's slot and keeps its staged records. */
+  /**
+   * Stops a partition's backfill and keeps its staged records, so that another partition can run.
+   */
   private void suspend(FollowedPartition partition) {
     Backfill backfill = running.remove(partition);
     if (backfill != null) {
@@ -173,9 +178,10 @@ public final class Backfills {
       backfill.log().close();
       if (backfill.isComplete() && !backfill.isObsolete() && backfill.prepend()) {
         replicaFetchers.reposition(
-            partition); // An empty replica now has an epoch for divergence checks.
+            partition); // A previously empty replica now has a leader epoch for divergence checks.
       } else {
-        ranges.remove(partition); // Starts again with small chunks, which outrun broker retention.
+        // Restart with small chunks, which complete before Kafka's retention deletes their records.
+        ranges.remove(partition);
         planner.retryLater(partition, "the leader's log changed");
       }
       BackfillLog.delete(partition.log());

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Stores on-demand state as {@link CheckpointLines}. An unreadable file counts as empty, which
- * costs at most a repeated download. Callers serialize their writes.
+ * Stores the state of on-demand indexing as {@link CheckpointLines}. An unreadable file counts as
+ * empty, which costs at most a repeated download. Callers serialize their writes.
  *
  * <pre>
  * TOPIC_ID/index-from    fromMs
@@ -28,7 +28,9 @@ record DemandFiles(Path directory) {
   private static final String USAGE = "index-usage";
   private static final String PRIMED = "index-primed";
 
-  /** {@code nowMs} stands in for a missing time of last use. */
+  /**
+   * Reads a topic's stored demand. If it has no time of last use, {@code nowMs} is used instead.
+   */
   Optional<Stored> read(TopicId topic, long nowMs) {
     if (!Files.exists(directory.resolve(topic.toString()).resolve(FROM))) {
       return Optional.empty();

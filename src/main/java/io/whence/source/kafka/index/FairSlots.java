@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 final class FairSlots {
   private FairSlots() {}
 
-  /** Takes one partition per topic in rounds, preferring those earlier in the list. */
+  /** Selects up to {@code slots} partitions, round-robin by topic and otherwise in list order. */
   static <P> Set<P> select(List<P> partitions, Function<P, ?> topic, int slots) {
     Map<Object, Integer> counts = new HashMap<>();
     Map<Integer, List<P>> rounds = new TreeMap<>();

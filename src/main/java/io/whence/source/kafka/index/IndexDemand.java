@@ -21,12 +21,15 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe; only {@link #partitionCount} does I/O.
  */
 public final class IndexDemand {
-  /** The time that stands for "new records only". */
+  /** The start time of an index that covers only new records. */
   public static final long LOG_END = Long.MAX_VALUE;
 
   static final int ALL_PARTITIONS = Integer.MAX_VALUE;
 
-  /** Indexed before a queried time, because many lookups also need the preceding record. */
+  /**
+   * The index starts this long before a queried time, because many lookups also need the preceding
+   * record.
+   */
   private static final long MARGIN_MS = 60_000;
 
   private final DemandFiles files;
@@ -72,7 +75,10 @@ public final class IndexDemand {
     return demand;
   }
 
-  /** Returns the queried time for which {@link #request} produces a topic's demand. */
+  /**
+   * Returns the time to pass to {@link #request} in order to reproduce a topic's demand on another
+   * node.
+   */
   static long queriedMs(TopicDemand demand) {
     return Math.min(demand.fromMs.get(), LOG_END - MARGIN_MS) + MARGIN_MS;
   }
@@ -101,8 +107,8 @@ public final class IndexDemand {
   }
 
   /**
-   * Returns the times from which the queried ones among these topics are indexed. A pinned topic
-   * has a second entry under {@link #pinKey}.
+   * Returns the index start time of each given topic that has demand, for the other nodes. A pinned
+   * topic has a second entry under {@link #pinKey}.
    */
   public Map<TopicId, Long> export(Collection<FollowedTopic> known) {
     Map<TopicId, Long> exported = new HashMap<>();
@@ -118,7 +124,10 @@ public final class IndexDemand {
     return exported;
   }
 
-  /** An ID that no topic has, so that nodes of older releases pass the entry on and ignore it. */
+  /**
+   * Returns an ID that belongs to no topic, so that nodes of older releases forward the entry and
+   * otherwise ignore it.
+   */
   private static TopicId pinKey(TopicId topic) {
     UUID id = topic.uuid();
     return new TopicId(new UUID(~id.getMostSignificantBits(), ~id.getLeastSignificantBits()));
@@ -140,8 +149,8 @@ public final class IndexDemand {
   }
 
   /**
-   * Returns how many of a topic's first partitions need replicas, after restoring its demand from
-   * an earlier run if there is one.
+   * Returns the number of partitions, counted from partition 0, that need replicas. It first
+   * restores the topic's demand from disk, if an earlier run stored one.
    */
   public int partitionCount(String name, TopicId topic) {
     if (!isOnDemand()) {
@@ -184,7 +193,7 @@ public final class IndexDemand {
     }
   }
 
-  /** Returns whether a topic has used up the backfill that queries may cause. */
+  /** Returns whether an unpinned topic has reached the {@code max-backfill} limit. */
   boolean isCapped(TopicId topic) {
     TopicDemand demand = topics.get(topic);
     return demand != null

@@ -19,11 +19,12 @@ public record IndexLimits(
     long scanBytes,
     OnDemand onDemand) {
   /**
-   * When queries start, extend and keep an index.
+   * The limits for indexes that queries start.
    *
    * @param afterLookups the requests per hour that the brokers serve before a topic is indexed
-   * @param maxBackfillBytes what queries may backfill per topic
-   * @param idle how long an index outlives its last query; zero for no limit
+   * @param maxBackfillBytes the maximum number of bytes that queries may cause to be backfilled per
+   *     topic
+   * @param idle how long an index is kept after its last query; zero for no limit
    */
   public record OnDemand(int afterLookups, long maxBackfillBytes, Duration idle) {
     public static final OnDemand DEFAULT = new OnDemand(20, 4L << 30, Duration.ofDays(1));
@@ -34,7 +35,7 @@ public record IndexLimits(
 
   private static final long EAGER_RATE = 32L << 20;
 
-  /** Lower, because any client can trigger a backfill. */
+  /** Lower than {@link #EAGER_RATE}, because any client can trigger a backfill. */
   private static final long ON_DEMAND_RATE = 8L << 20;
 
   /** Uses the default scan budget and on-demand limits. */

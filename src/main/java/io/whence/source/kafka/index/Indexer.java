@@ -89,7 +89,10 @@ public final class Indexer {
     this.onDemand = new OnDemandTopics(source, demand, topics, DRAIN_TIME, task::wakeUp);
   }
 
-  /** Call it before the first query. */
+  /**
+   * Restores the stored lookup history and starts the indexer thread. Call it before the first
+   * query.
+   */
   public void start() {
     if (demand.isOnDemand()) {
       onDemand.restore();
@@ -202,7 +205,7 @@ public final class Indexer {
         .progress(IndexProgress.State.CATCHING_UP, log.firstOffset(), log.highWatermark(), end);
   }
 
-  /** Returns whether every replica that can be fetched has its whole range. */
+  /** Returns whether every replica without a fault has finished its catch-up and backfill. */
   public boolean isComplete() {
     return topics.partitions().stream()
         .allMatch(

@@ -9,23 +9,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lookups that the brokers served, by topic. Enough of them within {@link #PERIOD} start an
- * index. A single one <i>primes</i> its topic, so that a later {@code local_only} lookup starts the
- * index from that time. Thread-safe.
+ * Counts the lookups that the brokers served, by topic. A topic is indexed once its count within
+ * {@link #PERIOD} reaches the threshold. A single lookup <i>primes</i> its topic: the queried time
+ * is recorded, so that a later {@code local_only} lookup starts the index from that time.
+ * Thread-safe.
  */
 final class LookupHistory {
   static final Duration PERIOD = Duration.ofHours(1);
 
   private final int threshold;
-  private final Map<TopicId, Run> runs = new ConcurrentHashMap<>();
+  private final Map<TopicId, LookupCount> counts = new ConcurrentHashMap<>();
   private final Map<TopicId, Long> primed = new ConcurrentHashMap<>();
 
   /** The lookups since {@code startMs}, and the earliest time that they queried. */
-  private record Run(long startMs, int count, long fromMs) {
-    Run plus(Run next) {
+  private record LookupCount(long startMs, int count, long fromMs) {
+    LookupCount plus(LookupCount next) {
       return next.startMs - startMs >= PERIOD.toMillis()
           ? next
-          : new Run(startMs, count + 1, Math.min(fromMs, next.fromMs));
+          : new LookupCount(startMs, count + 1, Math.min(fromMs, next.fromMs));
     }
   }
 
@@ -33,17 +34,17 @@ final class LookupHistory {
     this.threshold = threshold;
   }
 
-  /** Counts a request. At the threshold, returns the earliest queried time and starts over. */
+  /** Counts a request. At the threshold, returns the earliest queried time and resets the count. */
   OptionalLong count(TopicId topic, long fromMs, long nowMs) {
-    Run run = runs.merge(topic, new Run(nowMs, 1, fromMs), Run::plus);
-    if (run.count() < threshold) {
+    LookupCount lookups = counts.merge(topic, new LookupCount(nowMs, 1, fromMs), LookupCount::plus);
+    if (lookups.count() < threshold) {
       return OptionalLong.empty();
     }
-    runs.remove(topic);
-    return OptionalLong.of(run.fromMs());
+    counts.remove(topic);
+    return OptionalLong.of(lookups.fromMs());
   }
 
-  /** Returns whether the time is earlier than any that the topic was primed with. */
+  /** Records a queried time, and returns whether it is the earliest recorded for the topic. */
   boolean prime(TopicId topic, long fromMs) {
     Long known = primed.get(topic);
     primed.merge(topic, Math.max(0, fromMs), Math::min);
@@ -59,12 +60,12 @@ final class LookupHistory {
   }
 
   void forget(TopicId topic) {
-    runs.remove(topic);
+    counts.remove(topic);
     primed.remove(topic);
   }
 
   void retain(Set<TopicId> topics) {
-    runs.keySet().retainAll(topics);
+    counts.keySet().retainAll(topics);
     primed.keySet().retainAll(topics);
   }
 }

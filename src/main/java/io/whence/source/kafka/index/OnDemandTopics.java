@@ -20,14 +20,17 @@ import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
 
 /**
- * The life cycle of on-demand indexes: it opens requested topics at a limited rate, stores their
- * demand, and drops them when they are idle or an operator requests it. Thread-safe; methods that
- * change an index block on file I/O.
+ * Manages the life cycle of on-demand indexes. It opens requested topics at a limited rate, stores
+ * their demand, and drops them when they are idle or an operator requests it. Thread-safe; methods
+ * that change an index block on file I/O.
  */
 public final class OnDemandTopics {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
 
-  /** A crash loses at most this much of a topic's last use and of its backfill count. */
+  /**
+   * How often a topic's time of last use and its backfilled byte count are saved. A crash loses at
+   * most one interval.
+   */
   private static final long SAVE_INTERVAL_MS = 300_000;
 
   private static final long SAVE_INTERVAL_BYTES = 64 << 20;
@@ -103,7 +106,8 @@ public final class OnDemandTopics {
   private synchronized void release(String name, TopicId id) throws IOException {
     demand.drop(name, id);
     saved.remove(id);
-    topics.index(name, () -> false); // Opens nothing, so it need not stop for a shutdown.
+    // This only releases replicas, so a shutdown need not abort it.
+    topics.index(name, () -> false);
     if (demand.files().exists(id)) {
       demand.files().write(id, Stored.DROPPED);
     }
@@ -118,7 +122,8 @@ public final class OnDemandTopics {
     queries.update();
     demand.all().forEach(topic -> attempt.accept(() -> expireIfIdle(topic)));
     boolean opened = false;
-    // Newest first, so that a request for one topic does not wait behind one for a whole cluster.
+    // Newest first, so that a request for one topic does not wait for an earlier request for
+    // thousands of partitions.
     for (TopicDemand topic : newestFirst()) {
       if (admit(topic)) {
         opened = true;
@@ -161,7 +166,7 @@ public final class OnDemandTopics {
 
   private synchronized void expireIfIdle(TopicDemand topic) throws IOException {
     if (demand.isIdle(topic)) {
-      // A client that returns with local_only gets the same index again.
+      // A later local_only lookup restarts the index from the same time.
       history.forget(topic.id);
       history.prime(topic.id, IndexDemand.queriedMs(topic));
       release(topic.name, topic.id);

@@ -12,8 +12,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open watches of an on-demand source. Each keeps its topic indexed, and listens to its
- * partition's replica whenever there is one. Thread-safe; only the indexer calls {@link #update}.
+ * The open watches of an on-demand source. Each watch keeps its topic indexed, and is registered
+ * with its partition's replica while that replica exists. Thread-safe; only the indexer calls
+ * {@link #update}.
  */
 final class OnDemandWatches {
   private static final LogWatch DETACHED = () -> {};
@@ -34,7 +35,10 @@ final class OnDemandWatches {
       this.listener = listener;
     }
 
-    /** Returns whether the watch moved to another replica. */
+    /**
+     * Registers the watch with the partition's current replica, and returns whether that replica is
+     * new.
+     */
     boolean attach(FollowedTopic topic) {
       int number = id.partition().partition();
       if (!topic.hosts(number) || topic.partition(number).equals(replica)) {
@@ -59,7 +63,8 @@ final class OnDemandWatches {
   }
 
   /**
-   * Moves watches to their new replicas, and notifies those whose partition was deleted or moved.
+   * Moves watches to their new replicas, and notifies the watches whose partition was deleted or
+   * assigned to another node.
    */
   void update(Indexer.Topics topics, IndexDemand demand, QueryTracker queries) {
     for (Watch watch : open) {

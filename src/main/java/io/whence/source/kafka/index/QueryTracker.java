@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Turns the queries of an on-demand source into {@link IndexDemand}, and into notices for the other
- * nodes of a cluster. Thread-safe; no method does I/O, and only the indexer calls {@link #update}.
+ * Whence nodes. Thread-safe; no method does I/O, and only the indexer calls {@link #update}.
  */
 public final class QueryTracker {
   private static final int MAX_NOTICES = 100;
@@ -21,13 +21,14 @@ public final class QueryTracker {
   private final LookupHistory history;
   private final Runnable onDemandGrown;
 
-  // The pending notices, by topic name. They are bounded, so a server without peers can leave them.
-  private final Map<String, Notice> uses = new ConcurrentHashMap<>();
-  private final Map<String, Notice> primes = new ConcurrentHashMap<>();
+  // The unsent notices, by topic name. There is at most one of each kind per topic, so they need
+  // not be drained on a server without peers.
+  private final Map<String, Notice> usageNotices = new ConcurrentHashMap<>();
+  private final Map<String, Notice> primeNotices = new ConcurrentHashMap<>();
 
-  private final Map<TopicDemand, Announced> announced = new HashMap<>();
+  private final Map<TopicDemand, Announcement> lastAnnouncements = new HashMap<>();
 
-  private record Announced(long atMs, long fromMs) {}
+  private record Announcement(long atMs, long fromMs) {}
 
   QueryTracker(IndexDemand demand, LookupHistory history, Runnable onDemandGrown) {
     this.demand = demand;
@@ -61,10 +62,10 @@ public final class QueryTracker {
   /** See {@link io.whence.source.LogSource#countMiss}. */
   public boolean countMiss(FollowedTopic topic, long fromMs) {
     if (demand.covers(topic.id(), fromMs)) {
-      return true; // The index is still loading, or another node has missed the request.
+      return true; // The index is still loading, or another node did not receive the index request.
     }
     if (history.prime(topic.id(), fromMs)) {
-      primes.put(topic.name(), new Notice(topic.name(), fromMs, false));
+      primeNotices.put(topic.name(), new Notice(topic.name(), fromMs, false));
     }
     OptionalLong earliestMs = history.count(topic.id(), fromMs, demand.nowMs());
     if (earliestMs.isPresent()) {
@@ -86,21 +87,24 @@ public final class QueryTracker {
     }
   }
 
-  /** Dates the queries since the last call, and queues the notices that keep peers' replicas. */
+  /**
+   * Updates the time of last use of the topics queried since the last call. It also queues notices,
+   * so that peers do not expire their replicas of those topics.
+   */
   void update() {
     long nowMs = demand.nowMs();
     long idleMs = demand.limits().idle().toMillis();
     long intervalMs = Math.min(MAX_NOTICE_INTERVAL_MS, idleMs == 0 ? Long.MAX_VALUE : idleMs / 4);
-    announced.keySet().removeIf(topic -> !topic.equals(demand.find(topic.id)));
+    lastAnnouncements.keySet().removeIf(topic -> !topic.equals(demand.find(topic.id)));
     for (TopicDemand topic : demand.all()) {
       if (topic.queried) {
         topic.usedMs = nowMs;
         topic.queried = false;
-        Announced last = announced.get(topic);
+        Announcement last = lastAnnouncements.get(topic);
         long fromMs = IndexDemand.queriedMs(topic);
         if (last == null || fromMs < last.fromMs() || nowMs - last.atMs() >= intervalMs) {
-          announced.put(topic, new Announced(nowMs, fromMs));
-          uses.put(topic.name, new Notice(topic.name, fromMs, true));
+          lastAnnouncements.put(topic, new Announcement(nowMs, fromMs));
+          usageNotices.put(topic.name, new Notice(topic.name, fromMs, true));
         }
       }
     }
@@ -109,7 +113,7 @@ public final class QueryTracker {
   /** See {@link io.whence.source.OnDemandIndex#takeNotices}. */
   public List<Notice> takeNotices() {
     List<Notice> taken = new ArrayList<>();
-    for (Map<String, Notice> pending : List.of(uses, primes)) {
+    for (Map<String, Notice> pending : List.of(usageNotices, primeNotices)) {
       for (Notice notice : pending.values()) {
         if (taken.size() < MAX_NOTICES && pending.remove(notice.topic(), notice)) {
           taken.add(notice);
@@ -122,7 +126,7 @@ public final class QueryTracker {
   /** Discards the past queries of a topic, so that they do not restart its index. */
   void forget(FollowedTopic topic) {
     history.forget(topic.id());
-    uses.remove(topic.name());
-    primes.remove(topic.name());
+    usageNotices.remove(topic.name());
+    primeNotices.remove(topic.name());
   }
 }

@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Stores the offset up to which index retention dropped a replica. Without it, one future timestamp
- * would make backfill download the dropped range again.
+ * Stores the offset below which index retention deleted a replica's records. Without it, one future
+ * timestamp would make backfill download the dropped range again.
  */
 final class RetentionFloor {
   private RetentionFloor() {}
@@ -19,7 +19,7 @@ final class RetentionFloor {
     CheckpointLines.write(file(log), List.of(log.firstOffset() + " " + retention.toMillis()));
   }
 
-  /** Returns whether the log starts where this retention, or a longer one, left it. */
+  /** Returns whether the log's first offset was set by this retention period or a longer one. */
   static boolean isReached(FollowedLog log, Duration retention) {
     try {
       return CheckpointLines.read(file(log), 2).stream()

@@ -1,8 +1,8 @@
 package io.whence.source.kafka.index;
 
 /**
- * A token bucket for the partitions that start indexing. Each costs files and fetcher time, so
- * opening thousands together makes the existing replicas stale. Not thread-safe.
+ * A token bucket for the partitions that start indexing. Each partition needs files and fetcher
+ * time, so opening thousands together would make the existing replicas stale. Not thread-safe.
  */
 final class StartPacer {
   static final int BURST = 256;
@@ -15,11 +15,11 @@ final class StartPacer {
     refilledNanos = nowNanos;
   }
 
-  /** Returns how many of the wanted partitions may start now. */
-  int take(int wanted, long nowNanos) {
+  /** Returns how many of the requested partitions may start now. */
+  int take(int requested, long nowNanos) {
     tokens = Math.min(BURST, tokens + (nowNanos - refilledNanos) / 1e9 * PER_SECOND);
     refilledNanos = nowNanos;
-    int granted = (int) Math.min(wanted, tokens);
+    int granted = (int) Math.min(requested, tokens);
     tokens -= granted;
     return granted;
   }

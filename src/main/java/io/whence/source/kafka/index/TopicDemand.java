@@ -14,16 +14,19 @@ final class TopicDemand {
   /** Whether an operator started the index. */
   volatile boolean pinned;
 
-  /** The last query on any node. */
+  /** The time of the last query on any node. */
   volatile long usedMs;
 
-  /** Set by queries instead of {@link #usedMs}, so that they need not read the clock. */
+  /**
+   * Whether a query has arrived since {@link #usedMs} was updated. With this flag, queries need not
+   * read the clock.
+   */
   volatile boolean queried;
 
   /** The partitions below this number may be opened. */
   volatile int admitted;
 
-  /** The part that survives a restart. A {@code usedMs} of 0 marks a dropped index. */
+  /** The fields that are stored on disk. A {@code usedMs} of 0 marks a dropped index. */
   record Stored(long fromMs, boolean pinned, long usedMs, long backfilledBytes) {
     static final Stored DROPPED = new Stored(IndexDemand.LOG_END, false, 0, 0);
   }

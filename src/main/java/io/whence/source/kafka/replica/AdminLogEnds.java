@@ -16,8 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Lists one call's declined log ends with the admin client. It does so on a worker, because
- * replacing that client can block. Thread safety: thread-safe.
+ * Uses the admin client to list the log end offsets that {@code LogEndClient} declined for one
+ * call. It runs on a worker, because recreating the admin client can block. Thread safety:
+ * thread-safe.
  */
 final class AdminLogEnds {
   private static final Position END = new Position.Latest();
@@ -41,7 +42,7 @@ final class AdminLogEnds {
     this.workers = workers;
   }
 
-  /** Completes entries of a batch later. Does not block. */
+  /** Queues entries of a batch, and completes them when ListOffsets responds. Does not block. */
   void list(LogEndBatch batch, int[] entries) {
     boolean isScheduled;
     synchronized (this) {

@@ -34,9 +34,9 @@ public final class CatchUp {
   private final BrokerWait wait;
   private final long startNanos = System.nanoTime();
   private final Consumer<List<LogEndBatch>> logEnds;
-  private final AdminLogEnds fallback;
-  private final List<Pending> topics = new ArrayList<>();
-  private final Map<FollowedPartition, LeaderOffset> behind = new HashMap<>();
+  private final AdminLogEnds adminLogEnds;
+  private final List<PendingTopic> topics = new ArrayList<>();
+  private final Map<FollowedPartition, LeaderOffset> laggingEnds = new HashMap<>();
   private final Map<TopicPartition, WhenceException> failures = new HashMap<>();
 
   /**
@@ -46,7 +46,7 @@ public final class CatchUp {
    * @param knownEnds the high watermarks last fetched before ListOffsets was sent
    */
   @SuppressWarnings("ArrayRecordComponent")
-  private record Pending(
+  private record PendingTopic(
       LogEndBatch batch,
       IntFunction<FollowedPartition> replicas,
       ReplicaState[] states,
@@ -62,14 +62,15 @@ public final class CatchUp {
     this.logEnds = logEnds;
     this.deadline = Deadline.in(timeout);
     this.wait = wait;
-    this.fallback = new AdminLogEnds(leaders, deadline, wait.executor());
+    this.adminLogEnds = new AdminLogEnds(leaders, deadline, wait.executor());
   }
 
-  /** Adds a replica that no longer belongs to its topic. */
+  /** Adds a replica that was released but is still open for running requests. */
   public void add(FollowedPartition replica) {
-    Pending pending = pending(replica.partition().topic(), replica.topicId(), 1, number -> replica);
+    PendingTopic pending =
+        pending(replica.partition().topic(), replica.topicId(), 1, number -> replica);
     add(pending, replica.state(), replica.partition().partition());
-    keep(pending);
+    addIfNotEmpty(pending);
   }
 
   /**
@@ -77,7 +78,7 @@ public final class CatchUp {
    * and those that do not exist are ignored.
    */
   public void add(FollowedTopic topic, int[] partitions) {
-    Pending pending = pending(topic.name(), topic.id(), partitions.length, topic::partition);
+    PendingTopic pending = pending(topic.name(), topic.id(), partitions.length, topic::partition);
     for (int partition : partitions) {
       if (topic.hosts(partition)) {
         add(pending, topic.state(partition), partition);
@@ -85,26 +86,26 @@ public final class CatchUp {
         failures.put(new TopicPartition(topic.name(), partition), topic.notIndexed(partition));
       }
     }
-    keep(pending);
+    addIfNotEmpty(pending);
   }
 
-  private Pending pending(
+  private PendingTopic pending(
       String topic, TopicId id, int capacity, IntFunction<FollowedPartition> replicas) {
-    return new Pending(
-        new LogEndBatch(topic, id, capacity, fallback::list),
+    return new PendingTopic(
+        new LogEndBatch(topic, id, capacity, adminLogEnds::list),
         replicas,
         new ReplicaState[capacity],
         new long[capacity]);
   }
 
-  private void keep(Pending pending) {
+  private void addIfNotEmpty(PendingTopic pending) {
     if (pending.batch.size() > 0) {
       topics.add(pending);
     }
   }
 
   /** A replica that is failing or still in its initial catch-up fails without a request. */
-  private void add(Pending pending, ReplicaState state, int partition) {
+  private void add(PendingTopic pending, ReplicaState state, int partition) {
     KafkaFault fault = state.fault;
     if (fault != null) {
       fail(pending.replicas.apply(partition), fault.reason(), FETCH_FAILING + fault.message());
@@ -129,14 +130,14 @@ public final class CatchUp {
     return wait.await(deadline.remaining(), this::listOffsets, responses -> responses)
         .invoke(() -> topics.forEach(this::readEnds))
         .chain(this::awaitFetchers)
-        .invoke(() -> behind.forEach(this::complete))
+        .invoke(() -> laggingEnds.forEach(this::complete))
         .replaceWith(failures)
         .onFailure(BrokerWait::isOverloaded)
         .recoverWithItem(overload -> failAll((WhenceException) overload));
   }
 
   private Map<TopicPartition, WhenceException> failAll(WhenceException failure) {
-    for (Pending pending : topics) {
+    for (PendingTopic pending : topics) {
       for (int entry = 0; entry < pending.batch.size(); entry++) {
         failures.putIfAbsent(pending.replica(entry).partition(), failure);
       }
@@ -147,7 +148,7 @@ public final class CatchUp {
   private List<CompletableFuture<?>> listOffsets() {
     List<LogEndBatch> batches = new ArrayList<>(topics.size());
     List<CompletableFuture<?>> responses = new ArrayList<>(topics.size());
-    for (Pending pending : topics) {
+    for (PendingTopic pending : topics) {
       batches.add(pending.batch);
       responses.add(pending.batch.done());
     }
@@ -155,12 +156,13 @@ public final class CatchUp {
     return responses;
   }
 
-  private void readEnds(Pending pending) {
+  private void readEnds(PendingTopic pending) {
     BitSet reached = new BitSet(pending.batch.size());
     for (int entry = 0; entry < pending.batch.size(); entry++) {
       reached.set(entry, hasReached(pending, entry));
     }
-    // Separate loops, because atomic writes and clock reads would serialize the cache misses.
+    // These loops are separate, because atomic writes and clock reads in the first loop would keep
+    // its cache misses from overlapping.
     long oldestNanos = startNanos;
     for (int entry = reached.nextSetBit(0); entry >= 0; entry = reached.nextSetBit(entry + 1)) {
       long replaced = pending.states[entry].confirm(startNanos);
@@ -171,8 +173,11 @@ public final class CatchUp {
     }
   }
 
-  /** Returns whether a replica has reached its leader. If not, it has failed or is behind. */
-  private boolean hasReached(Pending pending, int entry) {
+  /**
+   * Returns whether a replica has reached its leader's log end. Otherwise it is recorded as failed
+   * or lagging.
+   */
+  private boolean hasReached(PendingTopic pending, int entry) {
     LogEndBatch batch = pending.batch;
     if (!batch.hasResult(entry)) {
       fail(pending.replica(entry), batch.failure(entry));
@@ -192,19 +197,19 @@ public final class CatchUp {
     }
     boolean reached = pending.states[entry].hasReached(offset, epoch);
     if (!reached) {
-      behind.put(pending.replica(entry), new LeaderOffset(offset, -1, epoch));
+      laggingEnds.put(pending.replica(entry), new LeaderOffset(offset, -1, epoch));
     }
     return reached;
   }
 
   private Uni<?> awaitFetchers() {
-    if (behind.isEmpty()) {
+    if (laggingEnds.isEmpty()) {
       return Uni.createFrom().voidItem();
     }
     List<CompletableFuture<?>> fetches = new ArrayList<>();
-    behind.forEach((partition, end) -> fetches.add(partition.whenReached(end)));
-    // A separate loop, so that one Fetch request covers all of them.
-    behind.keySet().forEach(FollowedPartition::wakeFetcher);
+    laggingEnds.forEach((partition, end) -> fetches.add(partition.whenReached(end)));
+    // Wake the fetchers afterwards, so that one Fetch request covers all lagging partitions.
+    laggingEnds.keySet().forEach(FollowedPartition::wakeFetcher);
     return wait.await(deadline.remaining(), () -> fetches, futures -> futures)
         // Without a permit, only the partitions that are still behind fail.
         .onFailure(BrokerWait::isOverloaded)
@@ -231,7 +236,10 @@ public final class CatchUp {
     }
   }
 
-  /** Fails a partition whose ListOffsets request failed or, without a cause, is still pending. */
+  /**
+   * Fails a partition whose ListOffsets request failed. A null cause means that the request timed
+   * out.
+   */
   private void fail(FollowedPartition partition, @Nullable Throwable cause) {
     failures.put(
         partition.partition(),

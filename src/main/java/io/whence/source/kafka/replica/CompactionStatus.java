@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks how far a replica may trail the log cleaner of its leader.
+ * Tracks when a replica was last checked for records that its leader's log cleaner removed.
  *
  * <p>Invariant: the replica holds no record that the leader had already removed at the check time.
  * Thread safety: thread-safe; {@link #ageMs} takes no lock and allocates nothing.
@@ -23,17 +23,23 @@ public final class CompactionStatus {
   /** The age of a replica with records from an earlier run that have not been checked since. */
   public static final long UNCHECKED = PartitionLogs.UNCHECKED;
 
-  /** Stands in for the {@link System#nanoTime} of something that happened in an earlier run. */
+  /** Replaces the {@link System#nanoTime} of an event that happened before this process started. */
   public static final long BEFORE_STARTUP = Long.MIN_VALUE;
 
-  /** An empty file that makes the next run check the replica, whatever the policy is by then. */
+  /**
+   * The name of an empty file that forces a check after the next startup, whatever the cleanup
+   * policy is then.
+   */
   private static final String MARKER = "compacted";
 
   private final FollowedLog log;
   private final ReplicaState state;
   private volatile long checkedNanos;
 
-  /** When the last check ended. The one before it applies to snapshots that may be older. */
+  /**
+   * When the last check ended. A snapshot that may be older than this gets the previous check's
+   * time.
+   */
   private volatile long completedNanos = System.nanoTime();
 
   private volatile long previousNanos;
@@ -44,7 +50,7 @@ public final class CompactionStatus {
   @GuardedBy("this")
   private boolean hasMarker;
 
-  /** Call before the first fetch. */
+  /** Creates the status of a replica. Call it before the first fetch. */
   CompactionStatus(FollowedLog log, ReplicaState state) {
     this.state = state;
     this.log = log;
@@ -93,7 +99,10 @@ public final class CompactionStatus {
     }
   }
 
-  /** Records that the policy excluded compaction at a time. A final check may still be needed. */
+  /**
+   * Records that {@code cleanup.policy} did not include {@code compact} at the given time. If it
+   * did earlier, a final check is still needed.
+   */
   public synchronized void policyRetains(long nanos) {
     if (!needsChecks()) {
       checkedNanos = nanos;
@@ -101,7 +110,7 @@ public final class CompactionStatus {
     }
   }
 
-  /** Records that the policy has never been readable, so the topic may be compacted. */
+  /** Records that the cleanup policy could not be read, so the topic may be compacted. */
   public synchronized void policyUnknown() {
     state.mayBeCompacted = true;
   }

@@ -64,7 +64,8 @@ public final class EventTimeBatches {
       out.restamp(batch, this::timestampMs);
       return true;
     } catch (InvalidBatchException e) {
-      return false; // The log fails on the same record, and reports the corruption.
+      // Appending the unchanged batch fails on the same record, which reports the corruption.
+      return false;
     }
   }
 

@@ -3,6 +3,7 @@ package io.whence.source.kafka.replica;
 /**
  * The fetch progress of a partition since startup.
  *
- * @param bytes the batches' size on the leader; those refetched after a truncation count twice
+ * @param bytes the size of the fetched batches on the leader; batches refetched after a truncation
+ *     count twice
  */
 public record Fetched(long endOffset, long bytes) {}

@@ -76,8 +76,8 @@ public final class FollowedPartition implements PartitionFeed {
   /**
    * Creates a partition whose fetches are limited until it has caught up.
    *
-   * @param backlogOnly exempts records written since startup, so that any write rate lets it catch
-   *     up
+   * @param backlogOnly exempts records written since startup, so that the replica catches up at any
+   *     produce rate
    */
   public FollowedPartition(
       String source,
@@ -138,7 +138,7 @@ public final class FollowedPartition implements PartitionFeed {
     return converter == null ? batches : converter.convert(batches);
   }
 
-  /** Returns whether it has reached the leader's end since startup. */
+  /** Returns whether the replica has reached the leader's log end since startup. */
   public boolean isCaughtUp() {
     return state.isCaughtUp();
   }
@@ -198,22 +198,24 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   private void requireComplete(long nowNanos) {
-    KafkaFault now = state.fault;
+    KafkaFault currentFault = state.fault;
     if (!state.isCaughtUp()) {
       throw failure(
-          now == null || now.reason().isRetriable() ? ErrorReason.NOT_READY : now.reason(),
+          currentFault == null || currentFault.reason().isRetriable()
+              ? ErrorReason.NOT_READY
+              : currentFault.reason(),
           "has not caught up with the leader since startup" + progress());
     }
     long stalenessMs = state.stalenessMs(nowNanos);
     if (stalenessMs > state.maxStalenessMs()) {
       throw failure(
-          now == null ? ErrorReason.LEADER_UNAVAILABLE : now.reason(),
+          currentFault == null ? ErrorReason.LEADER_UNAVAILABLE : currentFault.reason(),
           "was last in sync with the leader "
               + stalenessMs
               + " ms ago, exceeding max-staleness ("
               + state.maxStalenessMs()
               + " ms)"
-              + (now == null ? progress() : ": " + now.message()));
+              + (currentFault == null ? progress() : ": " + currentFault.message()));
     }
   }
 
@@ -223,17 +225,17 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   private String progress() {
-    FetchedBounds known = state.bounds();
-    KafkaFault now = state.fault;
-    if (now != null) {
-      return ": " + now.message();
+    FetchedBounds lastBounds = state.bounds();
+    KafkaFault currentFault = state.fault;
+    if (currentFault != null) {
+      return ": " + currentFault.message();
     }
     if (throttled) {
       return ": the broker is throttling fetches; raise this client's quota";
     }
-    return known == null
+    return lastBounds == null
         ? "; the leader has not responded yet"
-        : ": at offset " + log.snapshot().highWatermark() + " of " + known.highWatermark();
+        : ": at offset " + log.snapshot().highWatermark() + " of " + lastBounds.highWatermark();
   }
 
   /**
@@ -242,20 +244,20 @@ public final class FollowedPartition implements PartitionFeed {
    * a local failure such as a batch that exceeds the heap.
    */
   public boolean isUnsupported() {
-    KafkaFault now = state.fault;
-    return now != null
-        && now.reason() == ErrorReason.UNSUPPORTED
-        && !now.equals(writeFault)
+    KafkaFault currentFault = state.fault;
+    return currentFault != null
+        && currentFault.reason() == ErrorReason.UNSUPPORTED
+        && !currentFault.equals(writeFault)
         && hasRecordTimestamps();
   }
 
   /** Reports an unsupported replica as {@code NOT_FOLLOWED}, so that lookups use the brokers. */
-  public WhenceException failure(ErrorReason reason, String what) {
+  public WhenceException failure(ErrorReason reason, String problem) {
     return id.failure(
         reason == ErrorReason.UNSUPPORTED && isUnsupported() ? ErrorReason.NOT_FOLLOWED : reason,
         hasRecordTimestamps() || isCaughtUp()
-            ? what
-            : what + "; the brokers cannot search by event time, so wait for the index to load");
+            ? problem
+            : problem + "; the brokers cannot search by event time, so wait for the index to load");
   }
 
   /** Returns whether the replica is empty and does not start at the leader's log start. */
@@ -264,9 +266,9 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   /** Sets the start offset before the first fetch, and returns whether it could be stored. */
-  boolean beginAt(StartPosition begin) {
+  boolean beginAt(StartPosition startPosition) {
     try {
-      moveTo(begin);
+      moveTo(startPosition);
       state.fault = null;
       return true;
     } catch (WhenceException e) {
@@ -274,12 +276,13 @@ public final class FollowedPartition implements PartitionFeed {
     }
   }
 
-  private void moveTo(StartPosition begin) {
-    if (begin.offset() != log.firstOffset() || begin.offset() != log.position().nextOffset()) {
+  private void moveTo(StartPosition startPosition) {
+    if (startPosition.offset() != log.firstOffset()
+        || startPosition.offset() != log.position().nextOffset()) {
       state.countTruncation();
-      run(() -> log.restartAt(begin.offset()));
+      run(() -> log.restartAt(startPosition.offset()));
     }
-    begin.provenMs().ifPresent(ms -> log.proveHead(begin.offset(), ms));
+    startPosition.provenMs().ifPresent(ms -> log.proveHead(startPosition.offset(), ms));
   }
 
   @Override
@@ -304,37 +307,37 @@ public final class FollowedPartition implements PartitionFeed {
         });
     fetchedSoFar =
         new Fetched(log.position().nextOffset(), fetchedSoFar.bytes() + batches.remaining());
-    confirmed(fetched);
+    applyBounds(fetched);
   }
 
   @Override
-  public void unchanged(FetchedBounds known) {
-    if (isRecentlyApplied(known)) {
-      if (state.reached(known.asOfNanos())) {
+  public void unchanged(FetchedBounds lastBounds) {
+    if (isRecentlyApplied(lastBounds)) {
+      if (state.reached(lastBounds.asOfNanos())) {
         log.notifyWatchers();
       }
       return;
     }
-    run(() -> log.raiseStart(Math.min(known.logStartOffset(), log.position().nextOffset())));
-    log.confirm(ends(known));
-    confirmed(known);
+    run(() -> log.raiseStart(Math.min(lastBounds.logStartOffset(), log.position().nextOffset())));
+    log.confirm(ends(lastBounds));
+    applyBounds(lastBounds);
   }
 
   /**
    * On a busy broker, every Fetch response confirms the bounds of all idle partitions. Applying
    * them to each log would cost more than storing the records, so that happens only a few times a
-   * second. It cannot stop altogether, because the log counts responses before it gives up on a
-   * missing transaction marker.
+   * second. The bounds must still be applied periodically, because the log counts responses to
+   * decide when to stop waiting for a missing transaction marker.
    */
-  private boolean isRecentlyApplied(FetchedBounds known) {
+  private boolean isRecentlyApplied(FetchedBounds lastBounds) {
     FetchedBounds applied = state.bounds();
     return applied != null
-        && known.asOfNanos() - applied.asOfNanos() < REAPPLY_NANOS
-        && known.isSameAs(applied)
+        && lastBounds.asOfNanos() - applied.asOfNanos() < REAPPLY_NANOS
+        && lastBounds.isSameAs(applied)
         && state.fault == null
         && !throttled
         && state.isCaughtUp()
-        && state.hasReached(known.highWatermark(), known.leaderEpoch());
+        && state.hasReached(lastBounds.highWatermark(), lastBounds.leaderEpoch());
   }
 
   @Override
@@ -347,12 +350,15 @@ public final class FollowedPartition implements PartitionFeed {
     fetcherWakeup = wakeup;
   }
 
-  /** Makes the fetcher request the records that {@link #whenReached} waits for without a pause. */
+  /** Makes the fetcher immediately request the records that {@link #whenReached} is waiting for. */
   void wakeFetcher() {
     fetcherWakeup.run();
   }
 
-  /** Completes when the log reaches a leader's end. The caller completes it to stop waiting. */
+  /**
+   * Returns a future that completes when the log reaches the given end offset. To stop waiting, the
+   * caller completes the future itself.
+   */
   CompletableFuture<Void> whenReached(LeaderOffset end) {
     CompletableFuture<Void> reached = new CompletableFuture<>();
     awaitedEnds.put(reached, end);
@@ -368,17 +374,17 @@ public final class FollowedPartition implements PartitionFeed {
     }
   }
 
-  /** Does not wait for a write in progress. */
+  /** Reads the end offset from the snapshot, so it does not wait for a write in progress. */
   private long endOffset() {
     return log.snapshot().highWatermark();
   }
 
-  private void confirmed(FetchedBounds seen) {
-    state.setBounds(seen);
-    backlogEnd = Math.min(backlogEnd, seen.highWatermark());
+  private void applyBounds(FetchedBounds bounds) {
+    state.setBounds(bounds);
+    backlogEnd = Math.min(backlogEnd, bounds.highWatermark());
     throttled = false;
     state.fault = null;
-    if (endOffset() >= seen.highWatermark() && state.reached(seen.asOfNanos())) {
+    if (endOffset() >= bounds.highWatermark() && state.reached(bounds.asOfNanos())) {
       log.notifyWatchers(); // Their earlier lookups were rejected as stale.
     }
     awaitedEnds.forEach(this::completeIfReached);
@@ -386,8 +392,8 @@ public final class FollowedPartition implements PartitionFeed {
 
   /** Wakes the watchers if the fault is not retriable, so that they can fail. */
   public void notifyOfPermanentFault() {
-    KafkaFault now = state.fault;
-    if (now != null && !now.reason().isRetriable()) {
+    KafkaFault currentFault = state.fault;
+    if (currentFault != null && !currentFault.reason().isRetriable()) {
       log.notifyWatchers();
     }
   }
@@ -412,7 +418,7 @@ public final class FollowedPartition implements PartitionFeed {
   @Override
   public void outOfRange() {
     state.lost();
-    start.lookUp(this, begin -> pendingChange.set(() -> moveTo(begin)));
+    start.lookUp(this, startPosition -> pendingChange.set(() -> moveTo(startPosition)));
   }
 
   /** Schedules a truncation and refetch. Returns false if another change is pending. */
@@ -447,7 +453,8 @@ public final class FollowedPartition implements PartitionFeed {
     KafkaFault fault = new KafkaFault(failure.reason(), String.valueOf(failure.getMessage()));
     writeFault = fault;
     failed(fault);
-    awaitedEnds.keySet().forEach(waiting -> waiting.complete(null)); // The log cannot reach them.
+    // The awaited offsets cannot be reached now.
+    awaitedEnds.keySet().forEach(waiting -> waiting.complete(null));
     return failure;
   }
 

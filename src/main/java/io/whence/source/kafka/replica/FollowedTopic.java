@@ -27,7 +27,7 @@ public final class FollowedTopic implements PartitionLogs {
   /** Has null elements for the partitions that are not hosted. */
   private final FollowedPartition[] byNumber;
 
-  /** The states of {@link #byNumber}. */
+  /** The state of each replica, indexed like {@link #byNumber}. */
   private final ReplicaState[] states;
 
   /** Creates a topic with {@code count} partitions, of which any subset has replicas. */
@@ -36,7 +36,10 @@ public final class FollowedTopic implements PartitionLogs {
     this(source, name, id, count, replicas, new TopicStatus(System.nanoTime()));
   }
 
-  /** Instances with the same ID and partition count share one {@code status}. */
+  /**
+   * Creates a topic that shares {@code status} with the other instances of the same ID and
+   * partition count.
+   */
   public FollowedTopic(
       String source,
       String name,

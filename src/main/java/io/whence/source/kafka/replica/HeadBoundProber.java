@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  * single thread.
  */
 public final class HeadBoundProber {
-  /** More than any search needs while the replica does not grow. */
+  /** Exceeds the rounds that any search needs, provided that the replica does not grow. */
   private static final int MAX_ROUNDS = 150;
 
   private final Leaders leaders;
@@ -47,7 +47,7 @@ public final class HeadBoundProber {
 
   private boolean inFlight;
 
-  private int roundsLeft;
+  private int remainingRounds;
 
   /** {@code executor} handles the responses, on the same thread that calls {@link #check}. */
   public HeadBoundProber(
@@ -62,8 +62,8 @@ public final class HeadBoundProber {
   }
 
   /**
-   * A search during one pass. Records that arrive meanwhile wait for the next pass, or a pass over
-   * a busy topic would never end.
+   * A search during one pass. Records that arrive meanwhile are ignored until the next pass,
+   * because a pass over a busy topic would otherwise never end.
    *
    * @param largestMs the replica's largest timestamp when the pass began
    * @param truncations the replica's truncation count; results are discarded if it changes
@@ -79,7 +79,7 @@ public final class HeadBoundProber {
       return;
     }
     failed.clear();
-    roundsLeft = MAX_ROUNDS;
+    remainingRounds = MAX_ROUNDS;
     Map<FollowedPartition, Pass> current = new IdentityHashMap<>();
     for (FollowedPartition partition : partitions.get()) {
       int truncations = partition.truncations();
@@ -130,10 +130,10 @@ public final class HeadBoundProber {
 
   private void sendRound() {
     List<Probe> probes = probes();
-    if (probes.isEmpty() || roundsLeft == 0) {
+    if (probes.isEmpty() || remainingRounds == 0) {
       return;
     }
-    roundsLeft--;
+    remainingRounds--;
     Map<TopicPartition, Position> positions = new HashMap<>();
     probes.forEach(
         probe -> positions.put(probe.partition().partition(), new Position.AtOrAfter(probe.ms())));

@@ -12,14 +12,15 @@ import java.util.OptionalLong;
  * have no visible match. The search therefore never probes beyond the replica's largest timestamp.
  *
  * <p>The first few rounds prove a loose bound, and a binary search then tightens it. After an empty
- * result it tries lower timestamps. It tries later ones again when the replica has grown, with a
- * pause that starts at one pass and doubles. Invariant: a proven bound stays true. Not thread-safe.
+ * result, the search probes lower timestamps. It probes higher ones again when the replica has
+ * grown, after a backoff that starts at one pass and doubles. Invariant: a proven bound stays true.
+ * Not thread-safe.
  */
 final class HeadSearch {
   private static final long LOOSE_STEP_MS = 15_000;
   private static final int LOOSE_STEPS = 2;
   private static final long FIRST_STEP_MS = 1_000;
-  private static final int GALLOP = 4;
+  private static final int STEP_GROWTH_FACTOR = 4;
   private static final int MAX_PAUSE_PASSES = 128;
 
   private final long endOffset;
@@ -31,12 +32,12 @@ final class HeadSearch {
   /** The lowest proven timestamp, or {@link Long#MAX_VALUE}. */
   private long provenMs;
 
-  /**
-   * The last probe with an empty result. The next field is the replica's largest timestamp then.
-   */
+  /** The last timestamp for which ListOffsets returned no record. */
   private long emptyMs = Long.MAX_VALUE;
 
+  /** The replica's largest timestamp when {@link #emptyMs} was probed. */
   private long largestAtEmptyMs = Long.MIN_VALUE;
+
   private int rounds;
 
   /** The passes to wait before probing the largest timestamp again after an empty result. */
@@ -45,7 +46,9 @@ final class HeadSearch {
   private int passesToWait;
   private long stepMs = FIRST_STEP_MS;
 
-  /** Whether a probe was too low, so that galloping has ended. */
+  /**
+   * Whether a probe was too low, which ends the exponential search and starts the binary search.
+   */
   private boolean bracketed;
 
   /**
@@ -79,7 +82,7 @@ final class HeadSearch {
     return isProven() && lowMs >= provenMs;
   }
 
-  /** Adopts a bound that was proven elsewhere. */
+  /** Adopts a bound that was proven outside this search, for example by a backfill. */
   void proven(long ms) {
     provenMs = Math.min(provenMs, ms);
   }
@@ -131,7 +134,7 @@ final class HeadSearch {
     rounds++;
     if (result.isFound() && result.offset() >= endOffset) {
       provenMs = Math.min(provenMs, ms);
-      stepMs *= GALLOP;
+      stepMs *= STEP_GROWTH_FACTOR;
     } else if (result.isFound()) {
       lowMs = Math.max(lowMs, Math.max(ms, result.timestampMs()) + 1);
       bracketed = true;

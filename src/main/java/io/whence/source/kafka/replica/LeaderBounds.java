@@ -20,12 +20,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * A topic's logs, with bounds from ListOffsets in place of the replicas that cannot serve yet.
- * Immutable.
+ * A topic's logs. A partition without a caught-up replica gets a snapshot that has only its log
+ * bounds, from ListOffsets. Immutable.
  */
 public final class LeaderBounds implements PartitionLogs {
   private final FollowedTopic topic;
-  private final Set<Integer> listed;
+  private final Set<Integer> listedPartitions;
   private final Map<String, CompletableFuture<Map<Integer, Integer>>> nodes;
 
   /** The responses for the log starts, last stable offsets and high watermarks. */
@@ -33,11 +33,11 @@ public final class LeaderBounds implements PartitionLogs {
 
   private LeaderBounds(
       FollowedTopic topic,
-      Set<Integer> listed,
+      Set<Integer> listedPartitions,
       Map<String, CompletableFuture<Map<Integer, Integer>>> nodes,
       List<Map<TopicPartition, CompletableFuture<LeaderOffset>>> offsets) {
     this.topic = topic;
-    this.listed = listed;
+    this.listedPartitions = listedPartitions;
     this.nodes = nodes;
     this.offsets = offsets;
   }
@@ -68,14 +68,14 @@ public final class LeaderBounds implements PartitionLogs {
                       deadline.remaining(),
                       () -> leaders.nodes(List.of(topic.name())),
                       Map::values));
-      Set<Integer> led =
+      Set<Integer> partitionsWithLeader =
           Objects.requireNonNull(nodes.get(topic.name()))
               .exceptionally(failure -> Map.of())
               .getNow(Map.of())
               .keySet();
       List<TopicPartition> names =
           missing.stream()
-              .filter(led::contains)
+              .filter(partitionsWithLeader::contains)
               .map(number -> new TopicPartition(topic.name(), number))
               .toList();
       var offsets =
@@ -85,7 +85,8 @@ public final class LeaderBounds implements PartitionLogs {
                   wait.await(
                       deadline.remaining(),
                       () -> send(leaders, names, deadline.remaining()),
-                      sent -> sent.stream().flatMap(each -> each.values().stream()).toList()));
+                      requests ->
+                          requests.stream().flatMap(each -> each.values().stream()).toList()));
       return new LeaderBounds(topic, missing, nodes, offsets);
     }
   }
@@ -111,7 +112,7 @@ public final class LeaderBounds implements PartitionLogs {
 
   @Override
   public LogSnapshot snapshot(int number) {
-    if (!listed.contains(number)) {
+    if (!listedPartitions.contains(number)) {
       return topic.snapshot(number);
     }
     KafkaPartition partition = topic.identify(number);

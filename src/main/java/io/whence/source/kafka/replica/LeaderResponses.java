@@ -46,8 +46,9 @@ public final class LeaderResponses {
   }
 
   /**
-   * Throws {@code STALE_TOPIC} if the topic was recreated. Request the ids after all requests by
-   * name: ids are never reused, so a match then covers those requests too.
+   * Throws {@code STALE_TOPIC} if the topic was recreated. Fetch the topic IDs after all requests
+   * that address the topic by name. IDs are never reused, so a match proves that those requests
+   * also reached the same topic.
    */
   public static void requireSameTopic(
       KafkaPartition partition, Map<String, CompletableFuture<TopicId>> ids) {

@@ -32,7 +32,9 @@ public final class ReplicaFetchers implements Follower, AutoCloseable {
     return fetchers.stream().anyMatch(ReplicaFetcher::fetchesByName);
   }
 
-  /** The choice is stable, so two fetchers never have the same partition. */
+  /**
+   * Returns a partition's fetcher. The mapping is fixed, so no partition is ever on two fetchers.
+   */
   private ReplicaFetcher of(FollowedPartition partition) {
     int hash = Objects.hash(partition.topicId(), partition.partition().partition());
     return fetchers.get(Math.floorMod(hash, fetchers.size()));

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything that a lookup reads about a replica, in one object so that it costs one cache miss.
  *
- * <p>Invariant: if a reader finds the replica too stale, either it later finds it confirmed, or the
- * confirming thread learns that it was stale. Thread safety: thread-safe.
+ * <p>Invariant: if a reader rejects the replica as too stale, the next confirmation detects that it
+ * was stale, so that its watchers are notified. Thread safety: thread-safe.
  */
 final class ReplicaState {
   private static final AtomicLongFieldUpdater<ReplicaState> AS_OF_NANOS =
@@ -33,13 +33,16 @@ final class ReplicaState {
   /** Why the last fetch failed. */
   volatile @Nullable KafkaFault fault;
 
-  /** Set by {@link CompactionStatus}, which lookups of other topics then need not read. */
+  /**
+   * Set by {@link CompactionStatus}. It is stored here so that lookups on uncompacted topics need
+   * not read that object.
+   */
   volatile boolean mayBeCompacted;
 
   /** The leader's bounds in the last Fetch response. */
   private volatile @Nullable FetchedBounds bounds;
 
-  // Copies from the snapshot and the bounds, which save a confirmation two cache misses.
+  // Copied from the snapshot and the bounds, so that a confirmation avoids two cache misses.
   private volatile long endOffset;
   private volatile int leaderEpoch = Integer.MIN_VALUE;
 
@@ -49,7 +52,10 @@ final class ReplicaState {
     this.maxStalenessMs = maxStaleness.toMillis();
   }
 
-  /** {@code endOffset} never exceeds the end of {@code snapshot}. */
+  /**
+   * Publishes a snapshot. The order of the writes ensures that {@code endOffset} never exceeds the
+   * end of {@code snapshot}.
+   */
   void publish(LogSnapshot newest) {
     long end = Math.min(endOffset, newest.highWatermark());
     endOffset = end;
@@ -80,12 +86,16 @@ final class ReplicaState {
       }
       LogSnapshot newest = snapshot;
       if (truncations == before) {
-        return newest; // Otherwise it may belong to a log that has just been restarted.
+        // After a truncation, the snapshot may belong to a log that has not caught up, so retry.
+        return newest;
       }
     }
   }
 
-  /** Returns whether the log reaches a leader's end. Offsets of an earlier epoch prove nothing. */
+  /**
+   * Returns whether the log has reached a leader's end offset. It has not if it was last fetched in
+   * an earlier leader epoch.
+   */
   boolean hasReached(long leaderEnd, int epoch) {
     return leaderEpoch >= epoch && endOffset >= leaderEnd;
   }
@@ -153,7 +163,10 @@ final class ReplicaState {
     return before;
   }
 
-  /** Read {@code nowNanos} after {@link #confirm}, to cover every reader of the replaced time. */
+  /**
+   * Returns whether a reader may have rejected the replica before a confirmation. Read {@code
+   * nowNanos} after calling {@link #confirm}, so that it is later than any such reader's clock.
+   */
   boolean wasTooStale(long replacedNanos, long nowNanos) {
     return ageMs(replacedNanos, nowNanos) > maxStalenessMs;
   }

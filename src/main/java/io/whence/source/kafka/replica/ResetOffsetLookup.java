@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Finds where a partition restarts after its position fell outside the leader's log, by the rule
- * for a new replica. It has at most one request in flight. Thread-safe.
+ * Finds the offset at which a replica restarts after an out-of-range fetch. It uses the same start
+ * rule as for a new replica, and has at most one request in flight. Thread-safe.
  */
 public final class ResetOffsetLookup {
   private final StartOffsets rule;

@@ -19,8 +19,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes partitions to the fetchers once their start offset is known. That is immediate for an
- * existing replica or an earliest start, and otherwise needs ListOffsets. Thread-safe.
+ * Passes partitions to the fetchers once their start offset is known. An existing replica, or one
+ * with {@code start=earliest}, is passed on immediately. Any other needs a ListOffsets request
+ * first. Thread-safe.
  *
  * <p>Invariants: a partition without a leader is not listed, each partition has at most one lookup
  * in flight, and a failed lookup waits for the next {@link #lookUpOffsets}.
@@ -96,7 +97,7 @@ public final class StartOffsetResolver implements Follower {
             });
   }
 
-  /** Sends a separate call per leader, so that a hung one delays only its own partitions. */
+  /** Sends a separate call per leader, so that a hung leader delays only its own partitions. */
   private void groupByLeader(
       List<FollowedPartition> batch, Map<String, CompletableFuture<Map<Integer, Integer>>> nodes) {
     Map<Integer, List<FollowedPartition>> byNode = new HashMap<>();

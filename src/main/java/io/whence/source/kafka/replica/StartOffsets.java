@@ -61,7 +61,7 @@ public final class StartOffsets {
       Collection<TopicPartition> partitions, long sinceMs) {
     Map<TopicPartition, CompletableFuture<LeaderOffset>> ends =
         list(partitions, new Position.Latest());
-    CompletionStage<Map<TopicPartition, CompletableFuture<LeaderOffset>>> hits =
+    CompletionStage<Map<TopicPartition, CompletableFuture<LeaderOffset>>> timeOffsets =
         ended(ends.values())
             .thenApply(
                 done ->
@@ -77,14 +77,16 @@ public final class StartOffsets {
                 partition,
                 end.thenCompose(
                     logEnd ->
-                        hits.thenCompose(all -> of(partition, all))
-                            .thenApply(hit -> startPosition(hit, logEnd, sinceMs)))));
+                        timeOffsets
+                            .thenCompose(all -> of(partition, all))
+                            .thenApply(timeOffset -> startPosition(timeOffset, logEnd, sinceMs)))));
     return startPositions;
   }
 
-  private static StartPosition startPosition(LeaderOffset hit, LeaderOffset end, long sinceMs) {
-    return hit.isFound()
-        ? new StartPosition(hit.offset(), OptionalLong.of(sinceMs))
+  private static StartPosition startPosition(
+      LeaderOffset timeOffset, LeaderOffset end, long sinceMs) {
+    return timeOffset.isFound()
+        ? new StartPosition(timeOffset.offset(), OptionalLong.of(sinceMs))
         : new StartPosition(end.offset(), OptionalLong.empty());
   }
 

@@ -6,16 +6,19 @@ import java.time.Duration;
  * Where to start replicating a partition that existed before this server first listed the topics.
  */
 public sealed interface StartPoint {
-  /** At the log start. */
+  /** Starts at the log start. */
   record Earliest() implements StartPoint {}
 
-  /** At the log end. */
+  /** Starts at the log end. */
   record Latest() implements StartPoint {}
 
-  /** At the end once the topic is queried, and then backwards to the times that are queried. */
+  /**
+   * Starts at the log end once queries need the topic's index, and then backfills to the queried
+   * times.
+   */
   record OnDemand() implements StartPoint {}
 
-  /** Nowhere: nothing is indexed or stored, and every query goes to the brokers. */
+  /** Never starts. Nothing is indexed or stored, and the brokers serve every query. */
   record Never() implements StartPoint {}
 
   /** Returns whether all topics are indexed from startup. */
@@ -24,8 +27,8 @@ public sealed interface StartPoint {
   }
 
   /**
-   * At the first record that is at most {@code span} old by the source's clock, or else at the log
-   * end.
+   * Starts at the first record that is at most {@code span} old by the source's clock, or else at
+   * the log end.
    */
   record Ago(Duration span) implements StartPoint {
     public Ago {

@@ -6,14 +6,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known about one ID and partition count of a topic: when Kafka last reported them, and
- * whether it has since reported the topic as deleted or recreated. Times are {@link
- * System#nanoTime} values. Thread safety: thread-safe; reads take no lock.
+ * Records when Kafka last reported a topic's ID and partition count, and whether Kafka has since
+ * reported the topic as deleted or recreated. Times are {@link System#nanoTime} values. Thread
+ * safety: thread-safe; reads take no lock.
  */
 public final class TopicStatus {
   /**
-   * Brokers learn of a change at different times. An invalid topic therefore becomes valid again
-   * only if Kafka still reports its ID this long after the last contradicting response.
+   * Metadata changes reach the brokers at different times. An invalid topic therefore becomes valid
+   * again only if Kafka still reports its ID this long after the last contradicting response.
    */
   private static final long PROPAGATION_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -33,7 +33,7 @@ public final class TopicStatus {
     return Math.max(0, TimeUnit.NANOSECONDS.toMillis(nowNanos - reportedNanos));
   }
 
-  /** Returns whether some brokers may not know the topic yet. */
+  /** Returns whether the topic is so new that some brokers may not have its metadata yet. */
   public boolean isNew(long nowNanos) {
     return nowNanos - discoveredNanos < PROPAGATION_NANOS;
   }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class FairSlotsTest {
   @Test
-  void laterTopics_takeSlotsFromALargeOne() {
+  void morePartitionsThanSlots_selectsRoundRobinByTopic() {
     assertThat(
             FairSlots.select(
                 List.of("a0", "a1", "a2", "a3", "b0", "b1", "c0"), name -> name.charAt(0), 4))

@@ -13,7 +13,7 @@ class LookupHistoryTest {
   private final LookupHistory history = new LookupHistory(3);
 
   @Test
-  void threshold_returnsTheEarliestTimeOfThatTopicOnce() {
+  void lookupCountReachesTheThreshold_returnsTheTopicsEarliestQueriedTimeAndResets() {
     assertThat(history.count(TOPIC, 50, 0)).isEmpty();
     assertThat(history.count(RECREATED, 1, 0)).isEmpty();
     assertThat(history.count(TOPIC, 20, 1)).isEmpty();

@@ -105,7 +105,7 @@ class OnDemandTopicsTest {
   }
 
   @Test
-  void requestForAWholeCluster_opensOneBurstAndTheNewestTopicFirst() {
+  void requestsForThousandsOfPartitions_opensALimitedNumberStartingWithTheNewestRequest() {
     for (int i = 0; i < 60; i++) {
       onDemand.queries().request(topics.add("t" + i, 1_000), FROM_MS);
     }
@@ -119,7 +119,7 @@ class OnDemandTopicsTest {
   }
 
   @Test
-  void indexThatExpiredDuringDowntime_isNotOpened_butLocalOnlyRestoresIt() throws IOException {
+  void indexThatExpiredDuringDowntime_isDeletedAndRestartedByALocalOnlyLookup() throws IOException {
     FollowedTopic topic = topics.add("orders", 3);
     demand.files().write(topic.id(), new Stored(FROM_MS, false, nowMs - DAY_MS, 0));
 
@@ -148,7 +148,7 @@ class OnDemandTopicsTest {
   }
 
   @Test
-  void backfillLimit_survivesARestart() throws IOException {
+  void topicAtItsBackfillLimit_isStillCappedAfterARestart() throws IOException {
     FollowedTopic topic = topics.add("orders", 3);
     demand.files().write(topic.id(), new Stored(FROM_MS, false, nowMs, 4L << 30));
     restart();
@@ -156,7 +156,7 @@ class OnDemandTopicsTest {
   }
 
   @Test
-  void queries_postponeTheExpiryAndAreReportedToPeersWithoutGrowingTheDemand() {
+  void regularQueries_postponeTheExpiryAndAreReportedToPeersWithTheSameStartTime() {
     FollowedTopic topic = topics.add("orders", 3);
     onDemand.queries().request(topic, FROM_MS);
     for (int i = 0; i < 3; i++) {
@@ -176,7 +176,7 @@ class OnDemandTopicsTest {
   }
 
   @Test
-  void noticeThatCrossesADrop_doesNotRestartTheIndex() throws IOException {
+  void peerNoticeArrivingAfterADrop_doesNotRestartTheIndex() throws IOException {
     FollowedTopic topic = topics.add("orders", 3);
     Notice notice = new Notice("orders", FROM_MS, true);
     onDemand.queries().receive(topic, notice);
@@ -189,7 +189,7 @@ class OnDemandTopicsTest {
   }
 
   @Test
-  void newClusterNode_inheritsThePin(@TempDir Path other) throws IOException {
+  void demandMergedOnANewNode_keepsPinnedIndexesPinned(@TempDir Path other) throws IOException {
     FollowedTopic pinned = topics.add("pinned", 1);
     FollowedTopic queried = topics.add("queried", 1);
     onDemand.start(pinned, 0);

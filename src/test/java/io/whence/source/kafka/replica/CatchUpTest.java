@@ -29,27 +29,28 @@ class CatchUpTest {
 
   @TempDir private Path directory;
   private final FakeLeaders leaders = new FakeLeaders();
-  private final ReplicaFetchers idle = new ReplicaFetchers(List.of(KafkaSourceRig.idleFetcher()));
+  private final ReplicaFetchers idleFetchers =
+      new ReplicaFetchers(List.of(KafkaSourceRig.idleFetcher()));
   private final BrokerWait wait = BrokerWaits.inline(Cancellation.NONE);
-  private TestPartitions maker;
+  private TestPartitions replicas;
   private FollowedPartition partition;
 
   @BeforeEach
   void follow() {
-    maker =
+    replicas =
         new TestPartitions(
             directory,
             new StartOffsets(
                 leaders, new StartPoint.Earliest(), InstantSource.system(), TestPartitions.LIMIT),
-            idle);
+            idleFetchers);
     leaders.log(NAME).add(10, 20, 30);
-    partition = maker.following(NAME, leaders.log(NAME), 0);
+    partition = replicas.following(NAME, leaders.log(NAME), 0);
     partition.unchanged(new FetchedBounds(0, 3, 3, FakeLeaders.EPOCH, System.nanoTime()));
   }
 
   @AfterEach
   void close() {
-    idle.close();
+    idleFetchers.close();
   }
 
   /** Returns why the confirmation failed, if it did. */
@@ -68,7 +69,7 @@ class CatchUpTest {
   }
 
   @Test
-  void replica_isConfirmedOnlyAtTheLeadersEnd() {
+  void replica_isConfirmedOnlyAfterReachingTheLeadersLogEnd() {
     assertThat(failure()).isEmpty();
     leaders.log(NAME).add(40);
     assertThat(failure()).as("not fetched yet").contains(ErrorReason.LEADER_UNAVAILABLE);
@@ -78,7 +79,7 @@ class CatchUpTest {
 
   /** ListOffsets uses topic names, so a lower end within one epoch indicates a recreated topic. */
   @Test
-  void endBelowTheKnownOne_confirmsNothing() {
+  void logEndBelowTheLastFetchedHighWatermark_failsTheConfirmation() {
     leaders.log(NAME).end = 0;
     long before = partition.stalenessMs();
 
@@ -88,7 +89,7 @@ class CatchUpTest {
   }
 
   @Test
-  void endFromAnEarlierEpoch_confirmsNothing() {
+  void logEndFromAnEarlierLeaderEpoch_failsTheConfirmation() {
     partition.unchanged(new FetchedBounds(0, 3, 3, FakeLeaders.EPOCH + 1, System.nanoTime()));
     leaders.log(NAME).end = 1_000;
     assertThat(failure()).contains(ErrorReason.LEADER_UNAVAILABLE);
@@ -97,26 +98,26 @@ class CatchUpTest {
   }
 
   @Test
-  void overload_failsThePartitionWithoutARequest() {
+  void noBrokerWaitPermit_failsWithOverloadedWithoutSendingListOffsets() {
     wait.permits().drainPermits();
 
     assertThat(failure()).contains(ErrorReason.OVERLOADED);
     assertThat(leaders.requests()).isEmpty();
 
-    partition.failed(new KafkaFault(ErrorReason.NOT_READY, "moves"));
+    partition.failed(new KafkaFault(ErrorReason.NOT_READY, "the leader is moving"));
     assertThat(failure()).contains(ErrorReason.NOT_READY);
   }
 
   @Test
-  void transientFailure_isReportedAsRetriable() {
-    partition.failed(new KafkaFault(ErrorReason.NOT_READY, "moves"));
+  void replicaWithATransientFetchFault_failsWithNotReady() {
+    partition.failed(new KafkaFault(ErrorReason.NOT_READY, "the leader is moving"));
     assertThat(failure()).contains(ErrorReason.NOT_READY);
   }
 
   @Test
   void confirmationOfAStaleReplica_notifiesItsWatchers() {
     TopicPartition name = new TopicPartition("stale", 0);
-    FollowedPartition stale = maker.make(name);
+    FollowedPartition stale = replicas.make(name);
     leaders.log(name);
     long minuteAgo = System.nanoTime() - Duration.ofMinutes(1).toNanos();
     stale.unchanged(new FetchedBounds(0, 0, 0, FakeLeaders.EPOCH, minuteAgo));
@@ -131,9 +132,9 @@ class CatchUpTest {
   }
 
   @Test
-  void topic_failsOnlyItsLaggingAndUnindexedPartitions() {
+  void confirmationOfAWholeTopic_failsOnlyLaggingAndUnindexedPartitions() {
     TopicPartition lagging = new TopicPartition("t", 2);
-    FollowedPartition replica = maker.make(lagging);
+    FollowedPartition replica = replicas.make(lagging);
     TestPartitions.catchUp(replica, leaders.log(lagging), FakeLeaders.EPOCH);
     leaders.log(lagging).add(40);
     CatchUp catchUp =

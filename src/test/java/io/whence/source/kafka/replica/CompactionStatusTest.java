@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The replica has offset 1 of a leader's offsets 0 and 1. */
+/** In every test, the leader has offsets 0 and 1, and the replica starts at offset 1. */
 class CompactionStatusTest {
   private static final FollowedEnds ENDS = new FollowedEnds(0, 2, 2);
 
@@ -46,21 +46,22 @@ class CompactionStatusTest {
   }
 
   @Test
-  void newReplica_agesFromItsCreation() throws IOException {
+  void newReplicaOfACompactedTopic_measuresTheCheckAgeFromItsCreation() throws IOException {
     assertThat(status.ageMs(at(0))).isEqualTo(NOT_COMPACTED);
     status.policyCompacts();
     assertThat(status.ageMs(at(3_600))).isBetween(3_000_000L, 3_600_000L);
   }
 
   @Test
-  void compactionEnabled_agesFromTheLastPollThatExcludedIt() throws IOException {
+  void compactionEnabledLater_measuresTheCheckAgeFromTheLastPollWithoutCompaction()
+      throws IOException {
     status.policyRetains(at(10));
     status.policyCompacts();
     assertThat(status.ageMs(at(40))).isEqualTo(30_000);
   }
 
   @Test
-  void restart_isUncheckedWhateverThePolicy_untilTheFinalCheck() throws IOException {
+  void restartOfAFormerlyCompactedReplica_isUncheckedUntilTheFinalCheck() throws IOException {
     status.policyCompacts();
     status.checked(at(10), 1);
     restart();
@@ -75,7 +76,8 @@ class CompactionStatusTest {
   }
 
   @Test
-  void backfill_movesTheCheckTimeBack_andVoidsACheckOfTheShorterReplica() throws IOException {
+  void backfill_movesTheCheckTimeBackAndRejectsACheckThatMissedTheAddedRecords()
+      throws IOException {
     status.policyCompacts();
     status.checked(at(20), 1);
     backfill(at(10));
@@ -88,7 +90,7 @@ class CompactionStatusTest {
   }
 
   @Test
-  void backfillFromAnEarlierRun_needsAnotherFinalCheck() throws IOException {
+  void backfillStagedBeforeARestart_requiresAnotherCompactionCheck() throws IOException {
     status.policyCompacts();
     status.checkedFinally(at(20), 1);
     backfill(BEFORE_STARTUP);

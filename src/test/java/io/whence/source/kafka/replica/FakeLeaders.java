@@ -18,19 +18,19 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Fake leaders whose logs are single segments that map offsets to timestamps. They can fail, hang,
- * find nothing or be missing. Not thread-safe.
+ * Fake leaders whose logs are single segments that map offsets to timestamps. A test can make a
+ * partition's requests fail, hang or return no record, or remove its leader. Not thread-safe.
  */
 public final class FakeLeaders implements Leaders {
   /** The leader epoch that is returned with a log end. */
   static final int EPOCH = 7;
 
-  private final Set<String> createdAnew = new HashSet<>();
+  private final Set<String> recreatedTopics = new HashSet<>();
   private final Map<String, Throwable> failingIds = new HashMap<>();
   private final Map<TopicPartition, Log> logs = new HashMap<>();
   private final Map<TopicPartition, Throwable> failing = new HashMap<>();
   private final Set<TopicPartition> hanging = new HashSet<>();
-  private final Set<TopicPartition> silent = new HashSet<>();
+  private final Set<TopicPartition> withoutTimestampResults = new HashSet<>();
   private final Set<TopicPartition> leaderless = new HashSet<>();
   private final List<Map<TopicPartition, Position>> requests = new ArrayList<>();
 
@@ -61,8 +61,8 @@ public final class FakeLeaders implements Leaders {
   }
 
   /** Makes every timestamp search of a partition return nothing. */
-  void silence(TopicPartition partition) {
-    silent.add(partition);
+  void returnNoTimestampResults(TopicPartition partition) {
+    withoutTimestampResults.add(partition);
   }
 
   void loseLeader(TopicPartition partition) {
@@ -71,7 +71,7 @@ public final class FakeLeaders implements Leaders {
 
   /** Recreates a topic with a new ID. */
   public void recreate(String topic) {
-    createdAnew.add(topic);
+    recreatedTopics.add(topic);
   }
 
   /** Makes lookups of a topic's ID fail. */
@@ -80,10 +80,10 @@ public final class FakeLeaders implements Leaders {
   }
 
   /** Ends the injected failures. */
-  void heal() {
+  void clearFailures() {
     failing.clear();
     hanging.clear();
-    silent.clear();
+    withoutTimestampResults.clear();
     leaderless.clear();
   }
 
@@ -105,7 +105,7 @@ public final class FakeLeaders implements Leaders {
     if (hanging.contains(partition)) {
       return new CompletableFuture<>();
     }
-    if (silent.contains(partition) && position instanceof Position.AtOrAfter) {
+    if (withoutTimestampResults.contains(partition) && position instanceof Position.AtOrAfter) {
       return CompletableFuture.completedFuture(new LeaderOffset(-1, -1, -1));
     }
     Throwable failure = failing.get(partition);
@@ -155,7 +155,7 @@ public final class FakeLeaders implements Leaders {
     Map<String, CompletableFuture<TopicId>> ids = new HashMap<>();
     for (String topic : topics) {
       TopicId id =
-          createdAnew.contains(topic) ? new TopicId(new UUID(2, 2)) : TestPartitions.id(topic);
+          recreatedTopics.contains(topic) ? new TopicId(new UUID(2, 2)) : TestPartitions.id(topic);
       Throwable failure = failingIds.get(topic);
       ids.put(
           topic,

@@ -31,12 +31,13 @@ class FollowedPartitionTest {
 
   @TempDir private Path directory;
   private final FakeLeaders leaders = new FakeLeaders();
-  private final ReplicaFetchers idle = new ReplicaFetchers(List.of(KafkaSourceRig.idleFetcher()));
+  private final ReplicaFetchers idleFetchers =
+      new ReplicaFetchers(List.of(KafkaSourceRig.idleFetcher()));
   private final CountDownLatch trimming = new CountDownLatch(1);
   private final CountDownLatch mayTrim = new CountDownLatch(1);
 
   /** Runs under the log lock, which simulates a slow disk. */
-  private final LogEvents slow =
+  private final LogEvents slowDiskEvents =
       new LogEvents() {
         @Override
         public void trimmed(TopicPartition partition, long logStartOffset, String why) {
@@ -49,25 +50,25 @@ class FollowedPartitionTest {
         }
       };
 
-  private TestPartitions maker;
+  private TestPartitions replicas;
   private FollowedPartition partition;
 
   @BeforeEach
   void follow() {
-    maker =
+    replicas =
         new TestPartitions(
             directory,
             new StartOffsets(
                 leaders, new StartPoint.Earliest(), InstantSource.system(), TestPartitions.LIMIT),
-            idle,
-            slow);
+            idleFetchers,
+            slowDiskEvents);
     leaders.log(NAME).add(10, 20, 30);
-    partition = maker.following(NAME, leaders.log(NAME), 0);
+    partition = replicas.following(NAME, leaders.log(NAME), 0);
   }
 
   @AfterEach
   void close() {
-    idle.close();
+    idleFetchers.close();
   }
 
   private static void assertReason(FollowedPartition partition, ErrorReason reason) {
@@ -78,7 +79,7 @@ class FollowedPartitionTest {
 
   /** A Fetch response was in flight when the truncation was scheduled. */
   @Test
-  void truncatedReplica_servesNothingUntilRefetchedDespiteEarlierConfirmations() {
+  void truncatedReplica_failsWithNotReadyUntilRefetchedDespiteEarlierConfirmations() {
     int before = partition.truncations();
     assertThat(partition.refetchFrom(0)).isTrue();
     assertThat(partition.refetchFrom(0)).as("a truncation is pending").isFalse();
@@ -97,37 +98,37 @@ class FollowedPartitionTest {
   }
 
   @Test
-  void repeatedBounds_renewFreshness_andNeverHideAChangeOrAFault() {
+  void unchangedFetchResponses_resetStalenessAndStillApplyNewBoundsAndClearFaults() {
     long old = System.nanoTime() - TimeUnit.SECONDS.toNanos(10);
-    FollowedPartition quiet = maker.make(new TopicPartition("quiet", 0));
-    quiet.unchanged(new FetchedBounds(0, 0, 0, 0, old));
+    FollowedPartition idleReplica = replicas.make(new TopicPartition("quiet", 0));
+    idleReplica.unchanged(new FetchedBounds(0, 0, 0, 0, old));
 
-    quiet.unchanged(new FetchedBounds(0, 0, 0, 0, old + 100_000_000));
-    assertThat(quiet.state().stalenessMs(old + 100_000_000)).isZero();
+    idleReplica.unchanged(new FetchedBounds(0, 0, 0, 0, old + 100_000_000));
+    assertThat(idleReplica.state().stalenessMs(old + 100_000_000)).isZero();
 
-    quiet.failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "disconnected"));
-    quiet.unchanged(new FetchedBounds(0, 0, 0, 0, old + 110_000_000));
-    assertThat(quiet.fault()).isEmpty();
+    idleReplica.failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "disconnected"));
+    idleReplica.unchanged(new FetchedBounds(0, 0, 0, 0, old + 110_000_000));
+    assertThat(idleReplica.fault()).isEmpty();
 
-    quiet.unchanged(new FetchedBounds(0, 0, 0, 1, old + 120_000_000));
-    assertThat(quiet.state().hasReached(0, 1)).as("the new leader epoch").isTrue();
+    idleReplica.unchanged(new FetchedBounds(0, 0, 0, 1, old + 120_000_000));
+    assertThat(idleReplica.state().hasReached(0, 1)).as("the new leader epoch").isTrue();
 
-    quiet.unchanged(new FetchedBounds(0, 5, 5, 1, old + 130_000_000));
-    quiet.unchanged(new FetchedBounds(0, 5, 5, 1, old + 140_000_000));
-    assertThat(quiet.state().stalenessMs(old + 140_000_000))
+    idleReplica.unchanged(new FetchedBounds(0, 5, 5, 1, old + 130_000_000));
+    idleReplica.unchanged(new FetchedBounds(0, 5, 5, 1, old + 140_000_000));
+    assertThat(idleReplica.state().stalenessMs(old + 140_000_000))
         .as("the replica is behind")
         .isEqualTo(20);
   }
 
   @Test
-  void repeatedBounds_reachTheLogFourTimesASecond() {
+  void unchangedFetchResponses_areAppliedToTheLogAtMostEvery250Ms() {
     long start = System.nanoTime();
-    FollowedPartition quiet = maker.make(new TopicPartition("quiet", 0));
+    FollowedPartition idleReplica = replicas.make(new TopicPartition("quiet", 0));
     List<Long> appliedMs = new ArrayList<>();
     for (long ms = 0; ms <= 600; ms += 50) {
       FetchedBounds bounds = new FetchedBounds(0, 0, 0, 0, start + ms * 1_000_000);
-      quiet.unchanged(bounds);
-      if (quiet.bounds().orElseThrow().equals(bounds)) {
+      idleReplica.unchanged(bounds);
+      if (idleReplica.bounds().orElseThrow().equals(bounds)) {
         appliedMs.add(ms);
       }
     }
@@ -140,37 +141,38 @@ class FollowedPartitionTest {
   void staleReplicaConfirmed_notifiesWatchersOnceItServes() {
     TopicPartition name = new TopicPartition("late", 0);
     FakeLeaders.Log leader = leaders.log(name);
-    FollowedPartition late = maker.make(name);
-    late.unchanged(new FetchedBounds(0, 0, 0, 0, System.nanoTime() - TimeUnit.MINUTES.toNanos(1)));
-    assertReason(late, ErrorReason.LEADER_UNAVAILABLE);
+    FollowedPartition staleReplica = replicas.make(name);
+    staleReplica.unchanged(
+        new FetchedBounds(0, 0, 0, 0, System.nanoTime() - TimeUnit.MINUTES.toNanos(1)));
+    assertReason(staleReplica, ErrorReason.LEADER_UNAVAILABLE);
     List<Boolean> notifications = new ArrayList<>();
-    late.log().watch(40, () -> notifications.add(isServing(late)));
+    staleReplica.log().watch(40, () -> notifications.add(isServing(staleReplica)));
     leader.add(40);
 
-    TestPartitions.catchUp(late, leader);
+    TestPartitions.catchUp(staleReplica, leader);
 
     assertThat(notifications).endsWith(true);
     notifications.clear();
-    TestPartitions.catchUp(late, leader);
+    TestPartitions.catchUp(staleReplica, leader);
     assertThat(notifications).as("the replica was never stale").isEmpty();
   }
 
   @Test
   void initialCatchUp_notifiesWatchersOnceItServes() {
     TopicPartition name = new TopicPartition("new", 0);
-    FollowedPartition first = maker.make(name);
+    FollowedPartition newReplica = replicas.make(name);
     List<Boolean> notifications = new ArrayList<>();
-    first.log().watch(40, () -> notifications.add(isServing(first)));
+    newReplica.log().watch(40, () -> notifications.add(isServing(newReplica)));
     FakeLeaders.Log leader = leaders.log(name);
     leader.add(50);
 
-    TestPartitions.catchUp(first, leader);
+    TestPartitions.catchUp(newReplica, leader);
 
     assertThat(notifications).endsWith(true);
   }
 
   @Test
-  void onlyPermanentFaults_notifyWatchersRepeatedly() {
+  void periodicFaultNotification_notifiesWatchersOnlyOfPermanentFaults() {
     List<Boolean> notifications = new ArrayList<>();
     partition.log().watch(40, () -> notifications.add(true));
     partition.notifyOfPermanentFault();
@@ -186,18 +188,18 @@ class FollowedPartitionTest {
   }
 
   @Test
-  void beforeCatchUp_failsWithAPermanentReasonOrNotReady() {
-    FollowedPartition first = maker.make(new TopicPartition("new", 0));
-    assertReason(first, ErrorReason.NOT_READY);
-    first.failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "is unreachable"));
-    assertReason(first, ErrorReason.NOT_READY);
-    first.failed(new KafkaFault(ErrorReason.UNSUPPORTED_FORMAT, "is too old"));
-    assertReason(first, ErrorReason.UNSUPPORTED_FORMAT);
+  void snapshotBeforeCatchUp_failsWithNotReadyUnlessTheFaultIsPermanent() {
+    FollowedPartition newReplica = replicas.make(new TopicPartition("new", 0));
+    assertReason(newReplica, ErrorReason.NOT_READY);
+    newReplica.failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "is unreachable"));
+    assertReason(newReplica, ErrorReason.NOT_READY);
+    newReplica.failed(new KafkaFault(ErrorReason.UNSUPPORTED_FORMAT, "is too old"));
+    assertReason(newReplica, ErrorReason.UNSUPPORTED_FORMAT);
   }
 
   @Test
   void leaderWithoutFetchV12_marksTheReplicaAsUnsupportedAndFailsWithNotFollowed() {
-    FollowedPartition replica = maker.make(new TopicPartition("new", 0));
+    FollowedPartition replica = replicas.make(new TopicPartition("new", 0));
 
     replica.failed(new KafkaFault(ErrorReason.UNSUPPORTED, "Whence requires Fetch v12"));
 
@@ -206,7 +208,7 @@ class FollowedPartitionTest {
   }
 
   @Test
-  void slowWrite_doesNotBlockAConfirmationBeyondItsTimeout() throws Exception {
+  void slowWriteHoldingTheLogLock_doesNotBlockWhenReached() throws Exception {
     FetchedBounds bounds = new FetchedBounds(1, 3, 3, 0, System.nanoTime());
     Thread fetcher = new Thread(() -> partition.unchanged(bounds));
     fetcher.start();
@@ -235,7 +237,7 @@ class FollowedPartitionTest {
   }
 
   @Test
-  void backlogLimit_endsAtTheFirstHighWatermark() {
+  void catchUpBandwidthLimit_isLiftedAtTheHighWatermarkSeenAtStartup() {
     Bandwidth limit = new Bandwidth(1, System::nanoTime);
     StartOffsets rule =
         new StartOffsets(
@@ -245,7 +247,7 @@ class FollowedPartitionTest {
             "cluster",
             partition.topicId(),
             partition.log(),
-            new ResetOffsetLookup(rule, idle),
+            new ResetOffsetLookup(rule, idleFetchers),
             Duration.ofSeconds(30),
             limit,
             true);

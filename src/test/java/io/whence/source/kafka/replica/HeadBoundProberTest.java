@@ -24,23 +24,24 @@ class HeadBoundProberTest {
 
   @TempDir private Path directory;
   private final FakeLeaders leaders = new FakeLeaders();
-  private final ReplicaFetchers idle = new ReplicaFetchers(List.of(KafkaSourceRig.idleFetcher()));
+  private final ReplicaFetchers idleFetchers =
+      new ReplicaFetchers(List.of(KafkaSourceRig.idleFetcher()));
   private final Queue<Runnable> tasks = new ArrayDeque<>();
-  private TestPartitions maker;
+  private TestPartitions replicas;
 
   @BeforeEach
   void setUp() {
-    maker =
+    replicas =
         new TestPartitions(
             directory,
             new StartOffsets(
                 leaders, new StartPoint.Latest(), InstantSource.system(), TestPartitions.LIMIT),
-            idle);
+            idleFetchers);
   }
 
   @AfterEach
   void close() {
-    idle.close();
+    idleFetchers.close();
   }
 
   private HeadBoundProber headProber(List<FollowedPartition> partitions) {
@@ -58,7 +59,7 @@ class HeadBoundProberTest {
   }
 
   @Test
-  void manyPartitions_looseAfterOneRound_exactAfterSome() {
+  void severalPartialReplicas_getALooseBoundInOneSharedRoundAndAnExactBoundLater() {
     List<FollowedPartition> all =
         IntStream.range(0, 5)
             .mapToObj(
@@ -66,12 +67,14 @@ class HeadBoundProberTest {
                   TopicPartition name = new TopicPartition("t", i);
                   FakeLeaders.Log log = leaders.log(name);
                   IntStream.range(0, 20).forEach(n -> log.add(1_000_000 + n * 1_000L + i));
-                  return maker.following(name, log, 10);
+                  return replicas.following(name, log, 10);
                 })
             .toList();
     HeadBoundProber headProber = headProber(all);
     headProber.check();
-    assertThat(leaders.requests()).singleElement().satisfies(q -> assertThat(q).hasSize(5));
+    assertThat(leaders.requests())
+        .singleElement()
+        .satisfies(request -> assertThat(request).hasSize(5));
     headProber.check();
     assertThat(leaders.requests()).as("one round at a time").hasSize(1);
     tasks.remove().run();
@@ -87,9 +90,9 @@ class HeadBoundProberTest {
   }
 
   @Test
-  void partitionWithoutFollowedRecords_waits() {
+  void emptyReplica_isNotProbedUntilItHasARecord() {
     FakeLeaders.Log log = leaders.log(A).add(10, 20);
-    FollowedPartition partition = maker.following(A, log, 2);
+    FollowedPartition partition = replicas.following(A, log, 2);
     HeadBoundProber headProber = headProber(List.of(partition));
     headProber.check();
     assertThat(leaders.requests()).isEmpty();
@@ -104,18 +107,18 @@ class HeadBoundProberTest {
   @Test
   void failingLeader_isRetriedInTheNextPassWhileOthersContinue() {
     FakeLeaders.Log log = leaders.log(A).add(10, 20, 30);
-    FollowedPartition a = maker.following(A, log, 2);
+    FollowedPartition a = replicas.following(A, log, 2);
     leaders.log(B).add(10, 20, 30);
-    FollowedPartition b = maker.following(B, leaders.log(B), 2);
+    FollowedPartition b = replicas.following(B, leaders.log(B), 2);
     leaders.fail(A, new TimeoutException("slow"));
     HeadBoundProber headProber = headProber(List.of(a, b));
     headProber.check();
     runTasks();
     assertThat(belowMs(b)).isEqualTo(21);
     assertThat(belowMs(a)).isEqualTo(Long.MAX_VALUE);
-    assertThat(leaders.requests().stream().filter(q -> q.containsKey(A))).hasSize(1);
+    assertThat(leaders.requests().stream().filter(request -> request.containsKey(A))).hasSize(1);
 
-    leaders.heal();
+    leaders.clearFailures();
     headProber.check();
     runTasks();
     assertThat(belowMs(a)).isEqualTo(21);
@@ -124,7 +127,7 @@ class HeadBoundProberTest {
   @Test
   void logRestartedDuringAProbe_ignoresTheResult() {
     FakeLeaders.Log log = leaders.log(A).add(10, 20, 30, 40, 50);
-    FollowedPartition partition = maker.following(A, log, 2);
+    FollowedPartition partition = replicas.following(A, log, 2);
     HeadBoundProber headProber = headProber(List.of(partition));
     headProber.check();
     log.add(60);
@@ -139,23 +142,23 @@ class HeadBoundProberTest {
   }
 
   @Test
-  void emptyResultsOnAGrowingLog_backOff() {
+  void emptyListOffsetsResultsOnAGrowingLog_reduceTheProbeRate() {
     FakeLeaders.Log log = leaders.log(A).add(1_000_000, 1_001_000, 1_002_000, 1_003_000);
-    FollowedPartition partition = maker.following(A, log, 2);
-    leaders.silence(A);
+    FollowedPartition partition = replicas.following(A, log, 2);
+    leaders.returnNoTimestampResults(A);
     HeadBoundProber headProber = headProber(List.of(partition));
     int first = passWhileTheLogGrows(headProber, partition, log);
     assertThat(first).as("probes in the first pass").isBetween(2, 60);
 
-    int probing = 0;
+    int passesWithProbes = 0;
     for (int pass = 1; pass < 1_000; pass++) {
-      probing += passWhileTheLogGrows(headProber, partition, log) > 0 ? 1 : 0;
+      passesWithProbes += passWhileTheLogGrows(headProber, partition, log) > 0 ? 1 : 0;
     }
-    assertThat(probing).as("passes with a probe, out of 999").isBetween(8, 14);
+    assertThat(passesWithProbes).as("passes with a probe, out of 999").isBetween(8, 14);
     assertThat(leaders.requests()).hasSizeLessThan(15 * 60);
     assertThat(belowMs(partition)).as("an empty result proves nothing").isEqualTo(Long.MAX_VALUE);
 
-    leaders.heal();
+    leaders.clearFailures();
     for (int pass = 0; pass <= 128; pass++) {
       passWhileTheLogGrows(headProber, partition, log);
     }
@@ -178,13 +181,13 @@ class HeadBoundProberTest {
   }
 
   @Test
-  void headNewerThanAGrowingReplica_isProbedAboutOncePerPass() {
+  void unindexedRecordsNewerThanTheReplica_areProbedAtMostOncePerPass() {
     FakeLeaders.Log log = leaders.log(A);
     for (long i = 0; i < 500; i++) {
       log.add(1_000_000 + i * 1_000);
     }
     log.add(1_000_500);
-    FollowedPartition partition = maker.following(A, log, 500);
+    FollowedPartition partition = replicas.following(A, log, 500);
     HeadBoundProber headProber = headProber(List.of(partition));
     for (int pass = 0; pass < 20; pass++) {
       assertThat(passWhileTheLogGrows(headProber, partition, log)).isLessThanOrEqualTo(1);

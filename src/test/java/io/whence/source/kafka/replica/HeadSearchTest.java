@@ -11,70 +11,70 @@ class HeadSearchTest {
   private static final long BASE_MS = 1_700_000_000_000L;
 
   @Test
-  void orderedLog_provenInOneRound_thenExact() {
+  void orderedLog_findsALooseBoundInOneRoundAndThenTheExactBound() {
     FakeLeaders.Log log = new FakeLeaders.Log();
     for (int i = 0; i < 100; i++) {
       log.add(BASE_MS + i * 1_000L);
     }
-    Run run = new Run(log, 50);
+    SearchRun run = new SearchRun(log, 50);
     run.step();
     assertThat(run.search.provenMs()).isBetween(BASE_MS + 49_001, BASE_MS + 65_000);
 
-    run.toEnd();
+    run.runToCompletion();
     assertThat(run.search.isExact()).isTrue();
     assertThat(run.search.provenMs()).isEqualTo(BASE_MS + 49_001);
     assertThat(run.rounds).isLessThan(30);
   }
 
   @Test
-  void headWithLaterRecords_waitsForRecordsThatAreLater() {
+  void unindexedRecordNewerThanTheReplica_findsNoBoundUntilANewerRecordArrives() {
     FakeLeaders.Log log = new FakeLeaders.Log().add(1_000, 9_000, 2_000, 3_000);
-    Run run = new Run(log, 2);
-    run.toEnd();
+    SearchRun run = new SearchRun(log, 2);
+    run.runToCompletion();
     assertThat(run.search.provenMs()).isEqualTo(NOT_PROVEN);
     int before = run.rounds;
-    run.toEnd();
+    run.runToCompletion();
     assertThat(run.rounds).as("no further probes").isEqualTo(before);
 
     log.add(9_000);
-    run.toEnd();
+    run.runToCompletion();
     assertThat(run.rounds).as("not late enough").isEqualTo(before);
     log.add(9_500);
-    run.toEnd();
+    run.runToCompletion();
     assertThat(run.search.provenMs()).isEqualTo(9_001);
     assertThat(run.search.isExact()).isTrue();
   }
 
   @Test
-  void headWithoutTimestamps_isBelowEveryTimestamp() {
+  void unindexedRecordsWithoutTimestamps_haveABoundOfZero() {
     FakeLeaders.Log log = new FakeLeaders.Log().add(-1, -1, 5_000, 6_000);
-    Run run = new Run(log, 2);
-    run.toEnd();
+    SearchRun run = new SearchRun(log, 2);
+    run.runToCompletion();
     assertThat(run.search.provenMs()).isZero();
     assertThat(run.search.isExact()).isTrue();
   }
 
   @Test
-  void existingProof_isTightened() {
+  void existingLooseBound_isTightenedToTheExactBound() {
     FakeLeaders.Log log = new FakeLeaders.Log().add(1_000, 1_500, 2_000, 90_000);
-    Run run = new Run(log, 2);
+    SearchRun run = new SearchRun(log, 2);
     run.search.proven(1_800);
-    run.toEnd();
+    run.runToCompletion();
     assertThat(run.search.provenMs()).isEqualTo(1_501);
   }
 
   @Test
-  void emptyResult_provesNothingAndLowerTimestampsAreTried() {
+  void emptyListOffsetsResult_continuesWithLowerTimestamps() {
     // The replica's records end at 5,000, but a deleted record inflates its largest timestamp.
     FakeLeaders.Log log = new FakeLeaders.Log().add(1_000, 2_000, 3_000, 5_000);
-    Run run = new Run(log, 2);
+    SearchRun run = new SearchRun(log, 2);
     run.largestMs = 1_000_000;
-    run.toEnd();
+    run.runToCompletion();
     assertThat(run.search.provenMs()).isEqualTo(2_001);
   }
 
   @Test
-  void randomLogs_proofsAreSoundAndExactWithoutEmptyResults() {
+  void randomLogs_boundIsNeverTooLowAndIsExactIfListOffsetsFindsEveryRecord() {
     long seed = System.nanoTime();
     System.out.println("HeadSearchTest seed " + seed);
     Random random = new Random(seed);
@@ -85,15 +85,15 @@ class HeadSearchTest {
       for (int i = 0; i < count; i++) {
         log.add(random.nextInt(20) == 0 ? -1 : BASE_MS + i * 700L + random.nextInt(disorderMs));
       }
-      Run run = new Run(log, 1 + random.nextInt(count - 1));
-      run.silence = random.nextInt(3) == 0 ? random.nextDouble() * 0.3 : 0;
+      SearchRun run = new SearchRun(log, 1 + random.nextInt(count - 1));
+      run.emptyResultRate = random.nextInt(3) == 0 ? random.nextDouble() * 0.3 : 0;
       run.random = random;
-      run.toEnd();
+      run.runToCompletion();
       long exactMs = run.exactMs();
       assertThat(run.search.provenMs())
           .as("seed %d round %d", seed, round)
           .isGreaterThanOrEqualTo(exactMs);
-      if (run.silence == 0) {
+      if (run.emptyResultRate == 0) {
         long expected = run.largestFollowedMs() >= exactMs ? exactMs : NOT_PROVEN;
         assertThat(run.search.provenMs()).as("seed %d round %d", seed, round).isEqualTo(expected);
       }
@@ -102,19 +102,19 @@ class HeadSearchTest {
   }
 
   /** A search over a log whose records below an offset are not replicated. */
-  private static final class Run {
+  private static final class SearchRun {
     final FakeLeaders.Log log;
     final long endOffset;
     final HeadSearch search;
     Random random = new Random(1);
 
-    /** How often a probe is empty although a record matches. */
-    double silence;
+    /** The probability that a probe returns no record although one matches. */
+    double emptyResultRate;
 
     long largestMs = Long.MIN_VALUE;
     int rounds;
 
-    Run(FakeLeaders.Log log, long endOffset) {
+    SearchRun(FakeLeaders.Log log, long endOffset) {
       this.log = log;
       this.endOffset = endOffset;
       this.search = new HeadSearch(endOffset, NOT_PROVEN, log.records.get(endOffset));
@@ -130,26 +130,26 @@ class HeadSearchTest {
       return log.records.tailMap(endOffset).values().stream().mapToLong(ms -> ms).max().orElse(-1);
     }
 
-    void toEnd() {
+    void runToCompletion() {
       for (int i = 0; i < 200 && step(); i++) {
         assertThat(search.provenMs()).isGreaterThanOrEqualTo(exactMs());
       }
     }
 
     boolean step() {
-      long reachMs = Math.max(largestMs, largestFollowedMs());
-      OptionalLong next = search.isExact() ? OptionalLong.empty() : search.next(reachMs);
+      long maxProbeMs = Math.max(largestMs, largestFollowedMs());
+      OptionalLong next = search.isExact() ? OptionalLong.empty() : search.next(maxProbeMs);
       next.ifPresent(
           ms -> {
             rounds++;
-            assertThat(ms).isBetween(0L, Math.max(reachMs, search.provenMs() - 1));
-            search.record(ms, find(ms), reachMs);
+            assertThat(ms).isBetween(0L, Math.max(maxProbeMs, search.provenMs() - 1));
+            search.record(ms, find(ms), maxProbeMs);
           });
       return next.isPresent();
     }
 
     private LeaderOffset find(long ms) {
-      if (random.nextDouble() < silence) {
+      if (random.nextDouble() < emptyResultRate) {
         return new LeaderOffset(-1, -1, -1);
       }
       return log.records.entrySet().stream()

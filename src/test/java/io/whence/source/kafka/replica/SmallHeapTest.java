@@ -40,7 +40,7 @@ class SmallHeapTest {
                 "-Xmx64m",
                 "-cp",
                 System.getProperty("java.class.path"),
-                Following.class.getName(),
+                ReplicaProcess.class.getName(),
                 file.toString(),
                 directory.resolve("log").toString(),
                 output.toString())
@@ -59,12 +59,12 @@ class SmallHeapTest {
   }
 
   /** Replicates the batch in a separate JVM. */
-  static final class Following {
-    private Following() {}
+  static final class ReplicaProcess {
+    private ReplicaProcess() {}
 
     public static void main(String[] args) throws IOException {
       ByteBuffer batch = ByteBuffer.wrap(Files.readAllBytes(Path.of(args[0])));
-      ReplicaFetchers none = new ReplicaFetchers(List.of());
+      ReplicaFetchers noFetchers = new ReplicaFetchers(List.of());
       StartOffsets rule =
           new StartOffsets(
               new FakeLeaders(),
@@ -72,7 +72,7 @@ class SmallHeapTest {
               InstantSource.system(),
               TestPartitions.LIMIT);
       FollowedPartition partition =
-          new TestPartitions(Path.of(args[1]), rule, none).make(new TopicPartition("t", 0));
+          new TestPartitions(Path.of(args[1]), rule, noFetchers).make(new TopicPartition("t", 0));
       AtomicInteger notifications = new AtomicInteger();
       partition.log().watch(40, notifications::incrementAndGet);
       FetchedBounds bounds = new FetchedBounds(0, 1, 1, 0, System.nanoTime());

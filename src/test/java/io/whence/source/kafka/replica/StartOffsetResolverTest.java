@@ -26,14 +26,15 @@ class StartOffsetResolverTest {
   private final FakeLeaders leaders = new FakeLeaders();
   private final ManualClock clock = new ManualClock(100_000);
   private final List<FollowedPartition> followed = new ArrayList<>();
-  private final ReplicaFetchers idle = new ReplicaFetchers(List.of(KafkaSourceRig.idleFetcher()));
+  private final ReplicaFetchers idleFetchers =
+      new ReplicaFetchers(List.of(KafkaSourceRig.idleFetcher()));
 
   @AfterEach
   void close() {
-    idle.close();
+    idleFetchers.close();
   }
 
-  private final class Recorder implements Follower {
+  private final class RecordingFollower implements Follower {
     @Override
     public void follow(FollowedPartition partition) {
       followed.add(partition);
@@ -49,19 +50,19 @@ class StartOffsetResolverTest {
     return new StartOffsets(leaders, point, clock, TestPartitions.LIMIT);
   }
 
-  private StartOffsetResolver starts(StartPoint point) {
-    return new StartOffsetResolver(leaders, rule(point), new Recorder(), Runnable::run);
+  private StartOffsetResolver newResolver(StartPoint point) {
+    return new StartOffsetResolver(leaders, rule(point), new RecordingFollower(), Runnable::run);
   }
 
   private FollowedPartition partition(TopicPartition name, StartPoint point) {
-    return new TestPartitions(directory, rule(point), idle).make(name);
+    return new TestPartitions(directory, rule(point), idleFetchers).make(name);
   }
 
   @Test
-  void earliest_followsImmediately() {
+  void startEarliest_beginsFetchingWithoutListOffsets() {
     StartPoint point = new StartPoint.Earliest();
     FollowedPartition partition = partition(A, point);
-    starts(point).follow(partition);
+    newResolver(point).follow(partition);
 
     assertThat(followed).containsExactly(partition);
     assertThat(partition.position().nextOffset()).isZero();
@@ -69,42 +70,44 @@ class StartOffsetResolverTest {
   }
 
   @Test
-  void latest_followsFromTheEnd() {
+  void startLatest_beginsFetchingAtTheLogEnd() {
     StartPoint point = new StartPoint.Latest();
     leaders.log(A).add(1, 2, 3);
     leaders.log(B).add(1);
-    StartOffsetResolver starts = starts(point);
+    StartOffsetResolver resolver = newResolver(point);
     FollowedPartition a = partition(A, point);
     FollowedPartition b = partition(B, point);
     FollowedPartition c = partition(C, point);
-    List.of(a, b, c).forEach(starts::follow);
+    List.of(a, b, c).forEach(resolver::follow);
     assertThat(followed).isEmpty();
 
-    starts.lookUpOffsets();
+    resolver.lookUpOffsets();
     assertThat(followed).containsExactlyInAnyOrder(a, b, c);
     assertThat(a.position().nextOffset()).isEqualTo(3);
     assertThat(b.position().nextOffset()).isEqualTo(1);
     assertThat(c.position().nextOffset()).isZero();
     assertThat(leaders.requests()).as("one request for each of two leaders").hasSize(2);
-    starts.lookUpOffsets();
+    resolver.lookUpOffsets();
     assertThat(leaders.requests()).hasSize(2);
   }
 
   @Test
-  void ago_startsAtTheFirstRecentRecordAndBoundsTheHead() {
+  void startAge_beginsAtTheFirstRecentRecordAndBoundsTheSkippedTimestamps() {
     StartPoint point = new StartPoint.Ago(Duration.ofSeconds(10));
     leaders.log(A).add(80_000, 85_000, 90_000, 70_000);
     leaders.log(C).add(89_999);
     FollowedPartition a = partition(A, point);
     FollowedPartition c = partition(C, point);
-    StartOffsetResolver starts = starts(point);
-    List.of(a, c).forEach(starts::follow);
-    starts.lookUpOffsets();
+    StartOffsetResolver resolver = newResolver(point);
+    List.of(a, c).forEach(resolver::follow);
+    resolver.lookUpOffsets();
 
     assertThat(a.position().nextOffset()).isEqualTo(2);
-    assertThat(c.position().nextOffset()).as("the end").isEqualTo(1);
+    assertThat(c.position().nextOffset())
+        .as("the log end, because no record is recent")
+        .isEqualTo(1);
     assertThat(leaders.requests())
-        .as("ends before times")
+        .as("the log end is listed before the timestamp")
         .extracting(request -> request.get(A))
         .containsExactly(new Position.Latest(), new Position.AtOrAfter(90_000));
     TestPartitions.catchUp(a, leaders.log(A));
@@ -112,14 +115,14 @@ class StartOffsetResolverTest {
   }
 
   @Test
-  void existingReplica_resumes() {
+  void existingReplica_resumesAtItsEndWithoutListOffsets() {
     StartPoint point = new StartPoint.Latest();
     FakeLeaders.Log log = leaders.log(A).add(1, 2, 3);
     FollowedPartition partition =
-        new TestPartitions(directory, rule(point), idle).following(A, log, 1);
+        new TestPartitions(directory, rule(point), idleFetchers).following(A, log, 1);
     log.add(4, 5);
-    StartOffsetResolver starts = starts(point);
-    starts.follow(partition);
+    StartOffsetResolver resolver = newResolver(point);
+    resolver.follow(partition);
 
     assertThat(followed).containsExactly(partition);
     assertThat(partition.position().nextOffset()).isEqualTo(3);
@@ -132,13 +135,13 @@ class StartOffsetResolverTest {
     TopicPartition d = new TopicPartition("t", 3);
     leaders.log(A).add(1, 2);
     leaders.loseLeader(B);
-    leaders.fail(C, new TopicAuthorizationException("no right"));
+    leaders.fail(C, new TopicAuthorizationException("access denied"));
     leaders.hang(d);
-    StartOffsetResolver starts = starts(point);
+    StartOffsetResolver resolver = newResolver(point);
     List<FollowedPartition> all =
         List.of(A, B, C, d).stream().map(p -> partition(p, point)).toList();
-    all.forEach(starts::follow);
-    starts.lookUpOffsets();
+    all.forEach(resolver::follow);
+    resolver.lookUpOffsets();
 
     assertThat(followed).containsExactly(all.get(0));
     assertThat(all.get(1).fault())
@@ -155,27 +158,27 @@ class StartOffsetResolverTest {
         .allSatisfy(request -> assertThat(request).doesNotContainKey(B));
 
     int before = leaders.requests().size();
-    starts.lookUpOffsets();
+    resolver.lookUpOffsets();
     assertThat(leaders.requests().subList(before, leaders.requests().size()))
         .as("omits the partition whose lookup is in flight")
         .allSatisfy(request -> assertThat(request).containsOnlyKeys(C));
-    leaders.heal();
-    starts.lookUpOffsets();
+    leaders.clearFailures();
+    resolver.lookUpOffsets();
     assertThat(followed).containsExactlyInAnyOrderElementsOf(all.subList(0, 3));
     assertThat(all.get(1).fault()).isEmpty();
   }
 
   @Test
-  void unfollowedDuringTheLookup_isNotFollowed() {
+  void partitionRemovedDuringTheOffsetLookup_isNeverFetched() {
     StartPoint point = new StartPoint.Latest();
     leaders.log(A).add(1, 2);
     FollowedPartition partition = partition(A, point);
     List<Runnable> tasks = new ArrayList<>();
-    StartOffsetResolver starts =
-        new StartOffsetResolver(leaders, rule(point), new Recorder(), tasks::add);
-    starts.follow(partition);
-    starts.lookUpOffsets();
-    starts.unfollow(partition);
+    StartOffsetResolver resolver =
+        new StartOffsetResolver(leaders, rule(point), new RecordingFollower(), tasks::add);
+    resolver.follow(partition);
+    resolver.lookUpOffsets();
+    resolver.unfollow(partition);
     tasks.forEach(Runnable::run);
 
     assertThat(tasks).hasSize(1);
@@ -184,11 +187,11 @@ class StartOffsetResolverTest {
   }
 
   @Test
-  void outOfRange_restartsByTheSameRule() {
+  void offsetOutOfRangeWithStartLatest_restartsAtTheLogEnd() {
     StartPoint point = new StartPoint.Latest();
     FakeLeaders.Log log = leaders.log(A).add(1, 2, 3);
     FollowedPartition partition =
-        new TestPartitions(directory, rule(point), idle).following(A, log, 3);
+        new TestPartitions(directory, rule(point), idleFetchers).following(A, log, 3);
     log.add(4, 5, 6);
     log.start = 5;
     partition.outOfRange();

@@ -18,10 +18,10 @@ import java.util.function.Function;
  * unclean election starts a second history, and a result may then match either. Any thread may call
  * {@link #enqueue}; one thread calls the rest.
  */
-final class PartitionTruth {
+final class PartitionOracle {
   private final Queue<SnapshotResults> pending = new ConcurrentLinkedQueue<>();
 
-  /** The last one is current. */
+  /** The partition's logs before and after unclean elections. The last one is current. */
   private final List<History> histories = new ArrayList<>(List.of(new History()));
 
   private static final class History {
@@ -32,11 +32,11 @@ final class PartitionTruth {
   /**
    * A query and its result.
    *
-   * @param what describes the query in messages
+   * @param description describes the query in messages
    * @param result the result, normalized for the oracle
-   * @param truth computes the expected result
+   * @param expected computes the expected result
    */
-  record Query(String what, Object result, Function<BruteForce, Object> truth) {}
+  record Query(String description, Object result, Function<BruteForce, Object> expected) {}
 
   /** The queries of one snapshot, with its bounds. */
   record SnapshotResults(long logStart, long highWatermark, long lastStable, List<Query> queries) {}
@@ -52,7 +52,7 @@ final class PartitionTruth {
   void add(Consumer<WrittenRecords> files) {
     History history = current();
     files.accept(history.written);
-    history.records = history.written.decided();
+    history.records = history.written.withOutcomes();
   }
 
   /** Starts a new, empty history. */
@@ -61,7 +61,7 @@ final class PartitionTruth {
   }
 
   /** Discards all histories but the current one. */
-  void forgetOthers() {
+  void discardOldHistories() {
     histories.subList(0, histories.size() - 1).clear();
   }
 
@@ -81,45 +81,45 @@ final class PartitionTruth {
   }
 
   /** The number of verified results, and the mismatches. */
-  record Verdict(int verified, List<String> wrong) {}
+  record Verdict(int verified, List<String> mismatches) {}
 
   /** Verifies all queued results. */
   Verdict verify() {
     int verified = 0;
-    List<String> wrong = new ArrayList<>();
+    List<String> mismatches = new ArrayList<>();
     for (SnapshotResults next = pending.poll(); next != null; next = pending.poll()) {
       verified += next.queries().size();
-      wrong.addAll(wrong(next));
+      mismatches.addAll(mismatches(next));
     }
-    return new Verdict(verified, wrong);
+    return new Verdict(verified, mismatches);
   }
 
   /**
    * Returns nothing if the results match any one history, and otherwise the mismatches with the
-   * last.
+   * current history.
    */
-  private List<String> wrong(SnapshotResults results) {
-    List<String> wrong = new ArrayList<>();
+  private List<String> mismatches(SnapshotResults results) {
+    List<String> mismatches = new ArrayList<>();
     for (History history : histories) {
-      wrong = wrong(results, history);
-      if (wrong.isEmpty()) {
-        return wrong;
+      mismatches = mismatches(results, history);
+      if (mismatches.isEmpty()) {
+        return mismatches;
       }
     }
-    return wrong;
+    return mismatches;
   }
 
-  private static List<String> wrong(SnapshotResults results, History history) {
+  private static List<String> mismatches(SnapshotResults results, History history) {
     List<OracleRecord> records = records(history, results.logStart(), results.highWatermark());
     BruteForce oracle =
         new BruteForce(records, results.logStart(), results.highWatermark(), results.lastStable());
-    List<String> wrong = new ArrayList<>();
+    List<String> mismatches = new ArrayList<>();
     for (Query query : results.queries()) {
-      Object truth = query.truth().apply(oracle);
-      if (!Objects.equals(truth, query.result())) {
-        wrong.add(query.what() + ": got " + query.result() + ", expected " + truth);
+      Object expected = query.expected().apply(oracle);
+      if (!Objects.equals(expected, query.result())) {
+        mismatches.add(query.description() + ": got " + query.result() + ", expected " + expected);
       }
     }
-    return wrong;
+    return mismatches;
   }
 }

@@ -1,6 +1,6 @@
 package io.whence.source.kafka;
 
-import io.whence.source.kafka.CleanerQueries.LeaderSize;
+import io.whence.source.kafka.PartitionAdminQueries.LeaderSize;
 import io.whence.source.kafka.replica.Fetched;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -10,19 +10,19 @@ import org.jspecify.annotations.Nullable;
  * leader removed anything between them. Thread safety: immutable.
  *
  * @param size empty if the leader did not report it
- * @param fetched read before the size was requested
+ * @param fetched the replica's fetch progress before the size was requested
  * @param endOffset the leader's high watermark after the size was reported; negative if unknown
  */
-record CleaningMeasure(Optional<LeaderSize> size, Fetched fetched, long endOffset) {
+record SizeMeasurement(Optional<LeaderSize> size, Fetched fetched, long endOffset) {
   /**
    * Returns whether the leader's log grew by exactly the bytes fetched since an earlier
    * measurement. Unfetched records could hide a removal of the same size, so the replica must be at
-   * the leader's high watermark. Records above the high watermark can do the same, but only until
-   * the next check.
+   * the leader's high watermark. Records above the high watermark can also hide a removal, but only
+   * until the next check.
    *
    * @param before null if there is no earlier measurement
    */
-  boolean provesNothingRemovedSince(@Nullable CleaningMeasure before) {
+  boolean provesNothingRemovedSince(@Nullable SizeMeasurement before) {
     if (before == null || size.isEmpty() || before.size.isEmpty()) {
       return false;
     }
@@ -38,12 +38,12 @@ record CleaningMeasure(Optional<LeaderSize> size, Fetched fetched, long endOffse
   }
 
   /**
-   * Returns whether concurrent writes can explain the size without any removal. They can also hide
-   * a removal of up to their own size, so this is not a proof.
+   * Returns whether concurrent writes can explain the size without any removal. Such writes can
+   * also hide a removal of up to their own size, so this is not a proof.
    *
    * @param inFlightBytes the bytes that {@code before} may count in its size but not as fetched
    */
-  boolean suggestsNothingRemovedSince(@Nullable CleaningMeasure before, long inFlightBytes) {
+  boolean suggestsNothingRemovedSince(@Nullable SizeMeasurement before, long inFlightBytes) {
     if (before == null || size.isEmpty() || before.size.isEmpty()) {
       return false;
     }

@@ -1,7 +1,7 @@
 package io.whence.source.kafka;
 
 import io.whence.model.TopicId;
-import io.whence.source.kafka.CleanerQueries.Policies;
+import io.whence.source.kafka.PartitionAdminQueries.Policies;
 import io.whence.source.kafka.replica.FollowedPartition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
  * status. A topic keeps its last known policy while DescribeConfigs fails. Thread safety: one
  * thread polls; any thread may read.
  */
-final class CleaningPolicies {
-  private final CleanerQueries queries;
+final class CleanupPolicies {
+  private final PartitionAdminQueries queries;
   private final Duration interval;
   private final Set<FollowedPartition> polled = new HashSet<>();
   private final Map<TopicId, Boolean> compacts = new ConcurrentHashMap<>();
@@ -30,7 +30,7 @@ final class CleaningPolicies {
 
   private long fullPollNanos = System.nanoTime();
 
-  CleaningPolicies(CleanerQueries queries, Duration interval) {
+  CleanupPolicies(PartitionAdminQueries queries, Duration interval) {
     this.queries = queries;
     this.interval = interval;
   }
@@ -51,7 +51,7 @@ final class CleaningPolicies {
     failures.keySet().removeAll(policies.compacts().keySet());
     failures.putAll(policies.failures());
     FirstFailure failure = new FirstFailure();
-    due.forEach(replica -> failure.keep(() -> apply(policies, replica, nowNanos)));
+    due.forEach(replica -> failure.run(() -> apply(policies, replica, nowNanos)));
     try {
       failure.throwIfAny();
     } catch (IOException e) {
@@ -70,7 +70,9 @@ final class CleaningPolicies {
     if (current != null) {
       compacts.put(replica.topicId(), current);
     } else if (!policies.failures().containsKey(topic)) {
-      return; // The topic was deleted, or is too new for that broker. The next poll retries.
+      // The topic was deleted, or that broker does not have its metadata yet. The next poll
+      // retries.
+      return;
     }
     polled.add(replica);
     Boolean known = compacts.get(replica.topicId());

@@ -27,10 +27,11 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * Deletes the replicas of topics that no longer exist. Not thread-safe.
  *
  * <p>Invariant: files are deleted only after Kafka has reported several times in a row that their
- * topic does not exist. A topic that is merely excluded or unauthorized keeps them. So do the
- * topics of earlier runs while the cluster has none of them, because it may be a different cluster.
+ * topic does not exist. A topic that is only excluded or unauthorized keeps its files. If the Kafka
+ * cluster has none of the topics from earlier runs, their files are also kept, because the source
+ * may be connected to a different cluster.
  */
-final class ForgottenTopics {
+final class DeletedTopicCleaner {
   /** A single response may come from a broker with stale metadata. */
   private static final int ABSENCES_UNTIL_DELETED = 2;
 
@@ -42,7 +43,7 @@ final class ForgottenTopics {
   private boolean isSameCluster;
 
   /** {@code ids} looks up the current IDs of topic names. */
-  ForgottenTopics(
+  DeletedTopicCleaner(
       Path directory,
       Function<Collection<String>, Map<String, CompletableFuture<TopicId>>> ids,
       Duration timeout) {
@@ -75,7 +76,7 @@ final class ForgottenTopics {
     FirstFailure failed = new FirstFailure();
     for (TopicId id : deleted) {
       if (absences.merge(id, 1, Integer::sum) >= ABSENCES_UNTIL_DELETED) {
-        failed.keep(() -> ReplicaDirectories.delete(directory, id));
+        failed.run(() -> ReplicaDirectories.delete(directory, id));
       }
     }
     failed.throwIfAny();

@@ -2,49 +2,49 @@ package io.whence.source.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whence.source.kafka.CleanerQueries.LeaderSize;
+import io.whence.source.kafka.PartitionAdminQueries.LeaderSize;
 import io.whence.source.kafka.replica.Fetched;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class CleaningMeasureTest {
-  private static final CleaningMeasure BEFORE = measure(1, 1_000, 10, 500, 10);
+class SizeMeasurementTest {
+  private static final SizeMeasurement BEFORE = measure(1, 1_000, 10, 500, 10);
 
-  private static CleaningMeasure measure(
+  private static SizeMeasurement measure(
       int leaderId, long sizeBytes, long fetchedOffset, long fetchedBytes, long endOffset) {
-    return new CleaningMeasure(
+    return new SizeMeasurement(
         Optional.of(new LeaderSize(leaderId, sizeBytes)),
         new Fetched(fetchedOffset, fetchedBytes),
         endOffset);
   }
 
   @Test
-  void sizeGrewByTheFetchedBytes_provesNoRemoval() {
+  void leaderLogGrewByExactlyTheFetchedBytes_rulesOutCompaction() {
     assertThat(BEFORE.provesNothingRemovedSince(BEFORE)).isTrue();
     assertThat(measure(1, 1_300, 14, 800, 14).provesNothingRemovedSince(BEFORE)).isTrue();
   }
 
   @Test
-  void sizeGrewByLessThanTheFetchedBytes_provesNothing() {
+  void leaderLogGrewByLessThanTheFetchedBytes_doesNotRuleOutCompaction() {
     assertThat(measure(1, 1_299, 14, 800, 14).provesNothingRemovedSince(BEFORE)).isFalse();
     assertThat(measure(1, 900, 10, 500, 10).provesNothingRemovedSince(BEFORE)).isFalse();
   }
 
   @Test
-  void replicaBehindTheLeader_provesNothing() {
+  void replicaBehindTheLeader_doesNotRuleOutCompaction() {
     // 300 bytes more were written and 300 removed.
     assertThat(measure(1, 1_300, 14, 800, 17).provesNothingRemovedSince(BEFORE)).isFalse();
   }
 
   @Test
-  void replicaBehindAtTheEarlierMeasurement_provesNothing() {
+  void replicaBehindAtTheEarlierMeasurement_doesNotRuleOutCompaction() {
     // The earlier size included 100 bytes that had not been fetched yet.
     assertThat(measure(1, 1_200, 14, 800, 14).provesNothingRemovedSince(BEFORE)).isFalse();
   }
 
   @Test
-  void leaderChangedOrSizeUnknown_provesNothing() {
-    CleaningMeasure noSize = new CleaningMeasure(Optional.empty(), BEFORE.fetched(), 10);
+  void leaderChangedOrSizeUnknown_doesNotRuleOutCompaction() {
+    SizeMeasurement noSize = new SizeMeasurement(Optional.empty(), BEFORE.fetched(), 10);
 
     assertThat(measure(2, 1_000, 10, 500, 10).provesNothingRemovedSince(BEFORE)).isFalse();
     assertThat(noSize.provesNothingRemovedSince(BEFORE)).isFalse();
@@ -53,12 +53,12 @@ class CleaningMeasureTest {
   }
 
   @Test
-  void busyPartition_deferredUnlessItsSizeShowsARemoval() {
+  void partitionWithConcurrentWrites_defersTheRereadUnlessItsSizeShowsARemoval() {
     assertThat(measure(1, 1_250, 14, 800, 17).suggestsNothingRemovedSince(BEFORE, 50)).isTrue();
     assertThat(measure(1, 1_249, 14, 800, 17).suggestsNothingRemovedSince(BEFORE, 50)).isFalse();
     assertThat(measure(2, 1_250, 14, 800, 17).suggestsNothingRemovedSince(BEFORE, 50)).isFalse();
     assertThat(measure(1, 1_250, 14, 800, 14).suggestsNothingRemovedSince(BEFORE, 50))
-        .as("idle")
+        .as("a partition without concurrent writes")
         .isFalse();
   }
 }

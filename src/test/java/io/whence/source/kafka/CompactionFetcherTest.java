@@ -5,19 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whence.kafka.Bandwidth;
 import org.junit.jupiter.api.Test;
 
-class CleaningReadsTest {
+class CompactionFetcherTest {
   private final Bandwidth bandwidth = new Bandwidth(1_000, () -> 0);
 
   @Test
-  void idleBandwidth_isFullyAvailableToChecks() {
-    assertThat(CleaningReads.charge(bandwidth, 100)).isEqualTo(100);
+  void noOtherDownloads_compactionChecksUseTheFullBandwidth() {
+    assertThat(CompactionFetcher.charge(bandwidth, 100)).isEqualTo(100);
   }
 
   @Test
-  void queuedBackfills_leaveChecksHalfTheRate_andAbsorbTheirBytes() {
+  void backfillsUsingAllBandwidth_compactionChecksGetHalfAndBackfillsWaitLonger() {
     assertThat(bandwidth.charge(30_000)).isEqualTo(30_000);
 
-    assertThat(CleaningReads.charge(bandwidth, 100)).isEqualTo(200);
+    assertThat(CompactionFetcher.charge(bandwidth, 100)).isEqualTo(200);
     assertThat(bandwidth.charge(1_000)).isEqualTo(31_100);
   }
 }

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * nothing until it has caught up again, so the repair waits while the leader is unreachable. Not
  * thread-safe.
  */
-final class DamageRepair {
+final class CorruptionRepair {
   /** A leader that confirmed the replica this recently counts as reachable. */
   private static final long RECENT_MS = Duration.ofSeconds(5).toMillis();
 
@@ -22,7 +22,7 @@ final class DamageRepair {
   private final ReplicaFetchers fetchers;
   private final KafkaEvents events;
 
-  DamageRepair(
+  CorruptionRepair(
       String source,
       Supplier<List<FollowedPartition>> partitions,
       ReplicaFetchers fetchers,

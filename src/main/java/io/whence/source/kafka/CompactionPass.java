@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  * Rereads one partition from its leader, front to back, to determine which of the replica's records
  * still exist. Thread safety: one thread at a time.
  */
-final class CleaningPass implements LeaderRecords {
+final class CompactionPass implements LeaderRecords {
   private static final long EMPTY_FETCH_BACKOFF_MS = 50;
 
   private final FollowedPartition replica;
-  private final CleaningReads reads;
+  private final CompactionFetcher reads;
   private final RecordCursor cursor = new RecordCursor(RecordCursor.MAX_DECOMPRESSED_BYTES);
   private final long startNanos = System.nanoTime();
   private final long firstOffset;
@@ -31,7 +31,7 @@ final class CleaningPass implements LeaderRecords {
   private @Nullable CompletableFuture<FetchedBatches> prefetched;
   private @Nullable FetchedRecords records;
 
-  CleaningPass(FollowedPartition replica, CleaningReads reads) {
+  CompactionPass(FollowedPartition replica, CompactionFetcher reads) {
     this.replica = replica;
     this.reads = reads;
     this.truncations = replica.truncations();
@@ -42,7 +42,10 @@ final class CleaningPass implements LeaderRecords {
     return replica;
   }
 
-  /** Returns a time before the first fetch. The pass finds every record removed until then. */
+  /**
+   * Returns a time before the first fetch. The pass detects every record that was removed before
+   * that time.
+   */
   long startNanos() {
     return startNanos;
   }
@@ -81,7 +84,10 @@ final class CleaningPass implements LeaderRecords {
     return records;
   }
 
-  /** A throttling broker, or a new leader whose high watermark lags, returns no records. */
+  /**
+   * Retries empty responses, which come from a throttling broker or a new leader whose high
+   * watermark lags.
+   */
   private FetchedRecords fetch(long offset) {
     long sinceNanos = System.nanoTime();
     while (true) {

@@ -18,105 +18,107 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ForgottenTopicsTest {
+class DeletedTopicCleanerTest {
   private static final TopicId FOLLOWED = new TopicId(new UUID(1, 2));
   private static final TopicId OLD = new TopicId(new UUID(3, 4));
 
   @TempDir private Path directory;
   private final FakeLeaders leaders = new FakeLeaders();
-  private ForgottenTopics forgotten;
+  private DeletedTopicCleaner cleaner;
 
   @BeforeEach
   void createReplicas() throws IOException {
-    put(FOLLOWED, "orders");
-    put(OLD, "old-ones");
-    forgotten = new ForgottenTopics(directory, leaders::ids, Duration.ofSeconds(1));
+    createReplica(FOLLOWED, "orders");
+    createReplica(OLD, "old-ones");
+    cleaner = new DeletedTopicCleaner(directory, leaders::ids, Duration.ofSeconds(1));
     leaders.failIds("old-ones", new UnknownTopicOrPartitionException("none"));
   }
 
-  private void put(TopicId id, String topic) throws IOException {
+  private void createReplica(TopicId id, String topic) throws IOException {
     Path partition = directory.resolve(id.toString()).resolve(topic + "-0");
     Files.createDirectories(partition);
     Files.writeString(partition.resolve("0.log"), "records");
   }
 
-  private void look(TopicId... followed) throws Exception {
-    forgotten.check(Set.of(followed));
+  private void runCheck(TopicId... followed) throws Exception {
+    cleaner.check(Set.of(followed));
   }
 
-  private Path old() {
+  private Path oldDirectory() {
     return directory.resolve(OLD.toString());
   }
 
   @Test
-  void deletedTopic_isRemovedAfterTwoResponses_andOtherFilesStay() throws Exception {
+  void topicReportedAsUnknownTwice_hasOnlyItsOwnFilesDeleted() throws Exception {
     Files.createDirectories(directory.resolve("photos/of-the-year"));
     Files.writeString(directory.resolve("notes.txt"), "mine");
-    Path likeTopic = directory.resolve(new TopicId(new UUID(5, 6)).toString());
-    Files.writeString(likeTopic, "mine");
-    forgotten.begin();
+    Path fileNamedLikeATopicId = directory.resolve(new TopicId(new UUID(5, 6)).toString());
+    Files.writeString(fileNamedLikeATopicId, "mine");
+    cleaner.begin();
 
-    look(FOLLOWED);
-    assertThat(old()).as("one response may come from a broker with stale metadata").exists();
-    look(FOLLOWED);
+    runCheck(FOLLOWED);
+    assertThat(oldDirectory())
+        .as("one response may come from a broker with stale metadata")
+        .exists();
+    runCheck(FOLLOWED);
 
-    assertThat(old()).doesNotExist();
+    assertThat(oldDirectory()).doesNotExist();
     assertThat(directory.resolve(FOLLOWED.toString()).resolve("orders-0/0.log")).exists();
     assertThat(directory.resolve("photos/of-the-year")).exists();
     assertThat(directory.resolve("notes.txt")).exists();
-    assertThat(likeTopic).as("only directories are logs").exists();
+    assertThat(fileNamedLikeATopicId).as("only directories are logs").exists();
   }
 
   @Test
-  void failedRequest_resetsTheCountOfConsecutiveResponses() throws Exception {
-    forgotten.begin();
-    look(FOLLOWED);
+  void timeoutBetweenTwoUnknownTopicResponses_postponesTheDeletion() throws Exception {
+    cleaner.begin();
+    runCheck(FOLLOWED);
     leaders.failIds("old-ones", new TimeoutException("request timed out"));
-    look(FOLLOWED);
+    runCheck(FOLLOWED);
     leaders.failIds("old-ones", new UnknownTopicOrPartitionException("none"));
-    look(FOLLOWED);
-    assertThat(old()).exists();
-    look(FOLLOWED);
-    assertThat(old()).doesNotExist();
+    runCheck(FOLLOWED);
+    assertThat(oldDirectory()).exists();
+    runCheck(FOLLOWED);
+    assertThat(oldDirectory()).doesNotExist();
   }
 
   @Test
   void unauthorizedOrExcludedTopic_keepsItsFiles() throws Exception {
     TopicId excluded = TestPartitions.id("left-out");
-    put(excluded, "left-out");
+    createReplica(excluded, "left-out");
     leaders.failIds("old-ones", new TopicAuthorizationException("may not be described"));
-    forgotten.begin();
+    cleaner.begin();
     for (int i = 0; i < 5; i++) {
-      look(FOLLOWED);
+      runCheck(FOLLOWED);
     }
 
-    assertThat(old()).exists();
+    assertThat(oldDirectory()).exists();
     assertThat(directory.resolve(excluded.toString())).exists();
 
     leaders.recreate("left-out");
-    look(FOLLOWED);
-    look(FOLLOWED);
+    runCheck(FOLLOWED);
+    runCheck(FOLLOWED);
     assertThat(directory.resolve(excluded.toString())).as("the topic was recreated").doesNotExist();
   }
 
   @Test
   void clusterWithNoneOfThePreviousTopics_keepsAllTheirFiles() throws Exception {
     TopicId foreign = new TopicId(new UUID(5, 6));
-    forgotten.begin();
+    cleaner.begin();
     leaders.failIds("orders", new UnknownTopicOrPartitionException("none"));
-    put(foreign, "foreign");
+    createReplica(foreign, "foreign");
     for (int i = 0; i < 5; i++) {
-      look(foreign);
+      runCheck(foreign);
     }
-    assertThat(old()).exists();
+    assertThat(oldDirectory()).exists();
     assertThat(directory.resolve(FOLLOWED.toString())).exists();
 
     leaders.failIds("foreign", new UnknownTopicOrPartitionException("none"));
-    look();
-    look();
+    runCheck();
+    runCheck();
     assertThat(directory.resolve(foreign.toString()))
         .as("this topic came from the current cluster")
         .doesNotExist();
-    assertThat(old()).exists();
+    assertThat(oldDirectory()).exists();
   }
 }

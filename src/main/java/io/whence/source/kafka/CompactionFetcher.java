@@ -25,21 +25,24 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.ToLongFunction;
 
 /**
- * Fetches for compaction checks, over one connection per leader and within the source's bandwidth.
- * Thread safety: one thread at a time, except for {@link #stop}.
+ * Sends the Fetch requests of compaction checks, over one connection per leader and within the
+ * source's bandwidth. Thread safety: one thread at a time, except for {@link #stop}.
  */
-final class CleaningReads {
+final class CompactionFetcher {
   private static final int PARTITION_FETCH_BYTES = 1 << 20;
   private static final int BATCH_FETCH_BYTES = 16 << 20;
 
-  /** Bounds how long a fetched partition waits for its pass, which adds to its reported age. */
+  /**
+   * Limits the partitions that are prefetched together, because the wait for a partition's pass
+   * adds to its reported compaction check age.
+   */
   private static final int BATCH_PARTITIONS = 256;
 
   /** Checks get at least half of the bandwidth, however much the backfills have queued. */
   private static final int BANDWIDTH_DIVISOR = 2;
 
   private final Brokers leaders;
-  private final CleanerQueries queries;
+  private final PartitionAdminQueries queries;
   private final Bandwidth bandwidth;
   private final CountDownLatch stopped = new CountDownLatch(1);
 
@@ -48,7 +51,7 @@ final class CleaningReads {
 
   private long resumeNanos = System.nanoTime();
 
-  CleaningReads(Brokers leaders, CleanerQueries queries, Bandwidth bandwidth) {
+  CompactionFetcher(Brokers leaders, PartitionAdminQueries queries, Bandwidth bandwidth) {
     this.leaders = leaders;
     this.queries = queries;
     this.bandwidth = bandwidth;
@@ -58,18 +61,18 @@ final class CleaningReads {
    * Removes partitions from a queue and fetches the beginning of each, in one request per leader.
    * For a small partition, that is the only fetch.
    */
-  List<CleaningPass> begin(
+  List<CompactionPass> begin(
       Queue<FollowedPartition> queue, ToLongFunction<FollowedPartition> expectedBytes) {
     awaitBandwidth();
-    List<CleaningPass> passes = new ArrayList<>();
+    List<CompactionPass> passes = new ArrayList<>();
     List<CompletableFuture<FetchedBatches>> responses = new ArrayList<>();
-    long left = Math.min(BATCH_FETCH_BYTES, bandwidth.bytesPerSecond());
-    while (!queue.isEmpty() && left > 0 && passes.size() < BATCH_PARTITIONS) {
-      CleaningPass pass = new CleaningPass(queue.remove(), this);
+    long remainingBytes = Math.min(BATCH_FETCH_BYTES, bandwidth.bytesPerSecond());
+    while (!queue.isEmpty() && remainingBytes > 0 && passes.size() < BATCH_PARTITIONS) {
+      CompactionPass pass = new CompactionPass(queue.remove(), this);
       int maxBytes = Math.max(1, fetchBytes(expectedBytes.applyAsLong(pass.replica())));
       responses.add(pass.prefetch(maxBytes));
       passes.add(pass);
-      left -= maxBytes;
+      remainingBytes -= maxBytes;
     }
     leaders.flush();
     long bytes = 0;
@@ -94,8 +97,9 @@ final class CleaningReads {
     return fetched;
   }
 
-  private int fetchBytes(long wanted) {
-    return (int) Math.min(wanted, Math.min(PARTITION_FETCH_BYTES, bandwidth.bytesPerSecond()));
+  private int fetchBytes(long requestedBytes) {
+    return (int)
+        Math.min(requestedBytes, Math.min(PARTITION_FETCH_BYTES, bandwidth.bytesPerSecond()));
   }
 
   CompletableFuture<FetchedBatches> queue(FollowedPartition replica, long offset, int maxBytes) {
@@ -122,8 +126,9 @@ final class CleaningReads {
   }
 
   /**
-   * Charges a download and returns the milliseconds to pause. Other readers absorb whatever part of
-   * the shared delay a check skips, so the total rate stays within the limit.
+   * Counts a download against the shared bandwidth, and returns the milliseconds to pause. A check
+   * pauses at most for its own share. The other users of the bandwidth wait for the rest, so the
+   * total rate stays within the limit.
    */
   static long charge(Bandwidth bandwidth, long bytes) {
     long ownShareMs = TimeUnit.SECONDS.toMillis(BANDWIDTH_DIVISOR * bytes);
@@ -135,7 +140,8 @@ final class CleaningReads {
   }
 
   /**
-   * Returns whether all fetches so far came from the replica's topic. Before 3.1, they use names.
+   * Returns whether all fetches so far came from the replica's topic. Before Kafka 3.1, Fetch
+   * addresses topics by name.
    */
   boolean isSameTopic(FollowedPartition replica) throws IOException {
     try {

@@ -37,20 +37,20 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The admin requests of compaction checks and the download forecast. Each has a timeout, and
- * results omit whatever failed. Thread safety: thread-safe.
+ * The admin requests of compaction checks and the download forecast. Each has a timeout, and a
+ * result omits the topics or partitions that failed. Thread safety: thread-safe.
  */
-final class CleanerQueries {
+final class PartitionAdminQueries {
   private final RenewedAdmin admin;
-  private final int limitMs;
+  private final int timeoutMs;
 
-  CleanerQueries(RenewedAdmin admin, Duration limit) {
+  PartitionAdminQueries(RenewedAdmin admin, Duration timeout) {
     this.admin = admin;
-    this.limitMs = Math.toIntExact(limit.toMillis());
+    this.timeoutMs = Math.toIntExact(timeout.toMillis());
   }
 
   /**
-   * The cleanup policies of topics. A topic that the broker does not know is in neither map.
+   * The cleanup policies of topics. A topic that does not exist is in neither map.
    *
    * @param compacts whether each topic is compacted
    * @param failures why the policy of a topic could not be read
@@ -68,7 +68,7 @@ final class CleanerQueries {
     Map<ConfigResource, KafkaFuture<Config>> responses =
         admin
             .client()
-            .describeConfigs(resources, new DescribeConfigsOptions().timeoutMs(limitMs))
+            .describeConfigs(resources, new DescribeConfigsOptions().timeoutMs(timeoutMs))
             .values();
     for (Map.Entry<ConfigResource, KafkaFuture<Config>> response : responses.entrySet()) {
       String topic = response.getKey().name();
@@ -96,7 +96,7 @@ final class CleanerQueries {
   /**
    * The sizes that leaders reported.
    *
-   * @param failure why a leader reported none; null if all responded
+   * @param failure why DescribeLogDirs failed on a leader; null if all leaders responded
    */
   record Sizes(Map<TopicPartition, LeaderSize> known, @Nullable String failure) {}
 
@@ -116,7 +116,7 @@ final class CleanerQueries {
         admin
             .client()
             .describeLogDirs(
-                new HashSet<>(leaders.values()), new DescribeLogDirsOptions().timeoutMs(limitMs))
+                new HashSet<>(leaders.values()), new DescribeLogDirsOptions().timeoutMs(timeoutMs))
             .descriptions();
     for (var response : responses.entrySet()) {
       try {
@@ -156,7 +156,7 @@ final class CleanerQueries {
                 new org.apache.kafka.common.TopicPartition(each.topic(), each.partition()),
                 spec.apply(each)));
     ListOffsetsResult result =
-        admin.client().listOffsets(specs, new ListOffsetsOptions().timeoutMs(limitMs));
+        admin.client().listOffsets(specs, new ListOffsetsOptions().timeoutMs(timeoutMs));
     Map<TopicPartition, Long> offsets = new HashMap<>();
     for (var each : specs.keySet()) {
       try {
@@ -164,7 +164,7 @@ final class CleanerQueries {
             new TopicPartition(each.topic(), each.partition()),
             get(result.partitionResult(each)).offset());
       } catch (ExecutionException | TimeoutException e) {
-        // The leader is unreachable, or too old for this spec.
+        // The leader is unreachable, or does not support this OffsetSpec.
       }
     }
     return offsets;
@@ -220,12 +220,12 @@ final class CleanerQueries {
     }
     return admin
         .client()
-        .describeTopics(topics, new DescribeTopicsOptions().timeoutMs(limitMs))
+        .describeTopics(topics, new DescribeTopicsOptions().timeoutMs(timeoutMs))
         .topicNameValues();
   }
 
   private <T> T get(KafkaFuture<T> future)
       throws InterruptedException, ExecutionException, TimeoutException {
-    return future.get(2L * limitMs, TimeUnit.MILLISECONDS); // The admin client times out first.
+    return future.get(2L * timeoutMs, TimeUnit.MILLISECONDS); // The admin client times out first.
   }
 }
