@@ -56,8 +56,9 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two nodes serve one broker as "kafka" by record time and as "events" by event time. Each
- * partition has one replica, so every whole-topic request involves the peer.
+ * Two Whence nodes serve one broker through two sources: "kafka" indexes record timestamps, and
+ * "events" indexes event times. Each partition is indexed by only one node, so every request for a
+ * whole topic involves both nodes.
  */
 @Tag(Tags.SLOW)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -148,7 +149,7 @@ class EventTimeIT {
 
   @Test
   @Order(1)
-  void disorderAndTransactions_matchBruteForceOnBothClocks() {
+  void outOfOrderTransactionalRecords_lookupsByEventAndRecordTimeMatchBruteForce() {
     try (var producer = json.producer(Map.of("transactional.id", "writer"))) {
       producer.initTransactions();
       for (int i = 0; i < 6; i++) {
@@ -188,7 +189,7 @@ class EventTimeIT {
 
   @Test
   @Order(2)
-  void recordsWithoutAUsableTime_areCountedAndNoValueIsStored() throws IOException {
+  void eventTimeIndex_countsRecordsWithoutEventTimeAndStoresNoRecordValues() throws IOException {
     awaitIndexed(json);
     var request = DescribeTopicRequest.newBuilder().setSource(EVENTS).setTopic(json.name).build();
     var response = nodes.get(0).logs().describeTopic(request);
@@ -223,7 +224,7 @@ class EventTimeIT {
 
   @Test
   @Order(3)
-  void export_selectsByEventTimeAndReturnsBothClocks() {
+  void export_selectsByEventTimeAndReturnsEventTimeAndRecordTimestamp() {
     long fromMs = START_MS + SPAN_MS / 3;
     long toMs = fromMs + SPAN_MS / 3;
     BruteForce log = json.byEventTime(0, 0);
@@ -275,21 +276,26 @@ class EventTimeIT {
 
   @Test
   @Order(5)
-  void guardedCommitsThroughBothSources_shareATransactionalIdAndLoseNoUpdate() throws Exception {
-    var other = CompletableFuture.supplyAsync(() -> advance(nodes.get(0), "kafka"));
-    List<Long> won = new ArrayList<>(advance(nodes.get(1), EVENTS));
-    won.addAll(other.get());
+  void conditionalCommitsThroughBothSources_shareATransactionalIdAndLoseNoUpdate()
+      throws Exception {
+    var otherSourceCommits =
+        CompletableFuture.supplyAsync(() -> commitSequentially(nodes.get(0), "kafka"));
+    List<Long> committedOffsets = new ArrayList<>(commitSequentially(nodes.get(1), EVENTS));
+    committedOffsets.addAll(otherSourceCommits.get());
 
-    assertThat(won).isNotEmpty().doesNotHaveDuplicates();
+    assertThat(committedOffsets).isNotEmpty().doesNotHaveDuplicates();
     assertThat(admin.listTransactions().all().get())
         .map(TransactionListing::transactionalId)
         .filteredOn(id -> id.endsWith("counter"))
         .containsExactly("whence-kafka-counter");
   }
 
-  /** Tries to commit each offset on top of its predecessor, and returns those that succeeded. */
-  private static List<Long> advance(Node node, String source) {
-    List<Long> won = new ArrayList<>();
+  /**
+   * Commits offsets 1 to 15, each conditional on the previous offset, and returns the offsets that
+   * were committed.
+   */
+  private static List<Long> commitSequentially(Node node, String source) {
+    List<Long> committedOffsets = new ArrayList<>();
     for (long offset = 1; offset <= 15; offset++) {
       var request = CommitOffsetRequest.newBuilder().setSource(source);
       var entry = request.addEntriesBuilder().setGroup("counter").setTopic(json.name);
@@ -300,15 +306,15 @@ class EventTimeIT {
         entry.setExpectedOffset(offset - 1);
       }
       if (!node.groups().commitOffset(request.build()).getResults(0).hasError()) {
-        won.add(offset);
+        committedOffsets.add(offset);
       }
     }
-    return won;
+    return committedOffsets;
   }
 
   @Test
   @Order(6)
-  void lagMetrics_giveEachMeaningOneSource() {
+  void lagMetrics_eventTimeSourceExportsOnlyTheEventTimeLag() {
     Nodes.await("both sources export lag")
         .untilAsserted(
             () ->
@@ -324,7 +330,7 @@ class EventTimeIT {
 
   @Test
   @Order(7)
-  void translationBetweenClocks_isRejected() {
+  void offsetTranslationFromRecordTimeToEventTimeSource_isRejected() {
     var request = PlanResetRequest.newBuilder().setSource(EVENTS).setGroup("moved");
     request.getTargetBuilder().getSourceGroupBuilder().setSource("kafka").setGroup(json.name);
 
@@ -335,7 +341,7 @@ class EventTimeIT {
 
   @Test
   @Order(7)
-  void commands_nameTheClockOnlyOnTheEventTimeSource() {
+  void cliCommands_mentionEventTimeOnlyForTheEventTimeSource() {
     String note = "times in json are event times from value:/source/ts, not record timestamps";
     String time = " 2024-03-09T08:00Z";
     for (String command :
@@ -357,7 +363,7 @@ class EventTimeIT {
 
   @Test
   @Order(7)
-  void describe_revealsAProducerThatIsADayOff() {
+  void describeWithEventTime_reportsRecordsWhoseEventTimeIsADayBehind() {
     EventTopic devices = new EventTopic(broker, random, "devices", Map.of());
     try (var producer = devices.producer(Map.of())) {
       for (int i = 0; i < 4_000; i++) {
@@ -384,7 +390,7 @@ class EventTimeIT {
 
   @Test
   @Order(8)
-  void compactedAvro_matchesBruteForce() {
+  void compactedAvroTopic_eventTimeLookupsMatchBruteForce() {
     awaitIndexed(avro);
     long indexedEnd = avro.byRecordTime(0).bounds(IsolationLevel.READ_UNCOMMITTED).endOffset();
     avro.write(1_000);
@@ -401,7 +407,7 @@ class EventTimeIT {
 
   @Test
   @Order(9)
-  void registryOutageAndKill_pauseIndexingWithoutLosingATime() {
+  void schemaRegistryOutageAndNodeKill_pauseIndexingAndLoseNoEventTimes() {
     registry.failure = 503;
     useSchema(9_002);
     avro.write(400);
@@ -434,10 +440,11 @@ class EventTimeIT {
 
   @Test
   @Order(10)
-  void changedSetting_isRejectedByTheOtherNodeAndRebuildsOnlyItsTopics() throws IOException {
-    List<Path> marks = new ArrayList<>();
+  void changedEventTimeSetting_conflictsUntilAllNodesRestartThenRebuildsAffectedTopics()
+      throws IOException {
+    List<Path> markerFiles = new ArrayList<>();
     for (Path segment : List.of(segments(json.name).get(0), segments(avro.name).get(0))) {
-      marks.add(Files.createFile(segment.resolveSibling("mark")));
+      markerFiles.add(Files.createFile(segment.resolveSibling("mark")));
     }
     configure("header:at");
     Node second = nodes.get(1);
@@ -451,8 +458,8 @@ class EventTimeIT {
     nodes.all().forEach(Node::restart);
     awaitIndexed(json);
     assertEventTime(json, "header:at", EventTopic.HEADER_SHIFT_MS);
-    assertThat(marks.get(0)).doesNotExist();
-    assertThat(marks.get(1)).exists();
+    assertThat(markerFiles.get(0)).doesNotExist();
+    assertThat(markerFiles.get(1)).exists();
   }
 
   /** Returns the event-time segment files of a topic on both nodes. */
@@ -488,7 +495,10 @@ class EventTimeIT {
     }
   }
 
-  /** The cleaner and the compaction checks are still running, so the two converge. */
+  /**
+   * Retries the comparison, because the broker's log cleaner is still running and the index detects
+   * compaction with a delay.
+   */
   private static void awaitCompactedEventTime() {
     Nodes.await("the index equals the compacted log")
         .ignoreExceptions()

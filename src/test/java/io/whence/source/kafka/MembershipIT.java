@@ -274,7 +274,7 @@ class MembershipIT {
   }
 
   @Test
-  void partitionHandover_waitsForTheNewOwnerAndNeedsNoDownloadAfterAFullRestart() throws Exception {
+  void handover_waitsForTheNewOwnerAndNeedsNoDownloadAfterAFullRestart() throws Exception {
     createTopic();
     replicationFactor = 1;
     KafkaSource first = join("a");
