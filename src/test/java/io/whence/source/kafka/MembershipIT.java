@@ -279,14 +279,11 @@ class MembershipIT {
     replicationFactor = 1;
     KafkaSource first = join("a");
     awaitPlaced(PARTITIONS);
-    Set<Integer> notifiedPartitions = ConcurrentHashMap.newKeySet();
+    Set<Integer> woken = ConcurrentHashMap.newKeySet();
     hosted("a")
         .forEach(
             number ->
-                first.watch(
-                    new TopicPartition(topic, number),
-                    9_000,
-                    () -> notifiedPartitions.add(number)));
+                first.watch(new TopicPartition(topic, number), 9_000, () -> woken.add(number)));
 
     limits = new IndexLimits(Optional.empty(), Optional.of(1L));
     join("b");
@@ -300,10 +297,10 @@ class MembershipIT {
 
     stop("b");
     limits = IndexLimits.DEFAULT;
-    notifiedPartitions.clear();
+    woken.clear();
     join("b");
     awaitPlaced(PARTITIONS);
-    eventually(() -> assertThat(notifiedPartitions).containsAll(moving));
+    eventually(() -> assertThat(woken).containsAll(moving));
     assertThatThrownBy(() -> first.logs(topic).snapshot(moving.get(0)))
         .hasMessageContaining("indexed by other nodes");
     List<Integer> kept = hosted("a");
