@@ -219,7 +219,10 @@ final class AvroReader implements PayloadReader {
     };
   }
 
-  /** MySQL's TIME, which change data capture writes with this type, can exceed a day. */
+  /**
+   * Formats a time of day, or returns an empty string if it is not within one day. Change data
+   * capture tools use this logical type for MySQL's TIME, which can exceed 24 hours.
+   */
   private static String timeOfDay(long value, ChronoUnit unit) {
     return value < 0 || value >= ChronoUnit.DAYS.getDuration().dividedBy(unit.getDuration())
         ? ""

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 
 /** Formats decimals as text, because many JSON parsers would round a number to a double. */
 final class Decimals {
-  /** Bounds the time and memory that formatting takes. */
+  /** Limits the CPU time and memory needed to format one decimal. */
   private static final int MAX_BYTES_OR_SCALE = 1024;
 
   private Decimals() {}

@@ -3,8 +3,8 @@ package io.whence.decode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of decoding a key or value that names a schema. Exactly one of {@code json} and {@code
- * error} is set. Thread safety: immutable; callers must not modify the array.
+ * The result of decoding a key or value that has a schema ID. Exactly one of {@code json} and
+ * {@code error} is set. Thread safety: immutable; callers must not modify the array.
  *
  * @param schema null if the schema header is malformed
  * @param json a compact UTF-8 document

@@ -1,6 +1,6 @@
 package io.whence.decode;
 
-/** The time inside one record, or the reason that it has none. Thread safety: immutable. */
+/** The event time of one record, or the reason why it has none. Thread safety: immutable. */
 public sealed interface EventTime {
   /** Returns epoch milliseconds, or -1, which is Kafka's value for no timestamp. */
   long timestampMs();
@@ -8,7 +8,9 @@ public sealed interface EventTime {
   /** A time between 1970 and 9999, rounded down to a millisecond. */
   record Found(long timestampMs) implements EventTime {}
 
-  /** Why a record has no usable time. No description quotes the record. */
+  /**
+   * The reason why a record has no usable event time. The descriptions never contain record data.
+   */
   enum Unusable implements EventTime {
     MISSING("the header or field is missing, null or 0"),
     UNDECODABLE("the data is not JSON and cannot be decoded with a registered schema"),

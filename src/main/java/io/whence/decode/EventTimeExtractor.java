@@ -20,8 +20,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the event time of records. A JSON Pointer addresses the document that {@link RecordDecoder}
- * produces, or the bytes themselves if they name no schema. Thread safety: thread-safe.
+ * Extracts the event time from records. If the key or value has a schema ID, the JSON Pointer
+ * applies to the document that {@link RecordDecoder} produces. Otherwise, the bytes are parsed as
+ * JSON. Thread safety: thread-safe.
  */
 public final class EventTimeExtractor {
   private static final JsonFactory PARSERS =
@@ -72,7 +73,10 @@ public final class EventTimeExtractor {
     return json == null ? Unusable.UNDECODABLE : fromJson(json);
   }
 
-  /** Returns the event time of a cursor's record, and copies only the part that holds it. */
+  /**
+   * Returns the event time of a cursor's current record. The key or value is copied only if it
+   * contains the event time.
+   */
   public EventTime extract(RecordCursor record) {
     try {
       return extract(
@@ -84,7 +88,7 @@ public final class EventTimeExtractor {
     }
   }
 
-  /** Uses the last header of the name, like Kafka's {@code Headers.lastHeader}. */
+  /** Reads the last header with the configured name, like Kafka's {@code Headers.lastHeader}. */
   private EventTime fromHeaders(List<SourceRecord.Header> headers) {
     for (int i = headers.size() - 1; i >= 0; i--) {
       if (headers.get(i).key().equals(spec.path())) {
@@ -96,30 +100,34 @@ public final class EventTimeExtractor {
   }
 
   private EventTime fromHeader(byte[] bytes) {
-    // A big-endian epoch time starts with a control character, except in nanoseconds after 2043.
+    // Distinguish a binary long from eight characters of text by its first byte, which is below
+    // 0x20 for any epoch time except nanoseconds after 2043.
     if (bytes.length == Long.BYTES
         && (bytes[0] < ' ' || spec.unit().equals(Optional.of(EpochUnit.ns)))) {
       return values.ofNumber(ByteBuffer.wrap(bytes).getLong());
     } else if (bytes.length > TimeValues.MAX_CHARS) {
       return Unusable.NOT_A_TIME;
     }
-    // Spring's header mapper writes values as JSON.
+    // Spring Kafka's header mapper writes values as JSON, so strings are quoted.
     boolean quoted = bytes.length > 1 && bytes[0] == '"' && bytes[bytes.length - 1] == '"';
     int quote = quoted ? 1 : 0;
     return values.ofText(new String(bytes, quote, bytes.length - 2 * quote, ISO_8859_1));
   }
 
-  /** Stops at the field, so the rest of the document is not validated. */
+  /** Parses the document only up to the field, so later syntax errors are not detected. */
   private EventTime fromJson(byte[] json) {
     try (JsonParser parser = PARSERS.createParser(json)) {
       parser.nextToken();
-      for (JsonPointer rest = pointer; !rest.matches(); rest = rest.tail()) {
-        if (!descend(parser, rest)) {
+      for (JsonPointer remainingPath = pointer;
+          !remainingPath.matches();
+          remainingPath = remainingPath.tail()) {
+        if (!descend(parser, remainingPath)) {
           return Unusable.MISSING;
         }
       }
       EventTime time = fromToken(parser);
-      parser.nextToken(); // Fails if the document was truncated inside a number.
+      // Reading one more token fails if the document was truncated inside the number.
+      parser.nextToken();
       return time;
     } catch (IOException e) {
       return Unusable.UNDECODABLE;

@@ -18,7 +18,7 @@ public record EventTimeSetting(EventTimeSpec spec, Map<String, EventTimeSpec> ov
     return overrides.getOrDefault(topic, spec);
   }
 
-  /** Returns text that is equal for equal settings. */
+  /** Returns a canonical form, which is the same for equal settings. */
   @Override
   public String toString() {
     return overrides.isEmpty() ? spec.toString() : spec + " " + new TreeMap<>(overrides);

@@ -56,10 +56,10 @@ public record EventTimeSpec(
       path = option.group(1);
     }
     Part part = Part.valueOf(form.group(1).toUpperCase(Locale.ROOT));
-    return new EventTimeSpec(part, checked(part, path.strip()), unit, zone);
+    return new EventTimeSpec(part, validatedPath(part, path.strip()), unit, zone);
   }
 
-  private static String checked(Part part, String path) {
+  private static String validatedPath(Part part, String path) {
     if (path.matches(".*[;&? ](unit|zone)=.*")) {
       throw new IllegalArgumentException("separate options with commas, as in value:/ts,unit=s");
     } else if (part == Part.HEADER && path.isEmpty()) {
@@ -94,7 +94,7 @@ public record EventTimeSpec(
     return part.name().toLowerCase(Locale.ROOT)
         + ":"
         + path
-        + unit.map(given -> ",unit=" + given).orElse("")
-        + zone.map(given -> ",zone=" + given).orElse("");
+        + unit.map(value -> ",unit=" + value).orElse("")
+        + zone.map(value -> ",zone=" + value).orElse("");
   }
 }

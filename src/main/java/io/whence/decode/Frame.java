@@ -40,19 +40,22 @@ final class Frame {
   }
 
   /**
-   * Returns nothing if the data has no prefix. Serializers write GUIDs only to headers, so data
-   * that starts with a 1 is ordinary binary data.
+   * Parses the prefix of a key or value, if it has one. Serializers write GUIDs only to headers, so
+   * data that starts with the byte 1 is treated as ordinary binary data.
    */
   static Optional<Frame> ofPrefix(byte[] data) {
     return numericId(data).map(id -> new Frame(id, data, data, false));
   }
 
-  /** Returns nothing if the header is malformed. */
+  /** Parses a schema ID header. Returns empty if the header is malformed. */
   static Optional<Frame> ofHeader(byte[] header, byte[] data) {
     return numericId(header).or(() -> guid(header)).map(id -> new Frame(id, header, data, true));
   }
 
-  /** Registries count IDs from 1, so a small big-endian integer is not mistaken for a frame. */
+  /**
+   * Rejects IDs below 1, which registries never assign. This keeps a small big-endian integer from
+   * being mistaken for a schema ID prefix.
+   */
   private static Optional<SchemaId> numericId(byte[] bytes) {
     if (bytes.length < NUMERIC_BYTES || bytes[0] != MAGIC_NUMERIC) {
       return Optional.empty();
@@ -73,7 +76,10 @@ final class Frame {
     return schema;
   }
 
-  /** Consumes the path to a Protobuf message in its file. A count of 0 abbreviates {@code [0]}. */
+  /**
+   * Reads the message indexes, which locate a Protobuf message type in its file. A count of 0 is
+   * shorthand for {@code [0]}.
+   */
   List<Integer> readMessageIndexes() throws IOException {
     CodedInputStream input =
         CodedInputStream.newInstance(framing, position, framing.length - position);

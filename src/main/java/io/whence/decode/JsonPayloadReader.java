@@ -7,7 +7,10 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 
-/** Compacts the payload of a JSON Schema, without validating it. Thread safety: immutable. */
+/**
+ * Copies a JSON Schema payload as compact JSON, without validating it against the schema. Thread
+ * safety: immutable.
+ */
 final class JsonPayloadReader implements PayloadReader {
   private static final JsonFactory PARSERS = new JsonFactory();
 

@@ -63,7 +63,10 @@ final class ProtobufFiles {
   private final Map<String, Descriptor> messages = new HashMap<>();
   private final FileDescriptor root;
 
-  /** Takes base64 file descriptors. The references are by import name, in dependency order. */
+  /**
+   * Links base64-encoded file descriptors. The references are keyed by import name, in dependency
+   * order.
+   */
   ProtobufFiles(String schema, Map<String, String> references) throws IOException {
     BUILT_IN.forEach(this::add);
     add(com.google.type.CalendarPeriod.getDescriptor().getFile());
@@ -87,7 +90,10 @@ final class ProtobufFiles {
     }
   }
 
-  /** Imports that only define options, such as confluent/meta.proto, may stay unresolved. */
+  /**
+   * Builds a file descriptor. Imports that only define options, such as confluent/meta.proto, may
+   * remain unresolved.
+   */
   private FileDescriptor link(FileDescriptorProto.Builder file) throws IOException {
     List<FileDescriptor> imports = new ArrayList<>();
     for (String name : file.getDependencyList()) {

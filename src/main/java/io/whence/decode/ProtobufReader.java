@@ -24,7 +24,9 @@ import java.util.Optional;
  * search should find. Thread safety: immutable.
  */
 final class ProtobufReader implements PayloadReader {
-  /** A parsed message can take 75 times its size. */
+  /**
+   * Limits the payload, because a parsed message can need 75 times the payload's size on the heap.
+   */
   private static final long MAX_PAYLOAD_BYTES =
       Math.max(1 << 20, Runtime.getRuntime().maxMemory() >> 8);
 
@@ -88,7 +90,10 @@ final class ProtobufReader implements PayloadReader {
     }
   }
 
-  /** An unset message field would unwrap forever, without reaching the JSON depth limit. */
+  /**
+   * Writes the single field of a wrapper type. An unset field of message type is rejected, because
+   * a recursive type would be unwrapped forever without reaching the JSON depth limit.
+   */
   private void unwrap(Message message, FieldDescriptor field, JsonGenerator json)
       throws IOException {
     if (!field.isRepeated()
@@ -144,7 +149,7 @@ final class ProtobufReader implements PayloadReader {
     }
   }
 
-  /** The last entry for a key replaces earlier ones. */
+  /** Writes a map field. As in Protobuf, the last entry for a key replaces earlier ones. */
   private void map(Descriptor entryType, List<?> entries, JsonGenerator json) throws IOException {
     Map<String, Object> values = new LinkedHashMap<>();
     for (Object entry : entries) {

@@ -47,19 +47,19 @@ public final class RecordDecoder {
   }
 
   /**
-   * Returns a decoder with its own cache that pauses its requests after a registry failure, for a
-   * thread that has other work.
+   * Returns a decoder with its own schema cache that backs off after a registry failure. Use it on
+   * a shared thread, which a hung registry must not block continuously.
    */
   public RecordDecoder withBackoff() {
     return new RecordDecoder(schemas.withBackoff());
   }
 
-  /** Returns nothing if the key is null or names no schema. */
+  /** Decodes a key. Returns empty if the key is null or has no schema ID. */
   public Optional<Decoded> key(byte @Nullable [] key, List<SourceRecord.Header> headers) {
     return decode(key, headers, KEY_HEADER);
   }
 
-  /** Returns nothing if the value is null or names no schema. */
+  /** Decodes a value. Returns empty if the value is null or has no schema ID. */
   public Optional<Decoded> value(byte @Nullable [] value, List<SourceRecord.Header> headers) {
     return decode(value, headers, VALUE_HEADER);
   }
@@ -79,7 +79,8 @@ public final class RecordDecoder {
     if (data == null) {
       return Optional.empty();
     }
-    // An application that forwards headers and serializes again appends the current schema last.
+    // Use the last schema header. If an application forwards a record's headers and serializes the
+    // data again, the serializer appends the current schema ID.
     for (int i = headers.size() - 1; i >= 0; i--) {
       byte[] header = headers.get(i).value();
       if (header != null && headers.get(i).key().equals(headerName)) {
@@ -119,7 +120,10 @@ public final class RecordDecoder {
     return failure.getMessage() == null ? "the payload is corrupt" : failure.getMessage();
   }
 
-  /** A few bytes of Avro can stand for billions of empty elements. */
+  /**
+   * Limits the size of the JSON output, because a few bytes of Avro can encode billions of empty
+   * array elements.
+   */
   private static final class BoundedBuffer extends OutputStream {
     private final ByteArrayOutputStream bytes;
 

@@ -20,8 +20,8 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
 
 /**
- * Fetches schemas with blocking HTTP requests. It follows no redirect and quotes no response body,
- * so credentials reach only the configured URLs. Thread safety: thread-safe.
+ * Fetches schemas with blocking HTTP requests. To protect the credentials, it does not follow
+ * redirects or include response bodies in error messages. Thread safety: thread-safe.
  */
 final class RegistryClient {
   static final int MAX_RESPONSE_BYTES = 4 << 20;
@@ -73,7 +73,8 @@ final class RegistryClient {
     if (status == 200 && body.has("schema")) {
       return Optional.of(body);
     }
-    // Unlike a wrong base URL, an unknown subject, version or schema has a five-digit error code.
+    // The registry reports an unknown subject, version or schema with a five-digit error code. A
+    // plain 404 means that the base URL is wrong.
     if (status == 404 && String.valueOf(body.get("error_code")).matches("404\\d\\d")) {
       return Optional.empty();
     }

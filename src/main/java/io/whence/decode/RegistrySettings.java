@@ -19,8 +19,9 @@ import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 
 /**
- * The address and credentials of a Schema Registry, from the keys of Confluent's Java clients. No
- * error message contains a value, because even a URL can hold a password. Thread safety: immutable.
+ * The URLs and credentials of a Schema Registry, read from the properties of Confluent's Java
+ * clients. Error messages never contain property values, because even a URL can contain a password.
+ * Thread safety: immutable.
  */
 public final class RegistrySettings {
   private static final String PREFIX = "schema.registry.";
@@ -41,7 +42,7 @@ public final class RegistrySettings {
 
   final Map<String, String> headers = new HashMap<>();
 
-  /** Empty: the JVM's trust store and no client certificate. */
+  /** Empty if connections use the JVM's default trust store and no client certificate. */
   final Optional<SSLSocketFactory> tls;
 
   private RegistrySettings(Map<String, String> settings) {
@@ -93,7 +94,7 @@ public final class RegistrySettings {
                   settings.put(key.replace(PREFIX, ""), String.valueOf(value).strip());
                 }
               });
-      url.ifPresent(given -> settings.put("url", given));
+      url.ifPresent(overrideUrl -> settings.put("url", overrideUrl));
       return Optional.of(new RegistrySettings(settings));
     } catch (KafkaException e) {
       throw new IllegalArgumentException(
@@ -118,7 +119,7 @@ public final class RegistrySettings {
         return;
       }
     } catch (URISyntaxException e) {
-      // Its message would contain the URL.
+      // The exception is dropped, because its message contains the URL.
     }
     throw new IllegalArgumentException(
         "the Schema Registry URL is invalid; expected one such as https://registry:8081, with"

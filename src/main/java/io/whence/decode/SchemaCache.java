@@ -21,7 +21,10 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 
-/** Loads schemas with their references, and keeps a bounded number. Thread safety: thread-safe. */
+/**
+ * Loads schemas and their references from the registry, and caches a bounded number of them. Thread
+ * safety: thread-safe.
+ */
 final class SchemaCache {
   /** Bounds the text of one schema with its references, and of all cached schemas. */
   private static final int MAX_SCHEMA_CHARS = 8 << 20;
@@ -33,7 +36,9 @@ final class SchemaCache {
 
   private final Function<String, Optional<JsonObject>> registry;
 
-  /** IDs are immutable, except in a registry that was rebuilt. */
+  /**
+   * Entries expire because a registry that was rebuilt can assign an existing ID to another schema.
+   */
   private final Cache<SchemaId, Entry> schemas =
       CacheBuilder.newBuilder()
           .concurrencyLevel(1)
@@ -42,13 +47,18 @@ final class SchemaCache {
           .expireAfterWrite(Duration.ofMinutes(10))
           .build();
 
-  /** Separate, so that binary data that resembles many IDs cannot evict the real schemas. */
+  /**
+   * The schemas that failed to load. This cache is separate, so that binary data that resembles
+   * many different schema IDs cannot evict valid schemas.
+   */
   private final Cache<SchemaId, String> failures =
       CacheBuilder.newBuilder().maximumSize(1_000).expireAfterWrite(Duration.ofSeconds(10)).build();
 
   private record Entry(PayloadReader reader, int weight) {}
 
-  /** Takes a function like {@link RegistryClient#get}. */
+  /**
+   * Creates a cache that fetches registry paths with a function such as {@link RegistryClient#get}.
+   */
   SchemaCache(Function<String, Optional<JsonObject>> registry) {
     this.registry = registry;
   }
@@ -96,7 +106,7 @@ final class SchemaCache {
 
   /** The state of loading one schema. */
   private final class Loader {
-    /** By import name, in dependency order. */
+    /** The text of the referenced schemas, keyed by import name and in dependency order. */
     private final Map<String, String> references = new LinkedHashMap<>();
 
     private final Set<String> visited = new HashSet<>();
@@ -110,7 +120,7 @@ final class SchemaCache {
           switch (type) {
             case "AVRO" -> new AvroReader(resolve(schema), references.values());
             case "PROTOBUF" -> {
-              // A file descriptor, which needs no parser for the .proto language.
+              // Request a serialized file descriptor, which avoids parsing the .proto language.
               format = "format=serialized";
               String file = resolve(fetch(id.path() + "?" + format, "it"));
               yield new ProtobufReader(new ProtobufFiles(file, references));
@@ -140,7 +150,7 @@ final class SchemaCache {
     private void addReference(JsonObject reference) throws IOException {
       String name = reference.get("name").getAsString();
       String subject = reference.get("subject").getAsString();
-      // Records outlive the soft deletion of a subject.
+      // Include soft-deleted subjects, because existing records can still refer to them.
       String path =
           "/subjects/%s/versions/%s?deleted=true%s"
               .formatted(
@@ -154,10 +164,10 @@ final class SchemaCache {
       }
     }
 
-    private JsonObject fetch(String path, String what) throws IOException {
+    private JsonObject fetch(String path, String description) throws IOException {
       return registry
           .apply(path)
-          .orElseThrow(() -> new IOException("the registry does not have " + what));
+          .orElseThrow(() -> new IOException("the registry does not have " + description));
     }
   }
 }

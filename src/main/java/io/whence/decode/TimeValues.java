@@ -24,10 +24,14 @@ import java.util.regex.Pattern;
  * Thread safety: immutable.
  */
 record TimeValues(Optional<EpochUnit> unit, Optional<ZoneId> zone) {
-  /** Longer text is not a time. */
+  /** The maximum length of text that is parsed as a time. */
   static final int MAX_CHARS = 96;
 
-  /** In any other unit, 13 digits are either in the spring of 1970 or after the year 33,000. */
+  /**
+   * The smallest number that is accepted as milliseconds without an explicit unit. Only 13-digit
+   * numbers are accepted, because in any other unit they would be in early 1970 or after the year
+   * 33,000.
+   */
   private static final long MIN_PLAIN_MS = 1_000_000_000_000L;
 
   private static final long MAX_PLAIN_MS = 10 * MIN_PLAIN_MS - 1;
@@ -74,7 +78,7 @@ record TimeValues(Optional<EpochUnit> unit, Optional<ZoneId> zone) {
       return ofDecimal(new BigDecimal(text));
     }
     try {
-      // SQL and RFC 3339 allow a space in place of the T, and ISO 8601 a decimal comma.
+      // SQL and RFC 3339 allow a space in place of the T, and ISO 8601 allows a decimal comma.
       return ofIso(ISO.parse(text.replace(' ', 'T').replace(',', '.')));
     } catch (DateTimeException | ArithmeticException e) {
       return Unusable.NOT_A_TIME;
@@ -85,11 +89,11 @@ record TimeValues(Optional<EpochUnit> unit, Optional<ZoneId> zone) {
     if (count.signum() < 0 || count.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0) {
       return unit.isEmpty() ? Unusable.NEEDS_UNIT : Unusable.OUT_OF_RANGE;
     }
-    // Only a fraction of a second can change the millisecond.
-    EventTime whole = ofNumber(count.longValue());
-    return whole instanceof EventTime.Found && unit.equals(Optional.of(EpochUnit.s))
+    // The fractional part matters only for seconds. In other units, it is below one millisecond.
+    EventTime truncated = ofNumber(count.longValue());
+    return truncated instanceof EventTime.Found && unit.equals(Optional.of(EpochUnit.s))
         ? ofMillis(count.movePointRight(3).longValue())
-        : whole;
+        : truncated;
   }
 
   private EventTime ofIso(TemporalAccessor parsed) {

@@ -38,7 +38,7 @@ public interface Brokers {
 
   Limits limits();
 
-  /** A partition of one incarnation of a topic, at an isolation level. */
+  /** The partition and isolation level of a read. The topic ID distinguishes a recreated topic. */
   record Target(TopicPartition partition, TopicId topicId, IsolationLevel isolation) {}
 
   /**

@@ -38,14 +38,14 @@ final class Chunk {
     Queue<FetchedBatches.Aborted> aborted =
         new PriorityQueue<>(Comparator.comparingLong(FetchedBatches.Aborted::firstOffset));
     aborted.addAll(fetched.aborted());
-    Set<Long> aborting = new HashSet<>();
+    Set<Long> abortedProducers = new HashSet<>();
     while (nextBatch()) {
       while (!aborted.isEmpty() && aborted.element().firstOffset() <= batch.lastOffset()) {
-        aborting.add(aborted.remove().producerId());
+        abortedProducers.add(aborted.remove().producerId());
       }
       if (batch.isControl()) {
-        aborting.remove(batch.producerId());
-      } else if (!batch.isTransactional() || !aborting.contains(batch.producerId())) {
+        abortedProducers.remove(batch.producerId());
+      } else if (!batch.isTransactional() || !abortedProducers.contains(batch.producerId())) {
         visiblePositions.add(size);
       }
       startOffset = Math.min(startOffset, batch.baseOffset());
@@ -94,7 +94,7 @@ final class Chunk {
     return visiblePositions.size();
   }
 
-  /** Advances a scan whose position is in this chunk. */
+  /** Passes this chunk's records to a scan, if the scan's position is within the chunk. */
   void feed(Scan scan, RecordCursor records, Cancellation cancellation) {
     if (!scan.isPending() || !covers(scan.position())) {
       return;
@@ -144,9 +144,9 @@ final class Chunk {
       int index, RecordCursor records, Cancellation cancellation, Predicate<RecordStamp> visitor) {
     try {
       records.reset(batch.wrap(bytes, visiblePositions.get(index)), cancellation);
-      boolean more = true;
-      while (more && records.next()) {
-        more =
+      boolean wantsMore = true;
+      while (wantsMore && records.next()) {
+        wantsMore =
             visitor.test(
                 new RecordStamp(
                     records.offset(),

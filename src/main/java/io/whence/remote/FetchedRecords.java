@@ -21,12 +21,15 @@ public final class FetchedRecords {
     chunk = new Chunk(fetched);
   }
 
-  /** Returns whether the fetch shows if a record exists at an offset. */
+  /** Returns whether an offset is within the fetched batches. */
   public boolean covers(long offset) {
     return chunk.covers(offset);
   }
 
-  /** Returns the record at a covered offset that is not below the previous one. */
+  /**
+   * Returns the record at an offset, if there is one. The offset must be covered, and must not be
+   * below that of the previous call.
+   */
   public Optional<RecordStamp> at(long offset, RecordCursor cursor, Cancellation cancellation) {
     while (true) {
       RecordStamp next = decoded.peek();

@@ -15,9 +15,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans one request's broker reads in rounds and enforces its scan budget. Probes go first, because
- * they are small and yield the offsets. Counts follow, and then searches for late records, each
- * only if it appears to fit. Thread safety: one thread at a time.
+ * Plans the broker reads of one request in rounds, and enforces the request's scan budget.
+ *
+ * <p>Probes are fetched first, because they are small and determine the resulting offsets. Scans
+ * that count records come next, and searches for late records come last. Counts and searches
+ * continue only while their estimated size fits the remaining budget. Thread safety: one thread at
+ * a time.
  */
 public final class RemoteReads {
   static final int MAX_ROUND_BYTES = 16 << 20;
@@ -28,18 +31,19 @@ public final class RemoteReads {
   private static final long SLOW_ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * A count is abandoned on an estimate only after this fraction of the budget has been sampled.
+   * A count may fetch this fraction of the budget before its estimated size can cause it to be
+   * abandoned.
    */
   private static final int SAMPLE_DIVISOR = 16;
 
   /**
-   * Most late records are close to their window, so a search that cannot finish still gets this
-   * fraction of the budget.
+   * A search for late records may fetch this fraction of the budget even if it cannot finish,
+   * because most late records are close to their window.
    */
   private static final int NEARBY_DIVISOR = 32;
 
   private final ScanLimits limits;
-  private final Brokers.Limits source;
+  private final Brokers.Limits sourceLimits;
   private final Cancellation cancellation;
   private final RecordCursor cursor = new RecordCursor(RecordCursor.MAX_DECOMPRESSED_BYTES);
   private final List<RemoteLog> logs = new ArrayList<>();
@@ -47,14 +51,15 @@ public final class RemoteReads {
   private final long availableNanos;
   private final long budget;
 
-  private long spent;
+  private long spentBytes;
   private long searchedBytes;
   private long probedBytes;
   private int roundBytes = 2 * SCAN_FETCH_BYTES;
   private long roundStartNanos;
   private boolean stalled;
 
-  private record Need(RemoteLog log, Scan scan) {
+  /** A scan that needs another fetch. */
+  private record PendingScan(RemoteLog log, Scan scan) {
     double estimate() {
       return log.estimateBytes(scan.expectedOffsets());
     }
@@ -64,16 +69,17 @@ public final class RemoteReads {
     }
   }
 
-  public RemoteReads(ScanLimits limits, Brokers.Limits source, Cancellation cancellation) {
+  public RemoteReads(ScanLimits limits, Brokers.Limits sourceLimits, Cancellation cancellation) {
     this.limits = limits;
-    this.source = source;
+    this.sourceLimits = sourceLimits;
     this.cancellation = cancellation;
     availableNanos = cancellation.remainingNanos();
-    budget = limits.maxBytes().orElse(source.scanBytes());
+    budget = limits.maxBytes().orElse(sourceLimits.scanBytes());
   }
 
   /**
-   * Adds a partition. {@code bounds} restricts it to an unindexed head; null reads the whole log.
+   * Adds a partition. {@code bounds} restricts reads to the unindexed beginning of the log, or is
+   * null for the whole log.
    */
   public RemoteLog open(Brokers brokers, Brokers.Target target, @Nullable LogBounds bounds) {
     RemoteLog log = new RemoteLog(this, brokers, target, bounds);
@@ -99,42 +105,49 @@ public final class RemoteReads {
    */
   public Optional<Round> nextRound() {
     if (elapsedNanos() > availableNanos / 10 * 9) {
-      WhenceException late =
+      WhenceException deadlineError =
           WhenceException.of(
               ErrorReason.LEADER_UNAVAILABLE, "the deadline is too close; retry with a longer one");
-      logs.forEach(log -> log.fail(late));
+      logs.forEach(log -> log.fail(deadlineError));
     }
     if (stalled) {
       stalled = false;
       return Optional.empty();
     }
-    // Half of the remaining time, so that a hanging leader fails only its own partitions.
+    // Use at most half of the remaining time, so that an unresponsive leader fails only its own
+    // partitions.
     long timeoutNanos =
-        Math.min(source.requestTimeout().toNanos(), cancellation.remainingNanos() / 2);
+        Math.min(sourceLimits.requestTimeout().toNanos(), cancellation.remainingNanos() / 2);
     Round round = new Round(Duration.ofNanos(Math.max(1, timeoutNanos)));
-    List<Need> needs = new ArrayList<>();
+    List<PendingScan> pendingScans = new ArrayList<>();
     for (RemoteLog log : logs) {
       log.planLookups(round);
-      log.nextScan().ifPresent(scan -> needs.add(new Need(log, scan)));
+      log.nextScan().ifPresent(scan -> pendingScans.add(new PendingScan(log, scan)));
     }
-    addFetches(round, probes(needs), roundBytes);
-    if (round.isEmpty() && !needs.isEmpty()) {
-      Scan.Purpose first =
-          needs.stream().map(Need::purpose).min(Comparator.naturalOrder()).orElseThrow();
-      long sample = sampleBytesLeft(first);
-      long limit = Math.min(budget - spent, sample > 0 ? sample : roundBytes);
-      addFetches(round, admit(needs, first), (int) Math.min(roundBytes, limit));
+    addFetches(round, probes(pendingScans), roundBytes);
+    if (round.isEmpty() && !pendingScans.isEmpty()) {
+      Scan.Purpose purposeToRun =
+          pendingScans.stream()
+              .map(PendingScan::purpose)
+              .min(Comparator.naturalOrder())
+              .orElseThrow();
+      long sampleBytes = sampleBytesLeft(purposeToRun);
+      long limit = Math.min(budget - spentBytes, sampleBytes > 0 ? sampleBytes : roundBytes);
+      addFetches(round, admit(pendingScans, purposeToRun), (int) Math.min(roundBytes, limit));
     }
     roundStartNanos = System.nanoTime();
-    return source.memory().tryAcquire(round.requestedBytes())
+    return sourceLimits.memory().tryAcquire(round.requestedBytes())
         ? Optional.of(round)
         : Optional.empty();
   }
 
-  /** Ends a round, and sizes the next one to the speed of the link. */
+  /**
+   * Releases a round's fetch memory, and adapts the size of the next round to how long this one
+   * took.
+   */
   public void release(Round round) {
     round.cancel();
-    source.memory().release(round.requestedBytes());
+    sourceLimits.memory().release(round.requestedBytes());
     if (round.requestedBytes() >= roundBytes / 2) {
       roundBytes =
           System.nanoTime() - roundStartNanos < SLOW_ROUND_NANOS
@@ -147,72 +160,88 @@ public final class RemoteReads {
     return System.nanoTime() - startNanos;
   }
 
-  /** A poll that cannot afford every probe spends its bytes on the largest lags. */
-  private List<Need> probes(List<Need> needs) {
-    Stream<Need> free = needs.stream().filter(need -> need.scan().isFree());
+  /**
+   * Selects the probes for a round. A lag poll has a byte limit for probes, so it serves the
+   * partitions with the largest lag first.
+   */
+  private List<PendingScan> probes(List<PendingScan> pendingScans) {
+    Stream<PendingScan> free = pendingScans.stream().filter(pending -> pending.scan().isFree());
     if (!limits.polling()) {
       return free.toList();
     }
-    return probedBytes >= source.scanBytes()
+    return probedBytes >= sourceLimits.scanBytes()
         ? List.of()
-        : free.sorted(Comparator.comparingLong(need -> -need.scan().remainingOffsets())).toList();
+        : free.sorted(Comparator.comparingLong(pending -> -pending.scan().remainingOffsets()))
+            .toList();
   }
 
-  /** Returns how much more the scans of a purpose may fetch, whether or not they can finish. */
+  /**
+   * Returns how many more bytes the scans of a purpose may fetch regardless of their estimated
+   * size.
+   */
   private long sampleBytesLeft(Scan.Purpose purpose) {
     return switch (purpose) {
-      case FIRST, PROBE -> budget - spent;
-      case COUNT -> budget / SAMPLE_DIVISOR + 1 - spent;
+      case FIRST, PROBE -> budget - spentBytes;
+      case COUNT -> budget / SAMPLE_DIVISOR + 1 - spentBytes;
       // A client that resumes a search intends to finish it in later requests.
       case SEARCH ->
-          limits.resumed() == null ? budget / NEARBY_DIVISOR + 1 - searchedBytes : budget - spent;
+          limits.resumed() == null
+              ? budget / NEARBY_DIVISOR + 1 - searchedBytes
+              : budget - spentBytes;
     };
   }
 
   /** Returns the budgeted scans to continue, in order, and stops those that cannot finish. */
-  private List<Need> admit(List<Need> needs, Scan.Purpose first) {
-    if (spent >= budget) {
-      return stop(needs, overBudget());
+  private List<PendingScan> admit(List<PendingScan> pendingScans, Scan.Purpose purposeToRun) {
+    if (spentBytes >= budget) {
+      return stop(pendingScans, overBudget());
     }
     if (elapsedNanos() > Math.min(availableNanos / 2, MAX_SCAN_NANOS)) {
-      return stop(needs, "the scan ran out of time");
+      return stop(pendingScans, "the scan ran out of time");
     }
-    List<Need> due = needs.stream().filter(need -> need.purpose() == first).toList();
-    if (sampleBytesLeft(first) > 0) {
-      return due.stream().sorted(Comparator.comparingInt(need -> need.scan().fetches())).toList();
+    List<PendingScan> candidates =
+        pendingScans.stream().filter(pending -> pending.purpose() == purposeToRun).toList();
+    if (sampleBytesLeft(purposeToRun) > 0) {
+      return candidates.stream()
+          .sorted(Comparator.comparingInt(pending -> pending.scan().fetches()))
+          .toList();
     }
-    double left = (double) (budget - spent);
-    // An abandoned count can fail its lookup, so it gets the benefit of the doubt.
-    double tolerance = first == Scan.Purpose.COUNT ? 2 : 1;
-    boolean allMayFit = due.stream().mapToDouble(Need::estimate).sum() <= tolerance * left;
-    List<Need> affordable =
-        due.stream()
-            .filter(need -> allMayFit || need.estimate() <= left / due.size())
-            .sorted(Comparator.comparingDouble(Need::estimate))
+    double remainingBytes = (double) (budget - spentBytes);
+    // Abandoning a count can fail the lookup, so a count continues even if its estimate is up to
+    // twice the remaining budget.
+    double tolerance = purposeToRun == Scan.Purpose.COUNT ? 2 : 1;
+    boolean allMayFit =
+        candidates.stream().mapToDouble(PendingScan::estimate).sum() <= tolerance * remainingBytes;
+    List<PendingScan> affordable =
+        candidates.stream()
+            .filter(
+                pending -> allMayFit || pending.estimate() <= remainingBytes / candidates.size())
+            .sorted(Comparator.comparingDouble(PendingScan::estimate))
             .toList();
-    return affordable.isEmpty() ? stop(due, overBudget()) : affordable;
+    return affordable.isEmpty() ? stop(candidates, overBudget()) : affordable;
   }
 
   private String overBudget() {
     return "the scan exceeds the request's budget of " + budget + " bytes";
   }
 
-  private static List<Need> stop(List<Need> needs, String reason) {
-    needs.forEach(need -> need.scan().stop(reason));
+  private static List<PendingScan> stop(List<PendingScan> pendingScans, String reason) {
+    pendingScans.forEach(pending -> pending.scan().stop(reason));
     return List.of();
   }
 
-  private void addFetches(Round round, List<Need> needs, int maxBytes) {
-    int left = maxBytes;
-    for (int i = 0; i < needs.size() && left > 0; i++) {
-      Need need = needs.get(i);
-      int bytes = need.log().minFetchBytes();
-      if (!need.scan().isFree()) {
-        int share = Math.min(left, Math.max(SCAN_FETCH_BYTES, maxBytes / needs.size()));
-        bytes = Math.max(bytes, (int) Math.min(share, need.estimate() + bytes));
+  private void addFetches(Round round, List<PendingScan> pendingScans, int maxBytes) {
+    int remainingBytes = maxBytes;
+    for (int i = 0; i < pendingScans.size() && remainingBytes > 0; i++) {
+      PendingScan pending = pendingScans.get(i);
+      int bytes = pending.log().minFetchBytes();
+      if (!pending.scan().isFree()) {
+        int share =
+            Math.min(remainingBytes, Math.max(SCAN_FETCH_BYTES, maxBytes / pendingScans.size()));
+        bytes = Math.max(bytes, (int) Math.min(share, pending.estimate() + bytes));
       }
-      addFetch(round, need.log(), need.scan(), bytes);
-      left -= bytes;
+      addFetch(round, pending.log(), pending.scan(), bytes);
+      remainingBytes -= bytes;
     }
   }
 
@@ -224,13 +253,14 @@ public final class RemoteReads {
         bytes,
         fetched -> {
           probedBytes += free ? fetched.bytes().remaining() : 0;
-          spent += free ? 0 : fetched.bytes().remaining();
+          spentBytes += free ? 0 : fetched.bytes().remaining();
           searchedBytes +=
               scan.spec().purpose() == Scan.Purpose.SEARCH ? fetched.bytes().remaining() : 0;
           stalled |= !log.received(scan, fetched);
         },
         failure -> {
-          // A slow or throttled leader should cost a result only its optional parts.
+          // If the leader is slow or throttled, stop only this scan, so that the lookup can return
+          // a result without its optional parts.
           if (!scan.isProbe() && failure.reason() == ErrorReason.LEADER_UNAVAILABLE) {
             scan.stop(failure.getMessage());
           } else {

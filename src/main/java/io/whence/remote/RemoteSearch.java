@@ -16,9 +16,9 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches the visible records of a {@link RemoteLog}. ListOffsets is trusted only to determine
- * where a scan can start; every returned record was fetched. Methods throw {@link ResponsePending}.
- * Thread safety: one thread at a time.
+ * Searches the visible records of a {@link RemoteLog}. ListOffsets is used only to find where a
+ * scan can start, and every returned record is verified by a fetch. Methods throw {@link
+ * ResponsePending} if they need a broker response. Thread safety: one thread at a time.
  */
 public final class RemoteSearch {
   /** The error metadata key that marks an incomplete scan. */
@@ -27,18 +27,18 @@ public final class RemoteSearch {
   private static final int PROBE_GROWTH = 8;
 
   private final RemoteLog log;
-  private final ErrorReason unindexed;
+  private final ErrorReason unindexedReason;
   private final long maxTimestampMs;
 
   /**
    * Creates a search.
    *
-   * @param unindexed the reason to fail with if a required scan stops early
+   * @param unindexedReason the reason to fail with if a required scan stops early
    * @param maxTimestampMs a known upper bound of the timestamps in the log
    */
-  public RemoteSearch(RemoteLog log, ErrorReason unindexed, long maxTimestampMs) {
+  public RemoteSearch(RemoteLog log, ErrorReason unindexedReason, long maxTimestampMs) {
     this.log = log;
-    this.unindexed = unindexed;
+    this.unindexedReason = unindexedReason;
     this.maxTimestampMs = maxTimestampMs;
   }
 
@@ -46,7 +46,10 @@ public final class RemoteSearch {
     return failure.metadata().containsKey(UNSCANNED);
   }
 
-  /** Returns whether a result may omit an optional part that failed this way. */
+  /**
+   * Returns whether a failure allows the caller to omit an optional part of its result instead of
+   * failing.
+   */
   public static boolean isUnavailable(WhenceException failure) {
     return isIncomplete(failure) || failure.reason() == ErrorReason.LEADER_UNAVAILABLE;
   }
@@ -136,17 +139,21 @@ public final class RemoteSearch {
       return end();
     }
     long hit = log.listOffset(timestampMs).offset();
-    return Math.min(end(), Math.max(start, hit >= 0 ? hit : boundWithoutHit(timestampMs)));
+    return Math.min(end(), Math.max(start, hit >= 0 ? hit : lowerBoundWhenNotListed(timestampMs)));
   }
 
-  /** "Not found" proves nothing, because the broker searches only its first candidate segment. */
-  private long boundWithoutHit(long timestampMs) {
+  /**
+   * Returns a lower bound when ListOffsets finds no offset. A match can still exist in that case,
+   * because the broker searches only the first segment that might contain one.
+   */
+  private long lowerBoundWhenNotListed(long timestampMs) {
     Brokers.Listed largest = log.listOffset(Brokers.MAX_TIMESTAMP);
     if (largest.offset() >= 0 && largest.timestampMs() < timestampMs) {
       return end();
     }
-    // Old brokers report no maximum, and neither does a leader whose newest record is not yet
-    // replicated. A hit for any earlier timestamp is a valid bound too.
+    // Old brokers do not report the maximum timestamp, and neither does a leader whose newest
+    // record is not yet replicated. The ListOffsets result for any earlier timestamp is also a
+    // valid lower bound.
     return lastBefore(end(), TimeFilter.TIMED)
         .map(
             last ->
@@ -167,7 +174,8 @@ public final class RemoteSearch {
     if (knownMs < 0) {
       return floorMs;
     }
-    // The broker's maximum may be a marker or an aborted record, so it needs verification.
+    // The broker's maximum may belong to a transaction marker or an aborted record, so verify it
+    // with a fetch.
     Brokers.Listed hint = log.listOffset(Brokers.MAX_TIMESTAMP);
     long offset = hint.timestampMs() > knownMs ? log.listOffset(hint.timestampMs()).offset() : -1;
     if (offset >= 0) {
@@ -188,9 +196,10 @@ public final class RemoteSearch {
     TimeFilter filter = new TimeFilter(0, timestampMs);
     long split = timestampMs == Long.MAX_VALUE ? end() : offsetAtOrAfter(timestampMs + 1);
     Optional<RecordStamp> inOrder = lastBefore(split, filter);
-    Scan late = searchLate(split, filter, Scan.Horizon.NONE);
+    Scan lateSearch = searchLate(split, filter, Scan.Horizon.NONE);
     return new Bounded<>(
-        late.summary().lastMatch().or(() -> inOrder), remainder(List.of(late), late, false));
+        lateSearch.summary().lastMatch().or(() -> inOrder),
+        remainder(List.of(lateSearch), lateSearch, false));
   }
 
   /**
@@ -201,7 +210,8 @@ public final class RemoteSearch {
   public Bounded<RemoteWindow> window(TimeWindow window, boolean continues) {
     TimeFilter filter = new TimeFilter(window.fromMs(), window.toMs() - 1);
     boolean resumed = log.limits().resumed() != null;
-    // ListOffsets goes first, because a round trip between two scans drops the batches they share.
+    // Call ListOffsets before scanning. Fetched batches are kept only until the next round, so a
+    // ListOffsets call between two scans would make the second scan fetch them again.
     long expectedSplit = log.limits().allowBounded() ? lowerBound(window.toMs()) : 0;
     Scan.Horizon horizon = horizon(window);
     Optional<RecordStamp> first = firstAtOrAfter(0, window.fromMs());
@@ -209,14 +219,15 @@ public final class RemoteSearch {
     if (!resumed && start < expectedSplit) {
       log.anticipateCount(start, expectedSplit, filter);
     }
-    // A bounded result scans the in-order part separately, because only the counts need it.
+    // If a bounded result is allowed, scan the in-order part separately, because it is needed only
+    // for the counts.
     long split = log.limits().allowBounded() ? offsetAtOrAfter(window.toMs()) : start;
     Optional<RecordStamp> last = lastIn(start, split, filter);
     Scan inOrder =
         log.scan(resumed ? Scan.Purpose.SEARCH : Scan.Purpose.COUNT, start, split, filter);
-    Scan late = searchLate(split, filter, horizon);
+    Scan lateSearch = searchLate(split, filter, horizon);
     RecordSummary before = inOrder.summary();
-    RecordSummary after = late.summary();
+    RecordSummary after = lateSearch.summary();
     RemoteWindow found =
         new RemoteWindow(
             start < split ? first : after.firstMatch(),
@@ -227,11 +238,15 @@ public final class RemoteSearch {
             start,
             after.times());
     boolean countsUnknown =
-        !inOrder.isComplete() || (continues && found.first().isPresent() && !late.isComplete());
-    return new Bounded<>(found, remainder(List.of(inOrder, late), late, countsUnknown));
+        !inOrder.isComplete()
+            || (continues && found.first().isPresent() && !lateSearch.isComplete());
+    return new Bounded<>(found, remainder(List.of(inOrder, lateSearch), lateSearch, countsUnknown));
   }
 
-  /** A record of the window that follows the horizon would exceed the maximum lateness. */
+  /**
+   * Returns where the search for late records ends: at the first record whose timestamp is past the
+   * window's end by the maximum lateness.
+   */
   private Scan.Horizon horizon(TimeWindow window) {
     OptionalLong latenessMs = log.limits().maxLatenessMs();
     if (latenessMs.isEmpty() || latenessMs.getAsLong() > Long.MAX_VALUE - window.toMs()) {
@@ -241,7 +256,9 @@ public final class RemoteSearch {
     return new Scan.Horizon(maxMs, boundAfter(maxMs));
   }
 
-  /** Uses a fetched record, because ListOffsets can match a much earlier transaction marker. */
+  /**
+   * Finds the offset with a fetch, because ListOffsets can match a much earlier transaction marker.
+   */
   private long offsetAtOrAfter(long timestampMs) {
     return firstAtOrAfter(0, timestampMs).map(RecordStamp::offset).orElse(end());
   }
@@ -256,24 +273,24 @@ public final class RemoteSearch {
   }
 
   private Bounded.@Nullable ScanRemainder remainder(
-      List<Scan> scans, Scan late, boolean countsUnknown) {
+      List<Scan> scans, Scan lateSearch, boolean countsUnknown) {
     long remaining = scans.stream().mapToLong(Scan::remainingOffsets).sum();
     return remaining == 0
         ? null
         : new Bounded.ScanRemainder(
-            late.isComplete() ? null : new OffsetRange(late.position(), end()),
+            lateSearch.isComplete() ? null : new OffsetRange(lateSearch.position(), end()),
             countsUnknown,
             remaining,
             (long) log.estimateBytes(remaining),
             log.limits().maxLatenessMs().isPresent()
-                && (late.reachedHorizon() || late.isComplete()),
+                && (lateSearch.reachedHorizon() || lateSearch.isComplete()),
             ResumeTokens.encode(log.target(), scans));
   }
 
   RecordSummary require(Scan scan) {
     if (!scan.isComplete()) {
       throw log.error(
-          unindexed,
+          unindexedReason,
           "needs a scan of offsets that are not indexed, but "
               + scan.stopReason()
               + ". Raise scan.max_bytes, set scan.allow_bounded for a window or at_or_before, or index this range with the source's start setting",

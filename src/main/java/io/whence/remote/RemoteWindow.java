@@ -5,11 +5,11 @@ import io.whence.model.RecordTimes;
 import java.util.Optional;
 
 /**
- * The part of a window that was found on the leader.
+ * The part of a time window that was found by scanning the partition leader.
  *
- * @param recordCount the records of the window's offset range
- * @param insideCount those of them that are in the window
- * @param scanStart every timestamp below this offset precedes the window
+ * @param recordCount the number of records in the window's offset range
+ * @param insideCount the number of records in that range whose timestamps are in the window
+ * @param scanStart the offset below which all timestamps precede the window
  * @param lateTimes the timestamps seen while searching for late records
  */
 public record RemoteWindow(

@@ -3,9 +3,10 @@ package io.whence.remote;
 import java.util.function.BooleanSupplier;
 
 /**
- * Suspends a lookup that needs a broker or peer response. The lookup runs again from its start once
- * {@link #isReady}, and then finds the response in its {@link RemoteLog}. This keeps searches
- * sequential while their requests are batched across partitions.
+ * Suspends a lookup that needs a response from a broker or a peer node. Once {@link #isReady} is
+ * true, the lookup is run again from the beginning, and finds the response in its {@link
+ * RemoteLog}. This allows searches to be written as sequential code while their requests are
+ * batched across partitions.
  */
 public final class ResponsePending extends RuntimeException {
   private static final long serialVersionUID = 1L;

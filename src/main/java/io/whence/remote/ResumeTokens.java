@@ -10,8 +10,8 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * Carries the progress of scans from one request to the next, so that the server keeps no state.
- * Thread safety: one thread at a time.
+ * Encodes the progress of scans in tokens that the client sends with its next request, so that the
+ * server keeps no state. Thread safety: one thread at a time.
  */
 public final class ResumeTokens {
   private static final byte VERSION = 1;

@@ -23,7 +23,10 @@ public final class Round {
     this.timeout = timeout;
   }
 
-  /** Returns how long to wait. Requests expire a little earlier, with a more specific error. */
+  /**
+   * Returns how long the caller should wait for the responses. The requests time out slightly
+   * earlier, with a more specific error.
+   */
   public Duration timeout() {
     return timeout.plus(timeout.dividedBy(4));
   }
@@ -37,7 +40,8 @@ public final class Round {
   }
 
   void listOffset(RemoteLog log, long timestampMs, Consumer<Brokers.Listed> onResponse) {
-    // Timestamp searches only bound a scan. Under read committed, more of them would find nothing.
+    // Search by timestamp as read uncommitted. The result only determines where a scan starts, and
+    // read committed would more often find no offset.
     Brokers.Target target =
         timestampMs == Brokers.LATEST
             ? log.target()

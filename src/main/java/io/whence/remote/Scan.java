@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
  * time.
  */
 final class Scan {
-  /** A probe usually needs one fetch. Long runs of invisible records are charged to the budget. */
+  /**
+   * The number of a probe's fetches that are not charged to the scan budget. A probe usually needs
+   * one, and needs more only to skip a long run of aborted records or markers.
+   */
   private static final int FREE_PROBE_FETCHES = 3;
 
   private final Spec spec;
@@ -24,9 +27,9 @@ final class Scan {
     FIRST,
     /** A probe of a short range. */
     PROBE,
-    /** Useful only if it completes. */
+    /** A count of records, whose result is usable only if the scan completes. */
     COUNT,
-    /** Useful as far as it gets. */
+    /** A search for late records, whose partial result is usable. */
     SEARCH
   }
 
@@ -34,7 +37,7 @@ final class Scan {
   record Spec(Purpose purpose, long from, long to, TimeFilter filter, Horizon horizon) {}
 
   /**
-   * Stops a scan at the first record with a timestamp above {@code maxMs}.
+   * The point at which a scan stops early: the first record with a timestamp above {@code maxMs}.
    *
    * @param minOffset a lower bound of that record's offset, used only for estimates
    */

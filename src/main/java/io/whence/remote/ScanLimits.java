@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param maxBytes the byte budget; empty for the source's default
  * @param allowBounded whether a lookup may return a {@link Bounded} result that is inexact
  * @param resumed the progress of earlier requests, if the client continues them
- * @param polling whether the source's budget also limits probes, as it must for background work
+ * @param polling whether the request is a background lag poll, whose probes also count against the
+ *     source's budget
  * @param maxLatenessMs how far past a window's end to search for late records; empty for no limit
  */
 public record ScanLimits(

@@ -10,8 +10,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the timestamps of recently fetched batches, so that a group that advances within them needs
- * no fetch. It evicts the oldest blocks first. Thread safety: thread-safe.
+ * Caches the timestamps of recently fetched batches, so that a lag lookup needs no fetch if a
+ * group's committed offset advances within them. The oldest blocks are evicted first. Thread
+ * safety: thread-safe.
  */
 final class TimestampBlocks {
   private final long maxBytes;
@@ -58,7 +59,7 @@ final class TimestampBlocks {
     }
   }
 
-  /** Drops the blocks of a log whose topic may be compacted now. */
+  /** Removes the blocks of a log. Called when compaction may be enabled for its topic. */
   synchronized void remove(Log log) {
     logs.remove(log);
   }

@@ -30,7 +30,10 @@ record UnreadPrefix(
         Math.max(maxTimestampMs, scan.summary().maxMs()));
   }
 
-  /** Drops the counts if they include offsets from {@code limit} on. */
+  /**
+   * Returns a summary that covers only offsets below {@code limit}. If this summary extends
+   * further, at most its first record is kept.
+   */
   UnreadPrefix below(long limit) {
     if (endOffset <= limit) {
       return this;

@@ -25,7 +25,7 @@ public final class FakeRegistry implements AutoCloseable {
   /** The required Authorization header, if any. */
   public volatile String authorization;
 
-  /** If not 0, the status of every response. */
+  /** The HTTP status to return for every request, or 0 to respond normally. */
   public volatile int failure;
 
   volatile boolean serializesProtobuf = true;
@@ -65,13 +65,16 @@ public final class FakeRegistry implements AutoCloseable {
   private void handle(HttpExchange exchange) throws IOException {
     requests.incrementAndGet();
     String path = exchange.getRequestURI().getRawPath();
-    String given = exchange.getRequestHeaders().getFirst("Authorization");
+    String receivedAuthorization = exchange.getRequestHeaders().getFirst("Authorization");
     JsonObject schema = schemas.get(path);
     if (failure != 0) {
       exchange.getResponseHeaders().add("Location", url() + path);
-      respond(exchange, failure, "{\"message\":\"rejected " + given + "\"}");
-    } else if (authorization != null && !authorization.equals(given)) {
-      respond(exchange, 401, "{\"error_code\":401,\"message\":\"rejected " + given + "\"}");
+      respond(exchange, failure, "{\"message\":\"rejected " + receivedAuthorization + "\"}");
+    } else if (authorization != null && !authorization.equals(receivedAuthorization)) {
+      respond(
+          exchange,
+          401,
+          "{\"error_code\":401,\"message\":\"rejected " + receivedAuthorization + "\"}");
     } else if (schema == null) {
       int code = path.startsWith("/schemas/") ? 40403 : path.startsWith("/subjects/") ? 40401 : 404;
       respond(exchange, 404, "{\"error_code\":" + code + ",\"message\":\"not found\"}");

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Decodes through a stand-in for the registry. */
+/** Tests decoding with schemas from {@link FakeRegistry}. */
 class RecordDecoderTest {
   private static final ObjectMapper EXACT =
       new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
@@ -48,7 +48,7 @@ class RecordDecoderTest {
 
   @ParameterizedTest
   @MethodSource("samples")
-  void confluentsOutput_decodesToItsInput(Sample sample) throws IOException {
+  void recordFromConfluentSerializer_decodesToTheSerializerInput(Sample sample) throws IOException {
     Decoded decoded = sample.decode(decoder).orElseThrow();
 
     assertThat(decoded.error()).isEmpty();
@@ -58,14 +58,14 @@ class RecordDecoderTest {
   }
 
   @Test
-  void text_isNotEscapedBeyondJson() {
+  void decodedText_keepsUnicodeAndHtmlCharactersUnescaped() {
     assertThat(json(RegistryFixtures.named("avro").bytes())).contains("grün <\\\"=😀\\\">");
     assertThat(json(RegistryFixtures.named("protobuf").bytes())).contains("Zoë <a=b>");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "00", "00000001", "000000000000002a", "7b7d7b7d7b7d", "00ffffffff00"})
-  void dataWithoutAPrefix_needsNoRegistry(String hex) {
+  void dataWithoutASchemaId_isNotDecodedAndSendsNoRegistryRequest(String hex) {
     assertThat(decoder.value(HexFormat.of().parseHex(hex), List.of())).isEmpty();
     assertThat(registry.requests).hasValue(0);
   }
@@ -84,7 +84,7 @@ class RecordDecoderTest {
           {"type":"record","name":"R","fields":[{"name":"r","type":"R"}]} |      | deeper than 100
           {"type":"missing"}                                        | 00         | schema is invalid
           """)
-  void corruptAvro_isAnErrorOfTheRecord(String schema, String hex, String error) {
+  void corruptAvro_returnsAPerRecordError(String schema, String hex, String error) {
     registry.registerAvro(999, schema);
 
     Decoded decoded = decoder.value(frame(999, hex == null ? "" : hex), List.of()).orElseThrow();
@@ -106,20 +106,21 @@ class RecordDecoderTest {
           {"type":"fixed","name":"D","size":12,"logicalType":"duration"} | 0100000002000000ffffffff | {"months":1,"days":2,"milliseconds":4294967295}
           {"type":"fixed","name":"U","size":16,"logicalType":"uuid"}   | 123e4567e89b12d3a456426614174000 | "123e4567-e89b-12d3-a456-426614174000"
           """)
-  void avroThatPythonDoesNotWrite_isDecoded(String schema, String hex, String expected) {
+  void avroTypesMissingFromTheFixtures_decodeToExpectedJson(
+      String schema, String hex, String expected) {
     registry.registerAvro(999, schema);
     assertThat(json(frame(999, hex))).isEqualTo(expected);
   }
 
   @Test
-  void protobufFieldsThatTheSchemaLacks_areKept() {
+  void unknownProtobufFields_areKeptAsBase64() {
     byte[] newer =
         Bytes.concat(RegistryFixtures.named("protobuf-second-message").bytes(), new byte[] {16, 1});
     assertThat(json(newer)).isEqualTo("{\"approved\":true,\"@unknown\":\"EAE=\"}");
   }
 
   @Test
-  void badProtobufFraming_isAnErrorOfTheRecord() {
+  void invalidProtobufMessageIndexes_returnAPerRecordError() {
     int id = ByteBuffer.wrap(RegistryFixtures.named("protobuf").bytes()).getInt(1);
     assertThat(error(frame(id, "0212"))).contains("message index 9");
     assertThat(error(frame(id, "feffffff0f"))).contains("number of message indexes");
@@ -127,7 +128,7 @@ class RecordDecoderTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"Struct", "ListValue", "Value", "BoolValue"})
-  void recursiveRedefinitionOfAWellKnownType_isAnErrorOfTheRecord(String name) {
+  void recursiveRedefinitionOfAWellKnownProtobufType_returnsAPerRecordError(String name) {
     var file =
         FileDescriptorProto.newBuilder()
             .setName("google/protobuf/wrappers.proto")
@@ -141,7 +142,7 @@ class RecordDecoderTest {
   }
 
   @Test
-  void longChainOfAvroTypes_isAnErrorOfTheRecord() {
+  void deeplyNestedAvroSchema_returnsAPerRecordError() {
     StringJoiner types = new StringJoiner(",", "[", "]");
     for (int i = 0; i < 20_000; i++) {
       types.add(
@@ -154,13 +155,13 @@ class RecordDecoderTest {
   }
 
   @Test
-  void registryWithoutSerializedProtobuf_isNamedAsTheCause() {
+  void registryThatReturnsProtoText_errorNamesTheMissingSerializedFormat() {
     registry.serializesProtobuf = false;
     assertThat(error(RegistryFixtures.named("protobuf").bytes())).contains("format=serialized");
   }
 
   @Test
-  void lastSchemaHeader_appliesUnlessItIsMalformed() {
+  void repeatedSchemaIdHeader_onlyTheLastOneIsUsed() {
     registry.registerAvro(999, "\"int\"");
     var valid = new SourceRecord.Header("__value_schema_id", frame(999, ""));
     var malformed = new SourceRecord.Header("__value_schema_id", new byte[] {1, 2});
@@ -184,7 +185,7 @@ class RecordDecoderTest {
   }
 
   @Test
-  void largeSchemas_evictOlderOnes() {
+  void schemasExceedingTheCacheSize_evictTheOldestSchema() {
     for (int id : new int[] {901, 902, 903, 901}) {
       registry.registerAvro(id, "{\"type\":\"null\",\"doc\":\"" + "x".repeat(3 << 20) + "\"}");
       assertThat(json(frame(id, ""))).isEqualTo("null");
@@ -193,7 +194,7 @@ class RecordDecoderTest {
   }
 
   @Test
-  void mutatedRecords_giveValidJsonOrAnError() {
+  void randomlyCorruptedRecords_decodeToValidJsonOrAnError() {
     Random random = Seeds.random(this);
     FrameFuzzTarget target = new FrameFuzzTarget();
     int accepted = 0;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Authentication and failures, against a stand-in for the registry. */
+/** Tests Schema Registry authentication and error handling against {@link FakeRegistry}. */
 class RegistryClientTest {
   private static final String BASIC = "Basic YW5uOnMzY3JldEAx"; // ann:s3cret@1
 
@@ -45,7 +45,7 @@ class RegistryClientTest {
     "schema.registry.basic.auth.user.info, ann:s3cret@1, " + BASIC,
     "bearer.auth.token, s3cret, Bearer s3cret"
   })
-  void credentials_areSentButNeverReported(String key, String value, String header) {
+  void configuredCredentials_areSentButOmittedFromErrors(String key, String value, String header) {
     registry.authorization = header;
     assertDecodes(decoder(registry.url(), Map.of(key, value)));
 
@@ -54,7 +54,7 @@ class RegistryClientTest {
   }
 
   @Test
-  void credentialsInTheUrl_areSentButNeverReported() {
+  void credentialsInTheUrl_areSentButOmittedFromErrors() {
     String url = registry.url().replace("//", "//ann:s3cret%401@");
     registry.authorization = BASIC;
     assertDecodes(decoder(url, Map.of()));
@@ -64,7 +64,8 @@ class RegistryClientTest {
   }
 
   @Test
-  void configProviders_supplyCredentials(@TempDir Path directory) throws IOException {
+  void credentialsFromAConfigProvider_areSentToTheRegistry(@TempDir Path directory)
+      throws IOException {
     Path secrets = Files.writeString(directory.resolve("secrets"), "login=ann:s3cret@1");
     registry.authorization = BASIC;
     assertDecodes(
@@ -85,7 +86,7 @@ class RegistryClientTest {
     "200, base URL",
     "403, permissions"
   })
-  void failure_isAnErrorOfTheCallAndIsNotCached(int status, String remedy) {
+  void unexpectedHttpResponse_throwsRegistryUnavailableAndIsNotCached(int status, String remedy) {
     RecordDecoder decoder = decoder(registry.url(), Map.of("bearer.auth.token", "s3cret"));
     registry.failure = status;
     assertUnavailable(decoder, remedy);
@@ -96,7 +97,7 @@ class RegistryClientTest {
   }
 
   @Test
-  void unreachableUrl_failsOverToTheNext() {
+  void unreachableRegistryUrl_failsOverToTheNextUrl() {
     String closed = "http://127.0.0.1:" + FreePorts.next();
     assertUnavailable(decoder(closed, Map.of()), closed);
     assertDecodes(decoder(closed + ", " + registry.url() + "/", Map.of()));
@@ -113,7 +114,8 @@ class RegistryClientTest {
     "bearer.auth.credentials.source, OAUTHBEARER, STATIC_TOKEN",
     "schema.registry.ssl.truststore.location, missing.jks, missing.jks"
   })
-  void invalidSetting_isRejectedWithoutItsSecret(String key, String value, String message) {
+  void invalidRegistrySetting_isRejectedWithoutRevealingSecrets(
+      String key, String value, String message) {
     Map<String, String> settings = new HashMap<>(Map.of("schema.registry.url", registry.url()));
     settings.put(key, value);
     assertThatIllegalArgumentException()
@@ -123,7 +125,8 @@ class RegistryClientTest {
   }
 
   @Test
-  void mutualTls_needsTheTrustStoreAndTheCertificate(@TempDir Path directory) throws IOException {
+  void mutualTls_requiresBothTrustStoreAndClientCertificate(@TempDir Path directory)
+      throws IOException {
     CertificateAuthority authority = CertificateAuthority.create(directory, "registry");
     CertificateAuthority.Issued issued = authority.issue("both-sides");
     Map<String, String> ssl =

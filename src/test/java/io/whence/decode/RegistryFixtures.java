@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What Confluent's Python serializers wrote; see src/test/resources/registry/generate.py. */
+/**
+ * Records and schemas written by Confluent's Python serializers. See
+ * src/test/resources/registry/generate.py.
+ */
 public record RegistryFixtures(List<Sample> records, Map<String, JsonObject> schemas) {
   public static final RegistryFixtures ALL = load();
 

@@ -34,7 +34,7 @@ public final class FakeBrokers implements Brokers {
   public Duration timeout = Duration.ofMinutes(1);
   public boolean hasMaxTimestamp = true;
 
-  /** Caps every fetch, so that small logs need many. */
+  /** Limits the bytes of every fetch, so that even a small log needs many fetches. */
   public int fetchLimit = Integer.MAX_VALUE;
 
   /** Denies Fetch but not ListOffsets, as Kafka does with only the Describe ACL. */
@@ -120,15 +120,18 @@ public final class FakeBrokers implements Brokers {
                 : timestampMs == MAX_TIMESTAMP ? largest() : search(timestampMs));
   }
 
-  /** Like Kafka, considers deleted records and the headers of empty batches. */
+  /**
+   * Returns the MAX_TIMESTAMP result. Like Kafka's, it includes deleted records and the headers of
+   * empty batches.
+   */
   private Listed largest() {
     long maxMs = batches.stream().mapToLong(RecordBatch::maxTimestampMs).max().orElse(-1);
     return first(record -> hasMaxTimestamp && record.timestampMs() == maxMs);
   }
 
   /**
-   * Like Kafka, searches only the first candidate segment. One without timestamps is always a
-   * candidate.
+   * Like Kafka, searches only the first segment that might contain a match. A segment without
+   * timestamps always qualifies.
    */
   private Listed search(long timestampMs) {
     for (List<RecordBatch> segment : segments) {
@@ -168,17 +171,18 @@ public final class FakeBrokers implements Brokers {
   }
 
   private FetchedBatches read(IsolationLevel isolation, long offset, int maxBytes) {
-    List<RecordBatch> rest =
+    List<RecordBatch> remainingBatches =
         batches.stream()
             .filter(batch -> offset < end(isolation) && batch.nextOffset() > offset)
             .toList();
-    long size = Math.min(maxBytes, rest.stream().mapToLong(RecordBatch::sizeInBytes).sum());
-    if (!rest.isEmpty() && leadingBatchBytes == 0) {
-      size = Math.max(size, rest.get(0).sizeInBytes());
-      leadingBatchBytes = (int) rest.get(0).sizeInBytes();
+    long size =
+        Math.min(maxBytes, remainingBatches.stream().mapToLong(RecordBatch::sizeInBytes).sum());
+    if (!remainingBatches.isEmpty() && leadingBatchBytes == 0) {
+      size = Math.max(size, remainingBatches.get(0).sizeInBytes());
+      leadingBatchBytes = (int) remainingBatches.get(0).sizeInBytes();
     }
     ByteBuffer out = ByteBuffer.allocate((int) size);
-    rest.forEach(
+    remainingBatches.forEach(
         batch ->
             out.put(batch.bytes().slice(0, (int) Math.min(out.remaining(), batch.sizeInBytes()))));
     fetchedBytes += size;

@@ -44,7 +44,7 @@ class RemoteReadsTest {
   private final UnindexedSource source = new UnindexedSource(broker, ALL.size(), null);
 
   @AfterEach
-  void memoryIsReleased() {
+  void assertFetchMemoryIsReleased() {
     assertThat(broker.limits().memory().availablePermits()).isEqualTo(64 << 20);
   }
 
@@ -65,20 +65,20 @@ class RemoteReadsTest {
   }
 
   @Test
-  void atOrAfter_needsNoBudget_andBatchesPartitions() {
+  void atOrAfterWithZeroScanBudget_succeedsAndBatchesRequestsAcrossPartitions() {
     assertThat(ALL.stream().map(run(0, false, log -> offsetAt(log, T + 777)))).containsOnly(777L);
     assertThat(broker.rounds).isEqualTo(4);
     assertThat(broker.fetchedBytes).isLessThan(ALL.size() * 21_000L);
   }
 
   @Test
-  void lagWithinTheBudget_isCounted() {
+  void lagWithinTheScanBudget_hasAnExactRecordCount() {
     assertThat(ALL.stream().map(run(20_000_000, false, log -> log.unread(1000).recordCount())))
         .containsOnly(1000L);
   }
 
   @Test
-  void lagBeyondTheBudget_hasTimesButNoCount_andStopsEarly() {
+  void lagBeyondTheScanBudget_stopsEarlyWithTimestampsButNoCount() {
     assertThat(ALL.stream().map(run(4_000_000, false, log -> log.unread(5))))
         .allSatisfy(
             unread -> {
@@ -106,12 +106,13 @@ class RemoteReadsTest {
               assertThat(result.remainder().remainingBytes()).isBetween(1_500_000L, 1_900_000L);
               assertThat(result.remainder().maxLatenessReached()).isFalse();
             });
-    // The windows hold 1.6 MB. The search for late records cannot finish, so it only samples.
+    // The windows hold 1.6 MB. The search for late records cannot finish within the budget, so it
+    // stops early.
     assertThat(broker.fetchedBytes).isLessThan(3_000_000L);
   }
 
   @Test
-  void boundedWindowWithinTheBudget_isExact() {
+  void windowThatAllowsBoundedResults_isExactIfTheScanFitsTheBudget() {
     var windows =
         run(40_000_000, true, log -> log.window(new LogResolver(), new TimeWindow(T, T + 100)));
 
@@ -119,7 +120,7 @@ class RemoteReadsTest {
   }
 
   @Test
-  void maxLateness_endsTheSearchAtTheFirstRecordBeyondIt() {
+  void windowWithMaxLateness_stopsScanningAtTheFirstRecordPastTheLimit() {
     ScanLimits limits =
         new ScanLimits(OptionalLong.of(8_000_000), false, null).withMaxLatenessMs(150);
     var windows =
@@ -162,7 +163,7 @@ class RemoteReadsTest {
   }
 
   @Test
-  void earliest_worksWhileItsRecordIsUnavailable() {
+  void earliestLookupWhenTheFetchFails_succeedsWithoutRecordDetails() {
     broker.unreadableBelow = 100;
     var found =
         run(0, false, log -> log.resolve(new Position.Earliest()).value()).apply(ALL.get(0));
@@ -172,7 +173,7 @@ class RemoteReadsTest {
   }
 
   @Test
-  void largeBatches_areFetchedOnce_inFewRounds() {
+  void batchesAboveTheInitialFetchSize_areDownloadedOnlyOnce() {
     byte[] batch =
         BatchBuilder.batch(0)
             .record(new SourceRecord(T, null, new byte[1_000_000], List.of()))
@@ -193,7 +194,7 @@ class RemoteReadsTest {
   }
 
   @Test
-  void corruptToken_isRejected() {
+  void truncatedOrCorruptResumeToken_isRejected() {
     ByteBuffer token =
         run(0, true, log -> log.resolve(new Position.AtOrBefore(T)))
             .apply(ALL.get(0))
@@ -207,7 +208,7 @@ class RemoteReadsTest {
   }
 
   @Test
-  void failingPartitions_doNotAffectOthers() {
+  void failingOrUnresponsivePartitions_doNotFailLookupsInOtherPartitions() {
     broker.timeout = Duration.ofMillis(50);
     broker.failing.put(0, ErrorReason.NOT_AUTHORIZED);
     broker.failing.put(1, ErrorReason.STALE_TOPIC);
@@ -221,7 +222,7 @@ class RemoteReadsTest {
     assertThat(offsets.apply(ALL.get(3))).isEqualTo(3);
   }
 
-  private Function<Integer, Long> manyTimes(int count, Cancellation cancellation) {
+  private Function<Integer, Long> lookUpTimestamps(int count, Cancellation cancellation) {
     return BrokerWait.block(
         cancellation,
         wait -> {
@@ -239,14 +240,14 @@ class RemoteReadsTest {
 
   @Test
   void tooManyTimestampsInOnePartition_failOnlyTheExcessLookups() {
-    var offsets = manyTimes(300, Cancellation.NONE);
+    var offsets = lookUpTimestamps(300, Cancellation.NONE);
 
     assertThat(offsets.apply(250)).isEqualTo(250);
     assertFails(() -> offsets.apply(299), ErrorReason.LIMIT_EXCEEDED);
   }
 
   @Test
-  void cancellation_stopsTheRounds() {
+  void cancelledRequest_sendsNoFurtherBrokerRequests() {
     Cancellation afterFirstFetch =
         () -> {
           if (broker.fetchedBytes > 0) {
@@ -254,7 +255,7 @@ class RemoteReadsTest {
           }
         };
 
-    assertFails(() -> manyTimes(200, afterFirstFetch), ErrorReason.DEADLINE_EXCEEDED);
+    assertFails(() -> lookUpTimestamps(200, afterFirstFetch), ErrorReason.DEADLINE_EXCEEDED);
     assertThat(broker.rounds).isEqualTo(4);
   }
 }

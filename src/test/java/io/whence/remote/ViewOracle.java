@@ -95,36 +95,37 @@ public final class ViewOracle {
     check(new Position.AtOrAfter(Long.MAX_VALUE));
     checkOffset(oracle.bounds(isolation).endOffset());
     for (int i = 0; i < rounds; i++) {
-      check(new Position.AtOrAfter(time()));
-      check(new Position.AtOrBefore(time()));
-      check(new Position.AllAfter(time()));
-      long one = time();
-      long other = time();
-      check(new TimeWindow(Math.min(one, other), Math.max(one, other)));
-      checkLateness(new TimeWindow(Math.min(one, other), Math.max(one, other)));
-      checkOffset(Math.max(0, any().offset() + random.nextInt(5) - 2));
+      check(new Position.AtOrAfter(randomTimeMs()));
+      check(new Position.AtOrBefore(randomTimeMs()));
+      check(new Position.AllAfter(randomTimeMs()));
+      long firstMs = randomTimeMs();
+      long secondMs = randomTimeMs();
+      check(new TimeWindow(Math.min(firstMs, secondMs), Math.max(firstMs, secondMs)));
+      checkLateness(new TimeWindow(Math.min(firstMs, secondMs), Math.max(firstMs, secondMs)));
+      checkOffset(Math.max(0, randomRecord().offset() + random.nextInt(5) - 2));
     }
   }
 
-  private OracleRecord any() {
+  private OracleRecord randomRecord() {
     List<OracleRecord> records = oracle.records();
     return records.isEmpty()
         ? OracleRecord.data(0, 0)
         : records.get(random.nextInt(records.size()));
   }
 
-  private long time() {
+  private long randomTimeMs() {
     return random.nextInt(10) == 0
         ? random.nextLong()
-        : any().timestampMs() + random.nextInt(3) - 1;
+        : randomRecord().timestampMs() + random.nextInt(3) - 1;
   }
 
   private void check(Position position) {
     Resolution found =
-        untilExact(
+        resumeUntilExact(
             log -> log.resolve(position),
             partial -> {
-              Resolution expected = without(partial.remainder()).resolve(position, isolation);
+              Resolution expected =
+                  oracleWithoutUnsearched(partial.remainder()).resolve(position, isolation);
               assertThat(partial.value().boundaryOffset()).isEqualTo(expected.boundaryOffset());
               if (position instanceof Position.AtOrBefore) {
                 assertThat(partial.value().record()).isEqualTo(expected.record());
@@ -141,11 +142,11 @@ public final class ViewOracle {
 
   private void check(TimeWindow window) {
     WindowResolution found =
-        untilExact(
+        resumeUntilExact(
             log -> log.window(new LogResolver(), window),
             partial -> {
               WindowResolution expected =
-                  without(partial.remainder()).resolveWindow(window, isolation);
+                  oracleWithoutUnsearched(partial.remainder()).resolveWindow(window, isolation);
               assertThat(partial.value().range()).isEqualTo(expected.range());
               if (!hasLateRecord(partial.remainder(), window.toMs())) {
                 WindowResolution full = oracle.resolveWindow(window, isolation);
@@ -162,15 +163,18 @@ public final class ViewOracle {
     }
   }
 
-  /** The search must cover every record before the first one that is beyond the lateness. */
+  /**
+   * Checks that the search covers every record before the first one that is past the window's end
+   * by the maximum lateness.
+   */
   private void checkLateness(TimeWindow window) {
-    long latenessMs = Math.abs(any().timestampMs() / 2 - window.toMs() / 2);
+    long latenessMs = Math.abs(randomRecord().timestampMs() / 2 - window.toMs() / 2);
     Bounded<WindowResolution> result =
         run(
             ScanLimits.DEFAULT.withMaxLatenessMs(latenessMs),
             log -> log.window(new LogResolver(), window));
     Bounded.ScanRemainder remainder = result.remainder();
-    BruteForce searched = remainder == null ? oracle : without(remainder);
+    BruteForce searched = remainder == null ? oracle : oracleWithoutUnsearched(remainder);
     assertThat(result.value().range())
         .as("%s, lateness %s", window, latenessMs)
         .isEqualTo(searched.resolveWindow(window, isolation).range());
@@ -187,7 +191,10 @@ public final class ViewOracle {
     }
   }
 
-  /** Returns whether an unsearched record precedes a time, which voids a bounded result. */
+  /**
+   * Returns whether an unsearched record is earlier than {@code endMs}, in which case a bounded
+   * result may be wrong.
+   */
   private boolean hasLateRecord(Bounded.ScanRemainder remainder, long endMs) {
     return remainder.unsearched() != null
         && oracle.visible(isolation).stream()
@@ -196,7 +203,7 @@ public final class ViewOracle {
   }
 
   /** Returns the oracle of the log without its unsearched records. */
-  private BruteForce without(Bounded.ScanRemainder remainder) {
+  private BruteForce oracleWithoutUnsearched(Bounded.ScanRemainder remainder) {
     LogBounds bounds = oracle.bounds(isolation);
     return new BruteForce(
         oracle.records().stream()
@@ -211,7 +218,7 @@ public final class ViewOracle {
   }
 
   /** Starts with a tiny budget, and resumes with larger ones until the result is exact. */
-  private <T> T untilExact(
+  private <T> T resumeUntilExact(
       Function<LogView, Bounded<T>> lookup, Consumer<Bounded<T>> checkBounded) {
     boolean allowBounded = random.nextBoolean();
     ResumeTokens tokens = null;
@@ -244,7 +251,7 @@ public final class ViewOracle {
         .isEqualTo(oracle.resolveOffset(offset, isolation).record());
     UnreadRecords unread = run(ScanLimits.DEFAULT, log -> log.unread(offset));
     assertThat(unread).isEqualTo(oracle.unread(offset, isolation));
-    long to = any().offset();
+    long to = randomRecord().offset();
     OptionalLong count = run(ScanLimits.DEFAULT, log -> log.count(offset, to));
     assertThat(count)
         .hasValue(

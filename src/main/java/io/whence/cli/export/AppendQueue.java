@@ -15,10 +15,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batches of a replay that are not acknowledged yet. A partition has at most one batch in
- * flight, and nothing is sent after a failure, which keeps each partition in order and free of
- * gaps. The state advances past a group only after it and all earlier groups are acknowledged.
- * Every wait ends with an append, which has a deadline. Thread safety: thread-safe.
+ * Queues the record batches of a replay until the destination acknowledges them.
+ *
+ * <p>The reader thread adds a {@link Group} of batches at a time, and the sender threads take
+ * batches for their Append requests. A partition has at most one batch in flight, and nothing is
+ * sent after a failure, which keeps each partition in order and free of gaps. The {@link
+ * ReplayState} advances past a group only after that group and all earlier groups are acknowledged.
+ *
+ * <p>The waits need no timeout, because they depend on Append calls, which have deadlines. Thread
+ * safety: thread-safe.
  */
 final class AppendQueue {
   /** Half of the server's default request limit. */
@@ -26,7 +31,7 @@ final class AppendQueue {
 
   private static final int MAX_REQUEST_RECORDS = 10_000;
 
-  /** Covers a Fetch response, so that neither the reads nor the appends wait for the other. */
+  /** Enough to buffer one Fetch response, so that reading and appending can overlap. */
   private static final int MAX_GROUPS = 6;
 
   private final ReplayState state;
@@ -35,9 +40,9 @@ final class AppendQueue {
   private final Queue<Group> groups = new ArrayDeque<>();
 
   @GuardedBy("this")
-  private final Set<Integer> inFlight = new HashSet<>();
+  private final Set<Integer> inFlightPartitions = new HashSet<>();
 
-  /** The acknowledged copies that the state does not count yet. */
+  /** The number of acknowledged records that the {@link ReplayState} does not include yet. */
   @GuardedBy("this")
   private long unsaved;
 
@@ -47,7 +52,7 @@ final class AppendQueue {
   @GuardedBy("this")
   private boolean closed;
 
-  /** The copies of one group for one destination partition. */
+  /** The records of one {@link Group} that are written to the same destination partition. */
   static final class Batch {
     final int partition;
     final List<RecordData> records = new ArrayList<>();
@@ -59,12 +64,12 @@ final class AppendQueue {
     }
   }
 
-  /** Consecutive copies that fit into one request. */
+  /** Consecutive input records that fit into one Append request. */
   static final class Group {
-    /** By destination partition. */
+    /** The batches, keyed by destination partition. */
     final Map<Integer, Batch> batches = new HashMap<>();
 
-    /** The offsets at which to resume after this group. */
+    /** The next offset to read in each input range once this group is written. */
     final Map<ExportRange, Long> positions = new HashMap<>();
 
     final long startNanos = System.nanoTime();
@@ -90,12 +95,15 @@ final class AppendQueue {
     return failure == null;
   }
 
-  /** Waits for the batches of a request. Returns none if the sender should stop. */
+  /**
+   * Waits for the batches of the next Append request. An empty list means that the sender must
+   * stop.
+   */
   synchronized List<Batch> take() throws InterruptedException {
     while (failure == null && !(closed && groups.isEmpty())) {
       List<Batch> request = nextRequest();
       if (!request.isEmpty()) {
-        request.forEach(batch -> inFlight.add(batch.partition));
+        request.forEach(batch -> inFlightPartitions.add(batch.partition));
         return request;
       }
       wait();
@@ -103,17 +111,20 @@ final class AppendQueue {
     return List.of();
   }
 
-  /** Selects the oldest batch of each idle partition, up to the size of a request. */
+  /**
+   * Selects the oldest batch of each partition that has none in flight, up to the request size
+   * limit.
+   */
   @GuardedBy("this")
   private List<Batch> nextRequest() {
     List<Batch> request = new ArrayList<>();
-    Set<Integer> blocked = new HashSet<>(inFlight);
+    Set<Integer> blockedPartitions = new HashSet<>(inFlightPartitions);
     int records = 0;
     long bytes = 0;
     for (Group group : groups) {
       for (Batch batch : group.batches.values()) {
         if (!batch.acknowledged
-            && blocked.add(batch.partition)
+            && blockedPartitions.add(batch.partition)
             && (request.isEmpty()
                 || fitsRequest(records + batch.records.size(), bytes + batch.bytes))) {
           request.add(batch);
@@ -125,11 +136,11 @@ final class AppendQueue {
     return request;
   }
 
-  /** Reports the batches of a request that the destination has written. */
+  /** Marks batches as written, which allows the next batches of their partitions to be sent. */
   synchronized void acknowledge(List<Batch> batches) {
     for (Batch batch : batches) {
       batch.acknowledged = true;
-      inFlight.remove(batch.partition);
+      inFlightPartitions.remove(batch.partition);
       unsaved += batch.records.size();
     }
     advanceState();
@@ -166,7 +177,7 @@ final class AppendQueue {
     return failure;
   }
 
-  /** Returns how many written copies a resumed replay would repeat. */
+  /** Returns the number of written records that a resumed replay would write again. */
   synchronized long unsaved() {
     return unsaved;
   }

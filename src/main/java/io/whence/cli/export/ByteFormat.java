@@ -6,7 +6,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Locale;
 
-/** A way to write bytes as text. Integers are big-endian, as in Kafka's serializers. */
+/** A text representation of bytes. Integers are big-endian, as in Kafka's serializers. */
 enum ByteFormat {
   TEXT("text"),
   LONG("a 64-bit integer"),
@@ -51,7 +51,10 @@ enum ByteFormat {
     }
   }
 
-  /** {@code UUID.fromString} would pad a truncated UUID. */
+  /**
+   * Returns the hex digits of a UUID. {@code UUID.fromString} is unsuitable, because it accepts a
+   * truncated UUID.
+   */
   private static String uuidDigits(String text) {
     if (!text.matches("\\w{8}(-?\\w{4}){3}-?\\w{12}")) {
       throw new IllegalArgumentException();

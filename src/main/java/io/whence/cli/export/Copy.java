@@ -10,8 +10,8 @@ import io.whence.v1.RecordHeader;
  * A record to replay. Thread safety: immutable.
  *
  * @param partition the original partition, or {@link #NO_PARTITION}
- * @param data the record, whose last header names its origin
- * @param location names the record in errors
+ * @param data the record, whose last header identifies the original record
+ * @param location identifies the record in error messages
  */
 record Copy(int partition, RecordData data, String location) {
   static final int NO_PARTITION = -1;

@@ -7,7 +7,7 @@ import io.whence.v1.ReadRecord;
 /** Counts printed records that could not be decoded. Thread safety: single-writer. */
 final class DecodeFailures {
   private long count;
-  private String first = "";
+  private String firstFailure = "";
 
   /** Returns why the value or else the key could not be decoded, or an empty string. */
   static String of(ReadRecord record) {
@@ -22,7 +22,7 @@ final class DecodeFailures {
   void add(String topic, int partition, ReadRecord record) {
     String error = of(record);
     if (!error.isEmpty() && count++ == 0) {
-      first =
+      firstFailure =
           "%s partition %s offset %s, %s%s"
               .formatted(
                   topic,
@@ -39,7 +39,7 @@ final class DecodeFailures {
           "could not decode "
               + TopicWords.count(count, "record")
               + " and printed the bytes instead; the first is "
-              + first);
+              + firstFailure);
     }
   }
 }

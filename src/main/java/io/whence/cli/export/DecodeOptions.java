@@ -54,7 +54,10 @@ final class DecodeOptions {
     }
   }
 
-  /** Opens a connection that can decode, for --decode or for an event time in keys or values. */
+  /**
+   * Opens a connection, and configures the Schema Registry if {@code --decode} or an event time in
+   * the key or value needs it.
+   */
   Client connect(ServerOptions server, boolean forEventTime) {
     if (registry != null && !decode && !forEventTime) {
       throw new BadInputException(

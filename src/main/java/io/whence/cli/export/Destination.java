@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The topic that a replay writes to, and what its settings mean for the copies. Thread safety:
- * several threads may append while one prepares copies.
+ * The topic that a replay writes to. Validates each record against the topic's configuration.
+ * Thread safety: several threads may call {@link #append} while one thread prepares records.
  */
 final class Destination implements AutoCloseable {
   private static final int MAX_BATCH_BYTES = 900 << 10; // Below Kafka's default limit.
@@ -35,7 +35,7 @@ final class Destination implements AutoCloseable {
 
   final TopicSummary topic;
 
-  /** Names the source or the brokers for people. */
+  /** The source name or the broker addresses, for use in messages. */
   final String cluster;
 
   private final Client client;
@@ -53,12 +53,12 @@ final class Destination implements AutoCloseable {
 
   private Destination(
       Client client,
-      DescribeTopicResponse described,
+      DescribeTopicResponse description,
       DestinationOptions options,
       OutputOptions output) {
     this.client = client;
-    this.topic = described.getTopic();
-    this.settings = described.getConfigMap();
+    this.topic = description.getTopic();
+    this.settings = description.getConfigMap();
     this.options = options;
     this.output = output;
     cluster =
@@ -71,9 +71,9 @@ final class Destination implements AutoCloseable {
     logAppendTime = "LogAppendTime".equals(settings.get("message.timestamp.type"));
     maxMessageBytes = limit("max.message.bytes");
     retentionMs = policy.contains("delete") ? limit("retention.ms") : Long.MAX_VALUE;
-    long difference = limit("message.timestamp.difference.max.ms");
-    maxAgeMs = Math.min(difference, limit("message.timestamp.before.max.ms"));
-    maxAheadMs = Math.min(difference, limit("message.timestamp.after.max.ms"));
+    long maxDifferenceMs = limit("message.timestamp.difference.max.ms");
+    maxAgeMs = Math.min(maxDifferenceMs, limit("message.timestamp.before.max.ms"));
+    maxAheadMs = Math.min(maxDifferenceMs, limit("message.timestamp.after.max.ms"));
   }
 
   /** Takes ownership of the client, and fails unless the topic is writable. */
@@ -96,7 +96,7 @@ final class Destination implements AutoCloseable {
     }
   }
 
-  /** A negative or unknown setting is unlimited. */
+  /** Returns a numeric topic setting, or {@code Long.MAX_VALUE} if it is negative or unknown. */
   private long limit(String setting) {
     return Optional.ofNullable(Longs.tryParse(settings.getOrDefault(setting, "")))
         .filter(value -> value >= 0)
@@ -125,7 +125,10 @@ final class Destination implements AutoCloseable {
     return options.partitioning == null;
   }
 
-  /** With another count, the same partition number would separate a key from its later records. */
+  /**
+   * Rejects differing partition counts. The producer's partitioner would send new records of a key
+   * to a different partition than the copies of that key.
+   */
   void requireSamePartitionCount(TopicSummary origin) {
     if (origin.getPartitionCount() != topic.getPartitionCount()) {
       throw new BadInputException(
@@ -139,7 +142,10 @@ final class Destination implements AutoCloseable {
     }
   }
 
-  /** Records without a key stay together with those of their original partition. */
+  /**
+   * Returns the destination partition of a record. With {@code --partition-by key}, a record
+   * without a key is placed by its original partition number.
+   */
   int partition(Copy copy) {
     int count = topic.getPartitionCount();
     if (options.partitioning == Partitioning.key) {
@@ -154,7 +160,7 @@ final class Destination implements AutoCloseable {
     return copy.partition();
   }
 
-  /** Throws if a partition number must be kept but does not exist here. */
+  /** Throws if the replay keeps partition numbers and the destination lacks this partition. */
   void requirePartition(int partition, String location) {
     if (options.partitioning != Partitioning.key && partition >= topic.getPartitionCount()) {
       throw new BadInputException(
@@ -244,12 +250,15 @@ final class Destination implements AutoCloseable {
     return new BadInputException("--to-topic", copy.location() + ": the record " + problem);
   }
 
-  /** Leaves a margin, because compression can enlarge a batch. */
+  /**
+   * Returns the batch size limit. It is below {@code max.message.bytes}, because compression can
+   * enlarge a batch.
+   */
   int maxBatchBytes() {
     return (int) Math.min(MAX_BATCH_BYTES, maxMessageBytes / 10 * 9 - BATCH_HEADER_BYTES);
   }
 
-  /** Appends one batch to each partition. Each can fail on its own. */
+  /** Sends one Append request. Each batch succeeds or fails independently. */
   List<AppendResult> append(List<AppendQueue.Batch> batches) {
     AppendRequest.Builder request = AppendRequest.newBuilder().setSource(topic.getSource());
     batches.forEach(
@@ -263,7 +272,10 @@ final class Destination implements AutoCloseable {
     return client.log(log -> log.append(request.build())).getResultsList();
   }
 
-  /** Appends go by name, so a topic that was recreated has lost the earlier copies. */
+  /**
+   * Throws if the topic was recreated during the replay. Append identifies a topic by name, so it
+   * would not detect that the earlier copies were deleted.
+   */
   void requireSameTopic() {
     TopicSummary current = TopicSummaries.of(client, topic.getSource(), topic.getTopic());
     if (!current.getTopicId().equals(topic.getTopicId())) {

@@ -15,7 +15,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where and how a replay writes. Filled once by the parser. */
+/**
+ * The options that select a replay's destination and how records are written to it. Filled once by
+ * the parser.
+ */
 final class DestinationOptions {
   enum Partitioning {
     number,
@@ -84,7 +87,9 @@ final class DestinationOptions {
     return Compression.valueOf("COMPRESSION_" + codec.name().toUpperCase(Locale.ROOT));
   }
 
-  /** Returns the destination's address, if it is not reached through a server. */
+  /**
+   * Returns the bootstrap servers of the destination, for a replay that writes directly to Kafka.
+   */
   String brokers(OutputOptions output) {
     return bootstrap != null
         ? bootstrap
@@ -95,7 +100,9 @@ final class DestinationOptions {
             .matchedOptionValue("--bootstrap-server", "");
   }
 
-  /** Describes the destination over a connection of its own, because it writes during reads. */
+  /**
+   * Opens the destination on a separate connection, because appends run concurrently with reads.
+   */
   Destination open(ServerOptions server, Client origin, OutputOptions output) {
     if (commandConfig != null && bootstrap == null) {
       throw new BadInputException(
@@ -118,7 +125,8 @@ final class DestinationOptions {
     try {
       return Destination.open(connect(bootstrap, origin.timeout(), output), "", this, output);
     } catch (BadInputException e) {
-      throw new BadInputException(renamed(e.field()), renamed(e.getMessage()));
+      throw new BadInputException(
+          withDestinationOptions(e.field()), withDestinationOptions(e.getMessage()));
     } catch (BrokerUnreachableException e) {
       output.warn(
           "the destination failed; its options are --to-bootstrap-server and --to-command-config");
@@ -131,12 +139,14 @@ final class DestinationOptions {
         commandConfig == null ? Map.of() : new ClientFile(commandConfig).settings();
     return Client.inProcess(
         LocalChannel.toCluster(
-            "kafka", brokers, settings, timeout, text -> output.warn(renamed(text))),
+            "kafka", brokers, settings, timeout, text -> output.warn(withDestinationOptions(text))),
         timeout);
   }
 
-  /** Restates a message about a serverless connection with the destination's options. */
-  private static String renamed(String message) {
+  /**
+   * Replaces the origin's option names in a connection error with the destination's option names.
+   */
+  private static String withDestinationOptions(String message) {
     return message.replaceAll("--(bootstrap-server|command-config)", "--to-$1");
   }
 }

@@ -75,14 +75,14 @@ public final class ExportCommand implements Callable<Integer> {
           selection.request(server.source(), isolation, plan.fromMs, plan.toMs);
       long records = export(client, plan, request);
       note(summary(records, plan, isolation));
-      PartitionSet held =
+      PartitionSet heldBack =
           merge || records < selection.limit()
               ? selection.heldBack(client, request, plan)
               : new PartitionSet();
-      if (!held.isEmpty()) {
-        note("the export is incomplete: " + Selection.describeHeldBack(held));
+      if (!heldBack.isEmpty()) {
+        note("the export is incomplete: " + Selection.describeHeldBack(heldBack));
       }
-      if (!held.isEmpty() || plan.tally.hasFailures()) {
+      if (!heldBack.isEmpty() || plan.tally.hasFailures()) {
         return ExitCode.SOME_FAILED;
       }
       if (records == 0) {
@@ -100,7 +100,7 @@ public final class ExportCommand implements Callable<Integer> {
   private static String summary(long records, ExportPlan plan, IsolationLevel isolation) {
     return "exported "
         + TopicWords.count(records, "record")
-        + plan.clock()
+        + plan.eventTimeSuffix()
         + (isolation == IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED
             ? ", read committed"
             : ", read uncommitted (--read-committed omits aborted records)");
@@ -120,7 +120,7 @@ public final class ExportCommand implements Callable<Integer> {
             times,
             output());
     ExportProgress progress = new ExportProgress(output());
-    RecordSink direct =
+    RecordSink printingSink =
         (range, record) -> {
           progress.beforeOutput();
           printer.accept(range, record);
@@ -130,7 +130,11 @@ public final class ExportCommand implements Callable<Integer> {
     try (TimestampSorter sorter = new TimestampSorter(sortBytes, limit)) {
       ExportReader reader =
           new ExportReader(
-              client, merge ? sorter : direct, printer, progress, merge ? Long.MAX_VALUE : limit);
+              client,
+              merge ? sorter : printingSink,
+              printer,
+              progress,
+              merge ? Long.MAX_VALUE : limit);
       try {
         search(reader, filters, plan, plan.earlier);
         reader.read(filters, plan.ranges);

@@ -18,14 +18,21 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
-/** The offsets that can hold a window's records. Thread safety: single-writer. */
+/**
+ * The offset ranges that can contain the records of a time window. Thread safety: single-writer.
+ */
 final class ExportPlan {
-  /** Offsets before the ranges that the server did not search for late records. */
+  /**
+   * Offsets before {@link #ranges} that the server did not search, and that the export must read.
+   */
   final List<ExportRange> earlier = new ArrayList<>();
 
+  /** The offsets at which the server located the window. */
   final List<ExportRange> ranges = new ArrayList<>();
 
-  /** Offsets after the ranges that the server did not search for late records. */
+  /**
+   * Offsets after {@link #ranges} that the server did not search, and that the export must read.
+   */
   final List<ExportRange> later = new ArrayList<>();
 
   /** Offsets at or above the last stable offset, which a read-committed export cannot print. */
@@ -34,26 +41,26 @@ final class ExportPlan {
   /** Partitions whose range is the whole log, because the server could not locate the window. */
   final PartitionSet wholeLogs = new PartitionSet();
 
-  /** The log start offset of each partition. The keys have no offsets. */
+  /** The log start offset of each partition. The keys are ranges without offsets. */
   private final Map<ExportRange, Long> logStarts = new LinkedHashMap<>();
 
   /** Partitions in which retention may have deleted records of the window. */
-  private final Set<ExportRange> cut = new HashSet<>();
+  private final Set<ExportRange> startCutPartitions = new HashSet<>();
 
   final Tally tally = new Tally();
   final long fromMs;
   final long toMs;
 
-  /** The fields that the window's times refer to. Empty if they are record timestamps. */
+  /** The event time fields that the window applies to. Empty if it applies to record timestamps. */
   final Set<String> eventTimes = new TreeSet<>();
 
-  /** Whether the window is in an event time that the source does not index. */
-  boolean otherClock;
+  /** Whether the window applies to an event time that the source does not index. */
+  boolean unindexedEventTime;
 
   /** The offsets that a bounded export does not search. */
   final List<ExportRange> skipped = new ArrayList<>();
 
-  /** The server's estimate of the download per offset, by partition. */
+  /** The server's estimate of the average bytes per offset, keyed by partition. */
   private final Map<ExportRange, Double> bytesPerOffset = new HashMap<>();
 
   private final boolean allowBounded;
@@ -79,15 +86,15 @@ final class ExportPlan {
   }
 
   /** Returns " by event time FIELD", or an empty string for record timestamps. */
-  String clock() {
+  String eventTimeSuffix() {
     return eventTimes.isEmpty() ? "" : " by event time " + String.join(" and ", eventTimes);
   }
 
   /** Describes the number of offsets in ranges, and their size if it is known. */
-  String size(List<ExportRange> part) {
+  String size(List<ExportRange> offsetRanges) {
     long offsets = 0;
     double bytes = 0;
-    for (ExportRange range : part) {
+    for (ExportRange range : offsetRanges) {
       long length = range.getEndOffset() - range.getStartOffset();
       offsets += length;
       bytes += (double) length * bytesPerOffset.getOrDefault(partition(range), 0.0);
@@ -100,7 +107,7 @@ final class ExportPlan {
     PartitionSet trimmed = new PartitionSet();
     logStarts.forEach(
         (partition, logStart) -> {
-          if (cut.contains(partition) && fromOffset < logStart) {
+          if (startCutPartitions.contains(partition) && fromOffset < logStart) {
             trimmed.add(partition.getTopic(), partition.getPartition());
           }
         });
@@ -110,9 +117,9 @@ final class ExportPlan {
   /** Restricts each partition to the offsets from its {@code start} up to {@code end}. */
   void clip(ToLongFunction<ExportRange> start, long end) {
     for (List<ExportRange> list : List.of(earlier, ranges, later, unstable, skipped)) {
-      List<ExportRange> before = List.copyOf(list);
+      List<ExportRange> unclipped = List.copyOf(list);
       list.clear();
-      for (ExportRange range : before) {
+      for (ExportRange range : unclipped) {
         addRange(
             list,
             range,
@@ -136,10 +143,10 @@ final class ExportPlan {
     return List.copyOf(spans.values());
   }
 
-  /** Adds a partition whose records can be printed below {@code readableEnd}. */
+  /** Adds the ranges of one partition. Only offsets below {@code readableEnd} can be printed. */
   void add(ExportRange partition, WindowAnswer answer, long readableEnd) {
     if (answer.getStartCut()) {
-      cut.add(partition);
+      startCutPartitions.add(partition);
     }
     LogBounds bounds = answer.getBounds();
     logStarts.put(partition, bounds.getLogStartOffset());
@@ -147,28 +154,34 @@ final class ExportPlan {
     bytesPerOffset.put(
         partition,
         (double) bounded.getRemainingBytes() / (double) Math.max(1, bounded.getRemainingOffsets()));
-    OffsetRange found = answer.getRange();
-    // Under another clock, any offset can hold a record of the window.
-    OffsetRange rest =
-        otherClock
+    OffsetRange located = answer.getRange();
+    // Record timestamps do not bound an unindexed event time, so any offset can contain a match.
+    OffsetRange unsearched =
+        unindexedEventTime
             ? OffsetRange.newBuilder()
                 .setStartOffset(bounds.getLogStartOffset())
                 .setEndOffset(bounds.getEndOffset())
                 .build()
             : bounded.getUnsearched();
-    long start = found.getStartOffset();
-    long end = found.getEndOffset();
+    long start = located.getStartOffset();
+    long end = located.getEndOffset();
     addRange(ranges, partition, start, Math.min(end, readableEnd));
-    long restEnd = Math.min(rest.getEndOffset(), readableEnd);
+    long unsearchedEnd = Math.min(unsearched.getEndOffset(), readableEnd);
     addRange(
         allowBounded ? skipped : earlier,
         partition,
-        rest.getStartOffset(),
-        Math.min(restEnd, start));
+        unsearched.getStartOffset(),
+        Math.min(unsearchedEnd, start));
     addRange(
-        allowBounded ? skipped : later, partition, Math.max(rest.getStartOffset(), end), restEnd);
+        allowBounded ? skipped : later,
+        partition,
+        Math.max(unsearched.getStartOffset(), end),
+        unsearchedEnd);
     addRange(
-        unstable, partition, readableEnd, allowBounded ? end : Math.max(end, rest.getEndOffset()));
+        unstable,
+        partition,
+        readableEnd,
+        allowBounded ? end : Math.max(end, unsearched.getEndOffset()));
   }
 
   private static void addRange(

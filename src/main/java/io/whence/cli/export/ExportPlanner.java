@@ -30,8 +30,9 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
- * Resolves one window to an {@link ExportPlan}. It always resolves as read uncommitted, so that the
- * plan covers the records that an open transaction holds back. Thread safety: single-writer.
+ * Resolves one time window to an {@link ExportPlan}. It always resolves as read uncommitted, so
+ * that the plan also covers matching records above the last stable offset. Thread safety:
+ * single-writer.
  */
 final class ExportPlanner {
   private static final long BACKOFF_MS = 500;
@@ -41,7 +42,7 @@ final class ExportPlanner {
   private final SearchOptions search;
   private final Map<String, TopicSummary> topics = new HashMap<>();
 
-  /** The keys identify partitions and have no offsets. */
+  /** The ResolveWindow result of each partition. The keys are ranges without offsets. */
   private final Map<ExportRange, WindowAnswer> answers = new LinkedHashMap<>();
 
   ExportPlanner(Client client, ResolveWindowRequest request, SearchOptions search) {
@@ -51,7 +52,8 @@ final class ExportPlanner {
   }
 
   ExportPlan plan() throws InterruptedException {
-    // Read the IDs first, so that the offsets cannot belong to an earlier topic of the same name.
+    // Read the topic IDs first. If a topic is recreated afterwards, ExportRecords rejects the stale
+    // ID.
     request
         .getQueriesList()
         .forEach(query -> topics.computeIfAbsent(query.getTopic(), this::describe));
@@ -64,7 +66,8 @@ final class ExportPlanner {
         });
     answers.values().removeIf(WindowAnswer::hasError);
     if (request.getIsolationLevel() == IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED) {
-      // Read after the window, so that newly produced records cannot appear to be held back.
+      // Read the last stable offsets after the window is resolved. Otherwise, newly produced
+      // records could appear to belong to an open transaction.
       bounds(select(answer -> true), request.getIsolationLevel(), plan)
           .forEach(
               (partition, bounds) ->
@@ -78,42 +81,45 @@ final class ExportPlanner {
     return plan;
   }
 
-  /** Resolves the times at which the window's records can be stored, and creates an empty plan. */
+  /**
+   * Resolves the window, widened as {@code --max-lateness} and {@code --event-time} require.
+   * Returns a plan that has no ranges yet.
+   */
   private ExportPlan locate() throws InterruptedException {
     OptionalLong latenessMs = search.lateness.millis();
-    boolean otherClock = selectsByOtherClock();
-    ResolveWindowRequest.Builder located = request.toBuilder();
+    boolean unindexedEventTime = selectsByUnindexedTime();
+    ResolveWindowRequest.Builder widened = request.toBuilder();
     WindowQueryResult window = null;
-    if (otherClock || latenessMs.isPresent()) {
+    if (unindexedEventTime || latenessMs.isPresent()) {
       window = resolveTimes();
       long fromMs = window.getFromMs();
       long marginMs = latenessMs.orElse(Long.MAX_VALUE);
       setTimes(
-          located,
-          Math.max(0, otherClock ? LongMath.saturatedSubtract(fromMs, marginMs) : fromMs),
+          widened,
+          Math.max(0, unindexedEventTime ? LongMath.saturatedSubtract(fromMs, marginMs) : fromMs),
           LongMath.saturatedAdd(Math.max(0, window.getToMs()), marginMs));
     }
-    List<WindowQueryResult> results = resolve(located);
-    WindowQueryResult searched = results.get(0);
-    window = Objects.requireNonNullElse(window, searched);
+    List<WindowQueryResult> results = resolve(widened);
+    WindowQueryResult widenedWindow = results.get(0);
+    window = Objects.requireNonNullElse(window, widenedWindow);
     ExportPlan plan =
         new ExportPlan(
             window.getFromMs(), window.getToMs(), search.allowBounded || latenessMs.isPresent());
-    plan.otherClock = otherClock;
+    plan.unindexedEventTime = unindexedEventTime;
     topics.values().stream()
-        .map(topic -> otherClock ? search.eventTime() : topic.getEventTime())
+        .map(topic -> unindexedEventTime ? search.eventTime() : topic.getEventTime())
         .filter(field -> !field.isEmpty())
         .forEach(plan.eventTimes::add);
     collect(results, plan);
-    retry(searched, plan);
-    useWholeLogs(ExportPlan.isUnbounded(searched.getFromMs(), searched.getToMs()), plan);
+    retry(widenedWindow, plan);
+    useWholeLogs(ExportPlan.isUnbounded(widenedWindow.getFromMs(), widenedWindow.getToMs()), plan);
     return plan;
   }
 
   /**
-   * Has the server validate the window's times and convert them to epoch milliseconds. The query
-   * names a partition that cannot exist, so that it downloads nothing. A {@code local_only} query
-   * would do the same, but it can start an on-demand index.
+   * Requests the window's times as validated epoch milliseconds. The query names a partition that
+   * cannot exist, so that the server downloads nothing. A {@code local_only} query would also
+   * download nothing, but it can start an on-demand index.
    */
   private WindowQueryResult resolveTimes() {
     WindowQuery.Builder query =
@@ -122,8 +128,8 @@ final class ExportPlanner {
         .get(0);
   }
 
-  /** Returns whether --event-time names a field that the source's lookups do not use. */
-  private boolean selectsByOtherClock() {
+  /** Returns whether {@code --event-time} names a field that the source does not index. */
+  private boolean selectsByUnindexedTime() {
     String field = search.eventTime();
     if (field.isEmpty()
         || topics.values().stream().allMatch(topic -> topic.getEventTime().equals(field))) {
@@ -150,7 +156,8 @@ final class ExportPlanner {
   }
 
   private List<WindowQueryResult> resolve(ResolveWindowRequest.Builder window) {
-    // The export reads the records itself, so a scan would download them twice.
+    // Disable the server's scan. The export reads the records itself, so a scan would download them
+    // twice.
     window
         .setScan(ScanOptions.newBuilder().setAllowBounded(true).setMaxBytes(0))
         .setIsolationLevel(IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED);
@@ -169,32 +176,32 @@ final class ExportPlanner {
   }
 
   /** Retries failed partitions for as long as each attempt resolves some of them. */
-  private void retry(WindowQueryResult searched, ExportPlan plan) throws InterruptedException {
-    int previous = Integer.MAX_VALUE;
+  private void retry(WindowQueryResult widenedWindow, ExportPlan plan) throws InterruptedException {
+    int previousCount = Integer.MAX_VALUE;
     while (true) {
       Map<String, List<Integer>> pending =
           select(answer -> answer.getError().getRetriable() && !needsScan(answer));
       int count = pending.values().stream().mapToInt(List::size).sum();
-      if (count == 0 || count >= previous) {
+      if (count == 0 || count >= previousCount) {
         return;
       }
-      previous = count;
+      previousCount = count;
       Thread.sleep(BACKOFF_MS);
       ResolveWindowRequest.Builder next = request.toBuilder().clearQueries();
       pending.forEach(
           (topic, partitions) ->
               next.addQueriesBuilder().setTopic(topic).addAllPartitions(partitions));
-      setTimes(next, searched.getFromMs(), searched.getToMs());
+      setTimes(next, widenedWindow.getFromMs(), widenedWindow.getToMs());
       collect(resolve(next), plan);
     }
   }
 
   private void useWholeLogs(boolean unbounded, ExportPlan plan) {
     // An unbounded export includes records without a timestamp, which are in no window.
-    Predicate<WindowAnswer> whole =
+    Predicate<WindowAnswer> needsWholeLog =
         answer -> needsScan(answer) || (unbounded && !answer.hasError());
-    Map<String, List<Integer>> unresolved = select(whole);
-    answers.values().removeIf(whole);
+    Map<String, List<Integer>> unresolved = select(needsWholeLog);
+    answers.values().removeIf(needsWholeLog);
     bounds(unresolved, IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED, plan)
         .forEach(
             (partition, bounds) -> {

@@ -20,9 +20,9 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Reads ranges through ExportRecords. An export can outlast a call's deadline, a connection's
- * maximum age or a server, so an interrupted call resumes at the next unread offsets. Thread
- * safety: single-writer.
+ * Reads offset ranges with the ExportRecords RPC. An export can take longer than a call's deadline
+ * or a connection's maximum age, and the server can restart, so an interrupted call is resumed at
+ * the next unread offsets. Thread safety: single-writer.
  */
 final class ExportReader {
   private static final Set<Status.Code> RESUMABLE =
@@ -45,7 +45,7 @@ final class ExportReader {
   private String withoutEventTimeExample = "";
   private long responses;
   private long lastResponseNanos;
-  private double offsets;
+  private double totalOffsets;
   private double offsetsRead;
 
   ExportReader(
@@ -87,7 +87,7 @@ final class ExportReader {
   void read(ExportRecordsRequest filters, List<ExportRange> ranges)
       throws IOException, InterruptedException {
     unread.addAll(ranges);
-    offsets =
+    totalOffsets =
         ranges.stream()
             .mapToDouble(range -> (double) (range.getEndOffset() - range.getStartOffset()))
             .sum();
@@ -105,10 +105,10 @@ final class ExportReader {
   }
 
   private void call(ExportRecordsRequest request) throws IOException, InterruptedException {
-    long before = responses;
+    long responsesBefore = responses;
     try {
       client.export(request, response -> receive(request, response));
-      if (responses == before) {
+      if (responses == responsesBefore) {
         throw new IOException("the server ended the stream early; retry the export");
       }
     } catch (CallFailedException e) {
@@ -117,7 +117,7 @@ final class ExportReader {
       if (stalled || !RESUMABLE.contains(e.failure().getStatus().getCode())) {
         throw e;
       }
-      if (responses == before) {
+      if (responses == responsesBefore) {
         Thread.sleep(BACKOFF_MS);
       }
     }
@@ -156,6 +156,6 @@ final class ExportReader {
     }
     responses++;
     lastResponseNanos = System.nanoTime();
-    progress.show(records, offsetsRead / offsets);
+    progress.show(records, offsetsRead / totalOffsets);
   }
 }

@@ -21,9 +21,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Replays a file, whose records are numbered from 0 like the offsets of one partition. It works on
- * a private copy, so that it can read a pipe twice and sends exactly what it validated. Thread
- * safety: single-writer.
+ * Supplies the records of an exported file. They are numbered from 0, like the offsets of one
+ * partition. The input is first copied to a temporary file, so that a pipe can be read twice and
+ * the replay sends exactly the validated records. Thread safety: single-writer.
  */
 final class FileInput implements ReplayInput {
   private final String name;
@@ -33,7 +33,10 @@ final class FileInput implements ReplayInput {
   private final String source;
   private final OutputOptions output;
 
-  /** Copies the file, or standard input for "-". The client reaches the destination's source. */
+  /**
+   * Copies the named file, or standard input for "-". The client must be connected to the
+   * destination's source.
+   */
   FileInput(String name, Client client, String source, OutputOptions output) throws IOException {
     this.name = name.equals("-") ? "standard input" : name;
     this.client = client;
@@ -91,11 +94,15 @@ final class FileInput implements ReplayInput {
     if (count == 0) {
       output.warn(name + " has no records");
     }
-    ExportRange all = ExportRange.newBuilder().setEndOffset(count).build();
-    return new ReplayState(identity, 0, Long.MAX_VALUE, count == 0 ? List.of() : List.of(all));
+    ExportRange allRecords = ExportRange.newBuilder().setEndOffset(count).build();
+    return new ReplayState(
+        identity, 0, Long.MAX_VALUE, count == 0 ? List.of() : List.of(allRecords));
   }
 
-  /** A file does not record its topic's partition count, but the topic often still exists. */
+  /**
+   * An exported file lacks the partition count, so this looks up the original topic, which often
+   * still exists.
+   */
   private void comparePartitionCount(String topic, Destination destination) {
     try {
       destination.requireSamePartitionCount(TopicSummaries.of(client, source, topic));

@@ -59,9 +59,9 @@ final class FilterOptions {
       if (parts[0].isEmpty()) {
         throw new BadInputException("--header", "--header '" + header + "': expected NAME=VALUE");
       }
-      RecordHeader.Builder wanted = request.addHeadersBuilder().setKey(parts[0]);
+      RecordHeader.Builder headerFilter = request.addHeadersBuilder().setKey(parts[0]);
       if (parts.length == 2) {
-        wanted.setValue(ByteString.copyFromUtf8(parts[1]));
+        headerFilter.setValue(ByteString.copyFromUtf8(parts[1]));
       }
     }
     return request;
@@ -94,19 +94,19 @@ final class FilterOptions {
 
   private Optional<String> keyMismatch(ReadRecord record) {
     ByteString bytes = record.getKey();
-    ByteFormat given = decoding.keyFormat();
+    ByteFormat keyFormat = decoding.keyFormat();
     if (!record.getDecodedKey().getJson().isEmpty()) {
       return Optional.of(
           "a decoded key matches as a whole, such as " + example(record.getDecodedKey().getJson()));
     }
     boolean text = ByteFormat.isText(bytes);
-    if (given == ByteFormat.TEXT ? text : given.fits(bytes) && !text) {
+    if (keyFormat == ByteFormat.TEXT ? text : keyFormat.fits(bytes) && !text) {
       return Optional.empty();
     }
     if (text) {
       return Optional.of("the keys are text; omit --key-format");
     }
-    ByteFormat likely =
+    ByteFormat likelyFormat =
         List.of(ByteFormat.LONG, ByteFormat.INT, ByteFormat.UUID, ByteFormat.HEX).stream()
             .filter(format -> format.fits(bytes))
             .findFirst()
@@ -114,8 +114,8 @@ final class FilterOptions {
     return Optional.of(
         "the keys are binary; use --key-format %s, such as %s%s"
             .formatted(
-                likely,
-                example(likely.format(bytes)),
+                likelyFormat,
+                example(likelyFormat.format(bytes)),
                 !decoding.decodes() && hasSchema(record, bytes, "__key_schema_id")
                     ? ", or --decode if they have a schema"
                     : ""));

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Partitions keys as Kafka's Java producer does, with 32-bit MurmurHash2. A CLI that talks to a
- * server does not load Kafka's client.
+ * Partitions keys as Kafka's Java producer does, with 32-bit MurmurHash2. The hash is implemented
+ * here because kafka-clients is not on the class path when the CLI connects to a Whence server.
  */
 final class KeyPartitioner {
   private static final int SEED = 0x9747b28c;

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds where the last N matches of each partition start. Compaction, transactions and filters make
- * offsets a poor measure, so it counts matches backwards in steps that double. Thread safety:
- * single-writer.
+ * Finds the offset at which the last N matching records of each partition start. Subtracting N from
+ * the log end would be wrong with compaction, transactions or filters. This class therefore counts
+ * matches backwards from the end, in ranges that double in size. Thread safety: single-writer.
  */
 final class LastRecords {
   /** Passes the matching records of ranges to a sink. */
@@ -19,31 +19,32 @@ final class LastRecords {
   }
 
   private final Scan scan;
-  private final long wanted;
+  private final long targetCount;
 
   /** The lowest offset counted so far, by partition. */
   private final Map<ExportRange, Long> starts = new HashMap<>();
 
   private final Map<ExportRange, Long> counts = new HashMap<>();
 
-  /** The step that reached the wanted count, by partition. */
+  /** The most recently counted range, keyed by partition. */
   private final Map<ExportRange, ExportRange> lastSteps = new HashMap<>();
 
-  LastRecords(Scan scan, long wanted) {
+  LastRecords(Scan scan, long targetCount) {
     this.scan = scan;
-    this.wanted = wanted;
+    this.targetCount = targetCount;
   }
 
   /** Returns the first offset to read, by partition. */
   Map<ExportRange, Long> starts(List<ExportRange> spans) throws IOException, InterruptedException {
-    long length = wanted;
+    long length = targetCount;
     for (List<ExportRange> steps = steps(spans, length);
         !steps.isEmpty();
         steps = steps(spans, length)) {
       scan.read(steps, (range, record) -> counts.merge(ExportPlan.partition(range), 1L, Long::sum));
       length = Math.min(length, Long.MAX_VALUE / 2) * 2;
     }
-    // The last step can overshoot. Read it again, and skip the surplus at its start.
+    // The last range can contain more matches than needed. Read it again, and skip the surplus at
+    // its start.
     lastSteps.keySet().removeIf(partition -> surplus(partition) <= 0);
     scan.read(
         List.copyOf(lastSteps.values()),
@@ -74,6 +75,6 @@ final class LastRecords {
   }
 
   private long surplus(ExportRange partition) {
-    return counts.getOrDefault(partition, 0L) - wanted;
+    return counts.getOrDefault(partition, 0L) - targetCount;
   }
 }

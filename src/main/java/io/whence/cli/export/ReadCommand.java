@@ -136,34 +136,44 @@ public final class ReadCommand implements Callable<Integer> {
   }
 
   /** Returns whether the response may have ended at its size limit. */
-  private static boolean hasMore(ReadResponse response, int wanted) {
+  private static boolean hasMore(ReadResponse response, int remainingRecords) {
     return response.getRecordsCount() > 0
-        && response.getRecordsCount() < wanted
+        && response.getRecordsCount() < remainingRecords
         && response.getNextOffset() < response.getBounds().getEndOffset();
   }
 
-  private void printAll(Client client, ReadRequest request, ReadResponse first) throws IOException {
+  private void printAll(Client client, ReadRequest request, ReadResponse firstPage)
+      throws IOException {
     RecordPrinter.Format format = RecordPrinter.Format.valueOf(output.format().name());
     RecordPrinter printer =
         new RecordPrinter(
-            out, format, decoding, base64, !first.getEventTime().isEmpty(), zone.display(), output);
+            out,
+            format,
+            decoding,
+            base64,
+            !firstPage.getEventTime().isEmpty(),
+            zone.display(),
+            output);
     ExportRange partition =
         ExportRange.newBuilder().setTopic(target.topic()).setPartition(target.partition()).build();
-    ReadResponse page = first;
-    for (int wanted = max; ; ) {
+    ReadResponse page = firstPage;
+    for (int remainingRecords = max; ; ) {
       for (ReadRecord record : page.getRecordsList()) {
         printer.accept(partition, record);
       }
-      if (!hasMore(page, wanted)) {
+      if (!hasMore(page, remainingRecords)) {
         printer.finish();
         return;
       }
       printer.flush();
-      wanted -= page.getRecordsCount();
+      remainingRecords -= page.getRecordsCount();
       page =
           read(
               client,
-              request.toBuilder().setOffset(page.getNextOffset()).setMaxRecords(wanted).build());
+              request.toBuilder()
+                  .setOffset(page.getNextOffset())
+                  .setMaxRecords(remainingRecords)
+                  .build());
     }
   }
 

@@ -135,7 +135,7 @@ final class RecordPrinter implements RecordSink, Flushable {
       throws IOException {
     lines.writeFieldName(name);
     if (isDecoded(data)) {
-      // The document is already UTF-8, so it bypasses the generator.
+      // The document is already UTF-8 JSON, so write it directly to the stream.
       lines.writeRawValue("");
       lines.flush();
       data.getJsonBytes().writeTo(out);

@@ -8,6 +8,8 @@ import java.io.IOException;
 interface RecordSink {
   void accept(ExportRange range, ReadRecord record) throws IOException;
 
-  /** Reports that the range has no more matches below an offset. */
+  /**
+   * Reports that all matching records of the range below {@code nextOffset} have been delivered.
+   */
   default void advance(ExportRange range, long nextOffset) {}
 }

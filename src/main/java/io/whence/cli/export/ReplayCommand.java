@@ -35,7 +35,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
-/** Copies selected records, or those of a file, to a topic. Thread safety: single-writer. */
+/**
+ * Copies the selected records of a topic, or the records of an exported file, to a topic. Thread
+ * safety: single-writer.
+ */
 @Command(
     name = "replay",
     description = "Copy the records of a time window or an exported file to a topic.",
@@ -133,7 +136,10 @@ public final class ReplayCommand implements Callable<Integer> {
     }
   }
 
-  /** Copying an aborted record would turn it into a committed one, so that takes a flag. */
+  /**
+   * Defaults to read committed, because the copy of an aborted record would be visible to all
+   * consumers.
+   */
   private IsolationLevel isolation() {
     if (parsed().hasMatchedOption("--isolation-level")
         || parsed().hasMatchedOption("--read-committed")) {
@@ -151,7 +157,7 @@ public final class ReplayCommand implements Callable<Integer> {
     return IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED;
   }
 
-  /** Covers the options that select and place the records. */
+  /** Hashes the input's fingerprint and the options that select or partition the records. */
   private String hash(ReplayInput input) throws IOException {
     String options =
         parsed().matchedArgs().stream()
@@ -188,9 +194,11 @@ public final class ReplayCommand implements Callable<Integer> {
 
   private long copy(ReplayInput input, ReplayState state, Destination destination)
       throws IOException, InterruptedException {
-    long earlier = state.copied();
+    long copiedEarlier = state.copied();
     if (resume != null) {
-      state.saveTo(resume); // Fixes the end offsets before the first copy can extend them.
+      // Save the end offsets before the first write, because a replay into the same topic moves the
+      // log end.
+      state.saveTo(resume);
     }
     try (ReplayWriter writer = ReplayWriter.start(destination, state, rate)) {
       input.read(state, writer);
@@ -203,20 +211,20 @@ public final class ReplayCommand implements Callable<Integer> {
       state.saveTo(resume);
     }
     destination.requireSameTopic();
-    print("copied", state.copied() - earlier, earlier, destination);
+    print("copied", state.copied() - copiedEarlier, copiedEarlier, destination);
     return state.copied();
   }
 
   private void reportInterruption(ReplayState state, Exception failure) {
-    String stopped =
+    String stoppedMessage =
         "the replay stopped with " + TopicWords.count(state.copied(), "record") + " acknowledged";
     if (state.copied() == 0 && resume == null) {
-      output().warn(stopped);
+      output().warn(stoppedMessage);
       return;
     }
     if (failure instanceof CallFailedException read
         && List.of("STALE_TOPIC", "OFFSET_OUT_OF_RANGE").contains(Failure.of(read).reason())) {
-      output().warn(stopped + "; the rest was deleted, so only a new replay can continue");
+      output().warn(stoppedMessage + "; the rest was deleted, so only a new replay can continue");
       return;
     }
     try {
@@ -224,15 +232,15 @@ public final class ReplayCommand implements Callable<Integer> {
       state.saveTo(saved);
       output()
           .warn(
-              stopped
+              stoppedMessage
                   + "; to continue, repeat the command with --resume "
                   + ShellText.quote(saved.toString()));
     } catch (IOException e) {
-      output().warn(stopped + ", and its latest progress is not saved");
+      output().warn(stoppedMessage + ", and its latest progress is not saved");
     }
   }
 
-  private void print(String verb, long count, long earlier, Destination destination) {
+  private void print(String verb, long count, long copiedEarlier, Destination destination) {
     output()
         .line(
             DisplayText.printable(
@@ -243,7 +251,9 @@ public final class ReplayCommand implements Callable<Integer> {
                         destination.topic.getTopic(),
                         TopicWords.count(destination.topic.getPartitionCount(), "partition"),
                         destination.cluster,
-                        earlier == 0 ? "" : ", after " + earlier + " in earlier runs")));
+                        copiedEarlier == 0
+                            ? ""
+                            : ", after " + copiedEarlier + " in earlier runs")));
   }
 
   private boolean selectsRecords(ArgSpec argument) {

@@ -22,9 +22,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the JSON Lines of an undecoded export. It also accepts what editors and jq make of them:
- * indented records, one enclosing array, a byte order mark and UTF-16. It rejects unknown fields,
- * because they are probably failed edits. Thread safety: single-writer.
+ * Parses the JSON Lines of an undecoded export. It also accepts the variations that editors and jq
+ * produce: indented records, one enclosing array, a byte order mark and UTF-16. Unknown fields are
+ * rejected, because they are probably editing mistakes. Thread safety: single-writer.
  */
 final class ReplayFile {
   private static final JsonFactory PARSERS =
@@ -60,7 +60,10 @@ final class ReplayFile {
     return topic;
   }
 
-  /** Returns the next record, or throws {@link BadInputException} with its line. */
+  /**
+   * Returns the next record, or throws {@link BadInputException} with the line number of an invalid
+   * one.
+   */
   Optional<Copy> next() throws IOException {
     try {
       JsonToken token = parser.nextToken();
@@ -123,7 +126,7 @@ final class ReplayFile {
         }
       }
       case "time" -> fields.timeMs = isNull() ? null : time();
-      // Export derives these from the key, value or headers.
+      // These fields are ignored, because export derives them from the key, value or headers.
       case "eventTimestamp", "eventTime", "eventTimeError" -> parser.skipChildren();
       case "key" -> bytes(field).ifPresent(fields.data::setKey);
       case "value" -> {

@@ -11,22 +11,27 @@ interface ReplayInput extends Closeable {
   interface Sink extends Flushable {
     void add(Copy copy, ExportRange range, long offset) throws IOException;
 
-    /** Reports that the range has nothing more to copy below an offset. */
+    /** Reports that all records of the range below {@code nextOffset} have been added. */
     default void advance(ExportRange range, long nextOffset) {}
 
-    /** Called between records, so that a slow input does not delay those already added. */
+    /**
+     * Called between records, so that the sink can send buffered records while the input is slow.
+     */
     @Override
     default void flush() throws IOException {}
   }
 
-  /** Returns what identifies the input beyond the command's options. */
+  /**
+   * Returns text that identifies the input's contents, such as a file hash. A replay resumes only
+   * if this text is unchanged.
+   */
   String fingerprint() throws IOException;
 
-  /** Checks the input, and fixes what a new replay will copy. */
+  /** Validates the input, and determines the offset ranges that a new replay will copy. */
   ReplayState plan(ReplayState.Identity identity, Destination destination)
       throws IOException, InterruptedException;
 
-  /** Reads the records that remain. */
+  /** Passes the records of the state's remaining ranges to the sink. */
   void read(ReplayState state, Sink sink) throws IOException, InterruptedException;
 
   @Override

@@ -22,24 +22,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The offsets that a replay has yet to copy, and their resume file. The file never claims more than
- * the destination has acknowledged. Thread safety: thread-safe.
+ * Tracks the offset ranges that a replay has not copied yet, and saves them in the resume file. The
+ * file records only progress that the destination has acknowledged. Thread safety: thread-safe.
  */
 final class ReplayState {
   private static final int VERSION = 1;
   private static final long MAX_FILE_BYTES = 64 << 20;
   private static final long SAVE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Starts the ID that Whence derives from the name if a cluster has no topic IDs. */
+  /**
+   * The prefix of the placeholder topic IDs that Whence uses if a Kafka cluster has no topic IDs.
+   */
   private static final String PLACEHOLDER_ID = "bm9Ub3Bj";
 
   private static final Gson JSON = new GsonBuilder().setPrettyPrinting().create();
 
   /**
-   * The settings that must match for a replay to resume.
+   * The settings that must be unchanged for a replay to resume.
    *
-   * @param options a hash of the options, which can contain personal data, and of any input file
-   * @param clusters the addresses, which matter only if a topic ID cannot identify its cluster
+   * @param options a hash of the options and of any input file; the options themselves are not
+   *     stored, because they can contain personal data
+   * @param clusters the addresses of the origin and the destination, which are compared only if a
+   *     topic has no real topic ID
    */
   record Identity(
       String options, String topic, String topicId, int partitionCount, String clusters) {
@@ -74,7 +78,7 @@ final class ReplayState {
   final long toMs;
   private final Identity identity;
 
-  /** By partition. */
+  /** The remaining range of each partition. The keys are ranges without offsets. */
   private final Map<ExportRange, ExportRange> remaining = new LinkedHashMap<>();
 
   private long copied;
@@ -92,16 +96,19 @@ final class ReplayState {
   /** Reads the file of an earlier run of the same replay. */
   static ReplayState load(Path file, Identity identity) {
     Document saved = read(file);
-    Identity first = saved == null ? null : saved.replay();
-    if (saved == null || first == null || saved.remaining() == null || saved.version() != VERSION) {
+    Identity savedIdentity = saved == null ? null : saved.replay();
+    if (saved == null
+        || savedIdentity == null
+        || saved.remaining() == null
+        || saved.version() != VERSION) {
       throw invalid(file, "is not a resume file; name a new file to start a replay");
     }
-    if (!identity.options().equals(first.options())) {
+    if (!identity.options().equals(savedIdentity.options())) {
       throw invalid(
           file,
           "belongs to a replay with other options or another input file; repeat the original command, or name a new file");
     }
-    if (!identity.hasSameDestination(first)) {
+    if (!identity.hasSameDestination(savedIdentity)) {
       throw invalid(
           file,
           "was written before %s was recreated or repartitioned, or for another cluster; name a new file to replay from the start"
@@ -113,11 +120,11 @@ final class ReplayState {
             saved.fromMs(),
             saved.toMs(),
             saved.remaining().stream().map(range -> parse(file, range)).toList());
-    if (state.lacksTopicIds() && !identity.clusters().equals(first.clusters())) {
+    if (state.lacksTopicIds() && !identity.clusters().equals(savedIdentity.clusters())) {
       throw invalid(
           file,
           "belongs to a replay "
-              + first.clusters()
+              + savedIdentity.clusters()
               + "; repeat the original command, or name a new file");
     }
     state.copied = saved.copied();
@@ -185,12 +192,15 @@ final class ReplayState {
     return copied;
   }
 
-  /** Advances ranges, of which a partition can have several versions, to their next offsets. */
+  /**
+   * Advances the remaining ranges to the given next offsets. {@code positions} can have several
+   * entries for one partition, in which case the highest offset applies.
+   */
   synchronized void acknowledge(Map<ExportRange, Long> positions, int records) throws IOException {
     positions.forEach(
-        (read, next) ->
+        (readRange, next) ->
             remaining.computeIfPresent(
-                ExportPlan.partition(read),
+                ExportPlan.partition(readRange),
                 (partition, range) ->
                     next >= range.getEndOffset()
                         ? null
@@ -203,7 +213,10 @@ final class ReplayState {
     }
   }
 
-  /** Replaces the file atomically, now and then about once per second. */
+  /**
+   * Replaces the resume file atomically. From then on, {@link #acknowledge} saves to the same file
+   * about once per second.
+   */
   synchronized void saveTo(Path target) throws IOException {
     List<Range> ranges =
         remaining.values().stream()

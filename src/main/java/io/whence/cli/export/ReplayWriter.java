@@ -20,25 +20,28 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches copies, and appends them through an {@link AppendQueue} while the next ones are read.
- * Thread safety: single-writer.
+ * Collects replayed records into batches, which sender threads append to the destination while the
+ * caller reads further records. Thread safety: single-writer.
  */
 final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
-  /** One request is encoded while the broker writes the other. */
+  /** With two senders, one can encode a request while the broker is writing the other's request. */
   private static final int SENDERS = 2;
 
   private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Destination destination;
   private final AppendQueue queue;
-  private final @Nullable RateLimiter rate;
+  private final @Nullable RateLimiter rateLimiter;
   private final ExecutorService senders =
       Executors.newFixedThreadPool(
           SENDERS,
           new ThreadFactoryBuilder().setDaemon(true).setNameFormat("whence-replay").build());
-  private Group filling = new Group();
+  private Group currentGroup = new Group();
 
-  /** Wraps a failed append, so that the reader cannot mistake it for a failure of its own call. */
+  /**
+   * Wraps a failed Append call, so that {@link ExportReader} does not treat it as a failed
+   * ExportRecords call and retry.
+   */
   static final class AppendFailedException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -51,7 +54,7 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
       Destination destination, ReplayState state, @Nullable Double recordsPerSecond) {
     this.destination = destination;
     this.queue = new AppendQueue(state);
-    this.rate = recordsPerSecond == null ? null : RateLimiter.create(recordsPerSecond);
+    this.rateLimiter = recordsPerSecond == null ? null : RateLimiter.create(recordsPerSecond);
   }
 
   static ReplayWriter start(
@@ -68,51 +71,51 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
     int partition = destination.partition(copy);
     RecordData record = destination.prepare(copy);
     int size = Destination.maxBytes(record);
-    Batch batch = filling.batches.get(partition);
-    if (!AppendQueue.fitsRequest(filling.records + 1, filling.bytes + size)
+    Batch batch = currentGroup.batches.get(partition);
+    if (!AppendQueue.fitsRequest(currentGroup.records + 1, currentGroup.bytes + size)
         || (batch != null && batch.bytes + size > destination.maxBatchBytes())) {
       enqueue();
       batch = null;
     }
     if (batch == null) {
       batch = new Batch(partition);
-      filling.batches.put(partition, batch);
+      currentGroup.batches.put(partition, batch);
     }
-    if (rate != null) {
-      rate.acquire();
+    if (rateLimiter != null) {
+      rateLimiter.acquire();
     }
     batch.records.add(record);
     batch.bytes += size;
-    filling.records++;
-    filling.bytes += size;
+    currentGroup.records++;
+    currentGroup.bytes += size;
     advance(range, offset + 1);
-    if (rate != null) {
+    if (rateLimiter != null) {
       flush();
     }
   }
 
   @Override
   public void advance(ExportRange range, long nextOffset) {
-    filling.positions.put(range, nextOffset);
+    currentGroup.positions.put(range, nextOffset);
   }
 
-  /** Queues the pending copies if they have waited long enough for more. */
+  /** Queues the current group if it is older than the linger time. */
   @Override
   public void flush() throws IOException {
-    if (System.nanoTime() - filling.startNanos >= LINGER_NANOS) {
+    if (System.nanoTime() - currentGroup.startNanos >= LINGER_NANOS) {
       enqueue();
     }
   }
 
-  /** Returns when every copy is acknowledged. */
+  /** Sends the remaining records, and waits until all records are acknowledged. */
   void finish() throws IOException {
     enqueue();
     stop();
   }
 
   private void enqueue() throws IOException {
-    Group group = filling;
-    filling = new Group();
+    Group group = currentGroup;
+    currentGroup = new Group();
     try {
       if (!queue.add(group)) {
         stop();
@@ -138,7 +141,8 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
         queue.acknowledge(written);
       }
     } catch (InterruptedException | RuntimeException | Error e) {
-      queue.fail(e); // The reader throws it.
+      // The reader thread rethrows the failure in stop().
+      queue.fail(e);
     }
   }
 
@@ -161,7 +165,7 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
     }
   }
 
-  /** Waits for the queued copies, so that the state is final. */
+  /** Waits for the senders to finish, after which the {@link ReplayState} no longer changes. */
   @Override
   public void close() {
     queue.close();

@@ -24,7 +24,9 @@ final class SearchOptions {
       description = "Without an index, do not search the rest of the log for late records.")
   boolean allowBounded;
 
-  /** Returns the field of the event time, or an empty string. The server validates it. */
+  /**
+   * Returns the value of {@code --event-time}, or an empty string. The server validates its syntax.
+   */
   String eventTime() {
     if (eventTime != null && eventTime.isBlank()) {
       throw new BadInputException(

@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
 
 /** The options with which export and replay select records. Thread safety: single-writer. */
 final class Selection {
-  /** How many records are examined to explain why none match. */
+  /** The number of records that are sampled to explain an empty result. */
   private static final int SAMPLE_RECORDS = 20;
 
   @Mixin final QueryOptions query = new QueryOptions();
@@ -63,7 +63,7 @@ final class Selection {
   @Option(names = "--limit", paramLabel = "N", description = "Stop after N records.")
   private long limit = Long.MAX_VALUE;
 
-  /** Opens a connection that can decode if the options need that. */
+  /** Opens a connection, with a Schema Registry if the options require decoding. */
   Client connect(ServerOptions server) {
     return filters.decoding.connect(server, search.readsPayloads());
   }
@@ -72,7 +72,7 @@ final class Selection {
     return limit;
   }
 
-  /** Checks the options without a request, and returns their window. */
+  /** Validates the options without contacting the server, and returns the time window. */
   Window validate() {
     requireAtLeast("--limit", limit, 1);
     requireAtLeast("--last", Objects.requireNonNullElse(last, 1L), 1);
@@ -103,14 +103,15 @@ final class Selection {
     return fromOffset == null ? 0 : fromOffset;
   }
 
-  /** Fixes the offsets to read, and prints what the plan leaves out. */
+  /** Determines the offsets to read, and warns about any records that the plan may omit. */
   ExportPlan plan(Client client, String source, IsolationLevel isolation, Window window)
       throws IOException, InterruptedException {
     ResolveWindowRequest.Builder request =
         ResolveWindowRequest.newBuilder()
             .setSource(source)
             .setIsolationLevel(isolation)
-            .setMaxStalenessMs(0) // Covers partitions that were just added, or fails.
+            // Require current metadata, so that newly added partitions are included.
+            .setMaxStalenessMs(0)
             .setAllowUnusualTime(window.allowUnusualTime());
     for (TopicPartitions scope : query.scopes(client, source)) {
       request.addQueries(
@@ -125,7 +126,7 @@ final class Selection {
       window.statement(plan.fromMs, plan.toMs, times.display()).ifPresent(output()::warn);
     }
     plan.clip(partition -> startOffset(), toOffset);
-    if (plan.otherClock) {
+    if (plan.unindexedEventTime) {
       validateEventTime(client, request(source, isolation, plan.fromMs, plan.toMs), plan);
     }
     reportGaps(plan, window);
@@ -154,7 +155,10 @@ final class Selection {
     return request.build();
   }
 
-  /** Exports one offset, so that the server rejects a bad --event-time before any cost is shown. */
+  /**
+   * Exports one offset, so that the server rejects an invalid {@code --event-time} before the
+   * command prints a download estimate.
+   */
   private void validateEventTime(Client client, ExportRecordsRequest request, ExportPlan plan)
       throws IOException, InterruptedException {
     List<ExportRange> oneOffset =
@@ -184,7 +188,9 @@ final class Selection {
     }
     if (!plan.skipped.isEmpty()) {
       output.warn("bounded result: " + plan.size(plan.skipped) + " not searched for late records");
-    } else if (plan.otherClock && !plan.isUnbounded() && search.lateness.millis().isEmpty()) {
+    } else if (plan.unindexedEventTime
+        && !plan.isUnbounded()
+        && search.lateness.millis().isEmpty()) {
       output.warn(
           "reading all "
               + plan.size(plan.ranges)
@@ -193,7 +199,7 @@ final class Selection {
     }
   }
 
-  /** Reports what the search of these ranges for late records costs, and how to avoid it. */
+  /** Prints the cost of searching these ranges for late records, and the options that reduce it. */
   void announceSearch(ExportPlan plan, List<ExportRange> ranges) {
     if (!ranges.isEmpty()) {
       output()
@@ -208,25 +214,25 @@ final class Selection {
   /** Returns the partitions that have a match at or above the last stable offset. */
   PartitionSet heldBack(Client client, ExportRecordsRequest request, ExportPlan plan)
       throws IOException, InterruptedException {
-    PartitionSet held = new PartitionSet();
+    PartitionSet heldBack = new PartitionSet();
     scan(
         client,
         request.toBuilder()
             .setIsolationLevel(IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED)
             .build(),
         plan.unstable,
-        (range, record) -> held.add(range.getTopic(), range.getPartition()),
+        (range, record) -> heldBack.add(range.getTopic(), range.getPartition()),
         Long.MAX_VALUE);
-    return held;
+    return heldBack;
   }
 
-  static String describeHeldBack(PartitionSet held) {
+  static String describeHeldBack(PartitionSet heldBack) {
     return "an open transaction holds back records in "
-        + held
+        + heldBack
         + "; retry after it ends, or use --isolation-level read_uncommitted instead";
   }
 
-  /** Reports that nothing matches, with a hint if the filters do not suit the data. */
+  /** Reports that no record matches, with a hint if the filters do not fit the data's encoding. */
   void reportNoMatch(Client client, ExportRecordsRequest request, List<ExportRange> ranges)
       throws IOException, InterruptedException {
     output().warn("no records match");

@@ -6,7 +6,7 @@ import java.io.IOException;
 
 /** Standard output that reports write errors, unlike {@code System.out}. */
 final class StandardOutput extends FileOutputStream {
-  /** The exit code that shells report for a program that SIGPIPE ended. */
+  /** The exit code that shells report for a process that was terminated by SIGPIPE. */
   static final int CLOSED_PIPE = 141;
 
   /** The reading process, such as {@code head}, has exited. */
@@ -29,7 +29,10 @@ final class StandardOutput extends FileOutputStream {
     }
   }
 
-  /** Java does not expose EPIPE, and its message is localized. Only files are seekable. */
+  /**
+   * Detects a pipe by the fact that it is not seekable. Java does not expose EPIPE, and the
+   * exception's message is localized.
+   */
   private boolean isPipe() {
     try {
       getChannel().position();

@@ -19,9 +19,9 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 
 /**
- * Orders records by timestamp, topic, partition and offset. Partitions can contain late records, so
- * this is an external merge sort. Its temporary files are unlinked as soon as they are open. Thread
- * safety: single-writer.
+ * Orders records by timestamp, topic, partition and offset. Timestamps can be out of order within a
+ * partition, so this uses an external merge sort. Its temporary files are unlinked as soon as they
+ * are open. Thread safety: single-writer.
  */
 final class TimestampSorter implements RecordSink, Closeable {
   /** The heap that a record or header takes in addition to its bytes. */
@@ -49,7 +49,10 @@ final class TimestampSorter implements RecordSink, Closeable {
     this.limit = limit;
   }
 
-  /** Returns the time by which the record was selected, or 0 if it has none. */
+  /**
+   * Returns the event time if the export uses one, and otherwise the record timestamp. Returns 0 if
+   * that time is missing.
+   */
   private static long timeMs(ReadRecord record) {
     return record.hasEventTimeMs() || !record.getEventTimeProblem().isEmpty()
         ? record.getEventTimeMs()

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Replays what an export with the same options would print. Thread safety: single-writer. */
+/**
+ * Supplies the records that an export with the same options would print. Thread safety:
+ * single-writer.
+ */
 record TopicInput(
     Client client,
     String source,
@@ -23,7 +26,8 @@ record TopicInput(
     OutputOptions output)
     implements ReplayInput {
   /**
-   * Includes the source's clock, because two sources can serve the same topic with different ones.
+   * Includes the source's event time setting, because two sources can index the same topic by
+   * different times.
    */
   @Override
   public String fingerprint() {
@@ -41,9 +45,9 @@ record TopicInput(
     if (plan.tally.hasFailures()) {
       throw new IOException("retry, or leave the failed partitions out with --partitions");
     }
-    PartitionSet held = selection.heldBack(client, request(plan.fromMs, plan.toMs), plan);
-    if (!held.isEmpty()) {
-      throw new IOException(Selection.describeHeldBack(held));
+    PartitionSet heldBack = selection.heldBack(client, request(plan.fromMs, plan.toMs), plan);
+    if (!heldBack.isEmpty()) {
+      throw new IOException(Selection.describeHeldBack(heldBack));
     }
     List<ExportRange> spans = plan.spans();
     if (destination.comparesPartitionCounts()) {
@@ -55,7 +59,8 @@ record TopicInput(
       destination.requirePartition(span.getPartition(), span.getTopic());
     }
     if (!plan.eventTimes.isEmpty()) {
-      output.warn("selecting" + plan.clock() + "; the copies do not get it as their timestamp");
+      output.warn(
+          "selecting" + plan.eventTimeSuffix() + "; the copies do not get it as their timestamp");
     }
     selection.announceSearch(
         plan, Stream.concat(plan.earlier.stream(), plan.later.stream()).toList());
@@ -66,7 +71,7 @@ record TopicInput(
     return state;
   }
 
-  /** The copies keep their bytes, so only a filter needs decoding. */
+  /** Builds the export request. A replay copies raw bytes, so it decodes only for a filter. */
   private ExportRecordsRequest request(long fromMs, long toMs) {
     ExportRecordsRequest request = selection.request(source, isolation, fromMs, toMs);
     return selection.filters.comparesData()
@@ -88,15 +93,15 @@ record TopicInput(
             sink.advance(range, nextOffset);
           }
         };
-    long earlier = state.copied();
+    long copiedEarlier = state.copied();
     List<ExportRange> ranges = state.remaining();
     ExportRecordsRequest request = request(state.fromMs, state.toMs);
     ExportReader reader =
         new ExportReader(
-            client, copies, sink, new ExportProgress(output), selection.limit() - earlier);
+            client, copies, sink, new ExportProgress(output), selection.limit() - copiedEarlier);
     reader.read(request, ranges);
     reader.reportOmissions(request, output);
-    if (earlier + reader.records() == 0) {
+    if (copiedEarlier + reader.records() == 0) {
       selection.reportNoMatch(client, request, ranges);
     }
   }

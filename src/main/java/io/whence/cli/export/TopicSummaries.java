@@ -4,7 +4,10 @@ import io.whence.cli.options.Client;
 import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.TopicSummary;
 
-/** Describes a topic with only its first partition, which keeps the response small. */
+/**
+ * Requests topic summaries. Each DescribeTopic call names only partition 0, which keeps the
+ * response small.
+ */
 final class TopicSummaries {
   private TopicSummaries() {}
 

@@ -18,19 +18,19 @@ class AppendQueueTest {
   private final AppendQueue queue = new AppendQueue(state);
 
   @Test
-  void partitionWithABatchInFlight_isSkippedUntilItIsAcknowledged() throws Exception {
+  void takeWhilePartitionHasABatchInFlight_skipsThatPartitionUntilAcknowledged() throws Exception {
     Batch first = add(0, 1);
     assertThat(queue.take()).containsExactly(first);
     Batch second = add(0, 2);
-    Batch other = add(1, 3);
+    Batch otherPartition = add(1, 3);
 
-    assertThat(queue.take()).containsExactly(other);
+    assertThat(queue.take()).containsExactly(otherPartition);
     queue.acknowledge(List.of(first));
     assertThat(queue.take()).containsExactly(second);
   }
 
   @Test
-  void laterGroupAcknowledgedFirst_doesNotAdvanceTheState() throws Exception {
+  void laterBatchAcknowledgedFirst_doesNotAdvanceTheResumeOffset() throws Exception {
     Batch first = add(0, 1);
     Batch second = add(1, 2);
     assertThat(queue.take()).containsExactly(first, second);
@@ -45,7 +45,7 @@ class AppendQueueTest {
   }
 
   @Test
-  void failure_stopsAllPartitions() throws Exception {
+  void failedAppend_stopsFurtherRequestsForAllPartitions() throws Exception {
     add(0, 1);
     queue.fail(new IOException("rejected"));
 

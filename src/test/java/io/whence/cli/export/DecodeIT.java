@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Decodes, filters and prints a broker's records, with and without a server. */
+/** Tests decoding, filters and output formats against a real broker, with and without a server. */
 @Tag(Tags.SLOW)
 class DecodeIT {
   private static final List<Sample> SAMPLES = RegistryFixtures.ALL.records();
@@ -95,7 +95,7 @@ class DecodeIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void exportAndRead_printTheDecodedDocuments(boolean serverless) {
+  void exportAndReadWithDecode_printDecodedJsonDocuments(boolean serverless) {
     String connection = serverless ? direct() : served("k");
     CliRun export = CliRun.of("export mixed --decode" + connection);
 
@@ -115,7 +115,7 @@ class DecodeIT {
   }
 
   @Test
-  void filters_matchDecodedDataAndHeaders() {
+  void exportFilters_matchDecodedKeysDecodedValuesAndHeaders() {
     assertThat(run("export mixed --decode --key {\"id\":42,\"region\":\"eu\"}").offsets())
         .containsExactly(offset("avro-key"));
     assertThat(run("export mixed --decode --key order-42").offsets())
@@ -130,7 +130,7 @@ class DecodeIT {
   }
 
   @Test
-  void filterThatDoesNotSuitTheData_getsAHintThatWorks() {
+  void textFilterOnBinaryData_suggestsKeyFormatOrDecodeOption() {
     run("export accounts --key 42")
         .assertFailed(4, "binary; use --key-format long, such as --key 42");
     assertThat(run("export accounts --key 42 --key-format long").offsets()).containsExactly(0L);
@@ -142,7 +142,7 @@ class DecodeIT {
   }
 
   @Test
-  void binaryData_isPrintedConsistentlyOnRequest() {
+  void exportOfBinaryData_followsBase64AndKeyFormatOptions() {
     assertThat(run("export accounts").out()).contains("\"value\":\"\\u0001\\u0002\"");
     CliRun typed = run("export accounts --decode --key-format long");
     assertThat(typed.out())
@@ -160,7 +160,7 @@ class DecodeIT {
   }
 
   @Test
-  void undecodableRecord_keepsItsBytesAndIsReported() {
+  void exportOfUndecodableRecord_printsItsBytesAndWarns() {
     CliRun export = run("export broken --decode");
     assertThat(export.out())
         .contains(
@@ -170,7 +170,7 @@ class DecodeIT {
   }
 
   @Test
-  void missingOrFailingRegistry_isAnError() {
+  void decodeWithMissingOrFailingRegistry_failsTheCommand() {
     String closed = "http://127.0.0.1:" + FreePorts.next();
     CliRun.of("export mixed --decode --schema-registry " + closed + direct())
         .assertFailed(5, "REGISTRY_UNAVAILABLE", closed);
@@ -217,7 +217,7 @@ class DecodeIT {
   }
 
   @Test
-  void readBeyondOneResponse_continuesOrWarns() {
+  void readLargerThanOneResponse_pagesInJsonlAndWarnsInATable() {
     assertThat(run("read large:0 --max 4 --format jsonl --base64").offsets())
         .containsExactly(0L, 1L, 2L, 3L);
     run("read large:0").assertFailed(0, "continue with --offset 1");
@@ -225,7 +225,7 @@ class DecodeIT {
   }
 
   @Test
-  void partitionsAddedSinceTheLastRefresh_areExported() throws Exception {
+  void partitionAddedSinceLastMetadataRefresh_isExported() throws Exception {
     cluster.send(List.of(record("growing", null, null)));
     assertThat(run("export growing").lines()).hasSize(1);
     cluster.admin.createPartitions(Map.of("growing", NewPartitions.increaseTo(2))).all().get();
@@ -235,14 +235,14 @@ class DecodeIT {
   }
 
   @Test
-  void relativeWindow_isStated() {
+  void exportWithRelativeTimes_printsTheResolvedWindow() {
     run("export accounts --from 2024-03-09T02:00Z --to +1h")
         .assertFailed(0, "window: ", "--for 1h");
     run("export accounts --from 2024-03-09T01:00Z --for 1h").assertFailed(4, "window: ");
   }
 
   @Test
-  void launcher_hasTheDecodersOnItsClassPath() {
+  void exportWithDecodeThroughLauncherScript_matchesInProcessOutput() {
     String script =
         "WHENCE_SKIP_BUILD=1 %s export mixed --decode --format raw%s"
             .formatted(Path.of("whence").toAbsolutePath(), direct());

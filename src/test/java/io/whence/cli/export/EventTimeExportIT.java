@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares exports and replays by event time with a filter over everything that was produced. */
+/** Compares exports and replays by event time with a brute-force filter of the produced records. */
 @Tag(Tags.SLOW)
 class EventTimeExportIT {
   private static final long START = 1_709_949_600_000L;
@@ -55,7 +55,10 @@ class EventTimeExportIT {
     }
   }
 
-  /** Mixes JSON and Avro. Event times range from six hours early to two hours ahead. */
+  /**
+   * Produces JSON and Avro records whose event times are from six hours before to two hours after
+   * their record timestamps.
+   */
   @BeforeAll
   static void start() throws IOException {
     Random random = Seeds.random(EventTimeExportIT.class);
@@ -76,7 +79,7 @@ class EventTimeExportIT {
         for (int i = 0; i < RECORDS / 4; i++) {
           long recordMs = START + SENT.size() * STEP_MS;
           long eventMs = i % 50 == 0 ? NONE : recordMs + random.nextLong(-6 * HOUR, 2 * HOUR);
-          // Both ends of the window are hit exactly.
+          // Place one record exactly on each end of the window.
           eventMs = i == 1 ? fromMs : i == 2 ? toMs : eventMs;
           Sent sent = new Sent("k" + SENT.size(), recordMs, eventMs, committed);
           SENT.add(sent);
@@ -122,11 +125,11 @@ class EventTimeExportIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"header:at", "value:/at"})
-  void export_equalsBruteForce_withBothClocks(String field) {
+  void exportByEventTime_matchesBruteForceAndPrintsBothTimes(String field) {
     String decoding = field.startsWith("value") ? " --schema-registry " + registry.url() : "";
     CliRun run = serverless("export changes --event-time " + field + decoding + window());
 
-    assertThat(clocks(run)).containsExactlyInAnyOrderElementsOf(expected(Sent::isInWindow));
+    assertThat(keysAndTimes(run)).containsExactlyInAnyOrderElementsOf(expected(Sent::isInWindow));
     assertThat(run.err())
         .contains("reading all", "by event time " + field, "read uncommitted")
         .contains("left out " + RECORDS / 50 + " records without a usable event time", "missing")
@@ -134,10 +137,10 @@ class EventTimeExportIT {
   }
 
   @Test
-  void maxLateness_searchesBothSidesOfTheWindow_andIsMarked() {
+  void exportWithMaxLateness_searchesBothSidesOfTheWindowAndIsMarkedBounded() {
     CliRun run = serverless("export changes --event-time header:at --max-lateness 1h" + window());
 
-    assertThat(clocks(run))
+    assertThat(keysAndTimes(run))
         .containsExactlyInAnyOrderElementsOf(
             expected(
                 sent ->
@@ -148,7 +151,7 @@ class EventTimeExportIT {
   }
 
   @Test
-  void merge_ordersByEventTime_andCsvHasBothClocks() {
+  void mergedCsvExport_isOrderedByEventTimeAndHasEventTimeColumns() {
     List<String> rows =
         serverless("export changes --event-time header:at --merge --format csv" + window()).lines();
 
@@ -162,7 +165,7 @@ class EventTimeExportIT {
   }
 
   @Test
-  void replay_copiesCommittedMatches_withTheirRecordTimestamps() {
+  void replayByEventTime_copiesCommittedMatchesWithOriginalTimestamps() {
     cluster.create("replayed", 3, Map.of());
 
     CliRun run =
@@ -190,7 +193,7 @@ class EventTimeExportIT {
   }
 
   @Test
-  void exportWithoutAWindow_keepsRecordsWithoutATime_andCanBeReplayed() throws IOException {
+  void exportWithoutAWindow_includesRecordsWithoutEventTimeAndCanBeReplayed() throws IOException {
     CliRun run = serverless("export changes --event-time header:at");
     Path file = Files.writeString(directory.resolve("all.jsonl"), run.out());
 
@@ -204,7 +207,7 @@ class EventTimeExportIT {
   }
 
   @Test
-  void unusableSetup_namesTheRemedy() {
+  void wrongEventTimeFieldOrFailingRegistry_exportReportsTheCause() {
     CliRun badPointer = serverless("export changes --event-time value:at" + window());
     badPointer.assertFailed(2, "--event-time", "JSON Pointer");
     assertThat(badPointer.err()).doesNotContain("reading all");
@@ -246,7 +249,7 @@ class EventTimeExportIT {
   }
 
   @Test
-  void eventTimeSource_selectsByItsIndex_andShowsBothClocks() {
+  void exportFromEventTimeSource_usesItsIndexAndPrintsBothTimes() {
     cluster.create("served", 3, Map.of());
     try (ServerProcess server =
         ServerProcess.start(
@@ -262,7 +265,8 @@ class EventTimeExportIT {
 
       for (String field : List.of("", " --event-time header:at", " --event-time value:/at")) {
         CliRun run = CliRun.of("export changes" + field + options);
-        assertThat(clocks(run)).containsExactlyInAnyOrderElementsOf(expected(Sent::isInWindow));
+        assertThat(keysAndTimes(run))
+            .containsExactlyInAnyOrderElementsOf(expected(Sent::isInWindow));
         assertThat(run.err().contains("reading all")).isEqualTo(field.contains("value"));
       }
       CliRun.of("export changes --event-time value:/at --max-lateness 1h" + options)
@@ -281,7 +285,7 @@ class EventTimeExportIT {
   }
 
   /** Describes each exported record by its key and both times. */
-  private static List<String> clocks(CliRun run) {
+  private static List<String> keysAndTimes(CliRun run) {
     List<String> records = new ArrayList<>();
     for (String line : run.lines()) {
       JsonObject json = JsonParser.parseString(line).getAsJsonObject();

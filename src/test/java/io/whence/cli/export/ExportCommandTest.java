@@ -46,7 +46,7 @@ class ExportCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"disordered", "transactions", "compacted", "delete-records"})
-  void randomWindows_equalBruteForce(String name) {
+  void exportOfRandomWindows_matchesBruteForce(String name) {
     System.out.println("seed: " + seed);
     Random random = new Random(seed);
     Path logs = Fixtures.unpack(name, directory);
@@ -87,7 +87,7 @@ class ExportCommandTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"disordered", "transactions", "compacted", "delete-records", "no-timestamp-mtime"})
-  void offsetRangesAndLastRecords_equalBruteForce(String name) {
+  void exportByOffsetRangeOrLastN_matchesBruteForce(String name) {
     System.out.println("seed: " + seed);
     Random random = new Random(seed);
     Fixture.Partition partition = Fixtures.load(name).partitions().get(0);
@@ -124,7 +124,7 @@ class ExportCommandTest {
   }
 
   @Test
-  void serverThatIgnoresNewFilters_isRejected() {
+  void oldServerThatIgnoresDecodeOrHeaderFilter_failsTheExport() {
     var request = ExportRecordsRequest.newBuilder().setDecode(true);
     assertThatThrownBy(() -> readWithFailures(Status.UNAVAILABLE, request.build()))
         .hasMessageContaining("too old for --decode");
@@ -154,12 +154,12 @@ class ExportCommandTest {
     "--dir a --schema-registry http://127.0.0.1:1, requires --decode",
     "--decode --schema-registry http://127.0.0.1:1, requires --bootstrap-server or --dir"
   })
-  void badOptions_areRejected(String options, String message) {
+  void invalidExportOptions_exitWithUsageError(String options, String message) {
     CliRun.of(WINDOW + options).assertFailed(2, message);
   }
 
   @Test
-  void spilledRuns_areMergedInOrderUpToTheLimit() throws IOException {
+  void sortThatSpillsToDisk_returnsRecordsInTimestampOrderUpToTheLimit() throws IOException {
     List<ReadRecord> records =
         LongStream.range(0, 500).mapToObj(i -> record(i, i * 37 % 101)).toList();
     List<ReadRecord> sorted = new ArrayList<>();
@@ -178,7 +178,7 @@ class ExportCommandTest {
   }
 
   @Test
-  void interruptedStreams_resumeWithoutGapsOrDuplicates() throws Exception {
+  void interruptedExportStream_resumesWithoutGapsOrDuplicates() throws Exception {
     assertThat(readWithFailures(Status.UNAVAILABLE)).containsExactly(0L, 1L, 2L, 0L, 1L);
     assertThatThrownBy(() -> readWithFailures(Status.OUT_OF_RANGE))
         .isInstanceOf(CallFailedException.class);

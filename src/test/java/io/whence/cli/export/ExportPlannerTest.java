@@ -23,7 +23,7 @@ import picocli.CommandLine;
 
 class ExportPlannerTest extends CommandFixture {
   @Test
-  void unsearchedOffsets_arePlannedOnBothSidesOfTheRange() {
+  void boundedWindowResult_plansUnsearchedOffsetsBeforeAndAfterItsRange() {
     WindowAnswer answer =
         found(0)
             .setBounded(
@@ -40,7 +40,8 @@ class ExportPlannerTest extends CommandFixture {
   }
 
   @Test
-  void failedPartitions_areRetriedAtFixedTimesWhileSomeSucceed() throws InterruptedException {
+  void failedPartitions_areRetriedWithTheSameWindowUntilNoRetrySucceeds()
+      throws InterruptedException {
     server.answer(DescribeTopicResponse.getDefaultInstance());
     respond(found(0), failed(1), failed(2));
     respond(found(1), failed(2));

@@ -23,7 +23,10 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.Utils;
 
-/** A broker without retention, written and read with Kafka's own clients. */
+/**
+ * A Kafka broker with unlimited retention, and helpers that write and read it with Kafka's own
+ * clients.
+ */
 final class RecordsCluster implements AutoCloseable {
   private final KafkaBroker broker;
   final Admin admin;
@@ -33,7 +36,10 @@ final class RecordsCluster implements AutoCloseable {
     admin = broker.admin();
   }
 
-  /** Starts a broker that advertises a relay, which then counts all downloads. */
+  /**
+   * Starts a broker that advertises the link's port, so that the link can count all downloaded
+   * bytes.
+   */
   RecordsCluster(SlowLink link) {
     broker =
         KafkaBroker.start(

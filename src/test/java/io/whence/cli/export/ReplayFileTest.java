@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Parses edited exports, and places their records. */
+/** Tests the parsing of edited export files, and partitioning by key. */
 class ReplayFileTest {
   private static final String LINE =
       """
@@ -28,7 +28,7 @@ class ReplayFileTest {
       "key":{"long":"-2"},"value":"grün 😀","headers":[{"key":"h","value":{"base64":"/w=="}},{"key":"h","value":null}]}""";
 
   @Test
-  void fileAsEditorsAndJqSaveIt_hasTheSameRecords() throws IOException {
+  void fileReformattedByAnEditorOrJq_parsesToTheSameRecords() throws IOException {
     Copy expected = parse(LINE.getBytes(UTF_8)).get(0);
     assertThat(expected.data().getHeaders(2).getValue().toStringUtf8()).isEqualTo("t:1:7");
     assertThat(expected.data().getKey()).isEqualTo(ByteString.fromHex("fffffffffffffffe"));
@@ -71,7 +71,7 @@ class ReplayFileTest {
           topic,partition                        | invalid JSON
           "text"                                 | expected a JSON object
           """)
-  void badLine_isNamed(String line, String message) {
+  void invalidRecord_isRejectedWithItsLineNumber(String line, String message) {
     assertThatThrownBy(() -> parse((LINE + "\n" + line).getBytes(UTF_8)))
         .isInstanceOf(BadInputException.class)
         .hasMessageStartingWith("dead.jsonl, line 2: ")
@@ -79,14 +79,14 @@ class ReplayFileTest {
   }
 
   @Test
-  void legacyEncoding_isRejected() {
+  void latin1File_isRejectedAsInvalidUtf8() {
     assertThatThrownBy(() -> parse("{\"value\":\"grün\"}".getBytes(ISO_8859_1)))
         .hasMessageContaining("line 1")
         .hasMessageContaining("UTF-8");
   }
 
   @Test
-  void keyPartitioner_equalsKafkas() {
+  void keyPartitioner_matchesKafkasMurmur2Partitioning() {
     Random random = Seeds.random(this);
     for (int i = 0; i < 1000; i++) {
       byte[] key = new byte[i % 20];

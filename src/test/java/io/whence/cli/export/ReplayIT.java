@@ -36,7 +36,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replays to a real broker, and compares the topics with Kafka's consumer. */
+/**
+ * Replays to a real broker, and compares the origin and destination topics by reading them with
+ * Kafka's consumer.
+ */
 @Tag(Tags.SLOW)
 class ReplayIT {
   private static final long START = 1_709_949_600_000L;
@@ -82,7 +85,7 @@ class ReplayIT {
   }
 
   @Test
-  void window_isPreviewedAndThenCopiedExactly() {
+  void replayOfAWindow_previewsWithoutWritingAndCopiesExactlyWithApply() {
     cluster.create("window", PARTITIONS, Map.of("max.message.bytes", "20000"));
     long from = START + 700;
     long to = START + 4000;
@@ -99,7 +102,7 @@ class ReplayIT {
   }
 
   @Test
-  void abortedRecords_areCopiedOnlyOnRequest() throws IOException {
+  void abortedRecords_areSelectedOnlyWithTheReadUncommittedOption() throws IOException {
     assertThat(run("replay orders --to-topic orders").out()).contains("4500 records");
     assertThat(run("replay orders --to-topic orders --isolation-level read_uncommitted").out())
         .contains("6000 records");
@@ -111,7 +114,7 @@ class ReplayIT {
   }
 
   @Test
-  void otherPartitionCount_requiresPartitioningByKey() {
+  void destinationWithDifferentPartitionCount_requiresPartitionByKey() {
     cluster.create("wider", 5, Map.of());
     String replay = "replay orders --to-topic wider --apply --compression zstd";
     run(replay).assertFailed(2, "orders has 3 partitions and wider has 5", "--partition-by key");
@@ -127,7 +130,7 @@ class ReplayIT {
   }
 
   @Test
-  void missingPartitionNumber_isRejectedBeforeAnyWrite() {
+  void destinationWithoutAnOriginPartition_isRejectedBeforeAnyWrite() {
     cluster.create("fewer", 2, Map.of());
     run("replay orders --to-topic fewer --partition-by number --apply")
         .assertFailed(2, "fewer has no partition 2");
@@ -135,7 +138,7 @@ class ReplayIT {
   }
 
   @Test
-  void recreatedTopic_cannotBeResumed() throws Exception {
+  void resumeAfterOriginOrDestinationIsRecreated_isRejected() throws Exception {
     for (String topic : List.of("origin", "target")) {
       cluster.create(topic, 1, Map.of());
     }
@@ -143,7 +146,7 @@ class ReplayIT {
     Path state = directory.resolve("recreated.json");
     String replay = "replay origin --to-topic target --apply --resume " + state;
     run(replay).lines();
-    Files.writeString(state, Files.readString(state).replace("[]", unread("origin")));
+    Files.writeString(state, Files.readString(state).replace("[]", remainingRangesJson("origin")));
 
     cluster.recreate("origin");
     cluster.send(List.of(new ProducerRecord<>("origin", new byte[1])));
@@ -153,7 +156,7 @@ class ReplayIT {
   }
 
   /** Returns a resume file's list of ranges, for offset 0 of a topic. */
-  private static String unread(String topic) throws Exception {
+  private static String remainingRangesJson(String topic) throws Exception {
     var id =
         cluster.admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).topicId();
     return "[{\"topic\":\"%s\",\"topicId\":\"%s\",\"partition\":0,\"next\":0,\"end\":1}]"
@@ -161,7 +164,7 @@ class ReplayIT {
   }
 
   @Test
-  void sizeLimit_isCheckedExactlyAndPartialWritesAreReported() throws IOException {
+  void recordAboveMaxMessageBytes_failsTheReplayAndReportsPartialWrites() throws IOException {
     cluster.create("limited", 2, Map.of("max.message.bytes", "1000"));
     Path file = directory.resolve("sizes.jsonl");
     String replay = "replay --apply --to-topic limited --from-file " + file;
@@ -173,7 +176,7 @@ class ReplayIT {
     Files.writeString(file, line.formatted(1, "x".repeat(909)));
     run(replay).lines();
 
-    // Only the broker can tell that a compressed record is too large.
+    // The size of a compressed record is checked only by the broker.
     byte[] noise = new byte[5000];
     new Random(1).nextBytes(noise);
     String large = line.formatted(1, Base64.getEncoder().encodeToString(noise));
@@ -182,7 +185,7 @@ class ReplayIT {
   }
 
   @Test
-  void replayIntoTheSameTopic_ends() {
+  void replayIntoTheSameTopic_copiesEachRecordOnceAndStops() {
     cluster.create("loop", PARTITIONS, Map.of());
     run("replay orders --to-topic loop --apply").lines();
     assertThat(run("replay loop --to-topic loop --apply").out()).contains("copied 4500 records");
@@ -190,7 +193,7 @@ class ReplayIT {
   }
 
   @Test
-  void destinationSettings_areCheckedInThePreview() {
+  void previewWithUnsuitableDestinationSettings_warnsOrFails() {
     assertPreview(Map.of("retention.ms", "3600000"), 0, "retention.ms=3600000");
     assertPreview(
         Map.of("message.timestamp.type", "LogAppendTime"), 0, "overwrites the original timestamps");
@@ -220,7 +223,7 @@ class ReplayIT {
   }
 
   @Test
-  void editedFile_isValidatedBeforeAnyWrite() throws IOException {
+  void replayFromFile_validatesTheWholeFileBeforeAnyWrite() throws IOException {
     cluster.create("edited", PARTITIONS, Map.of());
     cluster.create("narrow", 1, Map.of());
     String exported = run("export orders --read-committed").out();
@@ -239,7 +242,7 @@ class ReplayIT {
   }
 
   @Test
-  void rejectedAppend_stopsWithoutAGapAndResumes() throws Exception {
+  void appendRejectedByTheBroker_stopsTheReplayWhichResumesWithoutAGap() throws Exception {
     cluster.create("growing", 1, Map.of());
     cluster.create("small", 1, Map.of("max.message.bytes", "2000"));
     Random random = new Random(1);
@@ -271,14 +274,15 @@ class ReplayIT {
   }
 
   @Test
-  void appendRejectedInOnePartition_leavesNoGapInAny() throws IOException {
+  void appendRejectedInOnePartition_leavesNoGapInAnyPartition() throws IOException {
     Random random = Seeds.random(this);
     cluster.create("uneven", PARTITIONS, Map.of("max.message.bytes", "2000"));
     List<String> lines = new ArrayList<>();
     List<List<String>> expected =
         Stream.<List<String>>generate(ArrayList::new).limit(PARTITIONS).toList();
     int rejected = 100 + random.nextInt(100);
-    // Runs of one partition make a request combine the batches of several groups.
+    // Consecutive records in the same partition make one request combine the batches of several
+    // AppendQueue groups.
     for (int i = 0, partition = 0; i < 300; i++) {
       partition = random.nextInt(8) == 0 ? random.nextInt(PARTITIONS) : partition;
       byte[] noise = new byte[i == rejected ? 5000 : 200];
@@ -315,7 +319,7 @@ class ReplayIT {
   }
 
   @Test
-  void killedReplay_resumesWithOnlyMarkedDuplicates() throws Exception {
+  void replayResumedAfterKills_copiesAllRecordsInOrderApartFromDuplicates() throws Exception {
     cluster.create("killed", PARTITIONS, Map.of());
     Path state = directory.resolve("killed.json");
     String replay = "replay orders --to-topic killed --apply --resume " + state;
@@ -342,7 +346,7 @@ class ReplayIT {
   }
 
   @Test
-  void server_copiesBetweenItsSourcesAndAuditsIt() {
+  void replayThroughAServer_copiesBetweenSourcesAndIsAudited() {
     cluster.create("served", PARTITIONS, Map.of());
     try (ServerProcess server =
         ServerProcess.start(
@@ -393,7 +397,7 @@ class ReplayIT {
         : 0;
   }
 
-  /** Describes the copies that the records should get. */
+  /** Describes the expected copy of each record, including its origin header. */
   private static List<String> originals(Stream<ConsumerRecord<byte[], byte[]>> records) {
     return records
         .map(

@@ -19,13 +19,13 @@ class ReplayStateTest {
   @TempDir private Path directory;
 
   @Test
-  void otherAddresses_needRealTopicIds() throws IOException {
+  void resumeWithChangedAddresses_isRejectedUnlessBothTopicsHaveRealIds() throws IOException {
     assertThat(resume(REAL, REAL, "from c to d").remaining()).hasSize(1);
     assertThat(resume(PLACEHOLDER, PLACEHOLDER, "from a to b").remaining()).hasSize(1);
-    for (String weak : List.of(PLACEHOLDER, "")) {
-      assertThatThrownBy(() -> resume(weak, REAL, "from c to b"))
+    for (String missingId : List.of(PLACEHOLDER, "")) {
+      assertThatThrownBy(() -> resume(missingId, REAL, "from c to b"))
           .hasMessageContaining("from a to b");
-      assertThatThrownBy(() -> resume(REAL, weak, "from a to d"))
+      assertThatThrownBy(() -> resume(REAL, missingId, "from a to d"))
           .hasMessageContaining("from a to b");
     }
   }

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Counts what serverless commands download for an old five-minute window. Each partition holds a
- * day of records, 66 MB in 500 kB batches. {@code -Dwhence.cost.partitions=6} gives 400 MB.
+ * Counts the bytes that serverless commands download for an old five-minute window. Each partition
+ * holds a day of records, 66 MB in 500 kB batches. {@code -Dwhence.cost.partitions=6} gives 400 MB.
  */
 @Tag(Tags.SLOW)
 class ScanCostIT {
@@ -33,27 +33,28 @@ class ScanCostIT {
   private static final long STEP_MS = 1_310;
   private static final int WINDOW_RECORDS = 229;
 
-  /** The default budget, in proportion to the topic. */
+  /** The default scan budget of 64 MiB, scaled down from a 400 MB topic to the size of this one. */
   private static final String BUDGET = " --scan-budget " + (64 << 10) * PARTITIONS / 6 + "K";
 
   private static SlowLink link;
   private static RecordsCluster cluster;
-  private static long first;
-  private static long minutesLate;
-  private static long hoursLate;
+  private static long firstWindowOffset;
+  private static long minutesLateOffset;
+  private static long hoursLateOffset;
 
   @BeforeAll
   static void start() throws IOException {
-    first = 5_000 + Seeds.random(ScanCostIT.class).nextInt(2_000);
-    minutesLate = first + WINDOW_RECORDS + 400;
-    hoursLate = first + 20_000;
+    firstWindowOffset = 5_000 + Seeds.random(ScanCostIT.class).nextInt(2_000);
+    minutesLateOffset = firstWindowOffset + WINDOW_RECORDS + 400;
+    hoursLateOffset = firstWindowOffset + 20_000;
     link = new SlowLink();
     cluster = new RecordsCluster(link);
     cluster.create("day", PARTITIONS, Map.of());
     try (var producer = cluster.producer(Map.of("batch.size", 500_000, "linger.ms", 60_000))) {
       byte[] value = new byte[VALUE_BYTES];
       for (long offset = 0; offset < RECORDS; offset++) {
-        long step = offset == minutesLate || offset == hoursLate ? first : offset;
+        long step =
+            offset == minutesLateOffset || offset == hoursLateOffset ? firstWindowOffset : offset;
         for (int partition = 0; partition < PARTITIONS; partition++) {
           producer.send(new ProducerRecord<>("day", partition, time(step), null, value));
         }
@@ -68,38 +69,39 @@ class ScanCostIT {
   }
 
   @Test
-  void exportWithMaxLateness_downloadsUnderFivePercent_andIsMarked() {
+  void exportWithMaxLateness_downloadsUnderFivePercentAndIsMarkedBounded() {
     CliRun run = run("export", " --max-lateness 10m", 5);
 
-    assertThat(run.offsets()).containsExactlyInAnyOrderElementsOf(expected(minutesLate));
+    assertThat(run.offsets()).containsExactlyInAnyOrderElementsOf(expected(minutesLateOffset));
     assertThat(run.err()).containsPattern("bounded result: \\d+ offsets \\(about [\\d.]+ MB\\)");
   }
 
   @Test
-  void exportWithoutABound_isExact_andAnnouncesTheDownload() {
+  void exportWithoutMaxLateness_findsAllLateRecordsAndPrintsADownloadEstimate() {
     CliRun run = run("export", "", 100);
 
-    assertThat(run.offsets()).containsExactlyInAnyOrderElementsOf(expected(minutesLate, hoursLate));
+    assertThat(run.offsets())
+        .containsExactlyInAnyOrderElementsOf(expected(minutesLateOffset, hoursLateOffset));
     assertThat(run.err()).contains("--max-lateness").doesNotContain("bounded result");
     assertThat(Double.parseDouble(run.err().replaceFirst("(?s).*about (\\S+) MB.*", "$1")))
         .isBetween(58.0 * PARTITIONS, 63.0 * PARTITIONS);
   }
 
   @Test
-  void replayWithMaxLateness_selectsLikeExport() {
+  void replayWithMaxLateness_selectsTheSameRecordsAsExport() {
     CliRun run = run("replay", " --to-topic day --max-lateness 10m", 5);
 
-    assertThat(run.out()).contains("would copy " + expected(minutesLate).size() + " records");
+    assertThat(run.out()).contains("would copy " + expected(minutesLateOffset).size() + " records");
     assertThat(run.err()).contains("bounded result");
   }
 
   @Test
-  void windowThatCannotFinish_downloadsUnderThreePercent() {
+  void windowWhoseScanExceedsTheBudget_downloadsUnderThreePercentOfTheTopic() {
     assertThat(run("window", BUDGET, 3).out()).contains("bounded result", "MB)", "--exact");
   }
 
   @Test
-  void windowWithMaxLateness_findsTheLateRecordWithinIt() {
+  void windowWithMaxLateness_includesALateRecordWithinTheLimit() {
     CliRun run = run("window", BUDGET + " --max-lateness 10m --format json", 3);
 
     JsonObject result =
@@ -110,12 +112,12 @@ class ScanCostIT {
             .getAsJsonObject();
     JsonObject answer = result.getAsJsonArray("answers").get(0).getAsJsonObject();
     assertThat(answer.getAsJsonObject("range").get("endOffset").getAsLong())
-        .isEqualTo(minutesLate + 1);
+        .isEqualTo(minutesLateOffset + 1);
     assertThat(answer.getAsJsonObject("bounded").get("maxLatenessReached").getAsBoolean()).isTrue();
   }
 
   @Test
-  void invalidLateness_isRejected() {
+  void maxLatenessWithoutAUnitOrWithExact_isRejected() {
     run("export", " --max-lateness 10", 1).assertFailed(2, "--max-lateness '10'", "such as 10m");
     run("window", " --max-lateness 1h --exact", 1).assertFailed(2, "mutually exclusive");
   }
@@ -126,7 +128,11 @@ class ScanCostIT {
         CliRun.of(
             "%s day --from %s --to %s --bootstrap-server 127.0.0.1:%s%s"
                 .formatted(
-                    command, time(first), time(first + WINDOW_RECORDS), link.port(), options));
+                    command,
+                    time(firstWindowOffset),
+                    time(firstWindowOffset + WINDOW_RECORDS),
+                    link.port(),
+                    options));
     double megabytes = (double) (link.downloadedBytes() - before) / 1e6;
     double percent = 100e6 * megabytes / PARTITIONS / RECORDS / VALUE_BYTES;
     System.out.printf(Locale.ROOT, "%s%s: %.1f MB, %.2f%%%n", command, options, megabytes, percent);
@@ -137,7 +143,9 @@ class ScanCostIT {
   /** Returns the window's offsets in all partitions. */
   private static List<Long> expected(long... late) {
     List<Long> offsets = new ArrayList<>();
-    LongStream.concat(LongStream.range(first, first + WINDOW_RECORDS), LongStream.of(late))
+    LongStream.concat(
+            LongStream.range(firstWindowOffset, firstWindowOffset + WINDOW_RECORDS),
+            LongStream.of(late))
         .forEach(offset -> offsets.addAll(Collections.nCopies(PARTITIONS, offset)));
     return offsets;
   }

@@ -129,7 +129,7 @@ class ServerlessIT {
   }
 
   @Test
-  void lateRecordFarFromTheWindow_isExportedUnlessBounded() {
+  void lateRecordFarFromTheWindow_isExportedUnlessAllowBoundedIsSet() {
     fill("late");
     try (var producer = producer(Map.of())) {
       producer.send(new ProducerRecord<>("late", 0, START, null, new byte[0]));
@@ -142,7 +142,7 @@ class ServerlessIT {
   }
 
   @Test
-  void openTransaction_failsOnlyTheWindowsThatItHoldsBack() {
+  void openTransaction_failsReadCommittedExportOnlyIfItsRecordsAreInTheWindow() {
     fill("open");
     try (var producer = producer(Map.of("transactional.id", "open"))) {
       producer.initTransactions();
@@ -152,14 +152,14 @@ class ServerlessIT {
       String export = "export open --read-committed --from " + START + " --to ";
 
       assertThat(run(export + (START + 2)).offsets()).containsExactly(0L, 1L);
-      CliRun held = run(export + (START + 3));
-      assertThat(held.offsets(true)).containsExactly(0L, 1L, 2L);
-      assertThat(held.err()).contains("open partition 0");
+      CliRun heldBack = run(export + (START + 3));
+      assertThat(heldBack.offsets(true)).containsExactly(0L, 1L, 2L);
+      assertThat(heldBack.err()).contains("open partition 0");
     }
   }
 
   @Test
-  void earlyTransactionMarker_fallsBackToTheWholeLog() {
+  void transactionMarkerFarBeforeTheWindow_makesExportReadTheWholePartition() {
     KafkaTopics.create(admin, "marked", 1);
     try (var producer = producer(Map.of("transactional.id", "marked"))) {
       producer.initTransactions();
@@ -188,7 +188,7 @@ class ServerlessIT {
   }
 
   @Test
-  void firstOfManyPlans_canBeApplied() {
+  void firstOfMoreThanAHundredResetPlans_canStillBeApplied() {
     KafkaCoordinators.await(admin);
     Path config = directory.resolve("plans");
     security.writeClientFile(config, broker, "admin");
@@ -213,8 +213,8 @@ class ServerlessIT {
 
   @Test
   void missingPartitionOrTopic_failsTheExport() {
-    run(everything("orders:0,99")).assertFailed(1, "incomplete", "UNKNOWN_PARTITION");
-    run(everything("missing")).assertFailed(2, "does not exist");
+    run(exportAllCommand("orders:0,99")).assertFailed(1, "incomplete", "UNKNOWN_PARTITION");
+    run(exportAllCommand("missing")).assertFailed(2, "does not exist");
   }
 
   @Test
@@ -227,7 +227,7 @@ class ServerlessIT {
       producer.send(text);
       producer.send(new ProducerRecord<>("bytes", 0, START, new byte[0], (byte[]) null));
     }
-    assertThat(run(everything("bytes")).out())
+    assertThat(run(exportAllCommand("bytes")).out())
         .isEqualTo(
             """
         {"topic":"bytes","partition":0,"offset":0,"timestamp":1709949600000,\
@@ -237,22 +237,22 @@ class ServerlessIT {
         "time":"2024-03-09T02:00:00.000Z","key":"","value":null,"headers":[]}
         """);
     for (String filter : List.of(" --key k", " --contains 😀", " --limit 1")) {
-      assertThat(run(everything("bytes") + filter).offsets()).containsExactly(0L);
+      assertThat(run(exportAllCommand("bytes") + filter).offsets()).containsExactly(0L);
     }
   }
 
   @Test
-  void retentionDuringExport_failsIt_andLaterExportsWarn() {
+  void recordsDeletedDuringExport_failThatExportAndMakeLaterExportsWarn() {
     var trim = Map.of(new TopicPartition("trimmed", 0), RecordsToDelete.beforeOffset(79));
     exportDuring(
             "trimmed",
             () -> admin.deleteRecords(trim).all().toCompletionStage().toCompletableFuture().join())
         .assertFailed(2, "incomplete", "OFFSET_OUT_OF_RANGE");
-    assertThat(run(everything("trimmed")).err()).contains("retention may have deleted");
+    assertThat(run(exportAllCommand("trimmed")).err()).contains("retention may have deleted");
   }
 
   @Test
-  void recreationDuringExport_failsIt() {
+  void topicRecreatedDuringExport_failsWithStaleTopic() {
     exportDuring(
             "recreated",
             () -> {
@@ -268,7 +268,7 @@ class ServerlessIT {
   }
 
   @Test
-  void queriesAndGroupCommands_needNoServer() {
+  void resolveReadResetAndLag_workWithoutAServer() {
     assertThat(run("resolve orders:0 --format kafka --at-or-after " + (START + 10)).lines())
         .containsExactly("orders:0:1");
     assertThat(run("resolve orders:0 --format kafka --time earliest-local").lines())
@@ -289,14 +289,14 @@ class ServerlessIT {
   }
 
   @Test
-  void connectionFailures_nameTheCause() {
+  void failedLoginOrRefusedConnection_isReportedWithItsCause() {
     CliRun.of("topics" + options("unknown")).assertFailed(3, "Authentication failed");
     CliRun.of("topics --bootstrap-server 127.0.0.1:" + FreePorts.next())
         .assertFailed(3, "Connection refused");
   }
 
   @Test
-  void launcher_loadsLoginPlugins_andEndsQuietlyOnAClosedPipe() throws IOException {
+  void launcherScript_loadsLoginPluginsAndExitsSilentlyOnAClosedPipe() throws IOException {
     String options = options("plugin");
     Files.writeString(
         directory.resolve("plugin"),
@@ -313,12 +313,15 @@ class ServerlessIT {
     assertThat(work).isEmptyDirectory();
   }
 
-  /** Exports more than the consumer buffers, and runs an action at the first output. */
+  /**
+   * Exports a topic that is larger than the fetch buffer, and runs an action when the first byte is
+   * printed.
+   */
   private static CliRun exportDuring(String topic, Runnable action) {
     fill(topic);
     AtomicBoolean started = new AtomicBoolean();
     return CliRun.of(
-        everything(topic) + " --format raw" + options("admin"),
+        exportAllCommand(topic) + " --format raw" + options("admin"),
         new OutputStream() {
           @Override
           public void write(int ignored) {
@@ -338,7 +341,7 @@ class ServerlessIT {
     }
   }
 
-  private static String everything(String topic) {
+  private static String exportAllCommand(String topic) {
     return "export --topic " + topic + " --from " + START + " --to now";
   }
 

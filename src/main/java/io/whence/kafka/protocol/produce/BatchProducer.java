@@ -21,8 +21,9 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * An idempotent acks=all producer of whole batches. {@code KafkaProducer} splits and merges
- * batches, so it cannot make an append atomic or its offsets contiguous. Thread-safe.
+ * An idempotent acks=all producer that writes each append as one record batch. {@code
+ * KafkaProducer} splits and merges batches, so it cannot guarantee that an append is atomic or that
+ * its offsets are contiguous. Thread-safe.
  */
 public final class BatchProducer implements AutoCloseable {
   private static final long MAX_BUFFERED_BYTES = 32 << 20;
@@ -33,18 +34,24 @@ public final class BatchProducer implements AutoCloseable {
   /** Approximates the heap that a pending batch needs beyond its bytes. */
   private static final int BATCH_OVERHEAD_BYTES = 512;
 
-  /** Lets the operating system size the socket buffer. Kafka's 128 KiB limits throughput. */
+  /**
+   * Lets the operating system size the socket send buffer, because Kafka's default of 128 KiB
+   * limits throughput.
+   */
   private static final Map<String, Integer> DEFAULTS =
       Map.of(ProducerConfig.SEND_BUFFER_CONFIG, -1);
 
-  private static final KafkaFault FULL =
+  private static final KafkaFault BUFFER_FULL =
       new KafkaFault(ErrorReason.OVERLOADED, "too many appends are waiting for Kafka; retry later");
 
   private final String source;
   private final NetworkLoop<PendingBatch> loop;
   private final AtomicLong bufferedBytes = new AtomicLong();
 
-  /** A batch is retried until its partition has made no progress for {@code deliveryTimeout}. */
+  /**
+   * Creates a producer that retries a batch until its partition has made no progress for {@code
+   * deliveryTimeout}.
+   */
   public BatchProducer(
       String source,
       ClientFactory clients,
@@ -90,7 +97,7 @@ public final class BatchProducer implements AutoCloseable {
             new CompletableFuture<>());
     long size = (long) batch.bytes().capacity() + BATCH_OVERHEAD_BYTES;
     if (bufferedBytes.getAndAdd(size) > MAX_BUFFERED_BYTES) {
-      batch.fail(FULL);
+      batch.fail(BUFFER_FULL);
     } else {
       loop.submit(batch);
     }

@@ -19,8 +19,9 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition's unacknowledged batches. Only the first is ever in flight, and it keeps its producer
- * ID and sequence number while the broker may have it. Thread safety: confined to the I/O thread.
+ * The unacknowledged batches of one partition. Only the first batch is ever in flight. If the
+ * broker may already have written that batch, retries keep its producer ID and sequence number, so
+ * that the broker discards the duplicate. Thread safety: confined to the I/O thread.
  */
 final class PartitionQueue implements LeaderRouter.Routable {
   private static final long BACKOFF_MS = 100;
@@ -30,7 +31,10 @@ final class PartitionQueue implements LeaderRouter.Routable {
   private final Queue<PendingBatch> batches = new ArrayDeque<>();
   private @Nullable Producer producer;
 
-  /** The last ID used. Its sequence numbers must never start again in this partition. */
+  /**
+   * The last producer ID used in this partition. It cannot be adopted again, because its sequence
+   * numbers would restart at 0.
+   */
   private long usedProducerId = -1;
 
   private int sequence;
@@ -38,7 +42,7 @@ final class PartitionQueue implements LeaderRouter.Routable {
   private boolean mayBeWritten;
   private long notBeforeMs;
   private long acknowledgedMs;
-  private KafkaFault problem = TIMED_OUT;
+  private KafkaFault lastFault = TIMED_OUT;
 
   record Producer(long id, short epoch) {}
 
@@ -84,11 +88,14 @@ final class PartitionQueue implements LeaderRouter.Routable {
     while (!inFlight
         && !isEmpty()
         && Math.max(acknowledgedMs, batches.element().queuedMs()) < cutoffMs) {
-      fail(problem);
+      fail(lastFault);
     }
   }
 
-  /** Adopts the session's newest producer ID if necessary. Returns false if a new one is needed. */
+  /**
+   * Adopts the session's newest producer ID if this queue has none. Returns false if the session
+   * must request a new ID with InitProducerId.
+   */
   boolean ensureProducer(@Nullable Producer newest) {
     if (producer == null && newest != null && newest.id() != usedProducerId) {
       producer = newest;
@@ -115,7 +122,7 @@ final class PartitionQueue implements LeaderRouter.Routable {
 
   @Override
   public void retry(KafkaFault cause, long nowMs) {
-    problem = cause;
+    lastFault = cause;
     notBeforeMs = nowMs + BACKOFF_MS;
   }
 
@@ -151,7 +158,8 @@ final class PartitionQueue implements LeaderRouter.Routable {
       case INVALID_TIMESTAMP -> rejectRecord(ErrorReason.INVALID_TIMESTAMP, text, response);
       case INVALID_RECORD -> rejectRecord(ErrorReason.INVALID_ARGUMENT, text, response);
       case TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED -> fail(denied(error));
-      // Even NOT_LEADER_OR_FOLLOWER can follow the append, while the leader waits for its replicas.
+      // The outcome is unknown. A leader can return even NOT_LEADER_OR_FOLLOWER after it has
+      // appended the batch, while it waits for replication.
       default -> responseLost(unavailable, nowMs);
     }
   }
@@ -166,7 +174,7 @@ final class PartitionQueue implements LeaderRouter.Routable {
     PendingBatch batch = batches.remove();
     sequence = (sequence + batch.recordCount()) & Integer.MAX_VALUE;
     mayBeWritten = false;
-    problem = TIMED_OUT;
+    lastFault = TIMED_OUT;
     acknowledgedMs = nowMs;
     batch.result().complete(new OffsetRange(baseOffset, baseOffset + batch.recordCount()));
   }
@@ -176,10 +184,10 @@ final class PartitionQueue implements LeaderRouter.Routable {
       fail(new KafkaFault(reason, text));
       return;
     }
-    var first = response.recordErrors().get(0);
-    int index = first.batchIndex();
+    var firstError = response.recordErrors().get(0);
+    int index = firstError.batchIndex();
     fail(
-        new KafkaFault(reason, "records[" + index + "]: " + first.batchIndexErrorMessage()),
+        new KafkaFault(reason, "records[" + index + "]: " + firstError.batchIndexErrorMessage()),
         "record_index",
         index,
         "timestamp_ms",
@@ -197,7 +205,8 @@ final class PartitionQueue implements LeaderRouter.Routable {
   private void fail(KafkaFault cause, Object... facts) {
     PendingBatch batch = batches.remove();
     if (mayBeWritten) {
-      // With the same ID, the broker could take the next batch for a retry of this one.
+      // Discard the producer ID. Otherwise, the broker could treat the next batch as a duplicate of
+      // this one.
       producer = null;
       mayBeWritten = false;
       batch.fail(

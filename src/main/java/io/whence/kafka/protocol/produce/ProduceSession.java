@@ -82,12 +82,12 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
     }
     active.removeIf(PartitionQueue::isEmpty);
     ready.forEach(
-        (leader, waiting) -> {
-          Map<TopicPartition, PartitionQueue> due = fill(waiting);
-          if (due.values().stream().allMatch(queue -> queue.ensureProducer(producer))) {
-            produce(leader, due);
+        (leader, readyQueues) -> {
+          Map<TopicPartition, PartitionQueue> selected = selectForRequest(readyQueues);
+          if (selected.values().stream().allMatch(queue -> queue.ensureProducer(producer))) {
+            produce(leader, selected);
           } else {
-            initProducer(leader, due.values());
+            initProducer(leader, selected.values());
           }
         });
     evictIdle(nowMs);
@@ -98,30 +98,31 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
    * Selects the queues for one request, up to {@code max.request.size}. A larger batch is sent
    * alone, because it cannot be split and the broker may still accept it.
    */
-  private Map<TopicPartition, PartitionQueue> fill(List<PartitionQueue> waiting) {
-    Map<TopicPartition, PartitionQueue> due = new HashMap<>();
+  private Map<TopicPartition, PartitionQueue> selectForRequest(List<PartitionQueue> readyQueues) {
+    Map<TopicPartition, PartitionQueue> selected = new HashMap<>();
     long bytes = REQUEST_OVERHEAD_BYTES;
-    for (PartitionQueue queue : waiting) {
+    for (PartitionQueue queue : readyQueues) {
       TopicPartition partition = queue.partition();
       long size = (long) queue.nextBatchBytes() + partition.topic().length() + BATCH_OVERHEAD_BYTES;
-      boolean fits = due.isEmpty() || bytes + size <= maxRequestBytes;
-      if (fits && due.putIfAbsent(partition, queue) == null) {
+      boolean fits = selected.isEmpty() || bytes + size <= maxRequestBytes;
+      if (fits && selected.putIfAbsent(partition, queue) == null) {
         bytes += size;
       }
     }
-    return due;
+    return selected;
   }
 
   private void evictIdle(long nowMs) {
     if (nowMs - evictedMs > IDLE_MS) {
       evictedMs = nowMs;
       if (queues.values().removeIf(queue -> queue.isIdleSince(nowMs - IDLE_MS))) {
-        producer = null; // The evicted sequence numbers are lost.
+        // The evicted queues' sequence numbers are lost, so new queues need a new producer ID.
+        producer = null;
       }
     }
   }
 
-  private void initProducer(Node node, Collection<PartitionQueue> waiting) {
+  private void initProducer(Node node, Collection<PartitionQueue> readyQueues) {
     var data =
         new InitProducerIdRequestData()
             .setTransactionalId(null)
@@ -131,17 +132,17 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
         new InitProducerIdRequest.Builder(data),
         response -> {
           if (!(response.responseBody() instanceof InitProducerIdResponse body)) {
-            waiting.forEach(
+            readyQueues.forEach(
                 queue -> queue.retry(unavailable(node, "did not respond"), router.nowMs()));
           } else if (body.error() == Errors.NONE) {
             producer =
                 new PartitionQueue.Producer(body.data().producerId(), body.data().producerEpoch());
           } else if (body.error() == Errors.CLUSTER_AUTHORIZATION_FAILED) {
-            waiting.stream()
+            readyQueues.stream()
                 .filter(queue -> !queue.ensureProducer(producer))
                 .forEach(queue -> queue.failAll(PartitionQueue.denied(body.error())));
           } else {
-            waiting.forEach(
+            readyQueues.forEach(
                 queue ->
                     queue.retry(
                         unavailable(node, "returned " + body.error().name()), router.nowMs()));
@@ -149,12 +150,12 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
         });
   }
 
-  private void produce(Node node, Map<TopicPartition, PartitionQueue> due) {
-    for (PartitionQueue queue : due.values()) {
+  private void produce(Node node, Map<TopicPartition, PartitionQueue> selected) {
+    for (PartitionQueue queue : selected.values()) {
       active.remove(queue);
       active.add(queue);
     }
-    List<TopicProduceData> topics = takeBatches(due);
+    List<TopicProduceData> topics = takeBatches(selected);
     Map<Uuid, String> names = new HashMap<>();
     topics.forEach(topic -> names.put(topic.topicId(), topic.name()));
 
@@ -171,18 +172,22 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
               complete(
                   topic.name().isEmpty() ? names.getOrDefault(topic.topicId(), "") : topic.name(),
                   topic,
-                  due);
+                  selected);
             }
           }
-          due.values()
+          selected
+              .values()
               .forEach(queue -> queue.responseLost(noResponse(node, queue), router.nowMs()));
         });
   }
 
-  /** Groups the next batches by name and ID, because topics without IDs all have the zero ID. */
-  static List<TopicProduceData> takeBatches(Map<TopicPartition, PartitionQueue> due) {
+  /**
+   * Groups the next batches by both topic name and topic ID, because all topics without an ID share
+   * the zero ID.
+   */
+  static List<TopicProduceData> takeBatches(Map<TopicPartition, PartitionQueue> selected) {
     Map<Map.Entry<String, Uuid>, TopicProduceData> topics = new HashMap<>();
-    due.forEach(
+    selected.forEach(
         (partition, queue) -> {
           TopicProduceData topic =
               topics.computeIfAbsent(
@@ -216,7 +221,10 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
     active.forEach(queue -> queue.failAll(cause));
   }
 
-  /** Some services close the connection when a request is too large. */
+  /**
+   * Describes a lost response. Some managed Kafka services close the connection when a request is
+   * too large.
+   */
   private KafkaFault noResponse(Node node, PartitionQueue queue) {
     return unavailable(
         node,

@@ -27,7 +27,7 @@ class BatchProducerTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final ScriptedCluster cluster = new ScriptedCluster(2);
-  private final ScriptedBroker first = cluster.broker(1);
+  private final ScriptedBroker firstBroker = cluster.broker(1);
   private final TopicId id = cluster.createTopic("t", 6);
   private final BatchProducer producer =
       new BatchProducer(
@@ -53,17 +53,20 @@ class BatchProducerTest {
     return cluster.finish(sent).join();
   }
 
-  /** Keeps a request in flight, so that the batches sent next are all waiting when it returns. */
+  /**
+   * Keeps a Produce request in flight, so that the batches sent next are all queued when its
+   * response arrives.
+   */
   private void occupyTheLeader() {
     offset(send(5, 1));
-    first.delayResponses(Duration.ofMillis(100));
+    firstBroker.delayResponses(Duration.ofMillis(100));
     CompletableFuture<Long> unused = send(5, 1);
     cluster.advance(Duration.ofMillis(10));
   }
 
   @Test
   void leaderChange_keepsTheOrderOfBatches() {
-    first.delayResponses(Duration.ofMillis(10));
+    firstBroker.delayResponses(Duration.ofMillis(10));
     List<CompletableFuture<Long>> sent = IntStream.range(0, 10).mapToObj(i -> send(0, 1)).toList();
     offset(sent.get(3));
 
@@ -76,45 +79,45 @@ class BatchProducerTest {
   }
 
   @Test
-  void lostResponse_isRetriedWithoutADuplicate() {
+  void lostProduceResponse_retriesTheBatchWithoutADuplicate() {
     offset(send(0, 1));
-    first.delayResponses(Duration.ofHours(1));
+    firstBroker.delayResponses(Duration.ofHours(1));
     CompletableFuture<Long> sent = send(0, 1);
     cluster.runUntil(() -> cluster.partition("t", 0).endOffset() == 2);
-    first.recover();
+    firstBroker.recover();
 
     assertThat(offset(sent)).isEqualTo(1);
-    assertThat(first.requests(ApiKeys.PRODUCE)).hasSize(3);
+    assertThat(firstBroker.requests(ApiKeys.PRODUCE)).hasSize(3);
     assertThat(cluster.partition("t", 0).endOffset()).isEqualTo(2);
   }
 
   @Test
-  void silentBroker_reportsAnUnknownOutcome_andTheNextBatchIsNotTakenForARetry() {
+  void unresponsiveBroker_failsWithUnknownOutcomeAndNextBatchIsNotDeduplicated() {
     offset(send(0, 1));
-    first.delayResponses(Duration.ofHours(1));
+    firstBroker.delayResponses(Duration.ofHours(1));
 
     assertThatThrownBy(() -> offset(send(0, 1))).hasMessageContaining("may have been written");
 
-    first.recover();
+    firstBroker.recover();
     assertThat(offset(send(0, 1))).isEqualTo(2);
   }
 
   @Test
-  void requests_stopFillingAtMaxRequestSize() {
-    first.limitRequests(MAX_REQUEST_BYTES);
+  void queuedBatches_areSplitIntoRequestsOfAtMostMaxRequestSize() {
+    firstBroker.limitRequests(MAX_REQUEST_BYTES);
     occupyTheLeader();
 
     List<CompletableFuture<Long>> sent =
         IntStream.range(0, 5).mapToObj(partition -> send(partition, 40_000)).toList();
 
     assertThat(sent).map(this::offset).containsOnly(0L);
-    assertThat(first.requests(ApiKeys.PRODUCE))
+    assertThat(firstBroker.requests(ApiKeys.PRODUCE))
         .map(request -> request.bytes() / 40_000)
         .containsExactly(0, 0, 2, 2, 1);
   }
 
   @Test
-  void backlogThatFillsRequests_doesNotStarveOtherPartitions() {
+  void backlogInOnePartition_doesNotStarveOtherPartitions() {
     occupyTheLeader();
     List<CompletableFuture<Long>> backlog =
         IntStream.range(0, 5).mapToObj(i -> send(0, 60_000)).toList();
@@ -125,18 +128,18 @@ class BatchProducerTest {
   }
 
   @Test
-  void batchAboveMaxRequestSize_isSentAlone_andNamedIfTheBrokerDisconnects() {
+  void batchAboveMaxRequestSize_isSentAndADisconnectErrorNamesTheSetting() {
     assertThat(offset(send(0, 2 * MAX_REQUEST_BYTES))).isZero();
 
-    first.limitRequests(MAX_REQUEST_BYTES);
+    firstBroker.limitRequests(MAX_REQUEST_BYTES);
 
     assertThatThrownBy(() -> offset(send(0, 2 * MAX_REQUEST_BYTES)))
         .hasMessageContaining("larger than max.request.size");
   }
 
   @Test
-  void rejectedLogin_failsWithAKnownOutcome() {
-    first.rejectLogins();
+  void rejectedLogin_failsWithNotAuthorizedInsteadOfUnknownOutcome() {
+    firstBroker.rejectLogins();
 
     assertThatThrownBy(() -> offset(send(0, 1)))
         .cause()

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class ProduceSessionTest {
   @Test
-  void topicsWithoutIds_keepTheirOwnBatches() {
+  void batchesOfTopicsWithoutIds_areGroupedByTopicName() {
     PartitionQueue a = queue("a", 0);
     PartitionQueue b = queue("b", 1);
     assertThat(ProduceSession.takeBatches(Map.of(a.partition(), a, b.partition(), b)))
