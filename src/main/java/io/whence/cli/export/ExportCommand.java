@@ -108,17 +108,7 @@ public final class ExportCommand implements Callable<Integer> {
 
   private long export(Client client, ExportPlan plan, ExportRecordsRequest filters)
       throws IOException, InterruptedException {
-    TimeDisplay times =
-        format == RecordPrinter.Format.csv ? selection.times.display() : TimeDisplay.UTC;
-    RecordPrinter printer =
-        new RecordPrinter(
-            out,
-            format,
-            selection.filters.decoding,
-            base64,
-            !plan.eventTimes.isEmpty(),
-            times,
-            output());
+    RecordPrinter printer = printer(plan);
     ExportProgress progress = new ExportProgress(output());
     RecordSink printingSink =
         (range, record) -> {
@@ -151,6 +141,19 @@ public final class ExportCommand implements Callable<Integer> {
       reader.reportOmissions(filters, output());
       return Math.min(reader.records(), limit); // With --merge, the sorter applies the limit.
     }
+  }
+
+  private RecordPrinter printer(ExportPlan plan) throws IOException {
+    TimeDisplay times =
+        format == RecordPrinter.Format.csv ? selection.times.display() : TimeDisplay.UTC;
+    return new RecordPrinter(
+        out,
+        format,
+        selection.filters.decoding,
+        base64,
+        !plan.eventTimes.isEmpty(),
+        times,
+        output());
   }
 
   private void search(
