@@ -18,12 +18,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one request has learned about a partition from its leader. A read of anything else registers
- * the need and throws {@link ResponsePending}. The bounds are fixed once known (I4). Thread safety:
- * one thread at a time.
+ * Holds the ListOffsets results and scans that one request has obtained from a partition's leader.
+ * A method that needs data that is not here yet queues a broker request for the next round and
+ * throws {@link ResponsePending}. The log bounds do not change once they are known (invariant I4 in
+ * docs/ARCHITECTURE.md). Thread safety: one thread at a time.
  */
 public final class RemoteLog {
-  /** Each lookup in a partition needs its own round trip, which delays other requests. */
+  /**
+   * Limits the ListOffsets timestamps per partition, because each needs its own round trip, which
+   * delays other requests.
+   */
   static final int MAX_TIMESTAMPS = 256;
 
   static final int MAX_PROBES = 1024;
@@ -42,20 +46,29 @@ public final class RemoteLog {
   private final RemoteReads request;
   private final Brokers brokers;
   private final Brokers.Target target;
-  private final Map<Long, Brokers.Listed> listed = new HashMap<>();
+  private final Map<Long, Brokers.Listed> listedOffsets = new HashMap<>();
   private final Set<Long> wantedTimestamps = new LinkedHashSet<>();
   private final Map<Scan.Spec, Scan> scans = new LinkedHashMap<>();
 
-  /** Scans that no lookup has requested yet. They use the fetches of others, and cause none. */
-  private final Set<Scan> passive = new HashSet<>();
+  /**
+   * Scans that no lookup has requested yet. They consume batches that were fetched for other scans,
+   * but never cause a fetch.
+   */
+  private final Set<Scan> passiveScans = new HashSet<>();
 
   private @Nullable LogBounds bounds;
   private @Nullable WhenceException failure;
 
-  /** Set without the Read ACL. Only scans fail, because ListOffsets needs just Describe. */
+  /**
+   * Set if the client lacks the Read ACL. Only scans fail then, because ListOffsets needs only the
+   * Describe ACL.
+   */
   private @Nullable WhenceException readDenied;
 
-  /** Kept until the next round, because a lookup often continues where its last scan ended. */
+  /**
+   * The most recently fetched batches. They are kept until the next round, because a lookup often
+   * continues where its last scan ended.
+   */
   private @Nullable Chunk chunk;
 
   private int minFetchBytes = FIRST_FETCH_BYTES;
@@ -94,16 +107,16 @@ public final class RemoteLog {
   }
 
   Brokers.Listed listOffset(long timestampMs) {
-    Brokers.Listed result = listed.get(timestampMs);
+    Brokers.Listed result = listedOffsets.get(timestampMs);
     if (result != null) {
       return result;
     }
     if (!wantedTimestamps.contains(timestampMs)
-        && listed.size() + wantedTimestamps.size() >= MAX_TIMESTAMPS) {
-      throw tooMany(MAX_TIMESTAMPS + " ListOffsets requests");
+        && listedOffsets.size() + wantedTimestamps.size() >= MAX_TIMESTAMPS) {
+      throw limitExceeded(MAX_TIMESTAMPS + " ListOffsets requests");
     }
     wantedTimestamps.add(timestampMs);
-    throw pending(() -> listed.containsKey(timestampMs));
+    throw pending(() -> listedOffsets.containsKey(timestampMs));
   }
 
   /** Returns a scan once it has completed or stopped. The range is clamped to the bounds. */
@@ -113,7 +126,7 @@ public final class RemoteLog {
 
   Scan scan(Scan.Purpose purpose, long from, long to, TimeFilter filter, Scan.Horizon horizon) {
     Scan scan = scans.computeIfAbsent(spec(purpose, from, to, filter, horizon), this::start);
-    passive.remove(scan);
+    passiveScans.remove(scan);
     feed(scan);
     if (readDenied != null && !scan.isComplete()) {
       scan.stop(readDenied.getMessage());
@@ -128,13 +141,16 @@ public final class RemoteLog {
     return scan;
   }
 
-  /** Lets a count that will probably be requested later use the batches that probes fetch. */
+  /**
+   * Registers a count that the lookup will probably request later, so that it can consume the
+   * batches that are fetched for probes.
+   */
   void anticipateCount(long from, long to, TimeFilter filter) {
     Scan.Spec spec = spec(Scan.Purpose.COUNT, from, to, filter, Scan.Horizon.NONE);
     if (!scans.containsKey(spec)) {
       Scan scan = start(spec);
       scans.put(spec, scan);
-      passive.add(scan);
+      passiveScans.add(scan);
       feed(scan);
     }
   }
@@ -168,7 +184,10 @@ public final class RemoteLog {
     }
   }
 
-  /** Starts a round by releasing the last fetch and adding the requests that carry no records. */
+  /**
+   * Releases the previous round's batches, and adds this partition's ListOffsets requests and its
+   * fetch for the log bounds to a new round.
+   */
   void planLookups(Round round) {
     chunk = null;
     if (failure != null) {
@@ -180,10 +199,10 @@ public final class RemoteLog {
           timestampMs,
           result -> {
             wantedTimestamps.remove(timestampMs);
-            listed.put(timestampMs, result);
+            listedOffsets.put(timestampMs, result);
           });
     }
-    Brokers.Listed end = listed.get(Brokers.LATEST);
+    Brokers.Listed end = listedOffsets.get(Brokers.LATEST);
     if (bounds != null || end == null) {
       return;
     }
@@ -219,7 +238,9 @@ public final class RemoteLog {
     }
   }
 
-  /** Returns whether Kafka has denied a fetch, which is known once the bounds are. */
+  /**
+   * Returns whether Kafka has denied a fetch. The result is valid once the log bounds are known.
+   */
   boolean lacksReadAcl() {
     return readDenied != null;
   }
@@ -239,12 +260,15 @@ public final class RemoteLog {
     }
   }
 
-  /** Returns the scan to fetch for. A Fetch request can name a partition only once. */
+  /**
+   * Returns the pending scan with the highest priority. Only one can run per round, because a Fetch
+   * request can name a partition only once.
+   */
   Optional<Scan> nextScan() {
     return failure != null
         ? Optional.empty()
         : scans.values().stream()
-            .filter(scan -> scan.isPending() && !passive.contains(scan))
+            .filter(scan -> scan.isPending() && !passiveScans.contains(scan))
             .min(PRIORITY);
   }
 
@@ -264,13 +288,14 @@ public final class RemoteLog {
   boolean received(Scan scan, FetchedBatches fetched) {
     Chunk batches = new Chunk(fetched);
     if (batches.offsetCount() == 0 && fetched.batchBytesHint() == 0) {
-      stalled(scan);
+      recordEmptyResponse(scan);
       return false;
     }
     stalledSinceNanos = null;
     if (batches.offsetCount() == 0) {
-      // Only the first partition of a response gets a batch that exceeds its limit, or one from
-      // remote storage. This one either fits the new limit or comes first in a later round.
+      // Kafka returns a batch that exceeds the partition's fetch limit, or a batch from remote
+      // storage, only for the first partition of a response. Raise the limit and retry. In a later
+      // round, the batch either fits or this partition comes first.
       minFetchBytes =
           (int)
               Math.min(
@@ -279,7 +304,7 @@ public final class RemoteLog {
       return true;
     }
     if (scan.isFree() && ++probes > MAX_PROBES) {
-      throw tooMany(MAX_PROBES + " separate fetches");
+      throw limitExceeded(MAX_PROBES + " separate fetches");
     }
     sampledBytes += batches.sizeBytes();
     sampledOffsets += batches.offsetCount();
@@ -288,7 +313,7 @@ public final class RemoteLog {
     return true;
   }
 
-  private void stalled(Scan scan) {
+  private void recordEmptyResponse(Scan scan) {
     if (stalledSinceNanos == null) {
       stalledSinceNanos = System.nanoTime();
     } else if (System.nanoTime() - stalledSinceNanos
@@ -308,7 +333,7 @@ public final class RemoteLog {
     }
   }
 
-  private static WhenceException tooMany(String requests) {
+  private static WhenceException limitExceeded(String requests) {
     return WhenceException.of(
         ErrorReason.LIMIT_EXCEEDED,
         "lookups outside the index need more than "
