@@ -21,12 +21,14 @@ import java.util.Optional;
  * TOPIC_ID/index-from    fromMs
  * TOPIC_ID/index-usage   pinned(0|1) usedMs backfilledBytes; absent in directories of older releases
  * index-primed           topicId fromMs, for each topic with a lookup outside the index
+ * index-pinned           topicName fromMs, for each index that an operator started
  * </pre>
  */
 record DemandFiles(Path directory) {
   private static final String FROM = "index-from";
   private static final String USAGE = "index-usage";
   private static final String PRIMED = "index-primed";
+  private static final String PINNED = "index-pinned";
 
   /**
    * Reads a topic's stored demand. If it has no time of last use, {@code nowMs} is used instead.
@@ -88,6 +90,28 @@ record DemandFiles(Path directory) {
     CheckpointLines.write(
         primedFile(),
         primed.entrySet().stream().map(topic -> topic.getKey() + " " + topic.getValue()).toList());
+  }
+
+  Map<String, Long> readPinned() {
+    Map<String, Long> pinned = new HashMap<>();
+    try {
+      for (CheckpointLines.Line line : CheckpointLines.read(pinnedFile(), 2)) {
+        pinned.put(line.text(0), line.number(1, IndexDemand.LOG_END));
+      }
+    } catch (IOException | CorruptFileException e) {
+      // The indexer rewrites the file from the pins of the existing topics.
+    }
+    return pinned;
+  }
+
+  void writePinned(Map<String, Long> pinned) throws IOException {
+    CheckpointLines.write(
+        pinnedFile(),
+        pinned.entrySet().stream().map(topic -> topic.getKey() + " " + topic.getValue()).toList());
+  }
+
+  private AtomicFile pinnedFile() {
+    return new AtomicFile(directory.resolve(PINNED));
   }
 
   private AtomicFile primedFile() {

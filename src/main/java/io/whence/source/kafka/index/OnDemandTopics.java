@@ -50,6 +50,10 @@ public final class OnDemandTopics {
   @GuardedBy("this")
   private Map<TopicId, Long> savedPrimes = Map.of();
 
+  /** The start times of the pinned indexes. They are keyed by name to outlast a topic's ID. */
+  @GuardedBy("this")
+  private Map<String, Long> savedPins = Map.of();
+
   /** {@code drainTime} lets running requests finish with the replicas of a dropped index. */
   OnDemandTopics(
       String source,
@@ -73,6 +77,7 @@ public final class OnDemandTopics {
   synchronized void restore() {
     savedPrimes = demand.files().readPrimed();
     savedPrimes.forEach(history::prime);
+    savedPins = demand.files().readPinned();
   }
 
   /** See {@link OnDemandIndex#state}. */
@@ -92,11 +97,15 @@ public final class OnDemandTopics {
     TopicDemand started = demand.request(topic, fromMs);
     started.pinned = true;
     save(started);
+    savePins(currentPins());
     onChange.run();
   }
 
   /** See {@link OnDemandIndex#drop}. */
   public synchronized void drop(FollowedTopic topic) throws IOException {
+    Map<String, Long> pins = new HashMap<>(savedPins);
+    pins.remove(topic.name());
+    savePins(pins);
     queries.forget(topic);
     release(topic.name(), topic.id());
     savePrimes();
@@ -120,6 +129,7 @@ public final class OnDemandTopics {
    */
   boolean update(Consumer<Indexer.Step> attempt, BooleanSupplier closed) {
     queries.update();
+    attempt.accept(this::pinRecreatedTopics);
     demand.all().forEach(topic -> attempt.accept(() -> expireIfIdle(topic)));
     boolean opened = false;
     // Newest first, so that a request for one topic does not wait for an earlier request for
@@ -134,6 +144,35 @@ public final class OnDemandTopics {
     attempt.accept(this::savePrimes);
     demand.dropped().keySet().forEach(id -> attempt.accept(() -> deleteIfDrained(id)));
     return opened;
+  }
+
+  /** Starts the index of each topic that has replaced a pinned topic of the same name. */
+  private synchronized void pinRecreatedTopics() throws IOException {
+    savedPins.forEach(
+        (name, fromMs) ->
+            topics
+                .find(name)
+                .filter(topic -> !state(topic.id()).pinned())
+                .ifPresent(topic -> demand.request(topic, fromMs).pinned = true));
+    savePins(currentPins());
+  }
+
+  /** Returns the saved pins, updated with those of the existing topics. */
+  private synchronized Map<String, Long> currentPins() {
+    Map<String, Long> pins = new HashMap<>(savedPins);
+    for (TopicDemand topic : demand.all()) {
+      if (topic.pinned && find(topic).isPresent()) {
+        pins.put(topic.name, IndexDemand.queriedMs(topic));
+      }
+    }
+    return pins;
+  }
+
+  private synchronized void savePins(Map<String, Long> pins) throws IOException {
+    if (!pins.equals(savedPins)) {
+      demand.files().writePinned(pins);
+      savedPins = pins;
+    }
   }
 
   private List<TopicDemand> newestFirst() {

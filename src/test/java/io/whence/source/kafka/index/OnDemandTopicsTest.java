@@ -24,6 +24,8 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OnDemandTopicsTest {
   private static final long DAY_MS = Duration.ofDays(1).toMillis();
@@ -186,6 +188,31 @@ class OnDemandTopicsTest {
     onDemand.queries().receive(topic, notice);
 
     assertThat(onDemand.state(topic.id()).started()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void pinnedTopicIsRecreated_newTopicIsPinnedUntilItsIndexIsDropped(boolean duringDowntime)
+      throws IOException {
+    onDemand.start(topics.add("orders", 3), FROM_MS);
+
+    FollowedTopic recreated = topics.add("orders", 5);
+    if (duringDowntime) {
+      restart();
+    }
+    update();
+
+    assertThat(topics.opened).containsEntry("orders", 5);
+    assertThat(onDemand.state(recreated.id()).pinned()).isTrue();
+    assertThat(onDemand.state(recreated.id()).fromMs()).hasValue(FROM_MS - 60_000);
+
+    onDemand.drop(recreated);
+    update();
+    assertThat(onDemand.state(recreated.id()).started()).isFalse();
+    FollowedTopic recreatedAgain = topics.add("orders", 5);
+    restart();
+    update();
+    assertThat(onDemand.state(recreatedAgain.id()).started()).isFalse();
   }
 
   @Test
