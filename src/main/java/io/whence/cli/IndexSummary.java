@@ -20,7 +20,10 @@ record IndexSummary(OutputOptions output, TimeDisplay times) {
     output.line("  index: " + state(index));
     if (index.getEstimate().getOffsetCount() > 0
         || index.getEstimate().getUnsizedPartitionCount() > 0) {
-      output.line("  indexing all records would download " + cost(index.getEstimate()));
+      output.line(
+          (index.getStarted() ? "  indexing the remaining records" : "  indexing all records")
+              + " would download "
+              + cost(index.getEstimate()));
       if (!index.getPinned() || index.getFromMs() > 0) {
         output.line(
             "  to start: whence index start "
@@ -36,15 +39,12 @@ record IndexSummary(OutputOptions output, TimeDisplay times) {
     String range =
         !index.hasFromMs()
             ? "new records"
-            : index.getFromMs() == 0
-                ? "all records"
-                : "from " + times.text(index.getFromMs()) + " " + times.zoneName();
+            : index.getFromMs() == 0 ? "all records" : "from " + times.text(index.getFromMs());
     if (index.getPinned()) {
       return range + "; pinned until whence index drop";
     }
     return index.hasExpiresMs()
-        ? "%s; dropped at %s %s unless queried"
-            .formatted(range, times.text(index.getExpiresMs()), times.zoneName())
+        ? "%s; dropped at %s unless queried".formatted(range, times.text(index.getExpiresMs()))
         : range;
   }
 

@@ -18,6 +18,8 @@ import io.whence.v1.ListTopicsRequest;
 import io.whence.v1.ListTopicsResponse;
 import io.whence.v1.SourceInfo;
 import io.whence.v1.TopicSummary;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -58,15 +60,32 @@ final class TopicsCommand implements Callable<Integer> {
   }
 
   private void print(ListTopicsResponse response) {
-    TextTable topics =
-        new TextTable(
-            TextTable.left("source"),
-            TextTable.left("topic"),
-            TextTable.right("partitions"),
-            TextTable.left("topic id"));
+    boolean showsIndexed =
+        response.getSourcesList().stream().anyMatch(SourceInfo::getIndexesOnDemand);
+    List<TextTable.Column> columns =
+        new ArrayList<>(
+            List.of(
+                TextTable.left("source"),
+                TextTable.left("topic"),
+                TextTable.right("partitions"),
+                TextTable.left("topic id")));
+    if (showsIndexed) {
+      columns.add(TextTable.left("indexed"));
+    }
+    TextTable topics = new TextTable(columns.toArray(TextTable.Column[]::new));
     for (TopicSummary topic : response.getTopicsList()) {
-      topics.add(
-          topic.getSource(), topic.getTopic(), topic.getPartitionCount(), topic.getTopicId());
+      List<Object> cells =
+          new ArrayList<>(
+              List.of(
+                  topic.getSource(),
+                  topic.getTopic(),
+                  topic.getPartitionCount(),
+                  topic.getTopicId()));
+      if (showsIndexed) {
+        // Only a Kafka source sets the field. Other sources index all of their topics.
+        cells.add(!topic.hasIndexed() || topic.getIndexed() ? "yes" : "no");
+      }
+      topics.add(cells.toArray());
     }
     output.table(topics);
     output.line("");

@@ -244,6 +244,10 @@ class OnDemandIndexIT {
     assertThat(downloaded("capped", "backfill")).isBetween(1e6, 1.5e6);
     topic.assertServedByBrokers(10);
 
+    assertThat(topic.cli("describe", "large"))
+        .contains("indexing the remaining records would download")
+        .containsPattern("index: from \\S+; dropped at \\S+ unless queried");
+    assertThat(topic.cli("topics")).containsPattern("large +1 +\\S+ +yes");
     assertThat(topic.cli("index", "start", "large")).contains("exit 0", "all records; pinned");
     topic.awaitLocalResult(10);
     assertThat(warnings("capped")).isEmpty();
@@ -252,6 +256,7 @@ class OnDemandIndexIT {
     assertThat(topic.cli("index", "drop", "large")).contains("exit 0", "dropped the index");
     topic.awaitState(INDEX_STATE_NOT_INDEXED);
     topic.assertServedByBrokers(10);
+    assertThat(topic.cli("topics")).containsPattern("large +1 +\\S+ +no");
     assertThat(node.process().log()).contains("\"start-index\"", "\"drop-index\"");
   }
 

@@ -182,6 +182,7 @@ public final class TopicHandlers {
         .setReady(ready)
         .setEventTime(source.eventTime().map(setting -> setting.spec().toString()).orElse(""))
         .setHasSchemaRegistry(scope.decoder(source).isPresent())
+        .setIndexesOnDemand(source.onDemandIndex().isPresent())
         .addAllDownloads(downloads(source))
         .addAllWarnings(source.warnings())
         .addAllWarnings(scope.groupWarnings(source))
