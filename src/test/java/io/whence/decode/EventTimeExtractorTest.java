@@ -68,7 +68,8 @@ class EventTimeExtractorTest {
           [1709949600123]                    |                     | NOT_A_TIME
           true                               |                     | NOT_A_TIME
           """)
-  void jsonField_isConvertedOrRejected(String field, String options, String expected) {
+  void jsonTimeField_isConvertedToEpochMsOrReportedAsUnusable(
+      String field, String options, String expected) {
     String spec = "value:/t" + (options == null ? "" : options);
     assertThat(value(spec, "{\"t\":" + field + "}"))
         .isEqualTo(
@@ -78,7 +79,7 @@ class EventTimeExtractorTest {
   }
 
   @Test
-  void pointer_followsArraysAndEscapesButNotNamesakes() {
+  void jsonPointer_handlesArraysAndEscapesAndIgnoresSameNameAtOtherPaths() {
     String json = "{\"x\":{\"t\":1,\"n\":NaN},\"a/b\":[{\"t\":2},{\"t\":" + TIME + "}]}";
     assertThat(value("value:/a~1b/1/t", json)).isEqualTo(new Found(TIME));
     assertThat(List.of("/t", "/a~1b/2/t", "/a~1b/t", "/x/t/t"))
@@ -93,7 +94,7 @@ class EventTimeExtractorTest {
   }
 
   @Test
-  void corruptedDocuments_neverThrow() {
+  void extractFromCorruptJson_neverThrows() {
     Random random = Seeds.random(this);
     byte[] valid = "{\"a\":[1,{\"t\":\"2024-03-09T02:00:00.1+01:00\"}],\"b\":2}".getBytes(UTF_8);
     EventTimeExtractor extractor = extractor("value:/a/1/t,unit=s,zone=UTC");
@@ -107,7 +108,7 @@ class EventTimeExtractorTest {
   }
 
   @Test
-  void header_isBigEndianOrTextAndTheLastOneWins() {
+  void timeHeader_isReadAsBigEndianOrTextFromItsLastOccurrence() {
     assertThat(header("header:t", "x".getBytes(UTF_8), Longs.toByteArray(TIME)))
         .isEqualTo(new Found(TIME));
     assertThat(header("header:t,unit=ns", Longs.toByteArray(4_000_000_000_000_000_000L)))
@@ -121,7 +122,7 @@ class EventTimeExtractorTest {
   }
 
   @Test
-  void confluentFixtures_giveTheirTimestamps() throws IOException {
+  void avroAndProtobufTimestampFields_areExtractedThroughTheRegistry() throws IOException {
     try (FakeRegistry registry = new FakeRegistry()) {
       Optional<RecordDecoder> decoder =
           RegistrySettings.of(Optional.of(registry.url()), Map.of()).map(RecordDecoder::new);
@@ -143,7 +144,7 @@ class EventTimeExtractorTest {
   }
 
   @Test
-  void registryFailure_isRepeatedForFourTimesItsDuration() {
+  void failedRegistryRequest_pausesRequestsForFourTimesItsDuration() {
     AtomicLong nanos = new AtomicLong();
     AtomicInteger requests = new AtomicInteger();
     RegistryBackoff registry =
