@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
+import io.whence.commit.lag.LagForecast;
 import io.whence.commit.lag.LagPollResult;
 import io.whence.commit.lag.LagTrend;
 import io.whence.commit.lag.TopicLag;
@@ -233,7 +234,7 @@ public final class LagGauges implements AutoCloseable {
 
   /**
    * Aggregates two group-topic pairs. A pair without any committed offset contributes only its
-   * partition assignment.
+   * partition assignment, and an unknown forecast if it has a backlog.
    */
   private static TopicLag sum(TopicLag a, TopicLag b) {
     TopicLag.Assignment assignment =
@@ -243,15 +244,19 @@ public final class LagGauges implements AutoCloseable {
             sumIfKnown(a.assignment().uncommittedOffsets(), b.assignment().uncommittedOffsets()));
     if (a.offsets() < 0 || b.offsets() < 0) {
       TopicLag lag = a.offsets() < 0 ? b : a;
+      LagForecast forecast =
+          assignment.uncommittedOffsets() > 0
+              ? lag.forecast().worst(LagForecast.UNKNOWN)
+              : lag.forecast();
       return new TopicLag(
-          OTHER, OTHER, lag.offsets(), lag.messages(), lag.waitingMs(), lag.forecast(), assignment);
+          OTHER, OTHER, lag.offsets(), lag.messages(), lag.waitingMs(), forecast, assignment);
     }
     return new TopicLag(
         OTHER,
         OTHER,
         sumIfKnown(a.offsets(), b.offsets()),
         sumIfKnown(a.messages(), b.messages()),
-        Math.max(a.waitingMs(), b.waitingMs()),
+        a.waitingMs() < 0 || b.waitingMs() < 0 ? -1 : Math.max(a.waitingMs(), b.waitingMs()),
         a.forecast().worst(b.forecast()),
         assignment);
   }

@@ -22,7 +22,7 @@ enum LagMetric implements Metric {
       "whence.group.lag.seconds",
       Kind.GAUGE,
       "Age of the next unread record, maximum over partitions; 0 without lag, absent if"
-          + " none has a timestamp or one could not be fetched.",
+          + " one has no timestamp or could not be fetched.",
       "source",
       "group",
       "topic"),
@@ -43,7 +43,7 @@ enum LagMetric implements Metric {
   CATCH_UP(
       "whence.group.lag.catch.up.seconds",
       Kind.GAUGE,
-      "Estimated time until the slowest partition has caught up; absent if one is not catching up.",
+      "Estimated time until the slowest partition has caught up; 0 if all keep up. Absent if one neither keeps up nor catches up, or has a backlog and no commit.",
       "source",
       "group",
       "topic"),
@@ -83,7 +83,7 @@ enum LagMetric implements Metric {
   UNKNOWN_PARTITIONS(
       "whence.group.lag.unknown.partitions",
       Kind.GAUGE,
-      "Committed or assigned partitions with unknown lag in the last poll.",
+      "Committed or assigned partitions with unknown offset lag or time lag in the last poll.",
       "source"),
   UNREADABLE_PARTITIONS(
       "whence.group.lag.unreadable.partitions",

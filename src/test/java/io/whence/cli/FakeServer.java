@@ -128,7 +128,7 @@ public final class FakeServer implements AutoCloseable {
   }
 
   /** Sets a function that computes the response whenever the queue is empty. */
-  synchronized FakeServer answerAll(UnaryOperator<Object> responder) {
+  public synchronized FakeServer answerAll(UnaryOperator<Object> responder) {
     defaultResponder = responder;
     return this;
   }

@@ -103,13 +103,41 @@ class LagGaugesTest {
         lag("a", "t", 1, 100),
         lag("b", "t", 2, 200),
         lag("c", "t", 3, 9_000),
-        lag("d", "t", 4, -1),
+        lag("d", "t", 4, 400),
         lag("e", "t", Long.MAX_VALUE, 300));
 
     assertThat(messages())
         .isEqualTo(Map.of("a/t", 1.0, "b/t", 2.0, "_other/_other", (double) Long.MAX_VALUE));
     assertThat(seconds()).isEqualTo(Map.of("a/t", 0.1, "b/t", 0.2, "_other/_other", 9.0));
     assertThat(aggregatedPairs()).isEqualTo(3);
+  }
+
+  @Test
+  void aggregatedPairWithUnknownTimeLag_otherLabelHasNoLagSeconds() {
+    update(new LagGauges("prod", 1, registry), lag("a", "t", 0, 0), lag("b", "t", 60, -1));
+
+    assertThat(messages()).isEqualTo(Map.of("_other/_other", 60.0));
+    assertThat(seconds()).isEmpty();
+  }
+
+  @Test
+  void aggregatedPairWithBacklogAndNoCommit_otherLabelHasNoCatchUpTime() {
+    update(
+        new LagGauges("prod", 1, registry),
+        lagWithForecast("a", LagTrend.CATCHING_UP, OptionalLong.of(51_000), 1),
+        new TopicLag("b", "t", -1, -1, -1, LagForecast.UNKNOWN, new TopicLag.Assignment(1, 1, 9)));
+
+    assertThat(values("whence.group.lag.catch.up.seconds")).isEmpty();
+  }
+
+  @Test
+  void steadyGroup_catchUpTimeIsZeroOnlyIfItKeepsUp() {
+    update(
+        new LagGauges("prod", 2, registry),
+        lagWithForecast("keeps-up", LagTrend.STEADY, OptionalLong.of(0), 1),
+        lagWithForecast("stays-behind", LagTrend.STEADY, OptionalLong.empty(), 1));
+
+    assertThat(values("whence.group.lag.catch.up.seconds")).isEqualTo(Map.of("keeps-up/t", 0.0));
   }
 
   @Test

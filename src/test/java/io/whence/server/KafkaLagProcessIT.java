@@ -54,14 +54,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lag on a broker with ACLs, through a source with a full index and one that indexes on demand. */
+/**
+ * Tests consumer lag on a broker with ACLs. The source "full" indexes every topic, and the source
+ * "lean" indexes on demand.
+ */
 @Tag(Tags.SLOW)
 class KafkaLagProcessIT {
   private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final long HOUR_MS = 3_600_000;
   private static final long START_MS = System.currentTimeMillis();
 
-  /** Within one test, timestamps an hour apart are distinguishable however slowly it runs. */
+  /**
+   * The tolerance for time lag. Test records are an hour apart, so it identifies the record even on
+   * a slow machine.
+   */
   private static final Offset<Double> HALF_AN_HOUR = Offset.offset(1_800.0);
 
   private static Path data;
@@ -114,7 +120,10 @@ class KafkaLagProcessIT {
     Directories.delete(data);
   }
 
-  /** Has offsets 1 to 4 in partition 0 and an empty partition 1. Its group is at 2 and 0. */
+  /**
+   * Creates a topic with only a Describe ACL. Partition 0 has offsets 1 to 4, and partition 1 is
+   * empty. The group "auditor" has committed offsets 2 and 0.
+   */
   private static void createDescribeOnlyTopic() throws Exception {
     KafkaTopics.create(admin, "closed", 2);
     produce("closed", 5, 4, 3, 2, 1);
@@ -127,7 +136,10 @@ class KafkaLagProcessIT {
             describeAcl(ResourceType.TOPIC, "closed"), describeAcl(ResourceType.GROUP, "auditor")));
   }
 
-  /** A resource with any ACL denies every operation that no ACL allows. */
+  /**
+   * Allows only Describe. Once a resource has an ACL, Kafka denies every operation that is not
+   * explicitly allowed.
+   */
   private static AclBinding describeAcl(ResourceType type, String name) {
     return new AclBinding(
         new ResourcePattern(type, name, PatternType.LITERAL),
@@ -224,7 +236,7 @@ class KafkaLagProcessIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"full", "lean"})
-  void describeAclOnly_resolvesTheLogBoundsButNoRecord(String source) {
+  void describeAclOnly_resolvesEarliestAndLatestButNotMaxTimestamp(String source) {
     var latest = Position.newBuilder().setLatest(LatestPosition.getDefaultInstance());
     var earliest = Position.newBuilder().setEarliest(EarliestPosition.getDefaultInstance());
     var newest = Position.newBuilder().setMaxTimestamp(MaxTimestampPosition.getDefaultInstance());
@@ -278,7 +290,7 @@ class KafkaLagProcessIT {
   }
 
   @Test
-  void stoppedGroup_costsNoFetchUntilItsRecordIsDeletedOrItsTopicRecreated() throws Exception {
+  void lagOfStoppedGroup_isCachedUntilItsNextRecordIsDeletedOrTopicRecreated() throws Exception {
     Map<String, String> config = Map.of("retention.ms", Long.toString(24 * HOUR_MS));
     KafkaTopics.create(admin, new NewTopic("orders", 1, (short) 1).configs(config));
     produce("orders", 9, 8, 7, 6);
@@ -309,7 +321,7 @@ class KafkaLagProcessIT {
   }
 
   @Test
-  void compactedRecord_isReplacedByTheNextOne() throws Exception {
+  void nextUnreadRecordCompacted_timeLagUsesTheFollowingRecord() throws Exception {
     Map<String, String> config = Map.of("cleanup.policy", "compact", "segment.ms", "60000");
     KafkaTopics.create(admin, new NewTopic("state", 1, (short) 1).configs(config));
     produce("state", 9);

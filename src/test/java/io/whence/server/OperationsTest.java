@@ -14,7 +14,9 @@ import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.whence.app.server.GrpcServerHandle;
 import io.whence.cluster.Cluster;
+import io.whence.commit.lag.LagForecast;
 import io.whence.commit.lag.LagPollResult;
+import io.whence.commit.lag.LagTrend;
 import io.whence.commit.lag.TopicLag;
 import io.whence.kafka.KafkaFault;
 import io.whence.model.ErrorReason;
@@ -46,6 +48,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -59,6 +62,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the server's health checks, gRPC reflection and metrics endpoint. */
 @QuarkusTest
 @TestProfile(ServerTestProfile.class)
 class OperationsTest {
@@ -103,7 +107,7 @@ class OperationsTest {
         ExportServiceGrpc.SERVICE_NAME,
         GroupOffsetsServiceGrpc.SERVICE_NAME
       })
-  void health_servingPerName(String name) {
+  void healthCheck_reportsServingForEveryService(String name) {
     assertThat(
             client
                 .health
@@ -113,10 +117,11 @@ class OperationsTest {
   }
 
   @Test
-  void reflection_listsServices() throws Exception {
+  void grpcReflection_listsEveryService() throws Exception {
     CompletableFuture<ServerReflectionResponse> listing = new CompletableFuture<>();
     StreamObserver<ServerReflectionRequest> requests =
-        ServerReflectionGrpc.newStub(client.channel).serverReflectionInfo(first(listing));
+        ServerReflectionGrpc.newStub(client.channel)
+            .serverReflectionInfo(completeWithFirstResponse(listing));
     requests.onNext(ServerReflectionRequest.newBuilder().setListServices("").build());
     List<String> names =
         listing.get(60, TimeUnit.SECONDS).getListServicesResponse().getServiceList().stream()
@@ -134,7 +139,7 @@ class OperationsTest {
             "grpc.health.v1.Health");
   }
 
-  private static StreamObserver<ServerReflectionResponse> first(
+  private static StreamObserver<ServerReflectionResponse> completeWithFirstResponse(
       CompletableFuture<ServerReflectionResponse> listing) {
     return new StreamObserver<>() {
       @Override
@@ -155,7 +160,7 @@ class OperationsTest {
   }
 
   @Test
-  void readiness_namesSources() throws Exception {
+  void readinessEndpoint_reportsTheStateOfEachSource() throws Exception {
     HttpResponse<String> response = get(ready);
     assertThat(response.statusCode()).isEqualTo(200);
     assertThat(response.body()).containsPattern("\"embedded\"\\s*:\\s*\"ready\"");
@@ -163,7 +168,7 @@ class OperationsTest {
 
   /** The tests of {@link io.whence.ops} check that the document matches the code's definitions. */
   @Test
-  void documentedMetrics_areTheRegisteredOnes() throws Exception {
+  void exportedMetricNamesAndLabels_matchTheDocumentation() throws Exception {
     metrics.ended("ResolveTimestamp", "OK", 1);
     metrics.onLookups("ResolveTimestamp", "memory", 1);
     metrics.onResults("ResolveTimestamp", "none", "found", 1);
@@ -194,7 +199,10 @@ class OperationsTest {
         .containsPattern("(?m)^process_uptime_seconds ");
   }
 
-  /** Groups a histogram's series under its base name. */
+  /**
+   * Returns the label names of each metric. All series of a histogram are grouped under its base
+   * name.
+   */
   private static Map<String, Set<String>> labelsByName(String scraped) {
     Map<String, Set<String>> labels = new TreeMap<>();
     Pattern.compile("(?m)^(whence_\\w+?)(?:_bucket|_count|_sum|_max)?(?:\\{(.*)})? \\S+$")
@@ -205,14 +213,14 @@ class OperationsTest {
               String text = series.group(2) == null ? "" : series.group(2);
               Set<String> names = names(text, "(\\w+)=\"");
               names.remove("le");
-              labels.merge(series.group(1), names, OperationsTest::same);
+              labels.merge(series.group(1), names, OperationsTest::requireSameLabels);
             });
     return labels;
   }
 
-  private static Set<String> same(Set<String> one, Set<String> other) {
-    assertThat(one).isEqualTo(other);
-    return one;
+  private static Set<String> requireSameLabels(Set<String> firstLabels, Set<String> secondLabels) {
+    assertThat(firstLabels).isEqualTo(secondLabels);
+    return firstLabels;
   }
 
   private static Map<String, Set<String>> documented(String document) {
@@ -241,9 +249,14 @@ class OperationsTest {
         "prod-0", PARTITION, new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "a test"));
     Runnable unused =
         kafkaMetrics.watch("prod", () -> true, () -> SourceHealth.of(State.READY, ""));
-    kafkaMetrics
-        .lags("prod", 10, LagGauges.Selection.RECORD_TIME)
-        .update(new LagPollResult(List.of(new TopicLag("g", "orders", 1, 1, 1)), 0, 0, ""), 1);
+    Runnable unusedDownloads = kafkaMetrics.watchDownloads("prod", Map::of);
+    // A lag gauge is exported only while its value is known, so every value is set.
+    OptionalLong ms = OptionalLong.of(1);
+    LagForecast forecast = new LagForecast(LagTrend.CATCHING_UP, ms, ms, ms);
+    TopicLag lag = new TopicLag("g", "orders", 1, 1, 1, forecast, new TopicLag.Assignment(2, 1, 1));
+    LagPollResult poll = new LagPollResult(List.of(lag), 0, 0, "");
+    kafkaMetrics.lags("prod", 10, LagGauges.Selection.RECORD_TIME).update(poll, 1);
+    kafkaMetrics.lags("events", 10, LagGauges.Selection.EVENT_TIME).update(poll, 1);
   }
 
   private static Set<String> names(String text, String pattern) {

@@ -33,18 +33,20 @@ final class LagCells {
   }
 
   /**
-   * Returns whether an uncounted partition lacks a span. The server can report a span without a
-   * record count.
+   * Returns whether a partition with unread records lacks a span. The server can report a span
+   * without a record count.
    */
   static boolean isSpanUnknown(GroupLag group) {
-    return group.getPartitionsList().stream()
-            .filter(lag -> isUncounted(lag) && lag.hasSpanMs())
-            .count()
-        < group.getSum().getPartitionsUncounted();
+    return group.getPartitionsList().stream().anyMatch(LagCells::lacksTimestamp)
+        || group.getPartitionsList().stream()
+                .filter(lag -> isUncounted(lag) && lag.hasSpanMs())
+                .count()
+            < group.getSum().getPartitionsUncounted();
   }
 
   static boolean isTimeLagUnknown(GroupLag group) {
-    return group.getPartitionsList().stream().anyMatch(LagCells::isTimeLagUnknown);
+    return group.getPartitionsList().stream()
+        .anyMatch(lag -> isTimeLagUnknown(lag) || lacksTimestamp(lag));
   }
 
   /**
@@ -53,6 +55,18 @@ final class LagCells {
    */
   private static boolean isTimeLagUnknown(PartitionLag lag) {
     return isUncounted(lag) && !lag.hasStalenessMs() && !lag.hasNextUnread();
+  }
+
+  /** Returns whether the next unread record has no timestamp, or no usable event time. */
+  static boolean lacksTimestamp(PartitionLag lag) {
+    return lag.hasNextUnread() && !lag.hasStalenessMs();
+  }
+
+  /** Returns the largest known time lag, which is a lower bound if any partition's is unknown. */
+  static long largestKnownTimeLagMs(GroupLag group) {
+    return group.getPartitionsList().stream()
+        .mapToLong(PartitionLag::getStalenessMs)
+        .reduce(group.getSum().getMaxStalenessMs(), Math::max);
   }
 
   static boolean isShareGroup(GroupLag group) {
@@ -86,9 +100,10 @@ final class LagCells {
     if (!isTimeLagUnknown(group)) {
       return maximum(prefix, sum.hasMaxStalenessMs(), sum.getMaxStalenessMs());
     }
-    return sum.getMaxStalenessMs() == 0
+    long knownMs = largestKnownTimeLagMs(group);
+    return knownMs == 0
         ? Cells.unknown()
-        : new Cell("at least " + TimeDisplay.span(sum.getMaxStalenessMs()), Ink.YELLOW);
+        : new Cell("at least " + TimeDisplay.span(knownMs), Ink.YELLOW);
   }
 
   static Cell span(PartitionLag lag) {

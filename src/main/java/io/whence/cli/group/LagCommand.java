@@ -10,10 +10,12 @@ import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.TopicOptions;
 import io.whence.cli.options.ZoneOption;
 import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.Watch;
 import io.whence.v1.GetGroupLagRequest;
@@ -27,6 +29,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -52,6 +55,8 @@ import picocli.CommandLine.Parameters;
     })
 @Formats(Format.csv)
 public final class LagCommand implements Callable<Integer> {
+  private static final Pattern DURATION = Pattern.compile("\\d+(ms|s|m|h|d)");
+
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private ZoneOption zone = new ZoneOption();
@@ -107,8 +112,8 @@ public final class LagCommand implements Callable<Integer> {
       names = "--sample",
       paramLabel = "DURATION",
       description =
-          "Measure the trend over DURATION, which should exceed the group's commit interval."
-              + " Implies --wide in JSON and CSV.")
+          "Measure the trend over DURATION, such as 10s. It must exceed the group's commit interval"
+              + " (5s with auto-commit), or a healthy group appears stalled. Implies --wide in JSON and CSV.")
   private @Nullable String sample;
 
   @Option(
@@ -222,11 +227,7 @@ public final class LagCommand implements Callable<Integer> {
     List<TopicPartitions> scopes = topics.scopes(List.of());
     List<String> named = Stream.concat(groups.stream(), moreGroups.stream()).toList();
     if (named.isEmpty() != listsAllGroups()) {
-      throw new BadInputException(
-          "GROUP",
-          "specify either GROUP or "
-              + (pattern == null ? "--all-groups" : "--match")
-              + (states == null || named.isEmpty() ? "" : "; to filter, write --state=STATES"));
+      throw new BadInputException("GROUP", groupSelectionError());
     }
     Predicate<GroupSummary> filter = GroupFilter.of(states, pattern);
     GetGroupLagRequest base =
@@ -242,6 +243,22 @@ public final class LagCommand implements Callable<Integer> {
     return states != null || members
         ? client -> LagReport.ofDescribed(client, base, named, scopes, filter)
         : client -> LagReport.ofNamed(client, base, named, scopes);
+  }
+
+  private String groupSelectionError() {
+    String selector = pattern == null ? "--all-groups" : "--match";
+    if (groups.isEmpty() || (watch == null && (states == null || filtersByState()))) {
+      return "specify either GROUP or " + selector;
+    }
+    String word = groups.get(0);
+    boolean isInterval = watch != null && (states == null || DURATION.matcher(word).matches());
+    return "'%s' was read as a group, which cannot be combined with %s; %s"
+        .formatted(
+            word,
+            selector,
+            isInterval
+                ? "to set the interval, write --watch=DURATION"
+                : "to filter, write --state=STATES");
   }
 
   private Watch watch() {
@@ -276,6 +293,18 @@ public final class LagCommand implements Callable<Integer> {
     Membership.checkStateOption(report.listing(), output);
     report.listing().getWarningsList().forEach(output::note);
     notes.print();
+    if (!output.isTable()) {
+      notes.printGroupsWithoutCommit(showsAllFields());
+    }
+    if (watch != null) {
+      report.missingGroups().stream()
+          .filter(DURATION.asMatchPredicate())
+          .forEach(
+              word ->
+                  output.note(
+                      "'%s' was read as a group; to set the interval, write --watch=%s"
+                          .formatted(word, word)));
+    }
     if (sample != null) {
       notes.printIfTrendIsMissing();
     }
@@ -310,7 +339,12 @@ public final class LagCommand implements Callable<Integer> {
     GetGroupLagResponse response = report.lag();
     if (response.getResultsCount() == 0) {
       boolean filtered = pattern != null || filtersByState();
-      output.line(filtered ? "no group matches" : "no group has committed offsets");
+      List<TopicPartitions> scopes = topics.scopes(List.of());
+      output.line(
+          (filtered ? "no group matches" : "no group has committed offsets")
+              + (scopes.isEmpty()
+                  ? ""
+                  : " in " + DisplayText.printable(PartitionSet.of(scopes).toString())));
     } else if (isSummary()) {
       table.printSums(report, isolation.words());
     } else {

@@ -25,6 +25,10 @@ record LagNotes(OutputOptions output, GetGroupLagResponse response) {
       output.note("unknown: Kafka reports only the offset lag of share groups");
     }
     printUnreadableTopics();
+    if (partitions().anyMatch(LagCells::lacksTimestamp)) {
+      output.note(
+          "unknown: a partition's next unread record has no timestamp or usable event time, so the group's maximum time lag is unknown");
+    }
     if (output.isTable() && partitions().anyMatch(LagCells::isUncommitted)) {
       output.note(
           "no commit: assigned to a member that has not committed an offset; the backlog counts"
@@ -52,6 +56,31 @@ record LagNotes(OutputOptions output, GetGroupLagResponse response) {
                 output.note(
                     "the members of group '%s' are unknown: %s"
                         .formatted(group.getGroup(), group.getMembersError().getMessage())));
+  }
+
+  /**
+   * Explains the JSON or CSV result of each group without a commit, which may still be running.
+   *
+   * @param wide whether the response includes the groups' members
+   */
+  void printGroupsWithoutCommit(boolean wide) {
+    for (GroupLag group : response.getResultsList()) {
+      if (group.getExists() || group.hasError() || LagCells.isShareGroup(group)) {
+        continue;
+      }
+      if (!wide) {
+        output.note(
+            "group '%s' has no committed offsets, so its lag is unknown; add --wide for the backlog of running consumers"
+                .formatted(group.getGroup()));
+      } else if (group.getMemberCount() > 0) {
+        output.note(
+            "group '%s' is running but has no committed offsets, so its lag is unknown; its backlog is %d%s"
+                .formatted(
+                    group.getGroup(),
+                    group.getSum().getUncommittedBacklogOffsets(),
+                    output.json() ? " ('exists' reports only committed offsets)" : ""));
+      }
+    }
   }
 
   void printIfTrendIsMissing() {

@@ -164,7 +164,7 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
                 group.hasError()
                     || group.getPartitionsList().stream().anyMatch(PartitionLag::hasError))
         .thenComparing(group -> group.getSum().getUncommittedBacklogOffsets() > 0)
-        .thenComparingLong(group -> order == Order.time ? group.getSum().getMaxStalenessMs() : 0)
+        .thenComparingLong(group -> order == Order.time ? LagCells.largestKnownTimeLagMs(group) : 0)
         .thenComparingLong(group -> group.getSum().getOffsetLag())
         .reversed();
   }

@@ -1,8 +1,14 @@
 package io.whence.cli.group;
 
+import com.google.protobuf.Any;
+import com.google.rpc.Code;
+import com.google.rpc.ErrorInfo;
+import com.google.rpc.Status;
+import io.grpc.protobuf.StatusProto;
 import io.whence.cli.options.Client;
 import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.Failure;
+import io.whence.cli.output.TopicWords;
 import io.whence.v1.ApplyResetResponse;
 import io.whence.v1.PlanResetRequest;
 import io.whence.v1.PlanResetResponse;
@@ -48,6 +54,9 @@ record PlanRenewal(Client client, PlanResetRequest request, PlanResetResponse pl
         try {
           return apply.apply(renewed);
         } catch (CallFailedException e) {
+          if (renewed.getMembersCount() > 0 && isPlanOutdated(e)) {
+            throw groupActive(e.server(), renewed);
+          }
           if (!isGroupActive(e) || wait.isOver()) {
             throw e;
           }
@@ -64,6 +73,35 @@ record PlanRenewal(Client client, PlanResetRequest request, PlanResetResponse pl
   static boolean isGroupActive(CallFailedException e) {
     Failure failure = Failure.of(e);
     return failure.reason().equals("GROUP_ACTIVE") && !failure.facts().containsKey("applied_count");
+  }
+
+  /**
+   * Returns whether the server rejected the whole plan as outdated. A running group can cause this
+   * instead of GROUP_ACTIVE, because the server compares offsets before the broker checks for
+   * members.
+   */
+  private static boolean isPlanOutdated(CallFailedException e) {
+    Failure failure = Failure.of(e);
+    return failure.reason().equals("PLAN_OUTDATED")
+        && !failure.facts().containsKey("applied_count");
+  }
+
+  private static CallFailedException groupActive(String server, PlanResetResponse running) {
+    ErrorInfo info =
+        ErrorInfo.newBuilder()
+            .setReason("GROUP_ACTIVE")
+            .putMetadata("group", running.getGroup())
+            .build();
+    Status status =
+        Status.newBuilder()
+            .setCode(Code.FAILED_PRECONDITION_VALUE)
+            .setMessage(
+                "group '%s' still has %s and keeps committing; nothing was changed. Stop its consumers, or increase --wait"
+                    .formatted(
+                        running.getGroup(), TopicWords.count(running.getMembersCount(), "member")))
+            .addDetails(Any.pack(info))
+            .build();
+    return new CallFailedException(server, StatusProto.toStatusRuntimeException(status));
   }
 
   /**

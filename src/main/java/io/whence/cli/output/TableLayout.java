@@ -81,8 +81,8 @@ final class TableLayout {
   }
 
   /**
-   * If at most half of the first column's values are too wide, moves only those to a line above
-   * their row. Returns whether it did.
+   * If only some of the first column's values are too wide, moves only those to a line above their
+   * row. Returns whether it did.
    */
   private boolean moveLongNamesToHeadings() {
     TableColumn first = inlineColumns.get(0);
@@ -100,7 +100,7 @@ final class TableLayout {
             first.cells().stream().map(cell -> fits.test(cell) ? cell : EMPTY).toList());
     if (first.right()
         || fittingCount == first.cells().size()
-        || 2 * fittingCount < first.cells().size()
+        || fittingCount == 0
         || narrow.width() > capacity
         || first.cells().stream().distinct().count() < first.cells().size()) {
       return false;

@@ -21,6 +21,7 @@ public final class LagSum {
   private int uncounted;
   private int known;
   private int unreadable;
+  private boolean timeLagUnknown;
   private int uncommitted;
   private long uncommittedOffsets;
   private @Nullable LagForecast forecast;
@@ -40,6 +41,7 @@ public final class LagSum {
   void add(PartitionLag lag) {
     known += lag.status().isKnown() ? 1 : 0;
     unreadable += lag.recordsError() == null ? 0 : 1;
+    timeLagUnknown |= lag.recordsError() != null || lag.isTimeLagUnknown();
     partitionCount++;
     countStatus(lag);
     uncounted += lag.status().isKnown() && lag.recordLag().isEmpty() ? 1 : 0;
@@ -85,18 +87,18 @@ public final class LagSum {
   }
 
   /**
-   * Returns the largest staleness; empty if no partition has one, or if any partition is
-   * unreadable.
+   * Returns the largest staleness; empty if no partition has one, or if the next unread record of
+   * any partition is unreadable or has no timestamp.
    */
   public OptionalLong maxStalenessMs() {
-    return maxStalenessMs < 0 || unreadable > 0
+    return maxStalenessMs < 0 || timeLagUnknown
         ? OptionalLong.empty()
         : OptionalLong.of(maxStalenessMs);
   }
 
-  /** Returns the largest span; empty if no partition has one, or if any partition is unreadable. */
+  /** Returns the largest span; empty if no partition has one, or if any time lag is unknown. */
   public OptionalLong maxSpanMs() {
-    return maxSpanMs < 0 || unreadable > 0 ? OptionalLong.empty() : OptionalLong.of(maxSpanMs);
+    return maxSpanMs < 0 || timeLagUnknown ? OptionalLong.empty() : OptionalLong.of(maxSpanMs);
   }
 
   public int partitionsWithoutOffset() {
@@ -144,9 +146,15 @@ public final class LagSum {
     return uncommittedOffsets;
   }
 
-  /** Returns the worst forecast of any partition. */
+  /**
+   * Returns the worst forecast of any partition. A backlog without a commit has an unknown
+   * forecast.
+   */
   public LagForecast forecast() {
-    return forecast == null ? LagForecast.UNKNOWN : forecast;
+    if (forecast == null) {
+      return LagForecast.UNKNOWN;
+    }
+    return uncommittedOffsets > 0 ? forecast.worst(LagForecast.UNKNOWN) : forecast;
   }
 
   private static long saturatedAdd(long sum, long addend) {

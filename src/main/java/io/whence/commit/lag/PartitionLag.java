@@ -110,6 +110,11 @@ public record PartitionLag(
     return next.hasTimestamp() ? known(Math.max(0, nowMs - next.timestampMs())) : none();
   }
 
+  /** Returns whether the offset lag is known but the age of the first unread record is not. */
+  boolean isTimeLagUnknown() {
+    return status.isKnown() && stalenessMs().isEmpty();
+  }
+
   /**
    * Returns the largest unread timestamp minus that of the first unread record, or 0 if there is no
    * unread record. Empty if the first one has no timestamp or the lag is unknown.

@@ -17,6 +17,8 @@ final class PollTotals {
   private static final String OVER_BUDGET =
       "fetching the next unread records exceeds the poll's scan-budget, so later polls continue;"
           + " if this persists, raise it or poll fewer groups";
+  static final String NO_TIMESTAMP =
+      "a group's next unread record has no timestamp or usable event time, so its time lag is unknown; 'whence lag' shows the partition";
 
   private final LagMonitor.Measurement measurement;
   private final List<TopicLag> lags = new ArrayList<>();
@@ -76,6 +78,9 @@ final class PollTotals {
       } else if (error != null) {
         unknown++;
         report(OVER_BUDGET);
+      } else if (lag.isTimeLagUnknown()) {
+        unknown++;
+        report(lag.nextUnread().isPresent() ? NO_TIMESTAMP : OVER_BUDGET);
       }
       return lag;
     } catch (RuntimeException e) {

@@ -222,9 +222,16 @@ public final class LagHandler {
               logs.source(),
               response.getResultsList().stream()
                   .flatMap(group -> group.getPartitionsList().stream())
+                  .filter(Call::isTopicServed)
                   .map(row -> row.getTopic())));
       report();
       return response.build();
+    }
+
+    /** Returns false for a topic that was deleted, or that the source excludes. */
+    private static boolean isTopicServed(io.whence.v1.PartitionLag row) {
+      return row.getStatus() != io.whence.v1.LagStatus.LAG_STATUS_UNKNOWN_TOPIC
+          && row.getError().getReason() != io.whence.v1.ErrorReason.ERROR_REASON_UNKNOWN_TOPIC;
     }
 
     private Selection select(

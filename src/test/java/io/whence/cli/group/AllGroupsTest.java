@@ -113,6 +113,14 @@ class AllGroupsTest extends CommandFixture {
   }
 
   @Test
+  void topicWithoutGroups_isNamedInTheMessage() {
+    respond(GroupLag.newBuilder().setGroup("busy").setExists(true).build());
+
+    assertThat(run("lag --all-groups --topic sale".split(" "))).isEqualTo(4);
+    assertThat(out.toString()).containsPattern("no group has committed offsets in .*sale");
+  }
+
+  @Test
   void groupWithoutCommit_isListedForItsAssignedTopic() {
     PartitionLag.Builder row = PartitionLag.newBuilder().setTopic("t");
     respond(

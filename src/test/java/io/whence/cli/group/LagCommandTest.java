@@ -223,6 +223,14 @@ class LagCommandTest extends CommandFixture {
   }
 
   @Test
+  void durationAfterWatchWithoutEqualsSign_suggestsTheAttachedForm() {
+    server.answer(response(group(LagSum.newBuilder()), GroupLag.newBuilder().setGroup("5s")));
+
+    assertThat(run("lag", "billing", "--watch", "5s", "--rounds", "1")).isZero();
+    assertThat(out.toString()).contains("write --watch=5s");
+  }
+
+  @Test
   void failedRefresh_doesNotEndTheWatch() {
     server.answer(response(group(LagSum.newBuilder())));
     server.fail(FakeServer.failure(Code.UNAVAILABLE, "DRAINING", "going down", Map.of()));
@@ -248,6 +256,8 @@ class LagCommandTest extends CommandFixture {
         "lag --match (|--match '(' is not a valid regular expression",
         "lag g --match g*|specify either GROUP or --match",
         "lag --all-groups --state stable|write --state=STATES",
+        "lag --all-groups --state stable|was read as a group",
+        "lag --all-groups --watch 5s|write --watch=DURATION",
         "lag --all-groups --state=sleepy|--state 'sleepy': expected one of",
         "lag g --topic :1|expected a topic",
         "lag g --zone Mars/Olympus|not a valid time zone"

@@ -16,6 +16,8 @@ import io.whence.v1.LogBounds;
 import io.whence.v1.PartitionError;
 import io.whence.v1.PartitionLag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How the lag command shows consumers, trends and unknown values in each format. */
 class LagDetailsTest extends CommandFixture {
@@ -130,6 +132,46 @@ class LagDetailsTest extends CommandFixture {
         .containsPattern("sum .* unknown +at least 900 ms +unknown .*1 unreadable")
         .contains("grant Read on topic 'secret'")
         .doesNotContain("scan budget");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, unknown", "900, at least 900 ms"})
+  void nextUnreadRecordWithoutTimestamp_sumIsNotShownAsComplete(long otherMs, String expected) {
+    GroupLag.Builder group = stopped();
+    group.getPartitionsBuilder(0).setStalenessMs(otherMs);
+    group
+        .addPartitionsBuilder()
+        .setTopic("orders")
+        .setPartition(1)
+        .setOffsetLag(60)
+        .setRecordLag(60)
+        .getNextUnreadBuilder()
+        .setOffset(3);
+    group.getSumBuilder().setPartitionCount(2).clearMaxStalenessMs();
+    respond(group);
+
+    assertThat(run("lag", "billing")).isZero();
+    assertThat(out.toString())
+        .containsPattern("sum .* " + expected + " +unknown")
+        .contains("has no timestamp");
+  }
+
+  @Test
+  void jsonOfGroupWithoutCommit_suggestsWideOnStandardError() {
+    respond(GroupLag.newBuilder().setGroup("billing"));
+
+    assertThat(run("lag", "billing", "--format", "json")).isEqualTo(4);
+    assertThat(firstResult().get("exists").getAsBoolean()).isFalse();
+    assertThat(err.toString()).contains("its lag is unknown; add --wide");
+  }
+
+  @Test
+  void wideJsonOfRunningGroupWithoutCommit_reportsMembersAndBacklog() {
+    respond(running().setExists(false).removePartitions(0));
+
+    assertThat(run("lag", "billing", "--wide", "--format", "json")).isZero();
+    assertThat(firstResult().get("memberCount").getAsInt()).isEqualTo(1);
+    assertThat(err.toString()).contains("is running but has no committed offsets", "backlog is 7");
   }
 
   private JsonObject firstResult() {

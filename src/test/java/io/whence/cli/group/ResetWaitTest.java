@@ -70,6 +70,24 @@ class ResetWaitTest extends CommandFixture {
   }
 
   @Test
+  void groupKeepsCommittingUntilTheDeadline_failsWithGroupActive() {
+    server.answerAll(
+        request -> {
+          if (request instanceof ApplyResetRequest) {
+            server.fail(FakeServer.failure(Code.ABORTED, "PLAN_OUTDATED", "changed", Map.of()));
+          }
+          return request instanceof PlanResetRequest
+              ? running(plan("g", move(0, 50, 42)))
+              : listing(GroupState.GROUP_STATE_STABLE);
+        });
+
+    assertThat(run("reset g --to-offset 42 --wait 1s --apply".split(" "))).isEqualTo(2);
+    assertThat(err.toString())
+        .contains("did not stop", "GROUP_ACTIVE", "still has 1 member")
+        .doesNotContain("PLAN_OUTDATED");
+  }
+
+  @Test
   void partlyAppliedShiftBy_isNotRetried() {
     server.answer(plan("g", move(0, 50, 40), move(1, 50, 40)).build());
     server.fail(groupActive(Map.of("applied_count", "1")));
@@ -122,10 +140,13 @@ class ResetWaitTest extends CommandFixture {
   }
 
   private void listAs(GroupState state) {
-    server.answer(
-        ListGroupsResponse.newBuilder()
-            .addGroups(GroupSummary.newBuilder().setGroup("g").setState(state))
-            .build());
+    server.answer(listing(state));
+  }
+
+  private static ListGroupsResponse listing(GroupState state) {
+    return ListGroupsResponse.newBuilder()
+        .addGroups(GroupSummary.newBuilder().setGroup("g").setState(state))
+        .build();
   }
 
   private static PlanResetResponse running(PlanResetResponse.Builder plan) {

@@ -85,6 +85,18 @@ class TableLayoutTest {
   }
 
   @Test
+  void mostNamesOverlong_rowWithShortNameStaysIntact() {
+    TextTable table = new TextTable(TextTable.left("group"), TextTable.right("values"));
+    String values = "9".repeat(60);
+    table.add("x".repeat(57), values);
+    table.add("y".repeat(74), values);
+    table.add("billing", values);
+
+    assertThat(table.lines(false, 100))
+        .contains("  " + "x".repeat(57), "  " + "y".repeat(74), "  billing  " + values);
+  }
+
+  @Test
   void notesDifferingOnlyInNumbersAndTimes_shareAFootnote() {
     TextTable table = new TextTable(TextTable.right("partition"), TextTable.left("reason"));
     String reason =

@@ -9,6 +9,7 @@ import io.whence.model.RecordStamp;
 import io.whence.model.TimestampType;
 import io.whence.model.UnreadRecords;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class LagSumTest {
@@ -67,6 +68,35 @@ class LagSumTest {
     sum.add(caughtUp(LagStatus.CAUGHT_UP, 0, huge));
 
     assertThat(sum.offsetLag()).isEqualTo(Long.MAX_VALUE);
+  }
+
+  @Test
+  void nextUnreadRecordWithoutTimestamp_maximaAreUnknown() {
+    sum.add(caughtUp(LagStatus.CAUGHT_UP, 100, new LogBounds(0, 100)));
+    sum.add(behind(LagStatus.BEHIND, 40, new LogBounds(0, 100), -1, 950));
+
+    assertThat(sum.offsetLag()).isEqualTo(60);
+    assertThat(sum.maxStalenessMs()).isEmpty();
+    assertThat(sum.maxSpanMs()).isEmpty();
+  }
+
+  @Test
+  void assignedPartitionWithBacklogAndNoCommit_catchUpTimeIsUnknown() {
+    OptionalLong ms = OptionalLong.of(51_000);
+    LagForecast catchingUp = new LagForecast(LagTrend.CATCHING_UP, ms, ms, ms);
+    sum.add(behind(LagStatus.BEHIND, 90, new LogBounds(0, 100), 900, 950), catchingUp, true);
+    sum.add(withoutCommit(0), LagForecast.UNKNOWN, true);
+    sum.add(withoutCommit(7), LagForecast.UNKNOWN, false);
+    assertThat(sum.forecast()).isEqualTo(catchingUp);
+
+    sum.add(withoutCommit(2_220), LagForecast.UNKNOWN, true);
+
+    assertThat(sum.forecast()).isEqualTo(LagForecast.UNKNOWN.withRetentionMarginMs(ms));
+  }
+
+  private static PartitionLag withoutCommit(long backlog) {
+    return new PartitionLag(
+        LagStatus.NO_OFFSET, -1, new LogBounds(0, backlog), UnreadRecords.NONE, NOW_MS);
   }
 
   private static PartitionLag behind(

@@ -97,9 +97,9 @@ class LagSurveyTest {
                     new TopicLag("a", "events", 2, 2, -1),
                     new TopicLag("a", "orders", 3, 3, NOW_MS - 80),
                     new TopicLag("b", "orders", 0, 0, 0, CAUGHT_UP, TopicLag.Assignment.NONE)),
+                1,
                 0,
-                0,
-                ""));
+                PollTotals.NO_TIMESTAMP));
   }
 
   @Test
