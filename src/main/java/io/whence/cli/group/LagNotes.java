@@ -74,7 +74,7 @@ record LagNotes(OutputOptions output, GetGroupLagResponse response) {
                 .formatted(group.getGroup()));
       } else if (group.getMemberCount() > 0) {
         output.note(
-            "group '%s' is running but has no committed offsets, so its lag is unknown; its backlog is %d%s"
+            "group '%s' is running but has no committed offsets, so its lag is unknown; its backlog is %s%s"
                 .formatted(
                     group.getGroup(),
                     group.getSum().getUncommittedBacklogOffsets(),
