@@ -101,7 +101,9 @@ class EventTimeIT {
       topic.write(2_000);
       Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
       for (int p = 0; p < PARTITIONS; p++) {
-        offsets.put(new TopicPartition(topic.name, p), new OffsetAndMetadata(random.nextInt(250)));
+        // The group's time lag is known only if every next unread record has an event time.
+        long offset = topic.skipRecordsWithoutEventTime(p, random.nextInt(250));
+        offsets.put(new TopicPartition(topic.name, p), new OffsetAndMetadata(offset));
       }
       admin.alterConsumerGroupOffsets(topic.name, offsets).all().get();
     }

@@ -94,6 +94,15 @@ final class EventTopic {
     producer.flush();
   }
 
+  /** Returns the first offset at or after {@code from} with an event time, or the log end. */
+  long skipRecordsWithoutEventTime(int partition, long from) {
+    long offset = from;
+    while (eventTimeByOffset.getOrDefault(key(partition, offset), 0L) < 0) {
+      offset++;
+    }
+    return offset;
+  }
+
   private static List<Long> key(int partition, long offset) {
     return List.of((long) partition, offset);
   }
