@@ -234,7 +234,7 @@ final class KafkaLifecycle implements SourceLifecycle {
         config.requestTimeout(),
         resources.clock(),
         committer,
-        config.transactions() ? KafkaGroupOptions.usualTransactionPrefix(commitName) : "",
+        config.transactions() ? KafkaGroupOptions.defaultTransactionPrefix(commitName) : "",
         new KafkaGroupOptions.RequestMemory(
             groupsConfig.requestWindow(), groupsConfig.maxRequests()));
   }

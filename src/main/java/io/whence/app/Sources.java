@@ -3,7 +3,7 @@ package io.whence.app;
 import io.whence.app.threads.NamedThreads;
 import io.whence.commit.GroupOffsets;
 import io.whence.decode.RecordDecoder;
-import io.whence.log.FoundDamage;
+import io.whence.log.DetectedCorruption;
 import io.whence.log.preload.PreloadSource;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
@@ -120,7 +120,9 @@ class Sources implements SourceStates {
     for (LogSource source : open == null ? List.<LogSource>of() : open.catalog().all()) {
       if (source instanceof PreloadSource logs) {
         count +=
-            logs.preloadedLogs().stream().mapToInt(log -> FoundDamage.count(log.snapshot())).sum();
+            logs.preloadedLogs().stream()
+                .mapToInt(log -> DetectedCorruption.count(log.snapshot()))
+                .sum();
       }
     }
     return count;

@@ -9,8 +9,8 @@ import io.whence.cli.options.Client;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
-import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
@@ -63,7 +63,7 @@ record ClockReport(String spec, List<ClockSample> samples) {
   void print(OutputOptions output) {
     int total = samples.stream().mapToInt(ClockSample::recordCount).sum();
     output.line("");
-    output.line("record timestamp minus event time " + DisplayText.printable(spec), Ink.BOLD);
+    output.line("record timestamp minus event time " + DisplayText.printable(spec), TextStyle.BOLD);
     output.line(
         "a sample of " + total + " records in " + TopicWords.count(samples.size(), "partition"));
     if (total > 0) {
@@ -107,7 +107,7 @@ record ClockReport(String spec, List<ClockSample> samples) {
 
   private static Cell cell(long ms) {
     String text = TimeDisplay.distance(ms);
-    return ms >= -MINUTE_MS && ms < MINUTE_MS ? Cell.of(text) : new Cell(text, Ink.YELLOW);
+    return ms >= -MINUTE_MS && ms < MINUTE_MS ? Cell.of(text) : new Cell(text, TextStyle.YELLOW);
   }
 
   /** Groups the records by range of {@link #BOUNDS_MS}, and sorts each group by time difference. */

@@ -2,9 +2,9 @@ package io.whence.cli;
 
 import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
-import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
+import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
@@ -21,10 +21,11 @@ import java.util.TreeMap;
 record DescribeTables(OutputOptions output, TimeDisplay times) {
 
   void print(DescribeTopicResponse response) {
-    output.line(TopicWords.of(response.getTopic()), Ink.BOLD);
+    output.line(TopicWords.of(response.getTopic()), TextStyle.BOLD);
     new TreeMap<>(response.getConfigMap())
         .forEach(
-            (key, value) -> output.line(DisplayText.printable("  " + key + "=" + value), Ink.DIM));
+            (key, value) ->
+                output.line(DisplayText.printable("  " + key + "=" + value), TextStyle.DIM));
     new IndexSummary(output, times).print(response);
     output.line("");
     output.table(partitions(response));
@@ -40,7 +41,7 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
       partition.getDamagesList().forEach(damage -> printCorruption(partition, damage));
       if (partition.getSegmentsCount() > 0) {
         output.line("");
-        output.line("partition " + partition.getPartition(), Ink.BOLD);
+        output.line("partition " + partition.getPartition(), TextStyle.BOLD);
         output.table(segments(partition));
       }
     }
@@ -129,21 +130,21 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
 
   private static Cell notes(PartitionDescription partition) {
     if (partition.hasError()) {
-      return new Cell("failed", Ink.RED);
+      return new Cell("failed", TextStyle.RED);
     }
     if (partition.getDamagesCount() > 0) {
-      return new Cell("corrupt", Ink.RED);
+      return new Cell("corrupt", TextStyle.RED);
     }
     if (partition.hasFollowedFrom()) {
-      return new Cell("followed from " + partition.getFollowedFrom(), Ink.YELLOW);
+      return new Cell("followed from " + partition.getFollowedFrom(), TextStyle.YELLOW);
     }
     if (partition.getTimestamps().getFuture()) {
-      return new Cell("future", Ink.YELLOW);
+      return new Cell("future", TextStyle.YELLOW);
     }
     long withoutTimestampCount = partition.getTimestamps().getWithoutTimestampCount();
     return withoutTimestampCount == 0
         ? Cell.of("")
-        : new Cell(withoutTimestampCount + " without timestamp", Ink.YELLOW);
+        : new Cell(withoutTimestampCount + " without timestamp", TextStyle.YELLOW);
   }
 
   private void printCorruption(PartitionDescription partition, DamagedRange damage) {
@@ -163,6 +164,6 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
                 + damage.getExpected()
                 + ", found "
                 + damage.getFound()),
-        Ink.RED);
+        TextStyle.RED);
   }
 }

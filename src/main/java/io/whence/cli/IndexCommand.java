@@ -114,7 +114,7 @@ final class IndexCommand {
         if (!output.json()) {
           output.line(estimate(index));
         }
-      } else if (!Consent.canAsk()) {
+      } else if (!Consent.canPrompt()) {
         throw new BadInputException(
             "--yes",
             estimate(index) + ". Nothing was started; set a later --from, or add --yes to confirm");

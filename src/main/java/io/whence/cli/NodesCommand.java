@@ -8,8 +8,8 @@ import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
 import io.whence.cli.output.HelpLayout;
-import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.v1.ListNodesRequest;
 import io.whence.v1.ListNodesResponse;
@@ -83,7 +83,8 @@ final class NodesCommand implements Callable<Integer> {
             TextTable.right("lag"),
             TextTable.right("staleness"));
     for (NodeDescription node : nodes) {
-      Ink ink = node.getState() == NodeState.NODE_STATE_SERVING ? Ink.GREEN : Ink.YELLOW;
+      TextStyle ink =
+          node.getState() == NodeState.NODE_STATE_SERVING ? TextStyle.GREEN : TextStyle.YELLOW;
       table.add(
           node.getSource(),
           name(node),

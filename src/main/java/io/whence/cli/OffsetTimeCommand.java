@@ -12,11 +12,11 @@ import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
 import io.whence.cli.output.HelpLayout;
-import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.StalenessNotes;
 import io.whence.cli.output.Tally;
+import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.OffsetAnswer;
@@ -143,7 +143,7 @@ final class OffsetTimeCommand implements Callable<Integer> {
                 + result.getBounds().getEndOffset()
                 + "), source "
                 + response.getSource()),
-        Ink.BOLD);
+        TextStyle.BOLD);
     output.line("");
     output.table(table);
   }

@@ -2,9 +2,9 @@ package io.whence.cli;
 
 import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
-import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
+import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
@@ -51,12 +51,13 @@ record ResolveTable(OutputOptions output, TimeDisplay times) {
         result.hasTargetTimestampMs() ? " " + times.moment(result.getTargetTimestampMs()) : "";
     output.line(
         DisplayText.printable(result.getTopic()) + ": " + kind.replace('_', ' ') + target,
-        Ink.BOLD);
+        TextStyle.BOLD);
     if (!note.isEmpty()) {
-      output.line("  " + note, Ink.PLAIN);
+      output.line("  " + note, TextStyle.PLAIN);
     }
     output.line(
-        "  source " + DisplayText.printable(response.getSource()) + ", " + isolation, Ink.DIM);
+        "  source " + DisplayText.printable(response.getSource()) + ", " + isolation,
+        TextStyle.DIM);
     output.line("");
     output.table(table(result));
     output.line("");
@@ -78,7 +79,7 @@ record ResolveTable(OutputOptions output, TimeDisplay times) {
           answer.getPartition(),
           Cells.outcome(answer.getOutcome()),
           answer.hasOffset()
-              ? new Cell(String.valueOf(answer.getOffset()), Ink.BOLD)
+              ? new Cell(String.valueOf(answer.getOffset()), TextStyle.BOLD)
               : Cells.none(),
           Cells.time(answer.getRecord(), times),
           answer.hasDistanceMs() ? TimeDisplay.distance(answer.getDistanceMs()) : "",

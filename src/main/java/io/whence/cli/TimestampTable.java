@@ -1,9 +1,9 @@
 package io.whence.cli;
 
 import io.whence.cli.output.Cells;
-import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
+import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
@@ -36,7 +36,7 @@ record TimestampTable(OutputOptions output, TimeDisplay times) {
       return;
     }
     output.line("");
-    output.line("timestamps", Ink.BOLD);
+    output.line("timestamps", TextStyle.BOLD);
     long unusual = reported.stream().filter(TimestampTable::isUnusual).count();
     if (unusual > 0) {
       output.table(table(reported));
@@ -79,7 +79,7 @@ record TimestampTable(OutputOptions output, TimeDisplay times) {
     if (records.getCount() > 0) {
       table.add(
           partition.getPartition(),
-          new Cell(category, Ink.YELLOW),
+          new Cell(category, TextStyle.YELLOW),
           records.getCount(),
           partition.getTimestampReport().getRecordCount(),
           records.getFirst().getOffset(),

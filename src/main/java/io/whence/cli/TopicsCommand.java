@@ -9,8 +9,8 @@ import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
 import io.whence.cli.output.HelpLayout;
-import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.text.ByteSizes;
@@ -101,7 +101,10 @@ final class TopicsCommand implements Callable<Integer> {
             .count();
     String kind =
         source.getKind().name().replaceFirst("^SOURCE_KIND_", "").toLowerCase(Locale.ROOT);
-    Cell state = source.getReady() ? new Cell("ready", Ink.GREEN) : new Cell("loading", Ink.YELLOW);
+    Cell state =
+        source.getReady()
+            ? new Cell("ready", TextStyle.GREEN)
+            : new Cell("loading", TextStyle.YELLOW);
     output.line(
         "  source "
             + DisplayText.printable(source.getName())
@@ -128,6 +131,6 @@ final class TopicsCommand implements Callable<Integer> {
     }
     source
         .getWarningsList()
-        .forEach(w -> output.line("    warning: " + DisplayText.printable(w), Ink.YELLOW));
+        .forEach(w -> output.line("    warning: " + DisplayText.printable(w), TextStyle.YELLOW));
   }
 }

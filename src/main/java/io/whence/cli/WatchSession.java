@@ -4,9 +4,9 @@ import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.Failure;
-import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
+import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.cli.output.TopicWords;
 import io.whence.v1.Outcome;
@@ -89,7 +89,7 @@ final class WatchSession {
     }
     Set<String> targets = new TreeSet<>();
     started.getTargetTimestampMsList().forEach(ms -> targets.add(times.moment(ms)));
-    output.line("watching " + String.join(", ", targets), Ink.BOLD);
+    output.line("watching " + String.join(", ", targets), TextStyle.BOLD);
     output.line(
         "  source "
             + DisplayText.printable(started.getSource())
@@ -98,7 +98,7 @@ final class WatchSession {
             + ", "
             + partitionCount
             + " partitions",
-        Ink.DIM);
+        TextStyle.DIM);
   }
 
   /**
@@ -143,7 +143,7 @@ final class WatchSession {
               + "  "
               + DisplayText.printable(partitionName)
               + ": failed",
-          Ink.RED);
+          TextStyle.RED);
     }
   }
 
@@ -176,7 +176,7 @@ final class WatchSession {
               + " waiting, "
               + progress.getFailedCount()
               + " failed",
-          Ink.DIM);
+          TextStyle.DIM);
     }
   }
 
@@ -190,7 +190,7 @@ final class WatchSession {
               .build();
       output.documentLine(event.toBuilder().setDone(totals).build());
     } else {
-      output.line(tally.found() + " of " + partitionCount + " partitions reached", Ink.BOLD);
+      output.line(tally.found() + " of " + partitionCount + " partitions reached", TextStyle.BOLD);
       tally.printFailures(output);
     }
     if (unwatchedCount > 0) {

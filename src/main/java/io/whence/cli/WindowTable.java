@@ -2,9 +2,9 @@ package io.whence.cli;
 
 import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
-import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
+import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
@@ -37,7 +37,7 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
         DisplayText.printable(result.getTopic())
             + ": "
             + times.window(result.getFromMs(), result.getToMs()),
-        Ink.BOLD);
+        TextStyle.BOLD);
     if (result.getToMs() != Long.MAX_VALUE) {
       output.line(
           "  = ["
@@ -49,9 +49,9 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
               + " to "
               + result.getToMs()
               + " ms",
-          Ink.DIM);
+          TextStyle.DIM);
     }
-    output.line("  source " + DisplayText.printable(source) + ", " + isolation, Ink.DIM);
+    output.line("  source " + DisplayText.printable(source) + ", " + isolation, TextStyle.DIM);
     output.line("");
     output.table(table(result));
     output.line("");
@@ -104,9 +104,11 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
         answer.getPartition(),
         Cells.outcome(answer.getOutcome()),
         found
-            ? new Cell(String.valueOf(answer.getRange().getStartOffset()), Ink.BOLD)
+            ? new Cell(String.valueOf(answer.getRange().getStartOffset()), TextStyle.BOLD)
             : Cells.none(),
-        found ? new Cell(String.valueOf(answer.getRange().getEndOffset()), Ink.BOLD) : Cells.none(),
+        found
+            ? new Cell(String.valueOf(answer.getRange().getEndOffset()), TextStyle.BOLD)
+            : Cells.none(),
         countCell(answer, inWindow(answer)),
         countCell(answer, answer.getOutsideCount()),
         found ? time(answer.getFirstRecord(), oneDay) : Cells.none(),

@@ -48,7 +48,7 @@ public final class CommitReply {
   }
 
   /** Returns whether the results are available yet, which may be before they are durable. */
-  public boolean isForeseen() {
+  public boolean hasResults() {
     return results.isDone() && !results.isCompletedExceptionally();
   }
 
@@ -58,7 +58,7 @@ public final class CommitReply {
    * @throws IllegalStateException if they are not known yet
    */
   public List<CommitResult> results() {
-    if (!isForeseen()) {
+    if (!hasResults()) {
       throw new IllegalStateException("results are unavailable until the commit is durable");
     }
     return results.join();

@@ -4,8 +4,8 @@ import io.smallrye.mutiny.Uni;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallErrors;
 import io.whence.service.call.Dispatcher;
-import io.whence.service.call.HeldRequests;
 import io.whence.service.call.RequestContext;
+import io.whence.service.call.RequestMemoryQuota;
 import io.whence.service.encoding.EncodedMessage;
 import io.whence.service.lookup.RequestBytes;
 import io.whence.v1.StreamResolveTimestampRequest;
@@ -17,14 +17,14 @@ import io.whence.v1.StreamResolveTimestampResponse;
  */
 final class StreamedRequest {
   private final Dispatcher.Ticket<StreamResolveTimestampRequest, EncodedMessage> ticket;
-  private final HeldRequests held;
+  private final RequestMemoryQuota held;
   private StreamResolveTimestampRequest message;
   private long heldBytes;
 
   StreamedRequest(
       StreamResolveTimestampRequest message,
       Dispatcher.Ticket<StreamResolveTimestampRequest, EncodedMessage> ticket,
-      HeldRequests held) {
+      RequestMemoryQuota held) {
     this.message = message;
     this.ticket = ticket;
     this.held = held;

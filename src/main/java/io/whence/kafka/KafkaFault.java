@@ -7,7 +7,8 @@ import io.whence.model.Failures;
 public record KafkaFault(ErrorReason reason, String message) {
   /** Describes the failure of a request that reads a partition or its offsets. */
   public static KafkaFault of(Throwable failure) {
-    return new KafkaFault(KafkaErrors.READ.reason(failure), KafkaText.of(Failures.unwrap(failure)));
+    return new KafkaFault(
+        KafkaErrors.READ.reason(failure), KafkaFailureText.of(Failures.unwrap(failure)));
   }
 
   public static KafkaFault unavailable(String message) {

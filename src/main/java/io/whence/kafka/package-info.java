@@ -1,7 +1,7 @@
 /**
  * Kafka client setup and error handling shared by replication and group offsets.
  *
- * <p>Entry point: {@link io.whence.kafka.RenewedAdmin}.
+ * <p>Entry point: {@link io.whence.kafka.ReconnectingAdmin}.
  */
 @NullMarked
 package io.whence.kafka;

@@ -28,7 +28,7 @@ final class CommittedTimelines {
       for (SegmentView view : log.views()) {
         SegmentIndex index = view.index();
         if (index.nextOffset() > logStartOffset && index.baseOffset() < endOffset) {
-          views.add(log.hidesSome(index) ? committed(log, view, budget) : view);
+          views.add(log.mayHaveUncommittedRecords(index) ? committed(log, view, budget) : view);
         }
       }
     } catch (WhenceException e) {

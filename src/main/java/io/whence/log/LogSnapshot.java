@@ -223,7 +223,7 @@ public final class LogSnapshot {
    * Returns whether the summaries in memory suggest that the first record at or after a time is
    * outside the indexed offsets.
    */
-  public boolean mayMiss(long timestampMs, IsolationLevel isolation) {
+  public boolean mayBeOutsideIndex(long timestampMs, IsolationLevel isolation) {
     TimelineSearch committed = hasOwnTimelines(isolation) ? committedTimelines : null;
     return logStartOffset == highWatermark
         || timestampMs > (committed == null ? maxMs : committed.maxMs())
@@ -425,13 +425,13 @@ public final class LogSnapshot {
   }
 
   /** Returns whether a segment may have aborted or unstable records. */
-  public boolean hidesSome(SegmentIndex segment) {
+  public boolean mayHaveUncommittedRecords(SegmentIndex segment) {
     return segment.nextOffset() > lastStableOffset()
         || transactions.mayHide(segment.baseOffset(), segment.nextOffset());
   }
 
   /** Returns a hash of a segment's aborted transactions. */
-  public long hiddenFingerprint(SegmentIndex segment) {
+  public long abortedTransactionsHash(SegmentIndex segment) {
     return transactions.fingerprint(segment.baseOffset(), segment.nextOffset());
   }
 

@@ -38,7 +38,7 @@ public final class LogStartTrim {
       if (view.index().nextOffset() > logStartOffset) {
         boolean needsTrim =
             view.timeline().filter(timeline -> beginsBelow(timeline, logStartOffset)).isPresent()
-                && !view.slot().isUncuttable(logStartOffset);
+                && !view.slot().isUntrimmable(logStartOffset);
         return needsTrim ? Optional.of(view) : Optional.empty();
       }
     }
@@ -82,7 +82,7 @@ public final class LogStartTrim {
       return Optional.of(read(view, logStartOffset, knownFrom));
     } catch (WhenceException e) {
       if (!e.reason().isRetriable()) {
-        view.slot().setUncuttable(logStartOffset);
+        view.slot().setUntrimmable(logStartOffset);
       }
       return Optional.empty(); // Lookups fall back to the log and report the failure.
     }

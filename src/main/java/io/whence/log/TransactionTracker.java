@@ -84,7 +84,8 @@ public final class TransactionTracker {
    * @param endOffset the end of the fetched offsets, exclusive
    * @return the ranges whose outcome is therefore unknown
    */
-  public List<Damage> endOrphans(long completedBelowOffset, long endOffset, String log) {
+  public List<Damage> endTransactionsWithoutMarker(
+      long completedBelowOffset, long endOffset, String log) {
     List<Damage> found = new ArrayList<>();
     while (!open.isEmpty()) {
       Map.Entry<Long, Long> first = open.entrySet().iterator().next();

@@ -191,7 +191,7 @@ public final class TopicReads {
       LogSnapshot log = maxFreshMs < 0 ? null : topicLogs.peek(partitions[i]);
       if (log == null
           || (position instanceof Position.AtOrAfter after
-              && log.mayMiss(after.targetTimestampMs(), isolation))
+              && log.mayBeOutsideIndex(after.targetTimestampMs(), isolation))
           || (maxFreshMs != LookupOptions.ANY_STALENESS
               && topicLogs.stalenessMs(partitions[i], sourceStalenessMs) > maxFreshMs)) {
         defer(partitions[i]);

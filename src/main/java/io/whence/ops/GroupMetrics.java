@@ -2,7 +2,7 @@ package io.whence.ops;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.whence.commit.local.GroupFigures;
+import io.whence.commit.local.GroupOffsetCounts;
 import jakarta.inject.Singleton;
 import org.jboss.logging.Logger;
 
@@ -16,7 +16,7 @@ public class GroupMetrics {
   private final Counter warnings;
 
   /** Cached, so that a scrape does not iterate over all groups. */
-  private volatile GroupFigures figures = new GroupFigures(0, 0, 0, 0);
+  private volatile GroupOffsetCounts figures = new GroupOffsetCounts(0, 0, 0, 0);
 
   GroupMetrics(MeterRegistry registry) {
     expiredOffsets = GroupMetric.EXPIRED_OFFSETS.counter(registry);
@@ -28,7 +28,7 @@ public class GroupMetrics {
     GroupMetric.REQUESTS.gauge(registry, () -> figures.requests());
   }
 
-  public void update(GroupFigures latest) {
+  public void update(GroupOffsetCounts latest) {
     figures = latest;
   }
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 /** Runs commands against a {@link FakeServer}. */
 public abstract class CommandFixture {
   /** The system property that marks standard input as a terminal. */
-  public static final String ASKS = "whence.asks";
+  public static final String STDIN_IS_TERMINAL = "whence.asks";
 
   private final InputStream originalStdin = System.in;
   public final StringWriter out = new StringWriter();
@@ -24,7 +24,7 @@ public abstract class CommandFixture {
   @AfterEach
   void stopServer() {
     System.setIn(originalStdin);
-    System.clearProperty(ASKS);
+    System.clearProperty(STDIN_IS_TERMINAL);
     server.close();
   }
 

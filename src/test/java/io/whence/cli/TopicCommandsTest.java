@@ -252,7 +252,7 @@ class TopicCommandsTest extends CommandFixture {
 
   /** Simulates input at a terminal. */
   private void type(String text) {
-    System.setProperty(ASKS, "true");
+    System.setProperty(STDIN_IS_TERMINAL, "true");
     System.setIn(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
   }
 }

@@ -20,7 +20,7 @@ import io.whence.model.TopicPartition;
 import io.whence.source.archive.ArchiveOptions;
 import io.whence.source.archive.ArchiveProgress;
 import io.whence.source.archive.ArchiveSource;
-import io.whence.testkit.KafkaAdoption;
+import io.whence.testkit.BrokerOnCopiedLogs;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaRecords;
 import io.whence.testkit.KafkaTools;
@@ -133,7 +133,7 @@ class KafkaOffsetsIT {
     Map<Integer, Integer> recordCounts = recordCounts(whenceDir);
     // Compaction by the broker would change the record counts.
     Map<String, String> noCleaning = Map.of("log.cleaner.min.compaction.lag.ms", "86400000");
-    try (KafkaBroker broker = KafkaAdoption.startWithGroups(whenceDir, noCleaning);
+    try (KafkaBroker broker = BrokerOnCopiedLogs.startWithGroups(whenceDir, noCleaning);
         Admin admin = broker.admin()) {
       // The listing is empty until the coordinator has loaded the partition.
       assertThat(offsetsByGroup(admin, GROUPS)).isEqualTo(expected);

@@ -120,7 +120,7 @@ class KillCommitsIT {
       assertThat(server.offsets.warnings()).isEmpty();
       for (int thread = 0; thread < CommittingServer.THREADS; thread++) {
         GroupOp.groupsOf(thread).forEach(group -> checkRetainedGroup(server.offsets, group));
-        checkExpiringGroup(server.offsets, CommittingServer.FLEETING + thread);
+        checkExpiringGroup(server.offsets, CommittingServer.EXPIRED_GROUP_PREFIX + thread);
       }
       checkReplays(server.offsets);
       for (GroupOp op : List.copyOf(open.values())) {
@@ -204,7 +204,7 @@ class KillCommitsIT {
     }
     acknowledged.forEach(
         (name, expected) -> {
-          if (!name.startsWith(CommittingServer.FLEETING)) {
+          if (!name.startsWith(CommittingServer.EXPIRED_GROUP_PREFIX)) {
             assertThat(offsetsOf(offsets, name)).as(name).isEqualTo(expected);
           }
         });

@@ -58,8 +58,8 @@ import io.whence.source.TopicInfo;
 import io.whence.source.embedded.EmbeddedOptions;
 import io.whence.source.embedded.EmbeddedSource;
 import io.whence.source.kafka.membership.NodeKey;
-import io.whence.testkit.GivenSource;
 import io.whence.testkit.ManualClock;
+import io.whence.testkit.StubLogSource;
 import io.whence.testkit.TextCalls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -342,7 +342,7 @@ final class TestNodes implements AutoCloseable {
    * The replicas that one node has of a source, and that node's view of the source's Whence
    * cluster.
    */
-  final class Replicas extends GivenSource implements Cluster {
+  final class Replicas extends StubLogSource implements Cluster {
     final Map<String, Long> requestedIndexes = new ConcurrentHashMap<>();
 
     /** The outdated snapshots of lagging replicas, by partition. {@link #catchUp} removes them. */

@@ -59,7 +59,7 @@ class FoundDamageTest {
   @Test
   void readOfCorruptBatch_reportsCorruptionOnceWithFileAndPosition() throws IOException {
     try (LeaderLogFixture testLog = createLog()) {
-      assertThat(FoundDamage.count(testLog.snapshot())).isZero();
+      assertThat(DetectedCorruption.count(testLog.snapshot())).isZero();
       long second = testLog.baseOffsets().get(1);
       long position = corruptLastBatch(testLog, second);
 
@@ -78,8 +78,8 @@ class FoundDamageTest {
                   + position
                   + "\\E: expected CRC-32C 0x[0-9a-f]{8}, found .*0x[0-9a-f]{8}.*");
       assertThat(testLog.warnings).isEmpty();
-      assertThat(FoundDamage.count(testLog.snapshot())).isEqualTo(1);
-      assertThat(FoundDamage.firstOffset(testLog.snapshot())).hasValue(second);
+      assertThat(DetectedCorruption.count(testLog.snapshot())).isEqualTo(1);
+      assertThat(DetectedCorruption.firstOffset(testLog.snapshot())).hasValue(second);
     }
   }
 
@@ -93,11 +93,11 @@ class FoundDamageTest {
       assertReadFails(testLog, bases.get(1));
 
       assertThat(testLog.damages).hasSize(2).doesNotHaveDuplicates();
-      assertThat(FoundDamage.count(testLog.snapshot())).isEqualTo(2);
+      assertThat(DetectedCorruption.count(testLog.snapshot())).isEqualTo(2);
       testLog.trim(bases.get(1));
-      assertThat(FoundDamage.count(testLog.snapshot())).isEqualTo(1);
+      assertThat(DetectedCorruption.count(testLog.snapshot())).isEqualTo(1);
       testLog.trim(bases.get(2));
-      assertThat(FoundDamage.count(testLog.snapshot())).isZero();
+      assertThat(DetectedCorruption.count(testLog.snapshot())).isZero();
     }
   }
 
@@ -112,9 +112,9 @@ class FoundDamageTest {
 
       assertThat(testLog.snapshot().damages()).hasSize(1);
       assertThat(testLog.damages).as("startup reports corruption as a warning instead").isEmpty();
-      assertThat(FoundDamage.count(testLog.snapshot())).isEqualTo(1);
+      assertThat(DetectedCorruption.count(testLog.snapshot())).isEqualTo(1);
       testLog.trim(testLog.snapshot().damages().get(0).range().endOffset());
-      assertThat(FoundDamage.count(testLog.snapshot())).isZero();
+      assertThat(DetectedCorruption.count(testLog.snapshot())).isZero();
     }
   }
 
@@ -133,7 +133,7 @@ class FoundDamageTest {
       assertReadFails(reloaded, 0);
 
       assertThat(reloaded.damages).hasSize(1);
-      assertThat(FoundDamage.count(reloaded.snapshot())).isEqualTo(1);
+      assertThat(DetectedCorruption.count(reloaded.snapshot())).isEqualTo(1);
     }
   }
 

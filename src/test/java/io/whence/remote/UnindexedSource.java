@@ -6,14 +6,14 @@ import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
 import io.whence.source.PartitionLogs;
 import io.whence.source.TopicInfo;
-import io.whence.testkit.GivenSource;
+import io.whence.testkit.StubLogSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
 /** A Kafka source whose partitions have no replica, or all the same partial one. */
-public final class UnindexedSource extends GivenSource {
+public final class UnindexedSource extends StubLogSource {
   public final Map<String, Long> requestedIndexes = new HashMap<>();
 
   private final Brokers brokers;

@@ -224,7 +224,7 @@ class FollowedHeadOracleTest {
     long belowMs = Math.max(0, largestMs + 1);
     long loose = belowMs + (kind == 1 ? 0 : random.nextInt(1000));
     belowMs = loose < 0 ? belowMs : loose;
-    log.proveHead(from, belowMs);
+    log.setHeadTimestampBound(from, belowMs);
     return belowMs;
   }
 

@@ -119,7 +119,7 @@ class FollowedReadersTest {
     }
 
     @Override
-    public boolean isOfSameLog() {
+    public boolean isFromReplicatedLog() {
       return random.nextInt(20) > 0;
     }
   }

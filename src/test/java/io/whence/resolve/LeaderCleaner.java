@@ -76,7 +76,7 @@ final class LeaderCleaner {
     }
 
     @Override
-    public boolean isOfSameLog() {
+    public boolean isFromReplicatedLog() {
       return true;
     }
   }

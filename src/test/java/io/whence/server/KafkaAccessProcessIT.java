@@ -340,7 +340,7 @@ class KafkaAccessProcessIT {
     Path file = DATA.resolve("corrected.properties");
     security.writeClientFile(file, broker, "stranger");
     try (ServerProcess server = ServerProcess.startUnready(DATA.resolve("own"), settings(file));
-        Client client = server.impatientClient()) {
+        Client client = server.clientWithoutHealthWait()) {
       await()
           .atMost(LIMIT)
           .ignoreException(StatusRuntimeException.class)

@@ -47,7 +47,7 @@ class KafkaHealthProcessIT {
         Admin admin = broker.admin()) {
       KafkaTopics.create(admin, "orders", 1);
       try (ServerProcess server = start(broker);
-          Client client = server.impatientClient()) {
+          Client client = server.clientWithoutHealthWait()) {
         List<ServingStatus> updates = watch(client);
         assertThat(status(client)).isEqualTo(ServingStatus.NOT_SERVING);
         assertThat(server.get("/q/health/ready").statusCode()).isEqualTo(503);

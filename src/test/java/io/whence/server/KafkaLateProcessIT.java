@@ -46,7 +46,7 @@ class KafkaLateProcessIT {
                   "whence.kafka.prod.start=latest",
                   "whence.kafka.prod.request-timeout=5s",
                   "whence.kafka.prod.refresh=200ms");
-          Client client = server.impatientClient()) {
+          Client client = server.clientWithoutHealthWait()) {
         assertThatThrownBy(() -> describe(client))
             .isInstanceOf(StatusRuntimeException.class)
             .hasMessageContaining("has no topic metadata yet");

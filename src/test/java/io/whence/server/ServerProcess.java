@@ -176,7 +176,7 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /** Opens a client without waiting for readiness. */
-  Client impatientClient() {
+  Client clientWithoutHealthWait() {
     return Client.impatient(grpcPort());
   }
 

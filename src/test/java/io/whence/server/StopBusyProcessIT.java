@@ -85,7 +85,7 @@ class StopBusyProcessIT {
   @Test
   void sigterm_withBusyStreamsWatchesAndKafkaDown_exitsCleanlyInTime() throws Exception {
     try (ServerProcess server = start();
-        Client client = server.impatientClient()) {
+        Client client = server.clientWithoutHealthWait()) {
       client.log.createTopic(
           CreateTopicRequest.newBuilder()
               .setSource("embedded")

@@ -22,8 +22,8 @@ import io.whence.service.encoding.EncodedMessage;
 import io.whence.source.BrokerWait;
 import io.whence.source.PartitionLogs;
 import io.whence.source.SourceCatalog;
-import io.whence.testkit.GivenSource;
 import io.whence.testkit.ProbedSource;
+import io.whence.testkit.StubLogSource;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.CommitOffsetRequest;
 import io.whence.v1.ExportRecordsRequest;
@@ -233,7 +233,7 @@ class StandaloneServiceTest {
     }
   }
 
-  private final class Replica extends GivenSource {
+  private final class Replica extends StubLogSource {
     Replica() {
       super("replica");
     }

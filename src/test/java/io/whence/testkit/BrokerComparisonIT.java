@@ -44,7 +44,7 @@ class BrokerComparisonIT {
   void wrongResolverResult_isClassifiedAsUnexplained(@TempDir Path directory) {
     Path logDir = Fixtures.unpack("disordered", directory);
     TopicPartition partition = new TopicPartition("jitter", 0);
-    try (KafkaBroker broker = KafkaAdoption.start(logDir, Map.of());
+    try (KafkaBroker broker = BrokerOnCopiedLogs.start(logDir, Map.of());
         Admin admin = broker.admin()) {
       BruteForce oracle = BrokerComparison.oracle(broker, admin, partition);
       long first = oracle.records().get(0).timestampMs();
@@ -69,7 +69,7 @@ class BrokerComparisonIT {
   private static Set<Cause> causes(String name, Path directory) {
     Path logDir = Fixtures.unpack(name, directory.resolve(name));
     Set<Cause> causes = EnumSet.noneOf(Cause.class);
-    try (KafkaBroker broker = KafkaAdoption.start(logDir, Map.of());
+    try (KafkaBroker broker = BrokerOnCopiedLogs.start(logDir, Map.of());
         Admin admin = broker.admin()) {
       for (Fixture.Partition partition : Fixtures.load(name).partitions()) {
         if (!partition.topicPartition().topic().startsWith("__")) {

@@ -80,7 +80,7 @@ public final class KafkaBroker implements AutoCloseable {
    * Starts a broker on existing directories, which it modifies and does not delete.
    *
    * @param metadataDir the metadata of the cluster that wrote the partitions. Without it, the
-   *     broker treats them as strays; use {@link KafkaAdoption} instead
+   *     broker treats them as strays; use {@link BrokerOnCopiedLogs} instead
    * @param overrides broker settings that replace the defaults
    */
   public static KafkaBroker startOn(Path logDir, Path metadataDir, Map<String, String> overrides) {

@@ -63,7 +63,7 @@ class KafkaBrokerIT {
       throws InterruptedException, ExecutionException, TimeoutException {
     Path logDir = Fixtures.unpack("disordered", directory);
     Fixture fixture = Fixtures.load("disordered");
-    try (KafkaBroker broker = KafkaAdoption.start(logDir, Map.of());
+    try (KafkaBroker broker = BrokerOnCopiedLogs.start(logDir, Map.of());
         Admin admin = broker.admin()) {
       for (Fixture.Partition partition : fixture.partitions()) {
         TopicPartition kafkaPartition =

@@ -2,8 +2,8 @@ package io.whence.cli.demo;
 
 import io.whence.cli.options.Client;
 import io.whence.cli.output.ExitCode;
-import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TextStyle;
 import io.whence.v1.ListNodesRequest;
 import io.whence.v1.NodeDescription;
 import io.whence.v1.NodeState;
@@ -97,7 +97,7 @@ record ClusterDemo(OutputOptions output, Path home) {
 
   private List<WindowAnswer> window(DemoServer node, Instant now, String heading) {
     output.line("");
-    output.line(heading, Ink.BOLD);
+    output.line(heading, TextStyle.BOLD);
     output.line("");
     try (Client client = Client.open(node.address(), TIMEOUT)) {
       DemoQueries queries = new DemoQueries(client, output);

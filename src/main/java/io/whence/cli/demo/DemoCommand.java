@@ -4,8 +4,8 @@ import io.whence.cli.Whence;
 import io.whence.cli.options.Client;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.ExitCode;
-import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.ListTopicsRequest;
 import io.whence.v1.TopicSummary;
@@ -122,13 +122,13 @@ public final class DemoCommand implements Callable<Integer> {
       DemoQueries queries = new DemoQueries(client, output);
       output.line("");
       output.line(
-          "Which offsets cover yesterday 15:00-16:00 in " + DemoQueries.ZONE + "?", Ink.BOLD);
+          "Which offsets cover yesterday 15:00-16:00 in " + DemoQueries.ZONE + "?", TextStyle.BOLD);
       output.line("");
       queries.showEmbedded(TOPIC, yesterday);
       Optional<String> archived = archivedTopic(client);
       if (archived.isPresent()) {
         output.line(
-            "The same query on a Kafka broker's log directory, opened read-only:", Ink.BOLD);
+            "The same query on a Kafka broker's log directory, opened read-only:", TextStyle.BOLD);
         output.line("");
         queries.showArchive(archived.get(), yesterday);
       }
@@ -173,7 +173,8 @@ public final class DemoCommand implements Callable<Integer> {
 
   private void printStep(long startNanos, String description) {
     long ms = (System.nanoTime() - startNanos) / 1_000_000;
-    output.line(description + Ink.DIM.paint(" (" + TimeDisplay.span(ms) + ")", output.colour()));
+    output.line(
+        description + TextStyle.DIM.paint(" (" + TimeDisplay.span(ms) + ")", output.colour()));
     output.out().flush();
   }
 }

@@ -4,8 +4,8 @@ import com.google.protobuf.Duration;
 import io.whence.cli.group.LagTable;
 import io.whence.cli.group.PlanTable;
 import io.whence.cli.options.Client;
-import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.CommitEntry;
 import io.whence.v1.CommitOffsetRequest;
@@ -48,7 +48,7 @@ record DemoGroups(Client client, OutputOptions output, String topic) {
   void show(LocalDateTime from) throws IOException {
     commit();
     TimeDisplay times = new TimeDisplay(ZoneId.of(DemoQueries.ZONE));
-    output.line("What is the lag of a consumer group that stopped two hours ago?", Ink.BOLD);
+    output.line("What is the lag of a consumer group that stopped two hours ago?", TextStyle.BOLD);
     output.line("");
     TopicPartitions.Builder partitions =
         TopicPartitions.newBuilder()
@@ -63,7 +63,7 @@ record DemoGroups(Client client, OutputOptions output, String topic) {
     GetGroupLagResponse lag = client.groups(groups -> groups.getGroupLag(request));
     lag.getResultsList()
         .forEach(group -> new LagTable(output, times).print(lag, group, "read uncommitted"));
-    output.line("What would a reset to yesterday 15:00 replay?", Ink.BOLD);
+    output.line("What would a reset to yesterday 15:00 replay?", TextStyle.BOLD);
     output.line("");
     new PlanTable(output, times).print(plan(from), "at or after");
     output.line("  This is a dry run. No offsets were changed.");

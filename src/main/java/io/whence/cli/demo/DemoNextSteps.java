@@ -1,8 +1,8 @@
 package io.whence.cli.demo;
 
-import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.ShellText;
+import io.whence.cli.output.TextStyle;
 import java.time.LocalDateTime;
 
 /** Suggests commands to try after the demo. Immutable. */
@@ -10,7 +10,7 @@ record DemoNextSteps(OutputOptions output, String topic, LocalDateTime from) {
 
   /** Prints commands for the running server, and how to stop it. */
   void printRunning(DemoServer server) {
-    output.line("The server is still running at " + server.address() + ". Try:", Ink.BOLD);
+    output.line("The server is still running at " + server.address() + ". Try:", TextStyle.BOLD);
     output.line("  export WHENCE_SERVER=" + server.address());
     suggest("topics");
     suggest("describe --source embedded --topic " + topic);
@@ -26,7 +26,7 @@ record DemoNextSteps(OutputOptions output, String topic, LocalDateTime from) {
             + from.plusHours(1));
     suggest("lag --source embedded " + DemoGroups.GROUP);
     suggest("reset --source embedded " + DemoGroups.GROUP + " --by-duration 3h --dry-run");
-    output.line("Console: " + server.consoleUrl(), Ink.BOLD);
+    output.line("Console: " + server.consoleUrl(), TextStyle.BOLD);
     output.line("Log: " + server.process().directory().resolve("server.log"));
     output.line(
         "To stop it: kill "
@@ -40,7 +40,7 @@ record DemoNextSteps(OutputOptions output, String topic, LocalDateTime from) {
 
   /** Prints commands that need no running server. */
   void printStopped() {
-    output.line("Stopped the demo server and deleted its data. Next steps:", Ink.BOLD);
+    output.line("Stopped the demo server and deleted its data. Next steps:", TextStyle.BOLD);
     suggest("demo --keep                          run the demo and keep its server running");
     suggest("topics --bootstrap-server HOST:PORT  query a Kafka cluster without a server");
     suggest("serve --archive old=DIR              open a Kafka log directory read-only");

@@ -11,8 +11,8 @@ import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
-import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
@@ -237,6 +237,6 @@ public final class ReadCommand implements Callable<Integer> {
               ? TopicWords.count(bytes.size(), "byte") + " (binary)"
               : encoding.format(bytes);
     }
-    return new Cell(DisplayText.cut(DisplayText.printable(text), columns), Ink.PLAIN);
+    return new Cell(DisplayText.cut(DisplayText.printable(text), columns), TextStyle.PLAIN);
   }
 }

@@ -102,7 +102,7 @@ public final class CommitCommand implements Callable<Integer> {
       if (!dryRun) {
         unused.checkWriter(client, server.source());
       }
-      return tally.exitCodeOfDoing();
+      return tally.exitCodeAllowingEmpty();
     }
   }
 

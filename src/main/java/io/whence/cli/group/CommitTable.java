@@ -2,9 +2,9 @@ package io.whence.cli.group;
 
 import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
-import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
+import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.v1.CommitOffsetResponse;
@@ -29,9 +29,10 @@ record CommitTable(OutputOptions output) {
             + ", source "
             + DisplayText.printable(response.getSource())
             + (dryRun ? ": dry run, nothing was committed" : ""),
-        Ink.BOLD);
+        TextStyle.BOLD);
     if (response.getReplayed()) {
-      output.line("  duplicate request ID: showing the result of the earlier request", Ink.YELLOW);
+      output.line(
+          "  duplicate request ID: showing the result of the earlier request", TextStyle.YELLOW);
     }
     output.line("");
     output.table(table(response));
@@ -57,11 +58,11 @@ record CommitTable(OutputOptions output) {
   }
 
   private static Cell outcome(CommitOutcome outcome) {
-    Ink ink =
+    TextStyle ink =
         switch (outcome) {
-          case COMMIT_OUTCOME_COMMITTED, COMMIT_OUTCOME_UNCHANGED -> Ink.GREEN;
-          case COMMIT_OUTCOME_FAILED -> Ink.RED;
-          default -> Ink.YELLOW;
+          case COMMIT_OUTCOME_COMMITTED, COMMIT_OUTCOME_UNCHANGED -> TextStyle.GREEN;
+          case COMMIT_OUTCOME_FAILED -> TextStyle.RED;
+          default -> TextStyle.YELLOW;
         };
     return new Cell(Cells.words(outcome, "COMMIT_OUTCOME_"), ink);
   }

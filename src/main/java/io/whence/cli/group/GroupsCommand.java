@@ -8,9 +8,9 @@ import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
-import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
+import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.cli.output.TopicWords;
@@ -72,7 +72,7 @@ public final class GroupsCommand implements Callable<Integer> {
     Tally tally = new Tally();
     Membership.countFailures(response, tally);
     tally.printFailures(output);
-    return tally.exitCodeOfDoing();
+    return tally.exitCodeAllowingEmpty();
   }
 
   private void printTable(ListGroupsResponse response, TimeDisplay times) {
@@ -88,7 +88,7 @@ public final class GroupsCommand implements Callable<Integer> {
             + ": "
             + TopicWords.count(response.getGroupsCount(), "group"));
     for (String warning : response.getWarningsList()) {
-      output.line("    warning: " + DisplayText.printable(warning), Ink.YELLOW);
+      output.line("    warning: " + DisplayText.printable(warning), TextStyle.YELLOW);
     }
   }
 

@@ -1,7 +1,7 @@
 package io.whence.cli.group;
 
 import io.whence.cli.output.Cells;
-import io.whence.cli.output.Ink;
+import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.cli.output.TopicWords;
@@ -103,7 +103,7 @@ final class LagCells {
     long knownMs = largestKnownTimeLagMs(group);
     return knownMs == 0
         ? Cells.unknown()
-        : new Cell("at least " + TimeDisplay.span(knownMs), Ink.YELLOW);
+        : new Cell("at least " + TimeDisplay.span(knownMs), TextStyle.YELLOW);
   }
 
   static Cell span(PartitionLag lag) {
@@ -124,14 +124,14 @@ final class LagCells {
 
   static Cell status(PartitionLag lag) {
     if (isUncommitted(lag)) {
-      return new Cell("no commit", Ink.YELLOW);
+      return new Cell("no commit", TextStyle.YELLOW);
     }
-    Ink ink =
+    TextStyle ink =
         switch (lag.getStatus()) {
-          case LAG_STATUS_CAUGHT_UP -> Ink.GREEN;
-          case LAG_STATUS_BEHIND -> Ink.PLAIN;
-          case LAG_STATUS_FAILED -> Ink.RED;
-          default -> Ink.YELLOW;
+          case LAG_STATUS_CAUGHT_UP -> TextStyle.GREEN;
+          case LAG_STATUS_BEHIND -> TextStyle.PLAIN;
+          case LAG_STATUS_FAILED -> TextStyle.RED;
+          default -> TextStyle.YELLOW;
         };
     return new Cell(Cells.words(lag.getStatus(), "LAG_STATUS_"), ink);
   }
@@ -142,10 +142,10 @@ final class LagCells {
   static Cell trend(LagTrend trend) {
     String words = Cells.words(trend, "LAG_TREND_");
     return switch (trend) {
-      case LAG_TREND_CATCHING_UP -> new Cell(words, Ink.GREEN);
+      case LAG_TREND_CATCHING_UP -> new Cell(words, TextStyle.GREEN);
       case LAG_TREND_STEADY -> Cell.of(words);
-      case LAG_TREND_FALLING_BEHIND -> new Cell(words, Ink.YELLOW);
-      case LAG_TREND_STALLED -> new Cell(words, Ink.RED);
+      case LAG_TREND_FALLING_BEHIND -> new Cell(words, TextStyle.YELLOW);
+      case LAG_TREND_STALLED -> new Cell(words, TextStyle.RED);
       default -> BLANK;
     };
   }
@@ -160,7 +160,7 @@ final class LagCells {
     if (!present) {
       return BLANK;
     }
-    return ms == 0 ? new Cell("none left", Ink.RED) : Cell.of(TimeDisplay.span(ms));
+    return ms == 0 ? new Cell("none left", TextStyle.RED) : Cell.of(TimeDisplay.span(ms));
   }
 
   static Cell notes(PartitionLag lag) {
@@ -177,19 +177,19 @@ final class LagCells {
     if (lag.getFutureTimestamp()) {
       notes.add("future");
     }
-    return new Cell(String.join(", ", notes), Ink.YELLOW);
+    return new Cell(String.join(", ", notes), TextStyle.YELLOW);
   }
 
   static Cell notes(GroupLag group) {
     if (group.hasError()) {
-      return new Cell("failed", Ink.RED);
+      return new Cell("failed", TextStyle.RED);
     }
     String notes = notes(group.getSum()).text();
     if (isShareGroup(group)) {
-      return new Cell(notes.isEmpty() ? "share group" : "share group, " + notes, Ink.YELLOW);
+      return new Cell(notes.isEmpty() ? "share group" : "share group, " + notes, TextStyle.YELLOW);
     }
     boolean consumes = group.getExists() || group.getSum().getPartitionsUncommitted() > 0;
-    return new Cell(consumes ? notes : "no committed offsets", Ink.YELLOW);
+    return new Cell(consumes ? notes : "no committed offsets", TextStyle.YELLOW);
   }
 
   static Cell notes(LagSum sum) {
@@ -204,7 +204,7 @@ final class LagCells {
     note(notes, sum.getPartitionsAheadOfEnd(), "ahead of end");
     note(notes, sum.getPartitionsUnreadable(), "unreadable");
     note(notes, sum.getPartitionsFailed(), "failed");
-    return new Cell(String.join(", ", notes), Ink.YELLOW);
+    return new Cell(String.join(", ", notes), TextStyle.YELLOW);
   }
 
   private static void note(List<String> notes, int count, String label) {

@@ -310,7 +310,7 @@ public final class LagCommand implements Callable<Integer> {
     }
     tally.printFailures(output);
     return isFound(response) || tally.hasFailures()
-        ? tally.exitCodeOfDoing()
+        ? tally.exitCodeAllowingEmpty()
         : ExitCode.NOTHING_FOUND;
   }
 

@@ -2,9 +2,9 @@ package io.whence.cli.group;
 
 import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
-import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
+import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
@@ -39,7 +39,7 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean consumer
 
   /** Prints one group: each partition, and the sums. */
   public void print(GetGroupLagResponse response, GroupLag group, String isolation) {
-    output.line(heading(group), Ink.BOLD);
+    output.line(heading(group), TextStyle.BOLD);
     printSource(response, isolation);
     if (group.getPartitionsCount() > 0) {
       TextTable table = partitionTable();
@@ -103,7 +103,7 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean consumer
         LagCells.trend(sum.getTrend()),
         LagCells.catchUp(sum.getCatchUpMs()),
         LagCells.retentionMargin(sum.hasRetentionMarginMs(), sum.getRetentionMarginMs()),
-        new Cell(String.join(", ", summary.getUnsubscribedTopicsList()), Ink.YELLOW),
+        new Cell(String.join(", ", summary.getUnsubscribedTopicsList()), TextStyle.YELLOW),
         LagCells.notes(group));
   }
 
@@ -115,7 +115,7 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean consumer
             + isolation
             + ", at "
             + times.text(response.getServerTimeMs()),
-        Ink.DIM);
+        TextStyle.DIM);
     output.line("");
   }
 

@@ -184,7 +184,7 @@ public final class OffsetsCommand implements Callable<Integer> {
       response.getResultsList().forEach(result -> table.print(response, result));
       tally.printFailures(output);
     }
-    return tally.hasFailures() || found ? tally.exitCodeOfDoing() : ExitCode.NOTHING_FOUND;
+    return tally.hasFailures() || found ? tally.exitCodeAllowingEmpty() : ExitCode.NOTHING_FOUND;
   }
 
   private int delete(List<String> groups, List<TopicPartitions> topics) {

@@ -2,9 +2,9 @@ package io.whence.cli.group;
 
 import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
-import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
+import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
@@ -52,13 +52,13 @@ record OffsetsTable(OutputOptions output, TimeDisplay times) {
         "group "
             + DisplayText.printable(result.getGroup())
             + (result.getExists() || result.hasError() ? "" : ": no committed offsets"),
-        Ink.BOLD);
+        TextStyle.BOLD);
     output.line(
         "  source "
             + DisplayText.printable(response.getSource())
             + ", at "
             + times.text(response.getServerTimeMs()),
-        Ink.DIM);
+        TextStyle.DIM);
     output.line("");
     if (result.getOffsetsCount() > 0) {
       output.table(offsets(result));
@@ -138,11 +138,11 @@ record OffsetsTable(OutputOptions output, TimeDisplay times) {
   private static Cell status(OffsetResult offset) {
     OffsetStatus status = offset.getStatus();
     String resume = offset.hasSafeNextOffset() ? ": resume from " + offset.getSafeNextOffset() : "";
-    Ink ink =
+    TextStyle ink =
         switch (status) {
-          case OFFSET_STATUS_CURRENT -> Ink.GREEN;
-          case OFFSET_STATUS_FAILED -> Ink.RED;
-          default -> Ink.YELLOW;
+          case OFFSET_STATUS_CURRENT -> TextStyle.GREEN;
+          case OFFSET_STATUS_FAILED -> TextStyle.RED;
+          default -> TextStyle.YELLOW;
         };
     return new Cell(Cells.words(status, "OFFSET_STATUS_") + resume, ink);
   }

@@ -2,10 +2,10 @@ package io.whence.cli.group;
 
 import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
-import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.Tally;
+import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
@@ -47,16 +47,16 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
             + ": "
             + DisplayText.printable(target)
             + targetTime,
-        Ink.BOLD);
+        TextStyle.BOLD);
     output.line(
         "  source "
             + DisplayText.printable(plan.getSource())
             + ", plan expires at "
             + times.text(plan.getExpiresAtMs()),
-        Ink.DIM);
+        TextStyle.DIM);
     String common = commonReason(plan);
     if (!common.isEmpty()) {
-      output.line("  move: " + DisplayText.printable(common), Ink.PLAIN);
+      output.line("  move: " + DisplayText.printable(common), TextStyle.PLAIN);
     }
     output.line("");
     output.table(table(plan, common));
@@ -71,7 +71,7 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
             + TopicWords.count(applied.getPartitionsCount(), "partition")
             + " of group "
             + DisplayText.printable(applied.getGroup()),
-        Ink.BOLD);
+        TextStyle.BOLD);
     output.line("");
     if (applied.getPartitionsCount() == 0) {
       return;
@@ -194,7 +194,7 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
               : count.applyAsLong(reset);
     }
     return resets.stream().anyMatch(reset -> isUnknown(reset, counted.test(reset)))
-        ? new Cell("<=" + sum, Ink.YELLOW)
+        ? new Cell("<=" + sum, TextStyle.YELLOW)
         : Cells.number(resets.stream().anyMatch(counted), sum);
   }
 
@@ -207,11 +207,11 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
   }
 
   private static Cell outcome(PlanOutcome outcome) {
-    Ink ink =
+    TextStyle ink =
         switch (outcome) {
-          case PLAN_OUTCOME_MOVE, PLAN_OUTCOME_UNCHANGED -> Ink.GREEN;
-          case PLAN_OUTCOME_FAILED -> Ink.RED;
-          default -> Ink.YELLOW;
+          case PLAN_OUTCOME_MOVE, PLAN_OUTCOME_UNCHANGED -> TextStyle.GREEN;
+          case PLAN_OUTCOME_FAILED -> TextStyle.RED;
+          default -> TextStyle.YELLOW;
         };
     return new Cell(Cells.words(outcome, "PLAN_OUTCOME_"), ink);
   }

@@ -19,9 +19,9 @@ import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
-import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
+import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TopicWords;
 import io.whence.cli.output.Watch;
 import io.whence.v1.ApplyResetRequest;
@@ -252,7 +252,7 @@ public final class ResetCommand implements Callable<Integer> {
             .setScan(budget.options(false));
     if (file.isPresent()) {
       boolean unattended = mode.apply || export;
-      boolean preview = !unattended && (mode.dryRun || !output.isTable() || !Consent.canAsk());
+      boolean preview = !unattended && (mode.dryRun || !output.isTable() || !Consent.canPrompt());
       return file.get()
           .requests(
               base.build(),
@@ -283,7 +283,7 @@ public final class ResetCommand implements Callable<Integer> {
       new GroupCsv(output).plans(plans);
     } else if (!export) {
       if (!target.note().isEmpty()) {
-        output.line("  " + target.note(), Ink.PLAIN);
+        output.line("  " + target.note(), TextStyle.PLAIN);
       }
       plans.forEach(plan -> table.print(plan, target.words()));
       output.out().flush();
@@ -307,7 +307,7 @@ public final class ResetCommand implements Callable<Integer> {
     if (isPreview()) {
       return false;
     }
-    if (!Consent.canAsk()) {
+    if (!Consent.canPrompt()) {
       throw new BadInputException(
           "--apply",
           "nothing was changed because there is no terminal for a prompt; add --apply to"

@@ -1,8 +1,8 @@
 package io.whence.cli.histogram;
 
 import io.whence.cli.output.DisplayText;
-import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.cli.output.TopicWords;
 import io.whence.v1.GetHistogramResponse;
@@ -22,7 +22,7 @@ record HistogramChart(OutputOptions output, TimeDisplay times) {
             + times.text(response.getFromMs())
             + " to "
             + times.text(response.getToMs()),
-        Ink.BOLD);
+        TextStyle.BOLD);
     output.line(
         "  source %s, %s, %s, %s per bucket"
             .formatted(
@@ -30,7 +30,7 @@ record HistogramChart(OutputOptions output, TimeDisplay times) {
                 isolation,
                 TopicWords.count(response.getPartitionsCount(), "partition"),
                 TimeDisplay.span(response.getBucketMs())),
-        Ink.DIM);
+        TextStyle.DIM);
     output.line("");
     List<String> labels = labels(response);
     long peak = Collections.max(response.getTotalsList());
@@ -45,9 +45,10 @@ record HistogramChart(OutputOptions output, TimeDisplay times) {
       boolean incomplete = bucket < response.getIncompleteBuckets();
       String text = format.formatted(labels.get(bucket), count(total, incomplete)) + " │";
       String bar = bar(total, peak, Math.min(MAX_BAR_COLUMNS, output.columns() - text.length()));
-      output.line(text + (incomplete ? Ink.YELLOW : Ink.GREEN).paint(bar, output.colour()));
+      output.line(
+          text + (incomplete ? TextStyle.YELLOW : TextStyle.GREEN).paint(bar, output.colour()));
     }
-    output.line(Ink.BOLD.paint(format.formatted("sum", sum), output.colour()));
+    output.line(TextStyle.BOLD.paint(format.formatted("sum", sum), output.colour()));
     output.line("");
   }
 

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /** Table cells that several commands share. */
 public final class Cells {
-  private static final Cell NONE = new Cell("–", Ink.DIM);
+  private static final Cell NONE = new Cell("–", TextStyle.DIM);
 
   private Cells() {}
 
@@ -22,15 +22,15 @@ public final class Cells {
 
   /** Returns the cell for a value that the server did not compute within the scan budget. */
   public static Cell unknown() {
-    return new Cell("unknown", Ink.YELLOW);
+    return new Cell("unknown", TextStyle.YELLOW);
   }
 
   public static Cell outcome(Outcome outcome) {
-    Ink ink =
+    TextStyle ink =
         switch (outcome) {
-          case OUTCOME_FOUND -> Ink.GREEN;
-          case OUTCOME_FAILED -> Ink.RED;
-          default -> Ink.YELLOW;
+          case OUTCOME_FOUND -> TextStyle.GREEN;
+          case OUTCOME_FAILED -> TextStyle.RED;
+          default -> TextStyle.YELLOW;
         };
     return new Cell(words(outcome, "OUTCOME_"), ink);
   }
@@ -70,6 +70,7 @@ public final class Cells {
       notes.add("LogAppendTime");
     }
     Stream.of(more).filter(note -> !note.isEmpty()).forEach(notes::add);
-    return new Cell(String.join(", ", notes), startCut || future ? Ink.YELLOW : Ink.PLAIN);
+    return new Cell(
+        String.join(", ", notes), startCut || future ? TextStyle.YELLOW : TextStyle.PLAIN);
   }
 }

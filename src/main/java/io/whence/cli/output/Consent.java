@@ -29,7 +29,7 @@ public final class Consent {
       return;
     }
     String printable = DisplayText.printable(effect);
-    if (!canAsk()) {
+    if (!canPrompt()) {
       throw new BadInputException(
           "--yes",
           printable
@@ -42,7 +42,7 @@ public final class Consent {
   }
 
   /** Returns whether standard input is a terminal. */
-  public static boolean canAsk() {
+  public static boolean canPrompt() {
     return Boolean.getBoolean("whence.asks");
   }
 

@@ -121,7 +121,7 @@ public final class OutputOptions {
   }
 
   /** Prints prose, wrapped to the terminal's width. */
-  public void line(String text, Ink ink) {
+  public void line(String text, TextStyle ink) {
     DisplayText.wrap(text, columns()).forEach(line -> out().println(ink.paint(line, colour())));
   }
 
@@ -153,7 +153,7 @@ public final class OutputOptions {
   /** Prints a caveat below a table, or to standard error for other formats. */
   public void note(String message) {
     if (isTable()) {
-      line("  " + DisplayText.printable(message), Ink.YELLOW);
+      line("  " + DisplayText.printable(message), TextStyle.YELLOW);
     } else {
       warn(message);
     }

@@ -38,18 +38,19 @@ final class TableLayout {
   List<String> lines(int rowCount, boolean hasSums) {
     fit();
     if (inlineColumns.stream().anyMatch(column -> !column.upper().isEmpty())) {
-      addAligned(column -> new Cell(column.upper(), Ink.BOLD));
+      addAligned(column -> new Cell(column.upper(), TextStyle.BOLD));
     }
-    addAligned(column -> new Cell(column.lower(), Ink.BOLD));
+    addAligned(column -> new Cell(column.lower(), TextStyle.BOLD));
     String rule =
-        Ink.DIM.paint(INDENT + "─".repeat(Math.max(0, usedWidth() - INDENT.length())), colour);
+        TextStyle.DIM.paint(
+            INDENT + "─".repeat(Math.max(0, usedWidth() - INDENT.length())), colour);
     lines.add(rule);
     IntStream.range(0, rowCount).forEach(this::addRow);
     if (hasSums) {
       lines.add(rule);
       addRow(rowCount);
     }
-    footnotes.forEach(note -> addWrapped(INDENT + note, Ink.PLAIN));
+    footnotes.forEach(note -> addWrapped(INDENT + note, TextStyle.PLAIN));
     return lines;
   }
 
@@ -142,7 +143,7 @@ final class TableLayout {
     if (headings != null
         && !headings.cells().get(row).equals(EMPTY)
         && (row == 0 || !headings.cells().get(row).equals(headings.cells().get(row - 1)))) {
-      addWrapped(INDENT + headings.cells().get(row).text(), Ink.BOLD);
+      addWrapped(INDENT + headings.cells().get(row).text(), TextStyle.BOLD);
     }
     addAligned(column -> column.cells().get(row));
     for (TableColumn column : columnsBelowRow) {
@@ -174,7 +175,7 @@ final class TableLayout {
     return Optional.of(count == 1 ? "" : count + " rows above: ");
   }
 
-  private void addWrapped(String text, Ink ink) {
+  private void addWrapped(String text, TextStyle ink) {
     DisplayText.wrap(text, width).forEach(line -> lines.add(ink.paint(line, colour)));
   }
 

@@ -59,7 +59,7 @@ public final class Tally {
   /** Prints the failures below a table, or else to standard error. JSON already contains them. */
   public void printFailures(OutputOptions output) {
     if (output.isTable()) {
-      lines(output).forEach(line -> output.line(line, Ink.RED));
+      lines(output).forEach(line -> output.line(line, TextStyle.RED));
     } else if (!output.json()) {
       printFailuresToStderr(output);
     }
@@ -74,7 +74,7 @@ public final class Tally {
   }
 
   /** Returns the exit code of a command for which an empty result is a success. */
-  public int exitCodeOfDoing() {
+  public int exitCodeAllowingEmpty() {
     return failures.isEmpty() ? ExitCode.ANSWERED : ExitCode.SOME_FAILED;
   }
 

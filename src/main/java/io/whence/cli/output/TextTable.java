@@ -13,13 +13,13 @@ public final class TextTable {
   public record Column(String header, boolean right) {}
 
   /** A styled cell, whose control characters are escaped. */
-  public record Cell(String text, Ink ink) {
+  public record Cell(String text, TextStyle ink) {
     public Cell {
       text = DisplayText.printable(text);
     }
 
     public static Cell of(Object value) {
-      return new Cell(String.valueOf(value), Ink.PLAIN);
+      return new Cell(String.valueOf(value), TextStyle.PLAIN);
     }
   }
 

@@ -86,7 +86,7 @@ final class LocalKafka implements LocalSource {
                     requestTimeout,
                     Clock.systemUTC(),
                     threads.workers,
-                    KafkaGroupOptions.usualTransactionPrefix(name),
+                    KafkaGroupOptions.defaultTransactionPrefix(name),
                     new KafkaGroupOptions.RequestMemory(UNLIMITED, MAX_REQUEST_IDS)),
                 opened.clients(),
                 Optional.empty());

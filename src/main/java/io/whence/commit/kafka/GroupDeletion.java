@@ -9,7 +9,7 @@ import io.whence.commit.rules.CommitFailures;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.KafkaErrors;
-import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.protocol.commit.OffsetBatches;
 import io.whence.model.TopicName;
 import io.whence.model.TopicPartition;
@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
  * group at a time.
  */
 final class GroupDeletion {
-  private final RenewedAdmin admin;
+  private final ReconnectingAdmin admin;
   private final OffsetReads reads;
   private final GroupMembers members;
   private final GroupFailures failures;
 
-  GroupDeletion(RenewedAdmin admin, GuardedCommits context) {
+  GroupDeletion(ReconnectingAdmin admin, GuardedCommits context) {
     this.admin = admin;
     reads = context.reads();
     members = context.members();

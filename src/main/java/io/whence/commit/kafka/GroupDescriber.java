@@ -5,7 +5,7 @@ import io.whence.commit.GroupKind;
 import io.whence.commit.Membership;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.ReconnectingAdmin;
 import io.whence.source.BrokerWait;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,13 +27,13 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
  * other types as not found. Thread safety: one thread at a time.
  */
 final class GroupDescriber {
-  private final RenewedAdmin admin;
+  private final ReconnectingAdmin admin;
   private final Deadline deadline;
   private final BrokerWait wait;
   private final Map<String, Membership> found = new HashMap<>();
   private final Map<String, RuntimeException> failures = new HashMap<>();
 
-  GroupDescriber(RenewedAdmin admin, Deadline deadline, BrokerWait wait) {
+  GroupDescriber(ReconnectingAdmin admin, Deadline deadline, BrokerWait wait) {
     this.admin = admin;
     this.deadline = deadline;
     this.wait = wait;

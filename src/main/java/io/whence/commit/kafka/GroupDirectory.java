@@ -7,7 +7,7 @@ import io.whence.commit.GroupState;
 import io.whence.commit.GroupsRead;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.ReconnectingAdmin;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
@@ -39,11 +39,11 @@ final class GroupDirectory {
 
   private static final String CONSUMERS = "consumer";
 
-  private final RenewedAdmin admin;
+  private final ReconnectingAdmin admin;
   private final GroupFailures failures;
   private final OffsetsLeaders leaders;
 
-  GroupDirectory(RenewedAdmin admin, GroupFailures failures, OffsetsLeaders leaders) {
+  GroupDirectory(ReconnectingAdmin admin, GroupFailures failures, OffsetsLeaders leaders) {
     this.admin = admin;
     this.failures = failures;
     this.leaders = leaders;

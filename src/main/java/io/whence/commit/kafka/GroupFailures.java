@@ -1,7 +1,7 @@
 package io.whence.commit.kafka;
 
 import io.whence.kafka.KafkaErrors;
-import io.whence.kafka.KafkaText;
+import io.whence.kafka.KafkaFailureText;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -40,7 +40,7 @@ final class GroupFailures {
             + "': it is unknown whether "
             + subject
             + "; check the committed offsets or retry the request ("
-            + KafkaText.of(KafkaErrors.cause(failure))
+            + KafkaFailureText.of(KafkaErrors.cause(failure))
             + ")",
         "source",
         source,
@@ -83,7 +83,7 @@ final class GroupFailures {
       return known;
     }
     ErrorReason reason = KafkaErrors.GROUP.reason(cause);
-    String message = subject + ": " + advice(reason) + " (" + KafkaText.of(cause) + ")";
+    String message = subject + ": " + advice(reason) + " (" + KafkaFailureText.of(cause) + ")";
     return reason == ErrorReason.INTERNAL
         ? WhenceException.causedBy(cause, reason, message, facts)
         : WhenceException.of(reason, message, facts);

@@ -4,7 +4,7 @@ import io.smallrye.mutiny.Uni;
 import io.whence.commit.Group;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.ReconnectingAdmin;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
@@ -32,7 +32,7 @@ final class GroupFetch {
   /** Bounds memory, because a call's partition limit applies only after the fetch. */
   private static final int MAX_OFFSETS = 500_000;
 
-  private final RenewedAdmin admin;
+  private final ReconnectingAdmin admin;
   private final Duration timeout;
   private final BrokerWait wait;
   private final Map<String, Group> groups = new HashMap<>();
@@ -46,7 +46,7 @@ final class GroupFetch {
     }
   }
 
-  GroupFetch(RenewedAdmin admin, Duration timeout, BrokerWait wait) {
+  GroupFetch(ReconnectingAdmin admin, Duration timeout, BrokerWait wait) {
     this.admin = admin;
     this.timeout = timeout;
     this.wait = wait;

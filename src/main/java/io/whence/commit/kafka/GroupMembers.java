@@ -3,7 +3,7 @@ package io.whence.commit.kafka;
 import io.whence.commit.Membership;
 import io.whence.commit.Membership.Member;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.ReconnectingAdmin;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
@@ -18,9 +18,9 @@ import org.apache.kafka.common.KafkaException;
  * Thread safety: thread-safe.
  */
 final class GroupMembers {
-  private final RenewedAdmin admin;
+  private final ReconnectingAdmin admin;
 
-  GroupMembers(RenewedAdmin admin) {
+  GroupMembers(ReconnectingAdmin admin) {
     this.admin = admin;
   }
 

@@ -21,7 +21,7 @@ import io.whence.commit.kafka.cluster.SharingOptions;
 import io.whence.commit.kafka.cluster.StateTopic;
 import io.whence.commit.kafka.cluster.StateTopicSetup;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.client.ClientFactory;
 import io.whence.kafka.protocol.commit.OffsetRequests;
 import io.whence.kafka.protocol.commit.ProtocolClient;
@@ -61,8 +61,8 @@ import org.apache.kafka.common.KafkaException;
  */
 public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   private final KafkaGroupOptions options;
-  private final RenewedAdmin readAdmin;
-  private final RenewedAdmin commitAdmin;
+  private final ReconnectingAdmin readAdmin;
+  private final ReconnectingAdmin commitAdmin;
   private final GroupQueues queues;
   private final RequestIdCache requestIds;
   private final GroupFailures failures;
@@ -79,8 +79,8 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   private KafkaGroupOffsets(
       KafkaGroupOptions options,
       ClientFactory clients,
-      RenewedAdmin readAdmin,
-      RenewedAdmin commitAdmin,
+      ReconnectingAdmin readAdmin,
+      ReconnectingAdmin commitAdmin,
       Optional<SharingOptions> cluster) {
     this.options = options;
     this.readAdmin = readAdmin;
@@ -130,7 +130,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
    */
   public static KafkaGroupOffsets open(
       KafkaGroupOptions options, ClientFactory clients, Optional<SharingOptions> cluster) {
-    List<RenewedAdmin> admins = new ArrayList<>();
+    List<ReconnectingAdmin> admins = new ArrayList<>();
     try {
       admins.add(admin(options, clients, "groups"));
       admins.add(admin(options, clients, "commits"));
@@ -140,13 +140,16 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
       return offsets;
 
     } catch (RuntimeException e) {
-      admins.forEach(RenewedAdmin::close);
+      admins.forEach(ReconnectingAdmin::close);
       throw e;
     }
   }
 
   private static StateTopic stateTopic(
-      KafkaGroupOptions options, SharingOptions shared, RenewedAdmin admin, ProtocolClient client) {
+      KafkaGroupOptions options,
+      SharingOptions shared,
+      ReconnectingAdmin admin,
+      ProtocolClient client) {
     StateTopicSetup setup =
         new StateTopicSetup(
             admin,
@@ -171,9 +174,10 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
         options.requestTimeout());
   }
 
-  private static RenewedAdmin admin(KafkaGroupOptions options, ClientFactory clients, String role) {
+  private static ReconnectingAdmin admin(
+      KafkaGroupOptions options, ClientFactory clients, String role) {
     try {
-      return RenewedAdmin.create(
+      return ReconnectingAdmin.create(
           () -> clients.withKnownBrokers(ClientSettings.admin(options, role)),
           options.requestTimeout());
     } catch (IllegalArgumentException e) {

@@ -48,7 +48,7 @@ public record KafkaGroupOptions(
   }
 
   /** Returns a source's default transactional ID prefix. */
-  public static String usualTransactionPrefix(String source) {
+  public static String defaultTransactionPrefix(String source) {
     return "whence-" + source + "-";
   }
 }

@@ -4,7 +4,7 @@ import io.whence.commit.CommittedOffset;
 import io.whence.commit.Group;
 import io.whence.commit.GroupState;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.protocol.commit.Backoff;
 import io.whence.kafka.protocol.commit.OffsetRequests;
 import io.whence.model.Cancellation;
@@ -39,10 +39,10 @@ final class OffsetReads {
   private static final GroupState UNKNOWN_MEMBERS =
       new GroupState(GroupState.SIMPLE.kind(), -1, -1);
 
-  private final RenewedAdmin admin;
+  private final ReconnectingAdmin admin;
   private final OffsetRequests requests;
 
-  OffsetReads(RenewedAdmin admin, OffsetRequests requests) {
+  OffsetReads(ReconnectingAdmin admin, OffsetRequests requests) {
     this.admin = admin;
     this.requests = requests;
   }

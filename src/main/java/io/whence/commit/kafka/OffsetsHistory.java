@@ -4,7 +4,7 @@ import io.whence.commit.format.OffsetChanges;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.GrouplessConsumer;
-import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.client.ClientFactory;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
@@ -47,14 +47,14 @@ final class OffsetsHistory {
    */
   private static final Duration SETTLING = Duration.ofMillis(250);
 
-  private final RenewedAdmin admin;
+  private final ReconnectingAdmin admin;
   private final ClientFactory clients;
   private final KafkaGroupOptions options;
   private final GroupFailures failures;
   private final Semaphore readers = new Semaphore(MAX_READERS);
 
   OffsetsHistory(
-      RenewedAdmin admin,
+      ReconnectingAdmin admin,
       ClientFactory clients,
       KafkaGroupOptions options,
       GroupFailures failures) {

@@ -2,7 +2,7 @@ package io.whence.commit.kafka;
 
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.ReconnectingAdmin;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import java.util.List;
@@ -20,11 +20,11 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * Thread safety: thread-safe.
  */
 final class OffsetsLeaders {
-  private final RenewedAdmin admin;
+  private final ReconnectingAdmin admin;
   private final GroupFailures failures;
   private final String source;
 
-  OffsetsLeaders(RenewedAdmin admin, GroupFailures failures, String source) {
+  OffsetsLeaders(ReconnectingAdmin admin, GroupFailures failures, String source) {
     this.admin = admin;
     this.failures = failures;
     this.source = source;

@@ -5,7 +5,7 @@ import io.whence.commit.FetchedShareGroups;
 import io.whence.commit.ShareOffset;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.ReconnectingAdmin;
 import io.whence.model.TopicPartition;
 import io.whence.source.BrokerWait;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import org.apache.kafka.clients.admin.ListShareGroupOffsetsResult;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 
 /** Reads the start offsets and lag of share groups with DescribeShareGroupOffsets. Immutable. */
-record ShareGroupFetch(RenewedAdmin admin, GroupFailures failures) {
+record ShareGroupFetch(ReconnectingAdmin admin, GroupFailures failures) {
   private static final Comparator<TopicPartition> ORDER =
       Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 

@@ -10,7 +10,7 @@ import io.whence.commit.rules.CommitRules;
 import io.whence.commit.rules.EntryFacts;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.TopicIds;
 import io.whence.kafka.protocol.commit.OffsetRequests;
 import io.whence.model.ErrorReason;
@@ -53,7 +53,7 @@ final class TopicChecks {
 
   private static final int MAX_CACHED_TOPICS = 2_000;
 
-  private final RenewedAdmin admin;
+  private final ReconnectingAdmin admin;
   private final OffsetRequests requests;
   private final GroupFailures failures;
   private final Cache<String, TopicDescription> cache =
@@ -66,7 +66,7 @@ final class TopicChecks {
    */
   record Checked(List<EntryFacts> facts, Optional<Group> committed) {}
 
-  TopicChecks(RenewedAdmin admin, OffsetRequests requests, GroupFailures failures) {
+  TopicChecks(ReconnectingAdmin admin, OffsetRequests requests, GroupFailures failures) {
     this.admin = admin;
     this.requests = requests;
     this.failures = failures;

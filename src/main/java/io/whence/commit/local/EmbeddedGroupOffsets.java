@@ -276,7 +276,7 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
   }
 
   /** Returns counts for metrics, excluding unreadable partitions. */
-  public GroupFigures figures() {
+  public GroupOffsetCounts figures() {
     long nowMs = options.clock().millis();
     long[] counts = new long[2];
     int groups = 0;
@@ -284,9 +284,9 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
       for (Group group : partition.groups()) {
         groups++;
         counts[0] += group.offsetCount();
-        counts[1] += expiry.expired(group, nowMs + GroupFigures.SOON_MS).size();
+        counts[1] += expiry.expired(group, nowMs + GroupOffsetCounts.SOON_MS).size();
       }
     }
-    return new GroupFigures(groups, counts[0], counts[1], capacity.used());
+    return new GroupOffsetCounts(groups, counts[0], counts[1], capacity.used());
   }
 }

@@ -41,7 +41,7 @@ final class PlanRejections {
    * planning. Unrelated failures are returned unchanged.
    */
   static WhenceException outdated(
-      KeptPlan kept, PlannedReset planned, CommitResult result, WhenceException failure) {
+      PlanState kept, PlannedReset planned, CommitResult result, WhenceException failure) {
     return switch (failure.reason()) {
       case CONFLICT, FENCED, REGRESSION ->
           outdated(
@@ -88,7 +88,7 @@ final class PlanRejections {
         failure.reason(), failure.getMessage() + text, metadataPairs(failure).toArray());
   }
 
-  private static String remedy(KeptPlan kept) {
+  private static String remedy(PlanState kept) {
     return kept.isMaybeApplied()
         ? "; an earlier attempt to apply this plan may have succeeded; check the committed offsets and create a new plan"
         : "; nothing was changed, create a new plan";
@@ -104,7 +104,7 @@ final class PlanRejections {
     return offset.isPresent() ? "offset " + offset.getAsLong() : "nothing";
   }
 
-  private static WhenceException outdated(KeptPlan kept, PlannedReset planned, String change) {
+  private static WhenceException outdated(PlanState kept, PlannedReset planned, String change) {
     return rejection(
         ErrorReason.PLAN_OUTDATED,
         kept.plan(),

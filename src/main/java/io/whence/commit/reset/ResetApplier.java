@@ -54,7 +54,7 @@ public final class ResetApplier {
       String writer,
       GroupOffsets offsets,
       Cancellation cancellation) {
-    KeptPlan kept = plans.kept(planId);
+    PlanState kept = plans.kept(planId);
     Optional<CompletionStage<List<AppliedReset>>> earlier = kept.applied();
     if (earlier.isPresent()) {
       return earlier.get();
@@ -65,7 +65,7 @@ public final class ResetApplier {
             commit(kept, included, writer, offsets, cancellation)
                 .thenApply(
                     applied -> {
-                      plans.keepLonger(planId);
+                      plans.renew(planId);
                       return applied;
                     }));
   }
@@ -90,7 +90,7 @@ public final class ResetApplier {
   }
 
   private static CompletionStage<List<AppliedReset>> commit(
-      KeptPlan kept,
+      PlanState kept,
       List<PlannedReset> included,
       String writer,
       GroupOffsets offsets,
@@ -163,7 +163,7 @@ public final class ResetApplier {
   }
 
   private static void requireCommitted(
-      KeptPlan kept, List<PlannedReset> included, List<CommitResult> results) {
+      PlanState kept, List<PlannedReset> included, List<CommitResult> results) {
     if (kept.isMaybeApplied() && isAlreadyApplied(included, results)) {
       return;
     }

@@ -26,7 +26,7 @@ public final class ResetPlans {
 
   /** In order of expiry, unless the clock moves backwards. */
   @GuardedBy("lock")
-  private final Map<String, KeptPlan> plans = new LinkedHashMap<>();
+  private final Map<String, PlanState> plans = new LinkedHashMap<>();
 
   @GuardedBy("lock")
   private long partitionCount;
@@ -65,7 +65,7 @@ public final class ResetPlans {
   /** Stores a plan under its existing ID, unless a plan with that ID is already stored. */
   void adopt(ResetPlan plan) {
     synchronized (lock) {
-      if (plans.putIfAbsent(plan.id(), new KeptPlan(plan)) == null) {
+      if (plans.putIfAbsent(plan.id(), new PlanState(plan)) == null) {
         partitionCount += plan.partitions().size();
         dropOldest(clock.millis());
       }
@@ -88,9 +88,9 @@ public final class ResetPlans {
     }
   }
 
-  KeptPlan kept(String id) {
+  PlanState kept(String id) {
     synchronized (lock) {
-      KeptPlan kept = plans.get(id);
+      PlanState kept = plans.get(id);
       if (kept == null || kept.untilMs() <= clock.millis()) {
         throw WhenceException.of(
             ErrorReason.UNKNOWN_PLAN,
@@ -105,9 +105,9 @@ public final class ResetPlans {
   }
 
   /** Renews a plan's lifetime, so that a client whose response was lost can get the result. */
-  void keepLonger(String id) {
+  void renew(String id) {
     synchronized (lock) {
-      KeptPlan kept = plans.remove(id);
+      PlanState kept = plans.remove(id);
       if (kept != null) {
         kept.keepUntil(nextExpiryMs());
         plans.put(id, kept);
@@ -117,9 +117,9 @@ public final class ResetPlans {
 
   @GuardedBy("lock")
   private void dropOldest(long nowMs) {
-    Iterator<KeptPlan> oldestFirst = plans.values().iterator();
+    Iterator<PlanState> oldestFirst = plans.values().iterator();
     while (plans.size() > 1) {
-      KeptPlan oldest = oldestFirst.next();
+      PlanState oldest = oldestFirst.next();
       boolean overLimit = plans.size() > limits.plans() || partitionCount > limits.partitions();
       if (!overLimit && oldest.untilMs() > nowMs) {
         return;

@@ -3,8 +3,8 @@ package io.whence.kafka.client;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.whence.kafka.BackgroundTask;
 import io.whence.kafka.Deadline;
+import io.whence.kafka.KafkaFailureText;
 import io.whence.kafka.KafkaFault;
-import io.whence.kafka.KafkaText;
 import io.whence.model.ErrorReason;
 import java.time.Duration;
 import java.util.Optional;
@@ -164,7 +164,7 @@ public final class NetworkLoop<T> implements AutoCloseable {
         ? new KafkaFault(
             ErrorReason.NOT_AUTHORIZED,
             "authentication with the cluster failed: " + failure.getMessage())
-        : KafkaFault.unavailable("the connection failed: " + KafkaText.of(failure));
+        : KafkaFault.unavailable("the connection failed: " + KafkaFailureText.of(failure));
   }
 
   /** Fails all pending work, and waits briefly for the thread. */

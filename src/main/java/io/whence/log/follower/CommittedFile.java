@@ -70,7 +70,7 @@ final class CommittedFile {
   private static TimelineFile file(LogSnapshot log, SegmentView view) {
     Path directory = Objects.requireNonNull(view.file().path().getParent(), "has a directory");
     Path path = SegmentNames.path(directory, view.index().baseOffset(), SegmentNames.COMMITTED);
-    return new TimelineFile(path, new Key(log.hiddenFingerprint(view.index()), 0));
+    return new TimelineFile(path, new Key(log.abortedTransactionsHash(view.index()), 0));
   }
 
   static void delete(Path directory, long baseOffset) throws IOException {

@@ -137,7 +137,7 @@ final class FollowedCompactor {
   }
 
   private long rewrite(Pass pass, CompactionGroup group) throws IOException {
-    if (!pass.leader().isOfSameLog()) {
+    if (!pass.leader().isFromReplicatedLog()) {
       throw new CancellationException("the leader's log was replaced");
     }
     CompactionGroup remainingGroup = remaining(pass, group);

@@ -157,7 +157,7 @@ final class FollowedContents {
       stateChanged = true;
       changed = true;
     }
-    changed |= earlierTransactionsComplete && endOrphans(ends);
+    changed |= earlierTransactionsComplete && endTransactionsWithoutMarker(ends);
     changed |= head.setStart(ends.logStartOffset());
     previousEnds = latestEnds;
     latestEnds = ends;
@@ -170,7 +170,7 @@ final class FollowedContents {
    * a previous leader, and one may be inconsistent because the leader reads its last stable offset
    * after its high watermark.
    */
-  private boolean endOrphans(FollowedEnds ends) {
+  private boolean endTransactionsWithoutMarker(FollowedEnds ends) {
     long highWatermark = ends.highWatermark();
     long stableOffset = ends.lastStableOffset();
     for (FollowedEnds earlier : List.of(latestEnds, previousEnds)) {
@@ -182,7 +182,7 @@ final class FollowedContents {
       return false;
     }
     List<Damage> newUnknownOutcomes =
-        transactions.endOrphans(
+        transactions.endTransactionsWithoutMarker(
             stableOffset, endOffset, FollowedLoader.nameOf(context.partition()));
     unknownOutcomes.addAll(newUnknownOutcomes);
     stateChanged |= !newUnknownOutcomes.isEmpty();

@@ -139,7 +139,7 @@ public final class FollowedLog {
    * timestamps below {@code belowMs}. Lookups of later timestamps can then use the replica alone.
    * The bound is valid until {@link #restartAt} is called.
    */
-  public void proveHead(long endOffset, long belowMs) {
+  public void setHeadTimestampBound(long endOffset, long belowMs) {
     synchronized (lock) {
       // A backfill may have lowered the first offset since the caller read it.
       if (closeReason == null
@@ -321,7 +321,7 @@ public final class FollowedLog {
    */
   @GuardedBy("lock")
   private void storeCommittedTimeline() throws IOException {
-    if (snapshot.hidesSome(contents.segments().active().view().index())) {
+    if (snapshot.mayHaveUncommittedRecords(contents.segments().active().view().index())) {
       contents.sealAll();
       publish();
     }

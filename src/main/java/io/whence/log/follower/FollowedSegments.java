@@ -158,7 +158,7 @@ final class FollowedSegments extends LogSegments {
   /** Trims the first timeline to the log start if it is loaded; returns whether it changed. */
   boolean trimToLogStart() {
     LogSegment first = segments.get(0);
-    if (logStartOffset <= first.baseOffset() || first.view().slot().isUncuttable(logStartOffset)) {
+    if (logStartOffset <= first.baseOffset() || first.view().slot().isUntrimmable(logStartOffset)) {
       return false;
     }
     Optional<SegmentTimeline> untrimmed = first.view().timeline();

@@ -19,5 +19,5 @@ public interface LeaderRecords {
    *
    * @throws IOException if the identity of the log cannot be determined
    */
-  boolean isOfSameLog() throws IOException;
+  boolean isFromReplicatedLog() throws IOException;
 }

@@ -104,7 +104,8 @@ final class ReadCommittedTimelines {
             log.highWatermark(),
             log.transactions(),
             log.damages());
-    if (index.nextOffset() > log.lastStableOffset() || !singleSegmentLog.hidesSome(index)) {
+    if (index.nextOffset() > log.lastStableOffset()
+        || !singleSegmentLog.mayHaveUncommittedRecords(index)) {
       return Optional.empty();
     }
     long start = Math.max(index.baseOffset(), log.firstOffset());
@@ -189,7 +190,7 @@ final class ReadCommittedTimelines {
     if (isGrowing(index)) {
       return false;
     }
-    if (!log.hidesSome(index) || viewsWithAborts.containsKey(index.baseOffset())) {
+    if (!log.mayHaveUncommittedRecords(index) || viewsWithAborts.containsKey(index.baseOffset())) {
       return true;
     }
     Optional<SegmentView> stored = CommittedFile.read(log, view);
@@ -233,7 +234,7 @@ final class ReadCommittedTimelines {
   private void startSegment(LogSnapshot log, SegmentView view) {
     SegmentIndex index = view.index();
     Optional<SegmentTimeline> timeline = view.timeline();
-    if (timeline.isPresent() && !log.hidesSome(index)) {
+    if (timeline.isPresent() && !log.mayHaveUncommittedRecords(index)) {
       growing = new GrowingSegment(index, timeline.get());
       builtEndOffset = index.nextOffset();
     } else {
@@ -247,7 +248,7 @@ final class ReadCommittedTimelines {
     GrowingSegment segment = growing;
     if (segment != null && segment.baseOffset == index.baseOffset()) {
       growing = null;
-      if (log.hidesSome(index)) {
+      if (log.mayHaveUncommittedRecords(index)) {
         SegmentView committedView = packed(segment.view(view));
         viewsWithAborts.put(index.baseOffset(), committedView);
         store(log, committedView);

@@ -165,7 +165,8 @@ final class ReplicaAppender {
       boolean isSegmentEmpty = active.isEmpty() && pending.isEmpty();
       boolean overflowsSegment = stats.lastOffset() - active.baseOffset() > Integer.MAX_VALUE;
       if (overflowsSegment
-          || (!isSegmentEmpty && active.hasNoRoomFor(stats, context.config(), pendingBatches))) {
+          || (!isSegmentEmpty
+              && active.wouldExceedSizeLimits(stats, context.config(), pendingBatches))) {
         write(buffers, start);
         long end = segments.endOffset();
         boolean followsGap = stats.lastOffset() - end > Integer.MAX_VALUE;

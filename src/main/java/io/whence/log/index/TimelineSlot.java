@@ -37,11 +37,11 @@ public final class TimelineSlot {
     }
   }
 
-  public boolean isUncuttable(long logStartOffset) {
+  public boolean isUntrimmable(long logStartOffset) {
     return untrimmableOffset == logStartOffset;
   }
 
-  public void setUncuttable(long logStartOffset) {
+  public void setUntrimmable(long logStartOffset) {
     untrimmableOffset = logStartOffset;
   }
 

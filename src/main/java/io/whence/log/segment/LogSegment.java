@@ -239,7 +239,8 @@ public final class LogSegment {
    */
   public boolean isFullFor(BatchStats batch, LogConfig config, long nowMs) {
     return !isEmpty()
-        && (hasNoRoomFor(batch, config, PendingBatches.NONE) || isTooOldFor(batch, config, nowMs));
+        && (wouldExceedSizeLimits(batch, config, PendingBatches.NONE)
+            || isTooOldFor(batch, config, nowMs));
   }
 
   /**
@@ -247,7 +248,7 @@ public final class LogSegment {
    *
    * @param pending the batches that will be appended before this one
    */
-  public boolean hasNoRoomFor(BatchStats batch, LogConfig config, PendingBatches pending) {
+  public boolean wouldExceedSizeLimits(BatchStats batch, LogConfig config, PendingBatches pending) {
     long sizeBytes = (long) sizeBytes() + pending.bytes();
     return sizeBytes > config.number(LogSetting.SEGMENT_BYTES) - batch.sizeBytes()
         || hasFullIndex(config, pending.entries(indexIntervalBytes))

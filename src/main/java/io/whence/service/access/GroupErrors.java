@@ -58,7 +58,7 @@ record GroupErrors(String source, CallAccess access) {
       return reply;
     }
     CompletionStage<Void> durable = redact(reply.durable());
-    return reply.isForeseen()
+    return reply.hasResults()
         ? new CommitReply(results(reply), reply.replayed(), durable)
         : CommitReply.later(durable.thenApply(done -> results(reply)), reply::replayed);
   }

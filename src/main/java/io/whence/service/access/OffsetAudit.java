@@ -43,7 +43,7 @@ record OffsetAudit(String source, CallAccess access) {
                     auditUnknownOutcome(request, request.entries());
                   }
                 });
-    return reply.isForeseen()
+    return reply.hasResults()
         ? new CommitReply(reply.results(), reply.replayed(), audited)
         : CommitReply.later(audited.thenApply(done -> reply.results()), reply::replayed);
   }

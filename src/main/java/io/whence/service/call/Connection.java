@@ -9,7 +9,7 @@ public final class Connection {
   private final AtomicLong serverUnreadBytes;
   private final AtomicLong serverHeldBytes;
   private final UnreadResponses unread;
-  private final HeldRequests held;
+  private final RequestMemoryQuota held;
   private final AtomicInteger callsInFlight = new AtomicInteger();
   private final AtomicInteger watches = new AtomicInteger();
   private final AtomicInteger watchedPartitions = new AtomicInteger();
@@ -24,7 +24,7 @@ public final class Connection {
     this.serverUnreadBytes = serverUnreadBytes;
     this.serverHeldBytes = serverHeldBytes;
     unread = new UnreadResponses(serverUnreadBytes);
-    held = new HeldRequests(serverHeldBytes);
+    held = new RequestMemoryQuota(serverHeldBytes);
   }
 
   /** Returns a new connection that shares this connection's server-wide counters. */
@@ -36,7 +36,7 @@ public final class Connection {
     return unread;
   }
 
-  public HeldRequests held() {
+  public RequestMemoryQuota held() {
     return held;
   }
 

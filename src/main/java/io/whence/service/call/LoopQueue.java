@@ -15,7 +15,7 @@ import java.util.Optional;
  * worker.
  *
  * <p>As a result, buffer memory is bounded and in-memory lookups never wait for I/O. A queued task
- * retains only its request, which {@link HeldRequests} counts, and at most a small partial
+ * retains only its request, which {@link RequestMemoryQuota} counts, and at most a small partial
  * response. Thread-safe.
  */
 public final class LoopQueue {

@@ -73,7 +73,7 @@ public final class CommitHandler {
       scope.cancellation().check();
       try {
         CommitReply reply = groups.commit(request(batch), scope.cancellation());
-        if (reply.isForeseen()) {
+        if (reply.hasResults()) {
           predicted.add(GroupCommitResult.of(reply));
         } else {
           predictable = false;

@@ -108,7 +108,7 @@ final class CompactionPass implements LeaderRecords {
   }
 
   @Override
-  public boolean isOfSameLog() throws IOException {
+  public boolean isFromReplicatedLog() throws IOException {
     return truncations == replica.truncations() && reads.isSameTopic(replica);
   }
 }

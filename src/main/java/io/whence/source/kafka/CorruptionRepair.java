@@ -1,6 +1,6 @@
 package io.whence.source.kafka;
 
-import io.whence.log.FoundDamage;
+import io.whence.log.DetectedCorruption;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.ReplicaFetchers;
 import java.time.Duration;
@@ -35,7 +35,7 @@ final class CorruptionRepair {
 
   void check() {
     for (FollowedPartition partition : partitions.get()) {
-      OptionalLong from = FoundDamage.firstOffset(partition.log().snapshot());
+      OptionalLong from = DetectedCorruption.firstOffset(partition.log().snapshot());
       if (from.isPresent()
           && isLeaderReachable(partition)
           && partition.refetchFrom(from.getAsLong())) {

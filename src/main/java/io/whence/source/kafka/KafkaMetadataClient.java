@@ -2,7 +2,7 @@ package io.whence.source.kafka;
 
 import com.google.common.collect.Maps;
 import io.whence.kafka.ClientTimeouts;
-import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.TopicIds;
 import io.whence.kafka.client.ClientFactory;
 import io.whence.model.IsolationLevel;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 /** A source's admin client requests, each with a timeout. Thread-safe. */
 final class KafkaMetadataClient implements Leaders, AutoCloseable {
   private final ClientFactory clients;
-  private final RenewedAdmin admin;
+  private final ReconnectingAdmin admin;
   private final int timeoutMs;
 
   /**
@@ -54,7 +54,9 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
   KafkaMetadataClient(ClientFactory clients, Duration requestTimeout) {
     this.clients = clients;
     timeoutMs = Math.toIntExact(requestTimeout.toMillis());
-    admin = RenewedAdmin.create(() -> settings(clients.settings(), requestTimeout), requestTimeout);
+    admin =
+        ReconnectingAdmin.create(
+            () -> settings(clients.settings(), requestTimeout), requestTimeout);
   }
 
   /** Adds default timeouts to the operator's settings. */
@@ -252,7 +254,7 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
     return clients;
   }
 
-  RenewedAdmin client() {
+  ReconnectingAdmin client() {
     return admin;
   }
 

@@ -1,7 +1,7 @@
 package io.whence.source.kafka;
 
-import io.whence.kafka.KafkaText;
-import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.KafkaFailureText;
+import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.TopicIds;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
@@ -41,10 +41,10 @@ import org.jspecify.annotations.Nullable;
  * result omits the topics or partitions that failed. Thread safety: thread-safe.
  */
 final class PartitionAdminQueries {
-  private final RenewedAdmin admin;
+  private final ReconnectingAdmin admin;
   private final int timeoutMs;
 
-  PartitionAdminQueries(RenewedAdmin admin, Duration timeout) {
+  PartitionAdminQueries(ReconnectingAdmin admin, Duration timeout) {
     this.admin = admin;
     this.timeoutMs = Math.toIntExact(timeout.toMillis());
   }
@@ -76,7 +76,7 @@ final class PartitionAdminQueries {
         compacts.put(topic, isCompacted(get(response.getValue())));
       } catch (ExecutionException | TimeoutException e) {
         if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
-          failures.put(topic, KafkaText.of(e));
+          failures.put(topic, KafkaFailureText.of(e));
         }
       }
     }
@@ -124,7 +124,7 @@ final class PartitionAdminQueries {
             .values()
             .forEach(disk -> addSizes(response.getKey(), disk, leaders, sizes));
       } catch (ExecutionException | TimeoutException e) {
-        failure = KafkaText.of(e);
+        failure = KafkaFailureText.of(e);
       }
     }
     return new Sizes(sizes, failure);
@@ -211,7 +211,7 @@ final class PartitionAdminQueries {
   }
 
   private static String idFailure(String topic, Exception cause) {
-    return "cannot fetch the ID of topic '" + topic + "': " + KafkaText.of(cause);
+    return "cannot fetch the ID of topic '" + topic + "': " + KafkaFailureText.of(cause);
   }
 
   private Map<String, KafkaFuture<TopicDescription>> describe(Set<String> topics) {

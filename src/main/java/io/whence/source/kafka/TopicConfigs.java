@@ -1,7 +1,7 @@
 package io.whence.source.kafka;
 
 import io.smallrye.mutiny.Uni;
-import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.ReconnectingAdmin;
 import io.whence.source.BrokerWait;
 import java.time.Duration;
 import java.util.Collection;
@@ -25,7 +25,7 @@ final class TopicConfigs {
   private TopicConfigs() {}
 
   static Uni<Map<String, Map<String, String>>> describe(
-      RenewedAdmin admin, Collection<String> topics, Duration timeout, BrokerWait wait) {
+      ReconnectingAdmin admin, Collection<String> topics, Duration timeout, BrokerWait wait) {
     int waitMs = (int) Math.min(MAX_WAIT_MS, timeout.toMillis() / TIMEOUT_DIVISOR);
     return wait.await(Duration.ofMillis(waitMs), () -> send(admin, topics, waitMs), Map::values)
         .map(TopicConfigs::completed)
@@ -34,7 +34,7 @@ final class TopicConfigs {
   }
 
   private static Map<String, CompletableFuture<Map<String, String>>> send(
-      RenewedAdmin admin, Collection<String> topics, int timeoutMs) {
+      ReconnectingAdmin admin, Collection<String> topics, int timeoutMs) {
     List<ConfigResource> resources =
         topics.stream().map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic)).toList();
     Map<String, CompletableFuture<Map<String, String>>> responses = new HashMap<>();

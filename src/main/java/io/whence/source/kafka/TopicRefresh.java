@@ -1,7 +1,7 @@
 package io.whence.source.kafka;
 
 import io.whence.kafka.BackgroundTask;
-import io.whence.kafka.KafkaText;
+import io.whence.kafka.KafkaFailureText;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
@@ -139,7 +139,7 @@ final class TopicRefresh implements AutoCloseable {
       denied = isDenied(e.getCause());
       report(
           "cannot list the cluster's topics: "
-              + KafkaText.of(e)
+              + KafkaFailureText.of(e)
               + "; check the connection and security settings for "
               + options.client().get("bootstrap.servers"));
     }

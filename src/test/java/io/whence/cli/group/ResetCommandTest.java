@@ -360,7 +360,7 @@ class ResetCommandTest extends CommandFixture {
 
   /** Simulates replies at a terminal. */
   private void type(String text) {
-    System.setProperty(ASKS, "true");
+    System.setProperty(STDIN_IS_TERMINAL, "true");
     System.setIn(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
   }
 }

@@ -99,7 +99,7 @@ class ResetWaitTest extends CommandFixture {
   @ParameterizedTest
   @CsvSource({"812, 1", "900, 2"})
   void acceptedFallback_isConfirmedAgainOnlyIfItsOffsetChanged(long offset, int prompts) {
-    System.setProperty(ASKS, "true");
+    System.setProperty(STDIN_IS_TERMINAL, "true");
     System.setIn(new ByteArrayInputStream("y\ny\ny\n".getBytes(UTF_8)));
     server.answer(running(plan("g", fallback(0))));
     listAs(GroupState.GROUP_STATE_EMPTY);

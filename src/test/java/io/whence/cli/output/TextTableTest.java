@@ -54,7 +54,7 @@ class TextTableTest {
   @Test
   void colour_doesNotChangeAlignment() {
     TextTable table = new TextTable(TextTable.left("outcome"), TextTable.left("x"));
-    table.add(new Cell("found", Ink.GREEN), "y");
+    table.add(new Cell("found", TextStyle.GREEN), "y");
 
     String coloured = table.lines(true, 80).get(2);
     assertThat(coloured).contains("\u001b[32mfound\u001b[0m");

@@ -20,7 +20,7 @@ class ClientSettingsTest {
         timeout,
         InstantSource.system(),
         Runnable::run,
-        KafkaGroupOptions.usualTransactionPrefix("prod"),
+        KafkaGroupOptions.defaultTransactionPrefix("prod"),
         new KafkaGroupOptions.RequestMemory(Duration.ofMinutes(1), 10));
   }
 

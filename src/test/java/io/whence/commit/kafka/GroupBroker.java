@@ -108,7 +108,7 @@ final class GroupBroker implements AutoCloseable {
 
   /** Opens group offsets with transactions, as one of several servers would. */
   KafkaGroupOffsets open() {
-    return open(TIMEOUT, KafkaGroupOptions.usualTransactionPrefix("cluster"));
+    return open(TIMEOUT, KafkaGroupOptions.defaultTransactionPrefix("cluster"));
   }
 
   KafkaGroupOffsets open(Duration timeout, String transactionPrefix) {

@@ -199,7 +199,7 @@ class GuardedCommitsIT {
   void openTransactionOfAnotherApplication_blocksGuardedCommitButNotReads() {
     KafkaGroupOffsets offsets = cluster.open();
     KafkaGroupOffsets shortTimeout =
-        cluster.open(Duration.ofSeconds(4), KafkaGroupOptions.usualTransactionPrefix("cluster"));
+        cluster.open(Duration.ofSeconds(4), KafkaGroupOptions.defaultTransactionPrefix("cluster"));
     commit(offsets, request("open", write(0, 3)));
     try (var application =
         KafkaProducers.create(
@@ -304,7 +304,7 @@ class GuardedCommitsIT {
   @Test
   void commitsToAThousandGroups_doNotEvictCachedProducer() {
     KafkaGroupOffsets offsets =
-        cluster.open(Duration.ofMinutes(2), KafkaGroupOptions.usualTransactionPrefix("cluster"));
+        cluster.open(Duration.ofMinutes(2), KafkaGroupOptions.defaultTransactionPrefix("cluster"));
     commit(offsets, request("first", write(0, 1)));
     int epoch = cluster.producerEpoch("first");
 

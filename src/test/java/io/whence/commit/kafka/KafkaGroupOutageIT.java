@@ -50,7 +50,7 @@ class KafkaGroupOutageIT {
       long startNanos = System.nanoTime();
       CommitReply reply = offsets.commit(named(request("g", write(0, 4)), "r"), Cancellation.NONE);
       assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(TIMEOUT);
-      assertThat(reply.isForeseen()).isFalse();
+      assertThat(reply.hasResults()).isFalse();
       assertUnavailable(() -> await(reply.durable()));
       assertUnavailable(() -> offsets.group("g"));
       assertUnavailable(offsets::groups);

@@ -75,7 +75,7 @@ class LostCoordinatorIT {
             Duration.ofSeconds(20),
             InstantSource.system(),
             worker,
-            KafkaGroupOptions.usualTransactionPrefix("prod"),
+            KafkaGroupOptions.defaultTransactionPrefix("prod"),
             new KafkaGroupOptions.RequestMemory(Duration.ofMinutes(10), 100)));
   }
 

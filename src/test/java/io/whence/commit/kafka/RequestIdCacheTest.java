@@ -56,7 +56,7 @@ class RequestIdCacheTest {
     assertThat(work).hasSize(1);
     assertThat(first.replayed()).isFalse();
     assertThat(second.replayed()).isTrue();
-    assertThat(second.isForeseen()).isFalse();
+    assertThat(second.hasResults()).isFalse();
     assertThatThrownBy(second::results).isInstanceOf(IllegalStateException.class);
 
     work.get(0).complete(RESULTS);

@@ -37,7 +37,7 @@ public final class CommittingServer implements AutoCloseable {
   public static final int THREADS = 4;
 
   /** Groups with this prefix commit with a backdated clock, so their offsets expire immediately. */
-  public static final String FLEETING = "fleeting-";
+  public static final String EXPIRED_GROUP_PREFIX = "fleeting-";
 
   private static final Duration RETENTION = Duration.ofDays(7);
   private static final int SEGMENT_BYTES = 16_000;
@@ -131,7 +131,7 @@ public final class CommittingServer implements AutoCloseable {
     long offsetWithoutRequestId = nextOffset.addAndGet(2) | 1;
     return new GroupOp(
         GroupOp.Kind.COMMIT,
-        FLEETING + thread,
+        EXPIRED_GROUP_PREFIX + thread,
         offsetWithoutRequestId,
         List.of(thread, 10 + thread));
   }

@@ -389,6 +389,6 @@ class EmbeddedGroupOffsetsTest {
     assertThat(dir.offsets.expire().toCompletableFuture().join()).isEqualTo(1);
     dir.reopen();
     assertThat(dir.offsets.groups()).isEmpty();
-    assertThat(dir.offsets.figures()).isEqualTo(new GroupFigures(0, 0, 0, 0));
+    assertThat(dir.offsets.figures()).isEqualTo(new GroupOffsetCounts(0, 0, 0, 0));
   }
 }

@@ -9,7 +9,7 @@ import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
 import io.whence.source.PartitionLogs;
 import io.whence.source.TopicInfo;
-import io.whence.testkit.GivenSource;
+import io.whence.testkit.StubLogSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** A source whose logs change only when a test replaces them. Thread-safe. */
-public class FixedLogs extends GivenSource {
+public class FixedLogs extends StubLogSource {
   private final Map<TopicPartition, LogSnapshot> logs = new ConcurrentHashMap<>();
   private final Map<String, TopicInfo> topics = new ConcurrentHashMap<>();
   private final Map<TopicPartition, RuntimeException> failures = new ConcurrentHashMap<>();

@@ -119,7 +119,7 @@ class ResetPlansTest {
     ResetPlan plan = plans.keep("s", "g", skipped(1));
     clock.advance(TTL_MS - 1);
 
-    plans.keepLonger(plan.id());
+    plans.renew(plan.id());
     clock.advance(TTL_MS - 1);
     plans.keep("s", "g", skipped(1));
 

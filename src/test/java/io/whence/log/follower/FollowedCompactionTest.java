@@ -72,7 +72,7 @@ class FollowedCompactionTest {
     return follower.log().keepOnly(leader(leaderHas, true));
   }
 
-  static LeaderRecords leader(LongPredicate leaderHas, boolean isOfSameLog) {
+  static LeaderRecords leader(LongPredicate leaderHas, boolean isFromReplicatedLog) {
     return new LeaderRecords() {
       @Override
       public boolean has(long offset, long timestampMs) {
@@ -80,8 +80,8 @@ class FollowedCompactionTest {
       }
 
       @Override
-      public boolean isOfSameLog() {
-        return isOfSameLog;
+      public boolean isFromReplicatedLog() {
+        return isFromReplicatedLog;
       }
     };
   }
@@ -168,7 +168,7 @@ class FollowedCompactionTest {
             }
 
             @Override
-            public boolean isOfSameLog() throws IOException {
+            public boolean isFromReplicatedLog() throws IOException {
               throw new IOException("timed out");
             }
           };

@@ -15,7 +15,7 @@ import io.whence.service.call.OpenSources;
 import io.whence.source.ExcludedTopic;
 import io.whence.source.PartitionLogs;
 import io.whence.source.SourceCatalog;
-import io.whence.testkit.GivenSource;
+import io.whence.testkit.StubLogSource;
 import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GroupQuery;
 import java.time.Duration;
@@ -30,7 +30,7 @@ class EventTimeLagTest {
   private static final String SPEC = "header:at";
 
   /** An event-time source whose filter excludes the topic "excluded". */
-  private static final class FilteredSource extends GivenSource {
+  private static final class FilteredSource extends StubLogSource {
     FilteredSource() {
       super("events");
     }

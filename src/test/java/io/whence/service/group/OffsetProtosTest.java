@@ -18,8 +18,8 @@ import io.whence.service.call.CallScope;
 import io.whence.source.PartitionLogs;
 import io.whence.source.SourceKind;
 import io.whence.testkit.BatchBuilder;
-import io.whence.testkit.GivenSource;
 import io.whence.testkit.ManualClock;
+import io.whence.testkit.StubLogSource;
 import io.whence.v1.OffsetResult;
 import io.whence.v1.OffsetStatus;
 import java.io.IOException;
@@ -119,7 +119,7 @@ class OffsetProtosTest {
   }
 
   /** A source whose only partition is followed. */
-  private final class OneLog extends GivenSource {
+  private final class OneLog extends StubLogSource {
     OneLog() {
       super("prod");
     }

@@ -19,7 +19,7 @@ import io.whence.service.call.OpenSources;
 import io.whence.source.PartitionLogs;
 import io.whence.source.SourceCatalog;
 import io.whence.source.TopicInfo;
-import io.whence.testkit.GivenSource;
+import io.whence.testkit.StubLogSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -114,7 +114,7 @@ public final class ScriptedGroups implements GroupOffsets {
     throw new UnsupportedOperationException("no test deletes");
   }
 
-  private static final class NoLogs extends GivenSource {
+  private static final class NoLogs extends StubLogSource {
     NoLogs() {
       super("only");
     }

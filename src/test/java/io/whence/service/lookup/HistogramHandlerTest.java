@@ -24,8 +24,8 @@ import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
 import io.whence.source.PartitionLogs;
 import io.whence.source.SourceCatalog;
-import io.whence.testkit.GivenSource;
 import io.whence.testkit.ProbedSource;
+import io.whence.testkit.StubLogSource;
 import io.whence.v1.GetHistogramRequest;
 import io.whence.v1.GetHistogramResponse;
 import io.whence.v1.TimePoint;
@@ -156,7 +156,7 @@ class HistogramHandlerTest {
     assertThat(brokers.rounds).isZero();
   }
 
-  private static final class LaggingReplica extends GivenSource {
+  private static final class LaggingReplica extends StubLogSource {
     private final ProbedSource logs;
 
     LaggingReplica(ProbedSource logs) {
@@ -187,7 +187,7 @@ class HistogramHandlerTest {
   }
 
   /** Is too stale to serve lookups, and recovers just after its last snapshot has been taken. */
-  private static final class RecoveringReplica extends GivenSource {
+  private static final class RecoveringReplica extends StubLogSource {
     private final LogSnapshot lastSnapshot;
     private long stalenessMs = 60_000;
 

@@ -10,7 +10,7 @@ import io.whence.remote.Brokers;
 import io.whence.source.BrokerWait;
 import io.whence.source.PartitionLogs;
 import io.whence.source.TopicInfo;
-import io.whence.testkit.GivenSource;
+import io.whence.testkit.StubLogSource;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -24,7 +24,7 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A source with topics of any size, whose logs the test supplies. Thread safety: single-writer. */
-public final class SharedLogs extends GivenSource {
+public final class SharedLogs extends StubLogSource {
   private final Map<String, PartitionLogs> topics = new TreeMap<>();
   private @Nullable Leaders leaders;
   private long stalenessMs = 5;

@@ -19,7 +19,7 @@ import io.whence.model.WhenceException;
 import io.whence.resolve.LogResolver;
 import io.whence.source.LogSource;
 import io.whence.source.PartitionLogs;
-import io.whence.testkit.GivenSource;
+import io.whence.testkit.StubLogSource;
 import io.whence.v1.IsolationLevel;
 import io.whence.v1.TimestampAnswer;
 import io.whence.v1.WatchTimestampResponse;
@@ -152,7 +152,7 @@ class WatchIsolationTest {
   }
 
   /** A source with one log that the test replaces. Thread safety: single-writer. */
-  private static final class GivenLog extends GivenSource {
+  private static final class GivenLog extends StubLogSource {
     private final boolean grows;
     private LogSnapshot log;
     private RuntimeException failure;

@@ -9,12 +9,12 @@ import io.whence.model.Outcome;
 import io.whence.model.Position;
 import io.whence.model.Resolution;
 import io.whence.resolve.LogResolver;
+import io.whence.testkit.BrokerOnCopiedLogs;
 import io.whence.testkit.Fixture;
 import io.whence.testkit.Fixture.Partition;
 import io.whence.testkit.Fixture.Query;
 import io.whence.testkit.Fixture.Stamp;
 import io.whence.testkit.Fixtures;
-import io.whence.testkit.KafkaAdoption;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.Tags;
 import java.nio.file.Path;
@@ -60,7 +60,7 @@ class ArchiveBrokerIT {
 
     int same = 0;
     int different = 0;
-    try (KafkaBroker broker = KafkaAdoption.start(archive, Map.of());
+    try (KafkaBroker broker = BrokerOnCopiedLogs.start(archive, Map.of());
         Admin admin = broker.admin()) {
       for (Request request : send(admin, Fixtures.load(name))) {
         LogSnapshot log = source.snapshot(request.partition().topicPartition());

@@ -13,9 +13,9 @@ import io.whence.resolve.LogResolver;
 import io.whence.testkit.BrokerComparison;
 import io.whence.testkit.BrokerComparison.Cause;
 import io.whence.testkit.BrokerComparison.Difference;
+import io.whence.testkit.BrokerOnCopiedLogs;
 import io.whence.testkit.Directories;
 import io.whence.testkit.ExactResults;
-import io.whence.testkit.KafkaAdoption;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaRecords;
@@ -135,7 +135,7 @@ class WhenceDirectoryIT {
   }
 
   private void assertBrokerAgrees(Path logDir, Map<TopicPartition, LogSnapshot> logs) {
-    try (KafkaBroker broker = KafkaAdoption.start(logDir, Map.of());
+    try (KafkaBroker broker = BrokerOnCopiedLogs.start(logDir, Map.of());
         Admin admin = broker.admin()) {
       logs.forEach((partition, log) -> assertSameOffsets(broker, admin, partition, log));
       assertThat(broker.processLog()).doesNotContain("Corrupt", "corrupt");

@@ -7,8 +7,8 @@ import io.whence.bench.data.DataSet;
 import io.whence.bench.data.LogPlan;
 import io.whence.bench.data.Shape;
 import io.whence.record.CompressionCodec;
+import io.whence.testkit.BrokerOnCopiedLogs;
 import io.whence.testkit.Directories;
-import io.whence.testkit.KafkaAdoption;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
 import java.nio.file.Path;
@@ -62,7 +62,7 @@ final class FollowingLab implements AutoCloseable {
     List<LogPlan> all = new ArrayList<>(plans);
     all.add(new LogPlan(IDLE_TOPIC, 1, 1, Shape.EVERY_MS, BATCHES));
     DataSet.write(data, all);
-    broker = KafkaAdoption.start(data, Map.of(), Machine.SERVER_OPTIONS);
+    broker = BrokerOnCopiedLogs.start(data, Map.of(), Machine.SERVER_OPTIONS);
     try (Admin admin = broker.admin()) {
       for (LogPlan topic : plans) {
         commitHalfway(admin, topic);

@@ -9,8 +9,8 @@ import io.whence.bench.data.DataSet;
 import io.whence.bench.data.LogPlan;
 import io.whence.bench.data.Shape;
 import io.whence.record.CompressionCodec;
+import io.whence.testkit.BrokerOnCopiedLogs;
 import io.whence.testkit.Directories;
-import io.whence.testkit.KafkaAdoption;
 import io.whence.testkit.KafkaBroker;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -130,7 +130,7 @@ final class Lab implements AutoCloseable {
     if (kafka.isEmpty()) {
       stopWhence();
       Machine.progress("Kafka opens a copy of the same logs");
-      kafka = Optional.of(KafkaAdoption.start(data(), Map.of(), Machine.SERVER_OPTIONS));
+      kafka = Optional.of(BrokerOnCopiedLogs.start(data(), Map.of(), Machine.SERVER_OPTIONS));
       awaitLeaders(kafka.get());
     }
     return kafka.get();

@@ -4,8 +4,8 @@ import io.whence.commit.format.OffsetsTopic;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.KafkaErrors;
-import io.whence.kafka.KafkaText;
-import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.KafkaFailureText;
+import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.protocol.commit.PartitionClient;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
@@ -45,14 +45,14 @@ public final class StateTopicSetup {
   private static final Duration MIN_RETENTION = Duration.ofHours(1);
   private static final Duration SEGMENT_AGE = Duration.ofMinutes(10);
 
-  private final RenewedAdmin admin;
+  private final ReconnectingAdmin admin;
   private final String source;
   private final String topic;
   private final Duration lifetime;
   private final AtomicBoolean replicasChecked = new AtomicBoolean();
 
   /** {@code lifetime} is the longest time that a value must remain readable. */
-  public StateTopicSetup(RenewedAdmin admin, String source, String topic, Duration lifetime) {
+  public StateTopicSetup(ReconnectingAdmin admin, String source, String topic, Duration lifetime) {
     this.admin = admin;
     this.source = source;
     this.topic = topic;
@@ -111,7 +111,7 @@ public final class StateTopicSetup {
           .isEmpty()) {
         LOG.warnf(
             "the brokers rejected the state topic's settings (%s), so it uses their defaults except for retention.ms; check that its min.insync.replicas is at least 2: source=%s topic=%s",
-            KafkaText.of(rejection.get()), source, topic);
+            KafkaFailureText.of(rejection.get()), source, topic);
         return;
       }
     }
@@ -158,7 +158,7 @@ public final class StateTopicSetup {
     return failure(
         ErrorReason.UNSUPPORTED,
         "cannot be created ("
-            + KafkaText.of(rejection)
+            + KafkaFailureText.of(rejection)
             + "); create it with one partition and a retention.ms of at least "
             + retentionMs()
             + ", or choose another name with whence.cluster.state-topic");
@@ -230,14 +230,14 @@ public final class StateTopicSetup {
       return failure(
           ErrorReason.UNSUPPORTED,
           "needs a request that the brokers lack ("
-              + KafkaText.of(cause)
+              + KafkaFailureText.of(cause)
               + "); use a server without --cluster");
     }
     return failure(
         cause instanceof AuthenticationException
             ? ErrorReason.NOT_AUTHORIZED
             : ErrorReason.LEADER_UNAVAILABLE,
-        "is unavailable (" + KafkaText.of(cause) + ")");
+        "is unavailable (" + KafkaFailureText.of(cause) + ")");
   }
 
   private WhenceException failure(ErrorReason reason, String problem) {

@@ -239,7 +239,7 @@ public final class BackfillPlanner {
 
   private OptionalLong storeTimestampBound(Lookup lookup) {
     if (lookup.goal().truncations() == lookup.partition().truncations()) {
-      lookup.partition().log().proveHead(lookup.head().endOffset(), lookup.fromMs());
+      lookup.partition().log().setHeadTimestampBound(lookup.head().endOffset(), lookup.fromMs());
     }
     return markFinished(lookup.partition(), lookup.goal(), Result.REACHED);
   }

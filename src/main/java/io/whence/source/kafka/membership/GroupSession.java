@@ -3,7 +3,7 @@ package io.whence.source.kafka.membership;
 import io.whence.kafka.BackgroundTask;
 import io.whence.kafka.ClientTimeouts;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.KafkaText;
+import io.whence.kafka.KafkaFailureText;
 import io.whence.model.Durations;
 import java.time.Duration;
 import java.util.HashMap;
@@ -158,7 +158,7 @@ final class GroupSession {
     if (failure instanceof InconsistentGroupProtocolException) {
       return "another application uses group '" + group + "'; choose another cluster name";
     }
-    return "cannot join group '" + group + "': " + KafkaText.of(failure);
+    return "cannot join group '" + group + "': " + KafkaFailureText.of(failure);
   }
 
   /** Starts a rebalance, which publishes the node's current state. */

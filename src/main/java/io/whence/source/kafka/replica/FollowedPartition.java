@@ -282,7 +282,7 @@ public final class FollowedPartition implements PartitionFeed {
       state.countTruncation();
       run(() -> log.restartAt(startPosition.offset()));
     }
-    startPosition.provenMs().ifPresent(ms -> log.proveHead(startPosition.offset(), ms));
+    startPosition.provenMs().ifPresent(ms -> log.setHeadTimestampBound(startPosition.offset(), ms));
   }
 
   @Override

@@ -106,7 +106,7 @@ public final class HeadBoundProber {
       search.nextPass();
       search.proven(head.belowMs());
       if (search.provenMs() < head.belowMs()) {
-        partition.log().proveHead(search.endOffset(), search.provenMs());
+        partition.log().setHeadTimestampBound(search.endOffset(), search.provenMs());
       }
       return Optional.of(search);
     }
@@ -180,7 +180,7 @@ public final class HeadBoundProber {
         && probe.pass().truncations() == probe.partition().truncations()
         && head.endOffset() == search.endOffset()
         && search.provenMs() < head.belowMs()) {
-      probe.partition().log().proveHead(search.endOffset(), search.provenMs());
+      probe.partition().log().setHeadTimestampBound(search.endOffset(), search.provenMs());
     }
   }
 }

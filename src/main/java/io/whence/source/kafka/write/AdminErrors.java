@@ -1,7 +1,7 @@
 package io.whence.source.kafka.write;
 
 import io.whence.kafka.KafkaErrors;
-import io.whence.kafka.KafkaText;
+import io.whence.kafka.KafkaFailureText;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import java.util.Comparator;
@@ -19,7 +19,7 @@ final class AdminErrors {
    */
   static WhenceException of(
       String source, String topic, String action, String acl, KafkaException failure) {
-    String message = "cannot " + action + " topic '" + topic + "': " + KafkaText.of(failure);
+    String message = "cannot " + action + " topic '" + topic + "': " + KafkaFailureText.of(failure);
     ErrorReason reason = KafkaErrors.TOPIC_CHANGE.reason(failure);
     if (reason == ErrorReason.LEADER_UNAVAILABLE) {
       return WhenceException.of(

@@ -1,7 +1,7 @@
 package io.whence.source.kafka.write;
 
 import io.whence.kafka.KafkaFault;
-import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.protocol.produce.BatchProducer;
 import io.whence.log.leader.AppendBatch;
 import io.whence.model.Cancellation;
@@ -53,7 +53,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
   public KafkaWriter(
       String source,
       TopicCatalog topics,
-      RenewedAdmin admin,
+      ReconnectingAdmin admin,
       BatchProducer producer,
       Duration timeout,
       InstantSource clock) {

@@ -1,8 +1,8 @@
 package io.whence.source.kafka.write;
 
 import io.whence.kafka.Deadline;
-import io.whence.kafka.KafkaText;
-import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.KafkaFailureText;
+import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.TopicIds;
 import io.whence.model.TopicId;
 import io.whence.source.SourceWriter;
@@ -44,11 +44,11 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 final class TopicAdmin {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  private final RenewedAdmin admin;
+  private final ReconnectingAdmin admin;
   private final Duration timeout;
   private final int timeoutMs;
 
-  TopicAdmin(RenewedAdmin admin, Duration timeout) {
+  TopicAdmin(ReconnectingAdmin admin, Duration timeout) {
     this.admin = admin;
     this.timeout = timeout;
     this.timeoutMs = Math.toIntExact(timeout.toMillis());
@@ -193,7 +193,7 @@ final class TopicAdmin {
     } catch (ExecutionException | TimeoutException e) {
       throw e.getCause() instanceof KafkaException cause
           ? cause
-          : new KafkaException(KafkaText.of(e), e);
+          : new KafkaException(KafkaFailureText.of(e), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new KafkaException("the server is shutting down", e);

@@ -22,7 +22,7 @@ import org.apache.kafka.clients.admin.NewTopic;
  * IDs. The log may contain higher leader epochs than the broker has reached; if that matters, use
  * {@link KafkaBroker#startOn} with the log's metadata. Thread-safe.
  */
-public final class KafkaAdoption {
+public final class BrokerOnCopiedLogs {
   private static final Pattern PARTITION = Pattern.compile("([a-zA-Z0-9._-]+)-(\\d+)");
 
   /** The controller rejects a request that needs more than 10,000 metadata records. */
@@ -37,7 +37,7 @@ public final class KafkaAdoption {
           "replication-offset-checkpoint",
           "log-start-offset-checkpoint");
 
-  private KafkaAdoption() {}
+  private BrokerOnCopiedLogs() {}
 
   /**
    * Starts a broker on a copy of the non-internal partitions. The broker recovers them if the

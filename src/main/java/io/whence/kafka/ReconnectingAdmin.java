@@ -24,7 +24,7 @@ import org.apache.kafka.common.Metric;
  * <p>Invariant: calls on a replaced client keep their full timeout. Thread-safe; clients are never
  * created or closed under the lock.
  */
-public final class RenewedAdmin implements AutoCloseable {
+public final class ReconnectingAdmin implements AutoCloseable {
   private static final String RESPONSES_METRIC = "response-total";
   private static final String METRIC_GROUP = "admin-client-metrics";
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
@@ -70,7 +70,7 @@ public final class RenewedAdmin implements AutoCloseable {
 
   private record ReplacedClient(Admin admin, long atNanos) {}
 
-  RenewedAdmin(
+  ReconnectingAdmin(
       Supplier<Admin> clientFactory,
       Duration responseTimeout,
       Duration requestTimeout,
@@ -89,10 +89,10 @@ public final class RenewedAdmin implements AutoCloseable {
    *
    * @throws IllegalArgumentException if a setting is invalid
    */
-  public static RenewedAdmin create(
+  public static ReconnectingAdmin create(
       Supplier<Map<String, Object>> settings, Duration requestTimeout) {
     try {
-      return new RenewedAdmin(
+      return new ReconnectingAdmin(
           () -> Admin.create(settings.get()),
           ClientTimeouts.attempt(requestTimeout),
           requestTimeout,

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * other failure allows a retry. If the outcome of a failed attempt is unknown, {@link
  * #isMaybeApplied} returns true from then on. Thread-safe.
  */
-final class KeptPlan {
+final class PlanState {
   private final ResetPlan plan;
 
   /** The result of the latest attempt, or null before the first attempt. */
@@ -27,7 +27,7 @@ final class KeptPlan {
   private volatile long untilMs;
   private volatile boolean maybeApplied;
 
-  KeptPlan(ResetPlan plan) {
+  PlanState(ResetPlan plan) {
     this.plan = plan;
     untilMs = plan.expiresAtMs();
   }

@@ -9,7 +9,7 @@ import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import io.whence.service.call.Caller;
 import io.whence.service.call.Connection;
-import io.whence.service.call.HeldRequests;
+import io.whence.service.call.RequestMemoryQuota;
 import io.whence.service.lookup.RequestBytes;
 import io.whence.service.lookup.TimestampLookupFixture;
 import io.whence.v1.ErrorReason;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the per-connection and server-wide memory quotas for pending requests. */
-class HeldRequestsTest extends TimestampLookupFixture {
+class RequestMemoryQuotaTest extends TimestampLookupFixture {
   private static final ResolveTimestampRequest MANY_QUERIES =
       request(Collections.nCopies(300, query("memory", 1)).toArray(new TimestampQuery[0]));
 
@@ -60,7 +60,7 @@ class HeldRequestsTest extends TimestampLookupFixture {
 
   @Test
   void exhaustedConnectionQuota_rejectsOnlyThatConnectionsQueuedCalls() {
-    long limit = HeldRequests.maxBytes();
+    long limit = RequestMemoryQuota.maxBytes();
     assertThat(busyConnection.held().enter(limit)).isEmpty();
 
     RecordedResponses rejected = send(busyConnection, MANY_QUERIES);
@@ -81,7 +81,7 @@ class HeldRequestsTest extends TimestampLookupFixture {
 
   @Test
   void exhaustedGlobalQuota_rejectsQueuedCalls() {
-    long limit = HeldRequests.maxServerBytes();
+    long limit = RequestMemoryQuota.maxServerBytes();
     assertThat(new Connection(serverUnreadBytes, serverHeldBytes).held().enter(limit)).isEmpty();
 
     RecordedResponses rejected = send(otherConnection, MANY_QUERIES);
@@ -92,7 +92,7 @@ class HeldRequestsTest extends TimestampLookupFixture {
 
   @Test
   void requestAboveTheQuota_isAdmittedIfNoOtherIsPending() {
-    long oversizedBytes = 2 * HeldRequests.maxServerBytes();
+    long oversizedBytes = 2 * RequestMemoryQuota.maxServerBytes();
 
     assertThat(busyConnection.held().enter(oversizedBytes)).isEmpty();
     assertThat(otherConnection.held().enter(1)).isPresent();
@@ -120,7 +120,7 @@ class HeldRequestsTest extends TimestampLookupFixture {
 
   @Test
   void streamRequestsBeyondTheQuota_areRejectedInOrder() throws InvalidProtocolBufferException {
-    long limit = HeldRequests.maxBytes();
+    long limit = RequestMemoryQuota.maxBytes();
     StreamObserver<StreamResolveTimestampRequest> stream = begin();
     answers.ready = false;
     stream.onNext(streamed(1));

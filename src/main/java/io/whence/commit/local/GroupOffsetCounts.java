@@ -8,7 +8,7 @@ package io.whence.commit.local;
  * @param expiringSoon offsets that expire within a day unless they are committed again
  * @param requests request IDs retained for deduplication
  */
-public record GroupFigures(long groups, long offsets, long expiringSoon, long requests) {
+public record GroupOffsetCounts(long groups, long offsets, long expiringSoon, long requests) {
   /** The time window for {@code expiringSoon}: one day. */
   static final long SOON_MS = 86_400_000;
 }

@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.function.IntFunction;
 
 /** A source whose logs a test supplies. It is always ready and has no warnings. */
-public abstract class GivenSource implements LogSource {
+public abstract class StubLogSource implements LogSource {
   private final String name;
 
-  protected GivenSource(String name) {
+  protected StubLogSource(String name) {
     this.name = name;
   }
 

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * is admitted regardless of its size if no other request is pending, because it could otherwise
  * never run. Thread-safe.
  */
-public final class HeldRequests {
+public final class RequestMemoryQuota {
   /** The server limit is the maximum heap divided by this. */
   private static final int MEMORY_SHARE = 8;
 
@@ -18,7 +18,7 @@ public final class HeldRequests {
   private final AtomicLong serverBytes;
   private final AtomicLong bytes = new AtomicLong();
 
-  HeldRequests(AtomicLong serverBytes) {
+  RequestMemoryQuota(AtomicLong serverBytes) {
     this.serverBytes = serverBytes;
   }
 

@@ -1,7 +1,7 @@
 package io.whence.cli.output;
 
 /** An ANSI text style or colour. */
-public enum Ink {
+public enum TextStyle {
   PLAIN(""),
   BOLD("1"),
   DIM("2"),
@@ -11,7 +11,7 @@ public enum Ink {
 
   private final String code;
 
-  Ink(String code) {
+  TextStyle(String code) {
     this.code = code;
   }
 

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  * Formats Kafka client failures as text that is identical for every occurrence, so that repeated
  * failures can be recognized and logged once.
  */
-public final class KafkaText {
+public final class KafkaFailureText {
   /** The admin client's message for a call that timed out, as of Kafka 4.4.0. */
   private static final Pattern TIMED_OUT =
       Pattern.compile(
@@ -19,7 +19,7 @@ public final class KafkaText {
   private static final Pattern NOT_SENT =
       Pattern.compile("Timed out waiting (?:for a node assignment|to send the call)\\. Call: (.*)");
 
-  private KafkaText() {}
+  private KafkaFailureText() {}
 
   /** Returns a failure's message without the admin client's timestamps and attempt counts. */
   public static String of(Throwable failure) {

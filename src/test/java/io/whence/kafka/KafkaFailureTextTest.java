@@ -12,7 +12,7 @@ import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
 
-class KafkaTextTest {
+class KafkaFailureTextTest {
   @Test
   void adminTimeoutMessage_keepsCallNameAndDropsTimestamps() {
     TimeoutException failure =
@@ -20,11 +20,11 @@ class KafkaTextTest {
             "Call(callName=listOffsets(api=LIST_OFFSETS), deadlineMs=1796076186435, tries=1,"
                 + " nextAllowedTryMs=1796076186518) timed out at 1796076186436 after 1 attempt(s)",
             new DisconnectException("Cancelled LIST_OFFSETS request with correlation id 7"));
-    assertThat(KafkaText.of(new ExecutionException(failure)))
+    assertThat(KafkaFailureText.of(new ExecutionException(failure)))
         .isEqualTo("listOffsets(api=LIST_OFFSETS) timed out");
     for (String waitReason : List.of("for a node assignment", "to send the call")) {
       failure = new TimeoutException("Timed out waiting " + waitReason + ". Call: listTopics");
-      assertThat(KafkaText.of(failure)).isEqualTo("listTopics timed out");
+      assertThat(KafkaFailureText.of(failure)).isEqualTo("listTopics timed out");
     }
   }
 
@@ -43,7 +43,7 @@ class KafkaTextTest {
       return "unexpected response: "
           + admin.listTopics(new ListTopicsOptions().timeoutMs(1)).names().get();
     } catch (ExecutionException e) {
-      return KafkaText.of(e);
+      return KafkaFailureText.of(e);
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
@@ -51,8 +51,8 @@ class KafkaTextTest {
 
   @Test
   void exceptionWithoutMessage_isDescribedByClassName() {
-    assertThat(KafkaText.of(new TimeoutException(""))).isEqualTo("TimeoutException");
-    assertThat(KafkaText.of(new ExecutionException(new DisconnectException())))
+    assertThat(KafkaFailureText.of(new TimeoutException(""))).isEqualTo("TimeoutException");
+    assertThat(KafkaFailureText.of(new ExecutionException(new DisconnectException())))
         .isEqualTo("DisconnectException");
   }
 }

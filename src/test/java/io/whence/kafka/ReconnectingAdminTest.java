@@ -16,7 +16,7 @@ import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
 import org.junit.jupiter.api.Test;
 
-class RenewedAdminTest {
+class ReconnectingAdminTest {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(6);
 
@@ -24,8 +24,8 @@ class RenewedAdminTest {
   private final List<FakeAdmin> clients = new ArrayList<>();
   private boolean canConnect = true;
   private Runnable onCreate = () -> {};
-  private final RenewedAdmin admin =
-      new RenewedAdmin(this::client, RESPONSE_TIMEOUT, REQUEST_TIMEOUT, nanos::get);
+  private final ReconnectingAdmin admin =
+      new ReconnectingAdmin(this::client, RESPONSE_TIMEOUT, REQUEST_TIMEOUT, nanos::get);
 
   @Test
   void regularResponses_clientIsNotReplaced() {

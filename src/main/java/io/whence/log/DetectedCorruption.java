@@ -7,8 +7,8 @@ import java.util.OptionalLong;
  * Reports the corruption found in a log during recovery or by later reads. Thread safety:
  * stateless.
  */
-public final class FoundDamage {
-  private FoundDamage() {}
+public final class DetectedCorruption {
+  private DetectedCorruption() {}
 
   /** Returns the base offset of the first segment in which a read has found corruption. */
   public static OptionalLong firstOffset(LogSnapshot log) {
