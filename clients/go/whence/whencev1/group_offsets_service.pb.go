@@ -2734,9 +2734,10 @@ type LagSum struct {
 	OffsetLag int64 `protobuf:"varint,2,opt,name=offset_lag,json=offsetLag,proto3" json:"offset_lag,omitempty"`
 	// The sum of record_lag.
 	RecordLag int64 `protobuf:"varint,3,opt,name=record_lag,json=recordLag,proto3" json:"record_lag,omitempty"`
-	// The largest staleness_ms. Unset if no partition has one, or if any has a records_error.
+	// The largest staleness_ms. Unset if no partition has one, or if the next unread record of any
+	// partition could not be read or has no timestamp.
 	MaxStalenessMs *int64 `protobuf:"varint,4,opt,name=max_staleness_ms,json=maxStalenessMs,proto3,oneof" json:"max_staleness_ms,omitempty"`
-	// The largest span_ms. Unset if no partition has one, or if any has a records_error.
+	// The largest span_ms. Unset if no partition has one, or if max_staleness_ms is unset.
 	MaxSpanMs *int64 `protobuf:"varint,5,opt,name=max_span_ms,json=maxSpanMs,proto3,oneof" json:"max_span_ms,omitempty"`
 	// The number of partitions without a committed offset. Excluded from the sums.
 	PartitionsWithoutOffset int32 `protobuf:"varint,6,opt,name=partitions_without_offset,json=partitionsWithoutOffset,proto3" json:"partitions_without_offset,omitempty"`
@@ -2761,7 +2762,8 @@ type LagSum struct {
 	// The worst trend of any partition, in the order stalled, falling behind, unknown, steady without
 	// a catch_up_ms, catching up, steady.
 	Trend LagTrend `protobuf:"varint,14,opt,name=trend,proto3,enum=whence.v1.LagTrend" json:"trend,omitempty"`
-	// The largest catch_up_ms. Unset unless every partition with a known lag has one.
+	// The largest catch_up_ms. Unset unless every partition with a known lag has one. Also unset if
+	// uncommitted_backlog_offsets is positive, which counts as an unknown trend.
 	CatchUpMs *int64 `protobuf:"varint,15,opt,name=catch_up_ms,json=catchUpMs,proto3,oneof" json:"catch_up_ms,omitempty"`
 	// The smallest retention_margin_ms. Unset if no partition has one.
 	RetentionMarginMs *int64 `protobuf:"varint,16,opt,name=retention_margin_ms,json=retentionMarginMs,proto3,oneof" json:"retention_margin_ms,omitempty"`

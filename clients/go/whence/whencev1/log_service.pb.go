@@ -707,7 +707,10 @@ type SourceInfo struct {
 	// Whether the source has a Schema Registry, so that reads can set `decode`.
 	HasSchemaRegistry bool `protobuf:"varint,5,opt,name=has_schema_registry,json=hasSchemaRegistry,proto3" json:"has_schema_registry,omitempty"`
 	// For a Kafka source, the record bytes that this server downloaded, with one entry per purpose.
+	// Empty unless the caller may see all topics of the source.
 	Downloads []*DownloadVolume `protobuf:"bytes,6,rep,name=downloads,proto3" json:"downloads,omitempty"`
+	// Whether the source has start=on-demand. TopicSummary.indexed shows which topics it indexes.
+	IndexesOnDemand bool `protobuf:"varint,7,opt,name=indexes_on_demand,json=indexesOnDemand,proto3" json:"indexes_on_demand,omitempty"`
 	// Set if the source indexes an event time instead of the record timestamp: its default field.
 	// TopicSummary.event_time has the field of each topic.
 	EventTime     string `protobuf:"bytes,15,opt,name=event_time,json=eventTime,proto3" json:"event_time,omitempty"`
@@ -785,6 +788,13 @@ func (x *SourceInfo) GetDownloads() []*DownloadVolume {
 		return x.Downloads
 	}
 	return nil
+}
+
+func (x *SourceInfo) GetIndexesOnDemand() bool {
+	if x != nil {
+		return x.IndexesOnDemand
+	}
+	return false
 }
 
 func (x *SourceInfo) GetEventTime() string {
@@ -1056,7 +1066,8 @@ type DescribeTopicRequest struct {
 	IncludeIndexEstimate bool `protobuf:"varint,7,opt,name=include_index_estimate,json=includeIndexEstimate,proto3" json:"include_index_estimate,omitempty"`
 	// The time from which the estimated index starts, in epoch milliseconds. Unset: all records.
 	EstimateFromMs *int64 `protobuf:"varint,8,opt,name=estimate_from_ms,json=estimateFromMs,proto3,oneof" json:"estimate_from_ms,omitempty"`
-	// For a Kafka source, sets first_timestamp_ms and max_timestamp_ms. This downloads no records.
+	// For a Kafka source without event time, sets first_timestamp_ms and max_timestamp_ms. This
+	// downloads no records.
 	IncludeTimeRange bool `protobuf:"varint,9,opt,name=include_time_range,json=includeTimeRange,proto3" json:"include_time_range,omitempty"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
@@ -3547,7 +3558,7 @@ const file_whence_v1_log_service_proto_rawDesc = "" +
 	"\x12ListTopicsResponse\x12/\n" +
 	"\asources\x18\x01 \x03(\v2\x15.whence.v1.SourceInfoR\asources\x12/\n" +
 	"\x06topics\x18\x02 \x03(\v2\x17.whence.v1.TopicSummaryR\x06topics\x12'\n" +
-	"\x0frefresh_problem\x18\x03 \x01(\tR\x0erefreshProblem\"\x85\x02\n" +
+	"\x0frefresh_problem\x18\x03 \x01(\tR\x0erefreshProblem\"\xb1\x02\n" +
 	"\n" +
 	"SourceInfo\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12)\n" +
@@ -3555,7 +3566,8 @@ const file_whence_v1_log_service_proto_rawDesc = "" +
 	"\x05ready\x18\x03 \x01(\bR\x05ready\x12\x1a\n" +
 	"\bwarnings\x18\x04 \x03(\tR\bwarnings\x12.\n" +
 	"\x13has_schema_registry\x18\x05 \x01(\bR\x11hasSchemaRegistry\x127\n" +
-	"\tdownloads\x18\x06 \x03(\v2\x19.whence.v1.DownloadVolumeR\tdownloads\x12\x1d\n" +
+	"\tdownloads\x18\x06 \x03(\v2\x19.whence.v1.DownloadVolumeR\tdownloads\x12*\n" +
+	"\x11indexes_on_demand\x18\a \x01(\bR\x0findexesOnDemand\x12\x1d\n" +
 	"\n" +
 	"event_time\x18\x0f \x01(\tR\teventTime\"l\n" +
 	"\x0eDownloadVolume\x124\n" +

@@ -136,13 +136,14 @@ class ListTopicsResponse(_message.Message):
     def __init__(self, sources: _Optional[_Iterable[_Union[SourceInfo, _Mapping]]] = ..., topics: _Optional[_Iterable[_Union[TopicSummary, _Mapping]]] = ..., refresh_problem: _Optional[str] = ...) -> None: ...
 
 class SourceInfo(_message.Message):
-    __slots__ = ("name", "kind", "ready", "warnings", "has_schema_registry", "downloads", "event_time")
+    __slots__ = ("name", "kind", "ready", "warnings", "has_schema_registry", "downloads", "indexes_on_demand", "event_time")
     NAME_FIELD_NUMBER: _ClassVar[int]
     KIND_FIELD_NUMBER: _ClassVar[int]
     READY_FIELD_NUMBER: _ClassVar[int]
     WARNINGS_FIELD_NUMBER: _ClassVar[int]
     HAS_SCHEMA_REGISTRY_FIELD_NUMBER: _ClassVar[int]
     DOWNLOADS_FIELD_NUMBER: _ClassVar[int]
+    INDEXES_ON_DEMAND_FIELD_NUMBER: _ClassVar[int]
     EVENT_TIME_FIELD_NUMBER: _ClassVar[int]
     name: str
     kind: SourceKind
@@ -150,8 +151,9 @@ class SourceInfo(_message.Message):
     warnings: _containers.RepeatedScalarFieldContainer[str]
     has_schema_registry: bool
     downloads: _containers.RepeatedCompositeFieldContainer[DownloadVolume]
+    indexes_on_demand: bool
     event_time: str
-    def __init__(self, name: _Optional[str] = ..., kind: _Optional[_Union[SourceKind, str]] = ..., ready: bool = ..., warnings: _Optional[_Iterable[str]] = ..., has_schema_registry: bool = ..., downloads: _Optional[_Iterable[_Union[DownloadVolume, _Mapping]]] = ..., event_time: _Optional[str] = ...) -> None: ...
+    def __init__(self, name: _Optional[str] = ..., kind: _Optional[_Union[SourceKind, str]] = ..., ready: bool = ..., warnings: _Optional[_Iterable[str]] = ..., has_schema_registry: bool = ..., downloads: _Optional[_Iterable[_Union[DownloadVolume, _Mapping]]] = ..., indexes_on_demand: bool = ..., event_time: _Optional[str] = ...) -> None: ...
 
 class DownloadVolume(_message.Message):
     __slots__ = ("purpose", "last_day_bytes")
