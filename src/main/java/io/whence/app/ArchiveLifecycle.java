@@ -20,7 +20,9 @@ import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Opens an archive, using a temporary thread pool to load it. */
+/**
+ * Opens an archive (a broker's log directories, read-only) and loads it on a temporary thread pool.
+ */
 final class ArchiveLifecycle implements SourceLifecycle {
   private static final Pattern ALL_TOPICS = Pattern.compile(".*");
 
@@ -36,7 +38,7 @@ final class ArchiveLifecycle implements SourceLifecycle {
    * Performs no I/O; {@link #open} reads the archive.
    *
    * @param cache the directory for Whence's index files
-   * @param events notified of corruption that readers find
+   * @param events notified when a read detects corrupt data
    */
   ArchiveLifecycle(
       String name,

@@ -5,7 +5,7 @@ import io.whence.model.WhenceException;
 import io.whence.source.archive.ArchiveProgress;
 import org.jboss.logging.Logger;
 
-/** Logs the progress of loading an archive. Thread safety: thread-safe. */
+/** Logs the progress of loading an archive (a broker's log directories). Thread-safe. */
 final class ArchiveProgressLogger implements ArchiveProgress {
   private static final Logger LOG = Logger.getLogger("io.whence.archive");
 

@@ -14,7 +14,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Creates a lifecycle for each source in the settings. Thread safety: immutable. */
+/** Creates a lifecycle for each source in the settings. Immutable. */
 @DefaultBean
 @ApplicationScoped
 class ConfiguredSources implements SourcePlan {

@@ -24,7 +24,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Opens and closes the embedded source, with the threads that it needs. */
+/** Opens and closes the embedded source (the logs that Whence itself stores) and its threads. */
 final class EmbeddedLifecycle implements SourceLifecycle {
   private static final String NAME = "embedded";
   private static final int STOP_TIMEOUT_SECONDS = 5;

@@ -15,7 +15,7 @@ import org.jboss.logging.Logger;
 
 /**
  * Periodically expires the embedded source's group offsets and compacts its offsets log, on a
- * dedicated thread. Thread safety: single-writer.
+ * dedicated thread. Not thread-safe.
  */
 final class GroupMaintenance implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger("io.whence.app.GroupUpkeep");

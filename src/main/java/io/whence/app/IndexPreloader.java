@@ -17,9 +17,8 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
 /**
- * Loads time indexes at startup. A background thread then keeps as many in memory as the budget
- * allows. Thread safety: single-writer; {@link #start} and {@link #close} must not run
- * concurrently.
+ * Loads time indexes at startup. A background thread then keeps as many indexes loaded as the
+ * memory budget allows. {@link #start} and {@link #close} must not run concurrently.
  */
 @Singleton
 class IndexPreloader implements AutoCloseable {
@@ -84,8 +83,8 @@ class IndexPreloader implements AutoCloseable {
   }
 
   /**
-   * Waits for a running load before interrupting it, because an interrupt closes the file channel
-   * that it is reading.
+   * Gives a running load time to finish before interrupting it, because an interrupt would close
+   * the file channel that the load is reading.
    */
   @Override
   public void close() throws InterruptedException {

@@ -78,7 +78,7 @@ final class KafkaLifecycle implements SourceLifecycle {
   /**
    * Performs no I/O; {@link #open} connects to Kafka.
    *
-   * @param directory the directory for the local replicas
+   * @param directory the directory for the local replicas of the partitions' offsets and timestamps
    */
   KafkaLifecycle(
       String name,

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
 /**
- * Periodically computes the group lag of one source, on a dedicated thread. Thread safety:
- * single-writer.
+ * Periodically computes the lag of one source's consumer groups, on a dedicated thread. Not
+ * thread-safe.
  */
 final class LagPoller implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger("io.whence.lag");

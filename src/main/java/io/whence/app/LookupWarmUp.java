@@ -38,8 +38,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs lookups on the largest indexed topic before the server first reports ready, so that the JIT
  * compiler has optimized the lookup path when clients arrive. These lookups use a separate
- * dispatcher, appear in no metric or audit log, and never contact a broker. Thread safety:
- * thread-safe.
+ * dispatcher, appear in no metric or audit log, and never contact a broker. Thread-safe.
  */
 @Singleton
 final class LookupWarmUp {
@@ -106,8 +105,9 @@ final class LookupWarmUp {
   }
 
   /**
-   * Returns whether to delay the warm-up until the stored replicas have caught up, because an
-   * on-demand source reports ready earlier. The delay is at most half of the warm-up time.
+   * Returns whether the warm-up should wait for the local replicas to catch up with their leaders.
+   * The wait is needed because a source that indexes topics on demand reports ready before its
+   * replicas have caught up. It lasts at most half of the configured warm-up time.
    */
   private boolean awaitsReplicas() {
     return deadline().remainingMs() > config.warmUp().toMillis() / 2
@@ -183,7 +183,8 @@ final class LookupWarmUp {
         return result.recordMs();
       }
     } catch (WhenceException e) {
-      LOG.debugf("the warm-up uses the current time: %s", e.getMessage());
+      LOG.debugf(
+          "no record timestamp found, so the warm-up uses the current time: %s", e.getMessage());
     }
     return System.currentTimeMillis();
   }

@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Creates the peer clients, and pings the peers while the server runs. Thread-safe. */
+/**
+ * Creates the clients for the other nodes of the Whence cluster (peers), and pings those nodes
+ * while the server runs. Thread-safe.
+ */
 @Singleton
 class PeerLifecycle {
   private static final Duration PING_INTERVAL = Duration.ofSeconds(1);

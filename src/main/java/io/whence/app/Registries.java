@@ -37,8 +37,9 @@ final class Registries {
       return settings.map(RecordDecoder::new);
     } catch (IOException | IllegalArgumentException e) {
       if (config.url().isEmpty() && config.clientProperties().isEmpty()) {
-        // The settings came from the Kafka client properties, which applications may share.
-        // Unsupported values there must not prevent startup.
+        // The settings came from the Kafka client properties, which other applications may also
+        // use,
+        // so a value that Whence does not support must not prevent startup.
         LOG.warnf("decoding is off for %s: %s", prefix, e.getMessage());
         return Optional.empty();
       }

@@ -27,10 +27,10 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the steps of startup and shutdown in order. Sources open on a separate thread, so that
- * liveness, readiness and metrics respond meanwhile. Shutdown fails readiness, ends streams and
- * watches, drains calls, stops the workers and closes the sources. Thread safety: single-writer;
- * Quarkus calls it.
+ * Runs the steps of startup and shutdown in order. Sources open on a separate thread, so that the
+ * health and metrics endpoints respond in the meantime. Shutdown marks the server as not ready,
+ * ends streaming calls, drains the other calls, stops the workers and closes the sources. Not
+ * thread-safe; Quarkus calls the startup and shutdown methods in sequence.
  */
 @Singleton
 class ServerLifecycle {
@@ -136,7 +136,9 @@ class ServerLifecycle {
     }
   }
 
-  /** Fails readiness, and keeps serving until load balancers have had time to notice. */
+  /**
+   * Marks the server as not ready, and keeps serving until load balancers have had time to notice.
+   */
   private void prepareShutdown(HttpApiServer http) {
     stopServing();
     LOG.infof(

@@ -12,7 +12,7 @@ import java.util.Optional;
 public interface SourceLifecycle extends AutoCloseable {
   String name();
 
-  /** Returns the setting that locates the source, for startup errors. */
+  /** Returns the configuration key that startup errors for this source refer to. */
   String setting();
 
   /** Opens the source and loads its logs. May block on I/O for a long time. */

@@ -6,7 +6,10 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 
-/** A source cannot be opened as configured. The message starts with the setting. */
+/**
+ * Thrown when a source cannot be opened as configured. The message starts with the configuration
+ * key.
+ */
 final class SourceNotOpenedException extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -14,7 +17,10 @@ final class SourceNotOpenedException extends Exception {
     super(message, cause);
   }
 
-  /** Adds the setting to an I/O or configuration error. Returns other failures unchanged. */
+  /**
+   * Wraps an I/O or configuration error so that its message names the setting. Returns other
+   * failures unchanged.
+   */
   static Exception of(String setting, Exception failure) {
     if (failure instanceof FileSystemException file) {
       return new SourceNotOpenedException(

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Opens the sources sequentially at startup and closes them in parallel at shutdown. No source is
- * available until all are open. Thread safety: thread-safe; one thread opens and closes.
+ * available until all are open. Thread-safe, except that opening and closing must not run
+ * concurrently.
  */
 @Singleton
 class Sources implements SourceStates {
@@ -74,12 +75,15 @@ class Sources implements SourceStates {
     return preloaded && !stopping;
   }
 
-  /** Fails readiness. Calls that still arrive are served. */
+  /** Marks the server as not ready. Calls that still arrive are served. */
   void stopServing() {
     stopping = true;
   }
 
-  /** Opens all sources in order. Calls are served during the preload, but more slowly. */
+  /**
+   * Opens all sources in order, and then loads their indexes into memory. Calls are already served
+   * while the indexes load, but more slowly.
+   */
   void open() throws Exception {
     List<SourceLifecycle> planned = plan.sources();
     names = planned.stream().map(SourceLifecycle::name).toList();

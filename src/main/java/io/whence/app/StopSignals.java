@@ -6,7 +6,7 @@ import sun.misc.Signal;
 
 /**
  * Handles SIGTERM and SIGINT with a graceful shutdown and exit code 0, instead of the JVM's 143 or
- * 130. Thread safety: thread-safe.
+ * 130. Thread-safe.
  */
 final class StopSignals {
   private static final AtomicBoolean STOPPING = new AtomicBoolean();

@@ -10,7 +10,10 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
-/** Runs the watch timers, and ends the watches at shutdown. Thread safety: thread-safe. */
+/**
+ * Runs the timers of watches (streaming calls that wait for partitions to reach a timestamp), and
+ * ends the watches at shutdown. Thread-safe.
+ */
 @Singleton
 class WatchTicker {
   private static final Logger LOG = Logger.getLogger(WatchTicker.class);
@@ -39,7 +42,7 @@ class WatchTicker {
     }
   }
 
-  /** Ends all watches and the thread. */
+  /** Ends all watches and stops the timer thread. */
   void stop() {
     watches.drain();
     thread.shutdownNow();

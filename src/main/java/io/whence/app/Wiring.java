@@ -43,7 +43,9 @@ import java.time.InstantSource;
 
 /** CDI producers for the layers that do not depend on Quarkus. */
 class Wiring {
-  /** Bounds stored reset plans. A planned partition uses less than 1 KiB. */
+  /**
+   * The maximum number of stored offset reset plans. Each partition in a plan uses less than 1 KiB.
+   */
   private static final int MAX_PLANS = 1_000;
 
   private static final int PRELOAD_HEAP_DIVISOR = 4;

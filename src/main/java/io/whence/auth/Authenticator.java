@@ -13,8 +13,8 @@ import java.util.concurrent.Executor;
 
 /**
  * Verifies credentials under one version of the policy. A token takes precedence over a
- * certificate, and an invalid token never falls back to another identity. Thread safety:
- * thread-safe; never blocks.
+ * certificate, and an invalid token never falls back to another identity. Thread-safe and
+ * non-blocking.
  */
 public final class Authenticator {
   private static final String BEARER = "Bearer ";
@@ -51,8 +51,8 @@ public final class Authenticator {
   }
 
   /**
-   * Starts a download of the signing keys of each issuer that is due for one. Must be called
-   * periodically.
+   * Starts downloading the signing keys of each issuer whose refresh interval has elapsed. Must be
+   * called periodically.
    */
   public void refreshKeys() {
     issuers.forEach(issuer -> issuer.keys().refreshIfDue());

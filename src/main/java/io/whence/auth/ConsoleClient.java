@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The public OAuth client with which the console signs in. It holds no secret. Immutable.
+ * The public OAuth client that the web console uses to sign users in. It holds no secret.
+ * Immutable.
  *
  * @param scope the scopes to request, separated by spaces
  * @param audience the {@code audience} parameter of the authorization request, or empty

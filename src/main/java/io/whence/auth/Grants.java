@@ -2,9 +2,7 @@ package io.whence.auth;
 
 import java.util.stream.Stream;
 
-/**
- * The grants of one principal. Anything that they do not allow is denied. Thread safety: immutable.
- */
+/** The grants of one principal. Anything that they do not allow is denied. Immutable. */
 public final class Grants {
   private final Grant[] grants;
 

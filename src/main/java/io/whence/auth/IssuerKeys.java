@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Caches an issuer's signing keys, from OIDC discovery or a file. At most one download runs at a
- * time, and a token signed with a cached key never waits for it. Thread safety: thread-safe.
+ * time, and a token signed with a cached key never waits for it. Thread-safe.
  */
 final class IssuerKeys {
   private static final Logger LOG = Logger.getLogger("io.whence.access");

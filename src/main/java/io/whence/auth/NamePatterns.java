@@ -6,8 +6,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Matches a name against a list of literal names and of prefixes that end in {@code *}. Thread
- * safety: immutable.
+ * Matches a name against a list of literal names and of prefixes that end in {@code *}. Immutable.
  */
 final class NamePatterns {
   private final Set<String> literals = new HashSet<>();

@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One issuer in the {@code oidc} section of a policy.
  *
- * @param qualifier {@code @NAME} for a named issuer, or empty. It is part of the prefix of the
- *     issuer's principals, so one issuer cannot impersonate the users or roles of another.
+ * @param qualifier {@code @NAME} for a named issuer, or empty. It appears in the issuer's principal
+ *     names, as in {@code oidc@NAME:alice}, so one issuer cannot impersonate the users or roles of
+ *     another.
  * @param keysFile a JWK set that replaces OIDC discovery, or null
  */
 record OidcSettings(

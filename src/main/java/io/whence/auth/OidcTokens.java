@@ -17,15 +17,15 @@ import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 import org.jose4j.keys.resolvers.JwksVerificationKeyResolver;
 import org.jose4j.lang.UnresolvableKeyException;
 
-/** Verifies one issuer's JWTs with jose4j, off the calling thread. Thread safety: thread-safe. */
+/** Verifies one issuer's JWTs with jose4j, off the calling thread. Thread-safe. */
 final class OidcTokens {
   private static final String[] ALGORITHMS = {
     "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA"
   };
 
   /**
-   * The clock skew allowed for the {@code nbf} claim. {@link Authenticator} allows none for the
-   * token's expiry.
+   * The clock skew allowed for the {@code nbf} claim. {@link Authenticator} checks the token's
+   * expiry separately, without any allowance for skew.
    */
   private static final int CLOCK_SKEW_SECONDS = 30;
 
@@ -121,8 +121,8 @@ final class OidcTokens {
   }
 
   /**
-   * Reads the {@code iss} claim of an unverified token, so that the caller can select the issuer
-   * whose keys to verify it with.
+   * Reads the {@code iss} claim of an unverified token, so that the caller can choose which
+   * issuer's keys to use for verification.
    */
   static String claimedIssuer(String token) {
     try {

@@ -8,10 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A parsed policy file, together with the rate limiter of each principal. Thread safety:
- * thread-safe.
- */
+/** A parsed policy file, together with the rate limiter of each principal. Thread-safe. */
 public final class Policy {
   private static final int MAX_PRINCIPALS = 10_000;
 
@@ -59,7 +56,10 @@ public final class Policy {
     this.warnings = List.copyOf(warnings);
   }
 
-  /** Returns the valid entries that are probably mistakes, each with its position in the file. */
+  /**
+   * Returns warnings about entries that are valid but probably mistakes, each with its position in
+   * the file.
+   */
   public List<String> warnings() {
     return warnings;
   }

@@ -8,8 +8,8 @@ import java.util.List;
  *
  * @param aliases other names that grants can match: OIDC roles, or a certificate's subject
  * @param expiresAtMs when the credential expires, in epoch milliseconds
- * @param denialHint text for denial messages that explains why the credential may lack roles, or
- *     empty
+ * @param denialHint a hint for permission-denied errors that explains why the credential has no
+ *     roles, or empty
  */
 public record Principal(String name, List<String> aliases, long expiresAtMs, String denialHint) {
   static final long NEVER = Long.MAX_VALUE;

@@ -2,7 +2,7 @@ package io.whence.auth;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A lock-free token bucket that holds one second of permits. Thread safety: thread-safe. */
+/** A lock-free token bucket that holds one second of permits. Thread-safe. */
 public final class RateLimit {
   private static final long SECOND_NANOS = 1_000_000_000;
 

@@ -50,7 +50,7 @@ record YamlValue(String label, Node node) {
 
   /**
    * Returns a hint if the file contains a non-breaking space, which is common in text pasted from a
-   * web page. The YAML parser reports such an error on the wrong line.
+   * web page. The YAML parser reports the resulting syntax error on the wrong line.
    */
   private static String nonBreakingSpaceHint(byte[] bytes) {
     String text = new String(bytes, StandardCharsets.UTF_8);

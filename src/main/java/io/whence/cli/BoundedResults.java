@@ -15,7 +15,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Collects and describes bounded results, whose scan stopped before it had searched every offset.
+ * Collects and describes bounded results. A result is bounded if the scan for late (out-of-order)
+ * records stopped before it had searched every offset.
  */
 final class BoundedResults {
   private BoundedResults() {}

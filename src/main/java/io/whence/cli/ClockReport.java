@@ -25,9 +25,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Reports the differences between record timestamps and event times. The report includes their
- * distribution, which reveals a single producer with a wrong clock that the median would hide.
- * Immutable.
+ * Reports the differences between record timestamps and event times. An event time is a time stored
+ * in a record's key, value or header. The report includes the distribution of the differences,
+ * because the median alone would hide a single producer with a wrong clock. Immutable.
  */
 record ClockReport(String spec, List<ClockSample> samples) {
   private static final long MINUTE_MS = Duration.ofMinutes(1).toMillis();
@@ -156,7 +156,7 @@ record ClockReport(String spec, List<ClockSample> samples) {
     return table;
   }
 
-  /** Prints the topic's description with the report as one more field. */
+  /** Prints the topic description as JSON, with this report as an additional field. */
   void printJson(OutputOptions output, DescribeTopicResponse topic) {
     JsonObject document = JsonParser.parseString(OutputOptions.json(topic)).getAsJsonObject();
     document.add("eventTimeSample", json());

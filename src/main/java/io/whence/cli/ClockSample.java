@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 
 /**
  * The differences between the record timestamps and the event times in a sample of one partition.
- * The sample consists of short runs at evenly spaced offsets, from the first record to the last.
- * Not thread-safe.
+ * The sample consists of short runs of consecutive records, evenly spaced between the log start
+ * offset and the high watermark. Not thread-safe.
  */
 final class ClockSample {
   /** Each read downloads at least one batch, so this limits the cost of sampling a topic. */

@@ -54,7 +54,8 @@ final class DescribeCommand implements Callable<Integer> {
       names = "--schema-registry",
       paramLabel = "URL",
       description =
-          "Registry for --event-time without a server. Default: schema.registry.url in"
+          "Schema Registry URL for --event-time, for use with --bootstrap-server or --dir."
+              + " Default: schema.registry.url in"
               + " --command-config.")
   private @Nullable String registry;
 
@@ -94,8 +95,8 @@ final class DescribeCommand implements Callable<Integer> {
   }
 
   /**
-   * With --event-time, removes the timestamp reports that failed because the partition has no
-   * index. Sampling event times works without an index, so the command should still succeed.
+   * If --event-time is given, removes the timestamp reports that failed because the partition has
+   * no index. Sampling event times works without an index, so the command should still succeed.
    */
   private DescribeTopicResponse withAvailableReports(DescribeTopicResponse response) {
     if (eventTime == null) {

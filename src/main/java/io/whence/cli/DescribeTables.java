@@ -38,7 +38,7 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
         failures.failed(
             response.getTopic().getTopic(), partition.getPartition(), partition.getError());
       }
-      partition.getDamagesList().forEach(damage -> printCorruption(partition, damage));
+      partition.getDamagesList().forEach(corruption -> printCorruption(partition, corruption));
       if (partition.getSegmentsCount() > 0) {
         output.line("");
         output.line("partition " + partition.getPartition(), TextStyle.BOLD);
@@ -147,23 +147,23 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
         : new Cell(withoutTimestampCount + " without timestamp", TextStyle.YELLOW);
   }
 
-  private void printCorruption(PartitionDescription partition, DamagedRange damage) {
+  private void printCorruption(PartitionDescription partition, DamagedRange corruption) {
     output.line(
         DisplayText.printable(
             "  partition "
                 + partition.getPartition()
                 + " is corrupt: offsets ["
-                + damage.getRange().getStartOffset()
+                + corruption.getRange().getStartOffset()
                 + ", "
-                + damage.getRange().getEndOffset()
+                + corruption.getRange().getEndOffset()
                 + "), "
-                + damage.getPath()
+                + corruption.getPath()
                 + " at byte "
-                + damage.getPosition()
+                + corruption.getPosition()
                 + ": expected "
-                + damage.getExpected()
+                + corruption.getExpected()
                 + ", found "
-                + damage.getFound()),
+                + corruption.getFound()),
         TextStyle.RED);
   }
 }

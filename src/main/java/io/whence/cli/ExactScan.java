@@ -27,8 +27,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Implements {@code --exact}: resends a lookup with its resume tokens until no result is bounded by
- * the scan budget. Immutable.
+ * Implements {@code --exact}. The server limits the bytes that one request may scan (the scan
+ * budget). When it reaches the limit, it returns a partial ("bounded") result with a resume token.
+ * This class resends the lookup with those tokens until every result is complete. Immutable.
  */
 record ExactScan(Client client, OutputOptions output) {
   private static final int MAX_STALLED_STEPS = 5;
@@ -152,8 +153,9 @@ record ExactScan(Client client, OutputOptions output) {
   }
 
   /**
-   * Retries with the maximum scan budget the partitions that failed for exceeding the budget,
-   * because an error has no resume token. Returns the scan options for subsequent requests.
+   * Retries the partitions that failed because they exceeded the scan budget. An error has no
+   * resume token, so the retry starts over with the maximum budget. Returns the scan options for
+   * subsequent requests.
    */
   private static ScanOptions retryOverBudget(
       Supplier<List<Integer>> overBudget,

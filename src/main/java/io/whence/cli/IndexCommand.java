@@ -26,7 +26,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Groups the commands that control an on-demand index. */
+/**
+ * Groups the commands that start or drop a topic's index on a server that indexes topics only on
+ * demand.
+ */
 @Command(
     name = "index",
     description = "Start or drop a topic's index on an on-demand server.",
@@ -54,7 +57,7 @@ final class IndexCommand {
     @Option(
         names = "--from",
         paramLabel = "TIME",
-        description = "Index the records from this time. Default: all.")
+        description = "Index records from this time onward. Default: all.")
     private @Nullable String from;
 
     @Option(names = "--dry-run", description = "Only show the estimate.")
@@ -168,7 +171,8 @@ final class IndexCommand {
         } else {
           output.line(
               "dropped the index of " + DisplayText.printable(response.getTopic().getTopic()));
-          output.note("repeated lookups, a histogram or an open watch start it again");
+          output.note(
+              "repeated lookups, a histogram or an open watch will cause it to be indexed again");
         }
         return ExitCode.ANSWERED;
       }

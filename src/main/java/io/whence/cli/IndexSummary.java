@@ -9,7 +9,10 @@ import io.whence.v1.DownloadEstimate;
 import io.whence.v1.TopicIndex;
 import java.util.Locale;
 
-/** Describes an on-demand index and the cost of completing it. Immutable. */
+/**
+ * Describes the index of a topic that is indexed on demand, and how much data the server would have
+ * to download to index the whole topic. Immutable.
+ */
 record IndexSummary(OutputOptions output, TimeDisplay times) {
   /** Prints nothing unless the source indexes on demand. */
   void print(DescribeTopicResponse response) {

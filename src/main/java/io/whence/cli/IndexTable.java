@@ -47,7 +47,8 @@ record IndexTable(OutputOptions output, TimeDisplay times) {
     output.table(table);
     output.line("");
     output.note("records, timestamps and bytes (size on disk) describe only indexed records");
-    output.note("coverage: indexed share of the offsets; progress: of the running download");
+    output.note(
+        "coverage is the share of offsets indexed; progress refers to the running download");
   }
 
   /** Prints the state of the partition's replica on each Whence node. */

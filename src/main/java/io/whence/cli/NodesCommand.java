@@ -83,14 +83,14 @@ final class NodesCommand implements Callable<Integer> {
             TextTable.right("lag"),
             TextTable.right("staleness"));
     for (NodeDescription node : nodes) {
-      TextStyle ink =
+      TextStyle stateStyle =
           node.getState() == NodeState.NODE_STATE_SERVING ? TextStyle.GREEN : TextStyle.YELLOW;
       table.add(
           node.getSource(),
           name(node),
           node.getAddress(),
           node.getZone(),
-          new TextTable.Cell(Cells.words(node.getState(), "NODE_STATE_"), ink),
+          new TextTable.Cell(Cells.words(node.getState(), "NODE_STATE_"), stateStyle),
           Cells.number(node.hasReplicaCount(), node.getReplicaCount()),
           Cells.number(node.hasWarmingReplicaCount(), node.getWarmingReplicaCount()),
           Cells.number(node.hasLagOffsetCount(), node.getLagOffsetCount()),

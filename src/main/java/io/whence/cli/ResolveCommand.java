@@ -96,7 +96,7 @@ final class ResolveCommand implements Callable<Integer> {
         return second;
       }
     } catch (CallFailedException e) {
-      // The first result is still valid for the partitions that it has.
+      // The first response is still valid for the partitions that it covers.
     }
     outdated.forEach(
         result -> staleness.addPartitionList(result.getTopic(), result.getPartitionListAgeMs(), 0));

@@ -22,7 +22,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Waits until every selected partition reaches a timestamp. Not thread-safe. */
+/**
+ * Waits until every selected partition has a record at or after a given timestamp. Not thread-safe.
+ */
 @Command(
     name = "watch",
     description = "Wait until each partition reaches a timestamp, and print its offset.",

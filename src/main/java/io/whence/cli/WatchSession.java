@@ -25,8 +25,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Tracks one watch across reconnects, so that each partition's result is printed only once. Not
- * thread-safe.
+ * Tracks one WatchTimestamp stream across reconnects, so that each partition's result is printed
+ * only once. Not thread-safe.
  */
 final class WatchSession {
   private final OutputOptions output;

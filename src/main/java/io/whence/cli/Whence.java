@@ -32,7 +32,7 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
 import picocli.CommandLine.Spec;
 
-/** The entry point of the CLI, which lists its commands and exit codes. */
+/** The entry point of the CLI. Declares the subcommands and exit codes. */
 @Command(
     name = "whence",
     synopsisSubcommandLabel = "COMMAND",
@@ -151,7 +151,7 @@ public final class Whence implements Runnable {
             .setParameterExceptionHandler(failures)
             .execute(args);
     err.flush();
-    // Truncated output must not exit with success.
+    // Do not report success if writing the output failed.
     return out.checkError() && exitCode == ExitCode.ANSWERED ? ExitCode.SOME_FAILED : exitCode;
   }
 

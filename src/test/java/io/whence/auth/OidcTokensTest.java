@@ -159,7 +159,7 @@ class OidcTokensTest {
   }
 
   @Test
-  void tokenWithoutRoles_hasDenialHintNamingTheCause() throws Exception {
+  void tokenWithoutRoles_principalHasHintExplainingWhyRolesAreMissing() throws Exception {
     Map<String, Object> claims = claims();
     assertThat(principal(issuer.sign(claims)).denialHint()).isEmpty();
     claims.remove("groups");

@@ -156,7 +156,7 @@ class PolicyParserTest {
   }
 
   @Test
-  void documentedPolicy_grantsResetToSreWhileBasePolicyGrantsNothing() throws IOException {
+  void examplePolicyInDocs_grantsResetToSreWhileBasePolicyGrantsNothing() throws IOException {
     String example =
         Files.readString(Path.of("docs/security.md")).split("```yaml")[1].split("```")[0];
     Principal sre = new Principal("oidc:a", List.of("role:sre"), 0);

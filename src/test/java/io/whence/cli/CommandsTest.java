@@ -60,7 +60,7 @@ class CommandsTest extends CommandFixture {
   }
 
   @Test
-  void resolveServedByBrokers_notesTheOriginInEachRow() {
+  void resolve_resultsServedByBrokers_marksEachRowAsFromTheBroker() {
     server.answer(
         Answers.timestamps(
             Answers.found(0, 42).setOrigin(Origin.ORIGIN_BROKER),
@@ -166,7 +166,7 @@ class CommandsTest extends CommandFixture {
   }
 
   @Test
-  void offsetTime_sendsOffsetsInOrderAndNotesWhenALaterRecordIsShown() {
+  void offsetTimeCommand_sendsOffsetsInOrderAndNotesWhenALaterRecordIsShown() {
     server.answer(
         ResolveOffsetResponse.newBuilder()
             .addResults(

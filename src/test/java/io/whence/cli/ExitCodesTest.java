@@ -163,7 +163,7 @@ class ExitCodesTest extends CommandFixture {
           UNIMPLEMENTED | HTTP status code 404 invalid content-type: text/html | 3 | not gRPC
           RESOURCE_EXHAUSTED | gRPC message exceeds maximum size 4194304: 30000000 | 2 | less data
           """)
-  void httpResponseOrOversizedMessage_printsTheRemedy(
+  void nonGrpcResponseOrOversizedMessage_errorSuggestsAFix(
       Status.Code code, String description, int exitCode, String remedy) {
     server.fail(code.toStatus().withDescription(description).asRuntimeException());
 

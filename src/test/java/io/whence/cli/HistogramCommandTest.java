@@ -117,7 +117,7 @@ class HistogramCommandTest {
   }
 
   @Test
-  void fromEarliestToLatest_countsEveryTimestampedRecord() throws IOException {
+  void histogramFromEarliestToLatest_countsEveryTimestampedRecord() throws IOException {
     assertThat(run("t --from earliest --to latest --format json")).as("%s", out).isZero();
 
     GetHistogramResponse.Builder response = GetHistogramResponse.newBuilder();
@@ -143,7 +143,7 @@ class HistogramCommandTest {
   }
 
   @Test
-  void alignmentWouldExceedBucketLimit_requestIsNotRejected() throws IOException {
+  void histogram_aligningBucketsWouldExceedBucketLimit_stillSucceeds() throws IOException {
     assertThat(run("t --from now-10000s --bucket 1s")).as("%s", err).isEqualTo(4);
   }
 

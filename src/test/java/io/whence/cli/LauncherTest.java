@@ -47,7 +47,7 @@ class LauncherTest {
   }
 
   @Test
-  void firstLaunch_doesNotCreateAClassArchive() throws IOException {
+  void firstLaunch_doesNotCreateCdsArchive() throws IOException {
     launch("", "topics --bootstrap-server b");
     launch("", "topics");
 

@@ -41,7 +41,7 @@ class LookupOutputTest extends CommandFixture {
           kafka | orders:0:17/
           spark | {"startingOffsets":{"orders":{"0":17,"1":99,"2":3}}}/
           """)
-  void partitionWithoutMatch_isOmittedForKafkaFormatAndUsesLogBoundForSpark(
+  void partitionWithoutMatch_isOmittedInKafkaFormatAndUsesLogStartOrEndInSparkFormat(
       String format, String expected) {
     server.answer(
         Answers.timestamps(
@@ -121,7 +121,7 @@ class LookupOutputTest extends CommandFixture {
   }
 
   @Test
-  void tableFormat_allowsBoundedResultsAndShowsCountsAsUnknown() {
+  void tableFormat_acceptsPartialScanResultsAndShowsCountsAsUnknown() {
     respond(bounded(0, 80), bounded(1, 80), Answers.window(2, 1, 2, 1, 0));
 
     assertThat(window("--scan-budget 1.5MiB")).isZero();
@@ -135,7 +135,7 @@ class LookupOutputTest extends CommandFixture {
   }
 
   @Test
-  void boundedResultInCsv_leavesCountsEmptyAndWarnsOnStderr() {
+  void partialScanResultInCsv_leavesCountsEmptyAndWarnsOnStderr() {
     respond(bounded(0, 80));
 
     assertThat(window("--format csv --allow-bounded")).isZero();
@@ -145,7 +145,7 @@ class LookupOutputTest extends CommandFixture {
   }
 
   @Test
-  void windowWithExact_resumesBoundedPartitionsWithAbsoluteTimes() {
+  void windowWithExactOption_resumesIncompleteScansWithAbsoluteTimes() {
     System.setProperty("whence.progress", "true");
     respond(Answers.window(0, 1, 2, 1, 0), bounded(1, 80));
     respond(bounded(1, 40));
@@ -164,7 +164,7 @@ class LookupOutputTest extends CommandFixture {
   }
 
   @Test
-  void resolveAtOrBeforeWithExact_resumesWithTheSamePosition() {
+  void resolveAtOrBeforeWithExactOption_resumesScanWithSameTargetPosition() {
     server.answer(Answers.timestamps(Answers.found(0, 19).setBounded(bounded(0, 80).getBounded())));
     server.answer(Answers.timestamps(Answers.found(0, 94)));
 
@@ -193,7 +193,7 @@ class LookupOutputTest extends CommandFixture {
   }
 
   @Test
-  void windowWithExact_retriesOverBudgetPartitionsWithMaximumBudget() {
+  void windowWithExactOption_scanBudgetExceeded_retriesWithMaximumBudget() {
     WindowAnswer.Builder failed =
         WindowAnswer.newBuilder()
             .setError(PartitionError.newBuilder().putMetadata("unscanned_offsets", "9"));

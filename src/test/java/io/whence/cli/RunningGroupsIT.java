@@ -128,7 +128,7 @@ class RunningGroupsIT {
   }
 
   @Test
-  void resetWithWaitTimesOut_leavesOffsetsAndMemberUnchanged() throws Exception {
+  void resetWithWaitOption_timesOut_leavesOffsetsAndGroupMemberUnchanged() throws Exception {
     try (var consumer = join("busy")) {
       commit(consumer, "busy", 4);
 

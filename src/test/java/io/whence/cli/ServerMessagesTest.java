@@ -79,7 +79,7 @@ class ServerMessagesTest extends CommandFixture {
     "create u, 'writing needs a server, selected with --server'",
     "describe missing, Pass it the same --dir."
   })
-  void adviceFromServiceLayer_namesOptionsOfTheRunningCommand(
+  void suggestedFixInServerError_refersToOptionsOfTheRunningCommand(
       String line, String advice, @TempDir Path logs) throws IOException {
     new WrittenLog(Files.createDirectories(logs.resolve("t-0"))).write("0:1000");
 
@@ -112,7 +112,8 @@ class ServerMessagesTest extends CommandFixture {
     "window t --from 1 --to 2 --exact, Raise --scan-budget",
     "reset g --to-max-timestamp, Raise --scan-budget"
   })
-  void scanBudgetError_suggestsExactOnlyIfAvailableAndNotGiven(String line, String remedy) {
+  void scanBudgetError_suggestsExactOptionOnlyIfSupportedAndNotAlreadySet(
+      String line, String remedy) {
     reject("source", "Raise scan.max_bytes, set scan.allow_bounded for a window or at_or_before");
 
     assertThat(run(line.split(" "))).isEqualTo(2);

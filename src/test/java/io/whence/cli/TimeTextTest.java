@@ -47,7 +47,7 @@ class TimeTextTest {
     "2024-03-09, 2024-03-09",
     "2024-03-09T14:00:00.5, 2024-03-09T14:00:00.500"
   })
-  void localTime_isSentWithZoneAndClockChangeChoice(String text, String expected) {
+  void localTime_isSentWithZoneAndDstDisambiguationOption(String text, String expected) {
     TimePoint point = point(text, "--zone", "Asia/Shanghai", "--on-clock-change", "later");
 
     assertThat(point.getLocalTime().getDateTime()).isEqualTo(expected);

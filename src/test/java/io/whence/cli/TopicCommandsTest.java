@@ -79,7 +79,7 @@ class TopicCommandsTest extends CommandFixture {
   }
 
   @Test
-  void deleteWithYes_doesNotPrompt() {
+  void deleteWithYesOption_doesNotPrompt() {
     server.answer(DeleteTopicResponse.newBuilder().setTopic(ORDERS).build());
 
     assertThat(run("delete", "--topic", "orders", "--topic-id", "id-1", "--yes")).isZero();

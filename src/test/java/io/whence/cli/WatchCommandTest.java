@@ -25,7 +25,7 @@ class WatchCommandTest extends CommandFixture {
   private static final long NOW_MS = 1_709_964_000_000L;
 
   @Test
-  void allPartitionsReachTheTimestamp_printsEachOffsetAndExits0() {
+  void watch_allPartitionsReachTheTimestamp_printsEachOffsetAndExits0() {
     server
         .answer(started(2))
         .answer(reached(1, 42))
@@ -148,7 +148,7 @@ class WatchCommandTest extends CommandFixture {
   }
 
   @Test
-  void waitLimitElapses_exits1AndCountsThePendingPartitions() {
+  void watchTimesOut_exits1AndReportsNumberOfPendingPartitions() {
     server
         .answer(started(3))
         .answer(reached(1, 42))

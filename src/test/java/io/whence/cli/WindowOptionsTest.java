@@ -96,7 +96,7 @@ class WindowOptionsTest {
   }
 
   @Test
-  void toWithPlusDuration_countsFromNowAndSuggestsForOption() {
+  void toOptionWithPlusDuration_isRelativeToNowAndSuggestsForOption() {
     assertThat(run("--from 2024-03-09T02:00Z --to +1h --format csv")).isZero();
 
     assertThat(out.toString()).contains("t,0,1,4,");

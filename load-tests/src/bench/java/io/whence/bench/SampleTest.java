@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class SampleTest {
   @Test
-  void hundredCalls_percentilesUseTheNearestRank() {
+  void percentilesOfHundredLatencies_useNearestRankMethod() {
     long[] downFrom100Ms = LongStream.range(0, 100).map(i -> (100 - i) * 1_000_000).toArray();
     assertThat(Sample.of(downFrom100Ms, 2_000_000_000L)).isEqualTo(new Sample(50, 99, 50));
   }
@@ -27,7 +27,7 @@ class SampleTest {
   }
 
   @Test
-  void threeRounds_medianIsTakenPerMetric() {
+  void medianOfThreeRounds_isComputedSeparatelyForEachMetric() {
     assertThat(
             Sample.median(
                 List.of(new Sample(1, 9, 300), new Sample(3, 7, 100), new Sample(2, 8, 200))))

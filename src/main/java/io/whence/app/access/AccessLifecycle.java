@@ -32,7 +32,7 @@ import org.jboss.logging.Logger;
 
 /**
  * Creates the server's access control. Without a policy, it does not load the YAML parser, and it
- * starts no thread until a denial has to be audited.
+ * starts no thread until a denied request has to be audited.
  */
 @Singleton
 class AccessLifecycle {

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
 /**
- * Appends audit events to a JSON Lines file, adding the time. The file is opened for each event, so
- * it can be rotated by renaming. Thread safety: thread-safe.
+ * Adds a timestamp to each audit event and appends it to a JSON Lines file. The file is opened for
+ * each event, so it can be rotated by renaming. Thread-safe.
  */
 final class AuditFile implements Consumer<String> {
   private static final Logger LOG = Logger.getLogger("io.whence.access");

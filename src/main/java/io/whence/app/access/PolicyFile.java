@@ -14,8 +14,8 @@ import org.jboss.logging.Logger;
 
 /**
  * Holds the last valid version of a policy file. It detects changes by comparing contents rather
- * than modification times, because Kubernetes updates a mounted file by swapping a symlink. Thread
- * safety: one thread reloads; any may read.
+ * than modification times, because Kubernetes updates a mounted file by swapping a symlink. Only
+ * one thread may call {@link #reload}; the other methods are thread-safe.
  */
 final class PolicyFile implements Supplier<Authenticator> {
   private static final Logger LOG = Logger.getLogger("io.whence.access");

@@ -4,12 +4,12 @@ import io.smallrye.config.WithDefault;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Access control, below {@code whence.access.}. */
+/** Access control ({@code whence.access.*}). */
 public interface AccessConfig {
   /** The policy file. Without one, every client may use the whole API. */
   Optional<Path> policy();
 
-  /** JSON Lines file for audit events, with timestamps. Default: the server log. */
+  /** File that audit events are written to, as timestamped JSON Lines. Default: the server log. */
   Optional<Path> auditFile();
 
   /** Reject every RPC that changes topics, records or offsets. */

@@ -10,7 +10,7 @@ import org.jboss.logging.Logger;
 
 /**
  * The validated settings. Beans inject this instead of {@link WhenceConfig}, so that a bad value is
- * reported by its key before it causes another failure. Thread safety: immutable.
+ * reported by its key before it causes another failure. Immutable.
  */
 @Singleton
 public class CheckedConfig {

@@ -10,8 +10,8 @@ public interface ClusterConfig {
   Optional<String> name();
 
   /**
-   * Kafka topic for reset plans and commit results; the same on all nodes. The name must contain
-   * {@code whence}. Default: {@code __whence-state-NAME}.
+   * Kafka topic that stores offset reset plans and commit results. Must be the same on all nodes.
+   * The name must contain {@code whence}. Default: {@code __whence-state-NAME}.
    */
   Optional<String> stateTopic();
 
@@ -30,7 +30,7 @@ public interface ClusterConfig {
   /** Failure domain. A partition's replicas are placed in different zones where possible. */
   Optional<String> zone();
 
-  /** Nodes that index each partition; 1 to 16, and the same on all nodes. */
+  /** Number of nodes that index each partition; 1 to 16. Must be the same on all nodes. */
   @WithDefault("2")
   int replicationFactor();
 
@@ -40,7 +40,10 @@ public interface ClusterConfig {
   @WithDefault("10s")
   Duration sessionTimeout();
 
-  /** How long an absent node keeps its partitions, so that a restart moves no data; at most 1h. */
+  /**
+   * How long a node that has left keeps its partition assignment, so that a restart does not cause
+   * a reassignment; at most 1h.
+   */
   @WithDefault("1m")
   Duration reassignDelay();
 }

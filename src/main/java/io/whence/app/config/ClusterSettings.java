@@ -48,7 +48,7 @@ public final class ClusterSettings {
     StartPoint start = StartSetting.parse(kafka.start());
     String stateTopic =
         cluster.stateTopic().orElse(Cluster.STATE_TOPIC_PREFIX + cluster.name().get());
-    Map<String, String> shared =
+    Map<String, String> settingsThatMustMatch =
         Map.of(
             "whence.cluster.state-topic",
             stateTopic,
@@ -73,7 +73,7 @@ public final class ClusterSettings {
             cluster.replicationFactor(),
             cluster.sessionTimeout(),
             cluster.reassignDelay(),
-            shared));
+            settingsThatMustMatch));
   }
 
   private static Optional<String> address(WhenceConfig config) {

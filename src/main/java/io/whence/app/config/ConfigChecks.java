@@ -11,10 +11,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/**
- * Validates the ranges and formats that the settings' types do not enforce. Thread safety:
- * single-writer.
- */
+/** Validates the ranges and formats that the settings' types do not enforce. Not thread-safe. */
 final class ConfigChecks {
   private static final int MAX_PORT = 65_535;
   private static final int MAX_HISTORY = 100;
@@ -210,7 +207,7 @@ final class ConfigChecks {
   private void sourceName(String key, String name) {
     if (!SOURCE_NAME.matcher(name).matches() || name.equals("embedded")) {
       problems.add(
-          key + ": a source name may contain only a-z, 0-9 and -, and must not be embedded");
+          key + ": a source name may contain only a-z, 0-9 and -, and must not be 'embedded'");
     }
   }
 

@@ -6,10 +6,7 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Rejects plaintext on a non-loopback address unless the operator allowed it. Thread safety:
- * single-writer.
- */
+/** Rejects plaintext on a non-loopback address unless the operator allowed it. Not thread-safe. */
 final class EncryptionChecks {
   private final List<String> problems = new ArrayList<>();
   private final GrpcConfig grpc;

@@ -15,7 +15,10 @@ import java.util.TreeMap;
 
 /** Validates the event-time settings of Kafka sources and applies their defaults. */
 public final class EventTimeSettings {
-  /** Longer settings are compared by hash, to keep the JoinGroup metadata small. */
+  /**
+   * The nodes of a Whence cluster exchange their settings in JoinGroup metadata. A value longer
+   * than this is replaced by its hash to keep the metadata small.
+   */
   private static final int MAX_SHARED_CHARS = 500;
 
   private EventTimeSettings() {}
@@ -32,16 +35,17 @@ public final class EventTimeSettings {
   }
 
   /**
-   * Returns the name in a source's transactional IDs. Guarded commits fence each other only if all
-   * sources of a Kafka cluster use the same one.
+   * Returns the source name to use in a source's transactional IDs. All sources for the same Kafka
+   * cluster must use the same name; otherwise their compare-and-set offset commits would not fence
+   * each other.
    */
   public static String commitName(Map<String, KafkaConfig> sources, String name) {
     return findCommitName(sources, name).orElseThrow();
   }
 
   /**
-   * Returns empty if the bootstrap addresses do not show which other source uses the same Kafka
-   * cluster.
+   * Returns the name for the transactional IDs, or empty if the bootstrap addresses do not show
+   * which other source uses the same Kafka cluster.
    */
   private static Optional<String> findCommitName(Map<String, KafkaConfig> sources, String name) {
     KafkaConfig source = Optional.ofNullable(sources.get(name)).orElseThrow();
@@ -72,7 +76,8 @@ public final class EventTimeSettings {
   /**
    * Returns the event-time settings as a suffix for the {@code start} value, which the nodes of a
    * Whence cluster compare when they join. A separate key would not work: nodes ignore keys that
-   * only one of them has, so a node of an older release could join.
+   * only one of them has, so a node running an older release without event-time support could still
+   * join.
    */
   static String sharedText(WhenceConfig config, String name, KafkaConfig kafka) {
     return of(kafka)
@@ -137,7 +142,7 @@ public final class EventTimeSettings {
               + " if there is none");
     }
     if (kafka.commitAs().filter(ConfigChecks.SOURCE_NAME.asMatchPredicate().negate()).isPresent()) {
-      problems.add("commit-as: must be a source name, of a-z, 0-9 and -");
+      problems.add("commit-as: must be a source name containing only a-z, 0-9 and -");
     }
     return problems;
   }

@@ -4,7 +4,7 @@ import io.quarkus.runtime.configuration.MemorySize;
 import io.smallrye.config.WithDefault;
 import java.time.Duration;
 
-/** Consumer group offsets, below {@code whence.groups.}. */
+/** Consumer group offsets ({@code whence.groups.*}). */
 public interface GroupsConfig {
   /**
    * How long an offset is kept after its last commit or, if the group had members, after they left;
@@ -17,7 +17,10 @@ public interface GroupsConfig {
   @WithDefault("10m")
   Duration expiryInterval();
 
-  /** Changes kept per offset for {@code FetchOffset}; 0 to 100. */
+  /**
+   * Number of past changes to each committed offset that are kept for {@code FetchOffset}; 0 to
+   * 100.
+   */
   @WithDefault("10")
   int history();
 
@@ -26,18 +29,19 @@ public interface GroupsConfig {
   Duration requestWindow();
 
   /**
-   * Maximum stored request IDs; positive. New ones get {@code OVERLOADED} until the oldest expires.
+   * Maximum number of request IDs stored for deduplication; positive. At the limit, requests with a
+   * new ID fail with {@code OVERLOADED} until the oldest ID expires.
    */
   @WithDefault("1000000")
   int maxRequests();
 
-  /** Lifetime of a reset plan; positive. */
+  /** How long an offset reset plan can be applied after it was created; positive. */
   @WithDefault("10m")
   Duration planTtl();
 
   /**
-   * Maximum commit metadata length in UTF-16 characters; 0 to 10922 (Kafka's format limit at three
-   * bytes each).
+   * Maximum commit metadata length in UTF-16 characters; 0 to 10922. The upper bound is Kafka's
+   * limit of 32767 bytes at three bytes per character.
    */
   @WithDefault("4096")
   int metadataMaxChars();

@@ -4,7 +4,7 @@ import io.quarkus.runtime.configuration.MemorySize;
 import io.smallrye.config.WithDefault;
 import java.time.Duration;
 
-/** The gRPC server, below {@code whence.grpc.}. */
+/** The gRPC server ({@code whence.grpc.*}). */
 public interface GrpcConfig {
   /** Listen address. A non-loopback address requires TLS or {@code allow-plaintext}. */
   @WithDefault("127.0.0.1")
@@ -24,7 +24,7 @@ public interface GrpcConfig {
   @WithDefault("4M")
   MemorySize maxInboundMessageSize();
 
-  /** Maximum size of request headers, also for the HTTP API. */
+  /** Maximum size of request headers. Also applies to the HTTP API. */
   @WithDefault("32K")
   MemorySize maxInboundMetadataSize();
 
@@ -40,11 +40,14 @@ public interface GrpcConfig {
   @WithDefault("20s")
   Duration keepAliveTimeout();
 
-  /** Minimum client ping interval, even without calls. Faster clients are disconnected. */
+  /**
+   * Minimum interval between a client's keepalive pings, which are also allowed on idle
+   * connections. Clients that ping more often are disconnected.
+   */
   @WithDefault("5s")
   Duration permitKeepAliveTime();
 
-  /** Age at which clients must reconnect, which rebalances load. */
+  /** Connection age at which the client must reconnect, so that load is rebalanced. */
   @WithDefault("5m")
   Duration maxConnectionAge();
 

@@ -4,7 +4,7 @@ import io.smallrye.config.WithDefault;
 import java.util.List;
 import java.util.Optional;
 
-/** Health, metrics, the HTTP API and the console, below {@code whence.http.}. */
+/** Health, metrics, the HTTP API and the console ({@code whence.http.*}). */
 public interface HttpConfig {
   /** Address for health and metrics. Default: {@code whence.grpc.host}. */
   Optional<String> host();
@@ -21,8 +21,9 @@ public interface HttpConfig {
   boolean allowPlaintext();
 
   /**
-   * Serve the HTTP API and the console: {@code on}, {@code off}, or {@code auto} for only when both
-   * ports are on loopback and gRPC requires no client certificate.
+   * Whether to serve the HTTP API and the console: {@code on}, {@code off} or {@code auto}. With
+   * {@code auto}, they are served only if the HTTP and gRPC ports are both on loopback and gRPC
+   * requires no client certificate.
    */
   @WithDefault("auto")
   ApiMode api();

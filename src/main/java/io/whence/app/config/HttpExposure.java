@@ -4,7 +4,10 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.stream.Stream;
 
-/** Where the HTTP API and the console are served. The default never bypasses gRPC's TLS. */
+/**
+ * Where the HTTP API and the console are served. By default, they are served only on loopback and
+ * only if gRPC requires no client certificate, so that they cannot be used to bypass TLS.
+ */
 public enum HttpExposure {
   NONE,
   HTTP_PORT,

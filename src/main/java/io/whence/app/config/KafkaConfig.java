@@ -22,8 +22,9 @@ public interface KafkaConfig {
   RegistryConfig schemaRegistry();
 
   /**
-   * Indexes this time instead of the record timestamp: {@code header:NAME}, {@code value:/pointer}
-   * or {@code key:/pointer}, optionally followed by {@code ,unit=UNIT} and {@code ,zone=ZONE}.
+   * The field whose time is indexed instead of the record timestamp: {@code header:NAME}, {@code
+   * value:/pointer} or {@code key:/pointer}, optionally followed by {@code ,unit=UNIT} and {@code
+   * ,zone=ZONE}.
    */
   Optional<String> eventTime();
 
@@ -31,12 +32,15 @@ public interface KafkaConfig {
   Map<String, String> eventTimeTopics();
 
   /**
-   * With {@code event-time}, the source whose transactional IDs guarded commits use. Default: the
-   * source that shares a bootstrap address.
+   * With {@code event-time}, the name of the source whose transactional IDs this source uses for
+   * compare-and-set offset commits. Default: the source that shares a bootstrap address.
    */
   Optional<String> commitAs();
 
-  /** Regex of topics to follow. Default: all except internal topics. */
+  /**
+   * Regex of topics whose offsets and timestamps are replicated locally. Default: all except
+   * internal topics.
+   */
   Optional<String> topics();
 
   /** Regex of topics to skip; overrides {@code topics}. */
@@ -44,8 +48,9 @@ public interface KafkaConfig {
 
   /**
    * What to index: {@code earliest}, {@code latest}, an age such as {@code 7d}, {@code on-demand}
-   * (queried topics and times; recommended for large clusters) or {@code never}. An earlier value
-   * backfills existing replicas. Other queries go to the brokers.
+   * (queried topics and times; recommended for large clusters) or {@code never}. Moving the start
+   * earlier makes existing replicas fetch the older records (backfill). Queries outside the indexed
+   * range go to the brokers.
    */
   @WithDefault(StartSetting.EARLIEST)
   String start();
@@ -57,7 +62,7 @@ public interface KafkaConfig {
   Optional<Duration> indexRetention();
 
   /**
-   * With {@code on-demand}, the requests within an hour that the brokers serve before their topic
+   * With {@code on-demand}, the number of requests for a topic within an hour after which the topic
    * is indexed; positive.
    */
   @WithDefault("20")
@@ -70,13 +75,17 @@ public interface KafkaConfig {
   @WithDefault("24h")
   Duration indexIdle();
 
-  /** With {@code on-demand}, the bytes that queries may backfill per topic and node. */
+  /**
+   * With {@code on-demand}, the maximum bytes of backfill that queries may trigger, per topic and
+   * node.
+   */
   @WithDefault("4G")
   MemorySize maxBackfill();
 
   /**
    * Bytes per second shared by catch-up, backfill and compaction checks, such as {@code 20M}; at
-   * least 64K. Default: unlimited catch-up, and 32M for the others (8M with {@code on-demand}).
+   * least 64K. Default: unlimited catch-up, and 32M for backfill and compaction checks (8M with
+   * {@code on-demand}).
    */
   Optional<MemorySize> bandwidth();
 
@@ -87,12 +96,15 @@ public interface KafkaConfig {
   MemorySize scanBudget();
 
   /**
-   * Local replica directory; safe to delete while stopped. Default: {@code
+   * Local replica directory; safe to delete while the server is stopped. Default: {@code
    * <whence.data>-kafka/NAME}.
    */
   Optional<Path> dir();
 
-  /** Fetchers that share the partitions, each with one connection per broker; 1 to 64. */
+  /**
+   * Number of fetchers; 1 to 64. The partitions are divided among them, and each has one connection
+   * per broker.
+   */
   @WithDefault("1")
   int lanes();
 
@@ -101,15 +113,16 @@ public interface KafkaConfig {
   Duration refresh();
 
   /**
-   * Kafka request timeout; positive, at most 1h. After a third of it (at least 1s), a pending
-   * connection attempt moves to another broker, and the next request abandons unresponsive brokers.
+   * Kafka request timeout; positive, at most 1h. A broker is considered unresponsive after a third
+   * of this time (at least 1s): a pending connection attempt then moves to another broker, and the
+   * next request no longer waits for it.
    */
   @WithDefault("5s")
   Duration requestTimeout();
 
   /**
    * Maximum time since a partition was last in sync with its leader; positive. After that, lookups
-   * fail with the cause.
+   * fail with an error that states why the partition is out of sync.
    */
   @WithDefault("30s")
   Duration maxStaleness();
@@ -122,7 +135,8 @@ public interface KafkaConfig {
   Optional<String> lagGroups();
 
   /**
-   * Maximum group-topic pairs with their own lag series; positive. The rest become {@code _other}.
+   * Maximum group-topic pairs with their own lag series; positive. The remaining pairs are
+   * aggregated under the label {@code _other}.
    */
   @WithDefault("1000")
   int lagMaxSeries();
@@ -135,7 +149,8 @@ public interface KafkaConfig {
   Duration compactionCheck();
 
   /**
-   * Use transactions for guarded commits. Disable if the cluster has no transaction coordinator.
+   * Use transactions for compare-and-set offset commits. Disable if the cluster has no transaction
+   * coordinator.
    */
   @WithDefault("true")
   boolean transactions();

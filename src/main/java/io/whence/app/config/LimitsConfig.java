@@ -3,7 +3,7 @@ package io.whence.app.config;
 import io.smallrye.config.WithDefault;
 import java.time.Duration;
 
-/** Request and concurrency limits, below {@code whence.limits.}. */
+/** Request and concurrency limits ({@code whence.limits.*}). */
 public interface LimitsConfig {
   /** Maximum total partitions per lookup, append or commit; positive. */
   @WithDefault("20000")
@@ -20,7 +20,7 @@ public interface LimitsConfig {
   @WithDefault("100000")
   int recordsPerAppend();
 
-  /** Maximum queued or running calls; lookups and writes may each use 75%. */
+  /** Maximum queued or running calls. Lookups and writes may each use 75% of this limit. */
   @WithDefault("2000")
   int callsInFlight();
 
@@ -32,22 +32,30 @@ public interface LimitsConfig {
   @WithDefault("30s")
   Duration defaultDeadline();
 
-  /** How long a {@code StreamResolveTimestamp} client may stop reading; positive. */
+  /**
+   * How long a {@code StreamResolveTimestamp} client may stop reading before its stream is closed;
+   * positive.
+   */
   @WithDefault("30s")
   Duration streamStall();
 
   /**
-   * Maximum concurrent watches, 25% per connection. {@code whence.grpc.max-connection-age} bounds
-   * their lifetime.
+   * Maximum concurrent watches ({@code WatchTimestamp} calls). One connection may use 25% of this
+   * limit. {@code whence.grpc.max-connection-age} limits how long a watch lasts.
    */
   @WithDefault("1000")
   int watches();
 
-  /** Maximum partitions across all watches, 25% per connection. Each uses up to 1 KiB. */
+  /**
+   * Maximum partitions across all watches. One connection may use 25% of this limit. Each partition
+   * takes up to 1 KiB of memory.
+   */
   @WithDefault("100000")
   int watchedPartitions();
 
-  /** How long a {@code WatchTimestamp} client may stop reading; positive. */
+  /**
+   * How long a {@code WatchTimestamp} client may stop reading before its watch is closed; positive.
+   */
   @WithDefault("30s")
   Duration watchStall();
 }

@@ -2,7 +2,7 @@ package io.whence.app.config;
 
 import io.smallrye.config.WithDefault;
 
-/** The log format, below {@code whence.log.}. */
+/** The log format ({@code whence.log.*}). */
 public interface LoggingConfig {
   /** Log JSON instead of text. Quarkus reads this through application.properties. */
   @WithDefault("false")

@@ -6,29 +6,34 @@ import io.whence.log.preload.PreloadOptions.Mode;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The time indexes that are held in memory, below {@code whence.preload.}. */
+/** The time indexes that are held in memory ({@code whence.preload.*}). */
 public interface PreloadConfig {
   /**
-   * Time index memory shared by all sources. Active segments are always loaded and count toward it,
-   * then the newest. Default: 25% of the heap.
+   * Memory budget for time indexes, shared by all sources. The indexes of active segments are
+   * always loaded and count toward the budget; the rest is filled with the newest segments first.
+   * Default: 25% of the heap.
    */
   Optional<MemorySize> memory();
 
   /**
-   * {@code all}: ready once every index that fits is loaded. {@code recent}: ready after recent
-   * segments; the rest load in the background. {@code lazy}: load after a lookup misses.
+   * When indexes are loaded. With {@code all}, the server is ready once every index that fits is
+   * loaded. With {@code recent}, it is ready once the indexes of recent segments are loaded, and
+   * the rest load in the background. With {@code lazy}, an index is loaded after a lookup needed
+   * it.
    */
   @WithDefault("all")
   Mode mode();
 
-  /** A segment is recent if its newest record is this close to the newest record overall. */
+  /**
+   * A segment is recent if its newest record is within this duration of the newest record overall.
+   */
   @WithDefault("1d")
   Duration recent();
 
   /**
-   * The longest time that readiness waits for lookups that warm up the JVM, over a temporary
-   * loopback port; 0 skips them. Applies in mode {@code all} if a topic has at least 100 indexed
-   * partitions.
+   * Maximum time to spend warming up the JVM before the server reports ready; 0 disables the
+   * warm-up. The warm-up sends lookups to a temporary loopback port. Applies in mode {@code all} if
+   * a topic has at least 100 indexed partitions.
    */
   @WithDefault("5s")
   Duration warmUp();

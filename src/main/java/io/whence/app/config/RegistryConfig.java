@@ -12,8 +12,8 @@ public interface RegistryConfig {
   Optional<String> url();
 
   /**
-   * File with Confluent's registry keys, for credentials and TLS. Default: a Kafka source's own
-   * client properties.
+   * Properties file with Confluent's Schema Registry client settings, such as credentials and TLS.
+   * Default: a Kafka source's own client properties.
    */
   Optional<Path> clientProperties();
 }

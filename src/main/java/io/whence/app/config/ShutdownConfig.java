@@ -3,7 +3,7 @@ package io.whence.app.config;
 import io.smallrye.config.WithDefault;
 import java.time.Duration;
 
-/** Graceful shutdown, below {@code whence.shutdown.}. */
+/** Graceful shutdown ({@code whence.shutdown.*}). */
 public interface ShutdownConfig {
   /**
    * How long to accept calls after reporting {@code NOT_SERVING}. Use a few seconds behind a load

@@ -10,10 +10,11 @@ public final class StartupFailure {
   private StartupFailure() {}
 
   /**
-   * Logs one line and halts with exit code 1; nothing that needs closing is open yet. Returns only
-   * in tests.
+   * Logs the problem and halts the JVM with exit code 1, which is safe because no resource that
+   * needs closing is open yet. In Quarkus test and dev modes, returns an exception to throw
+   * instead.
    *
-   * @param problem starts with the invalid setting
+   * @param problem the error message, starting with the key of the invalid setting
    */
   public static IllegalStateException of(String problem) {
     LOG.fatalf("not started: %s", problem);

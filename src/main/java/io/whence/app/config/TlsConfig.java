@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** TLS settings, below {@code whence.grpc.tls.}. TLS is off without a certificate. */
+/** TLS settings ({@code whence.grpc.tls.*}). TLS is off without a certificate. */
 public interface TlsConfig {
   /** PEM server certificate, followed by its issuers. Enables TLS. */
   Optional<Path> certificate();
@@ -13,7 +13,10 @@ public interface TlsConfig {
   /** Unencrypted PKCS#8 private key in PEM. */
   Optional<Path> key();
 
-  /** PEM CAs. If set, clients need a certificate signed by one of them (mutual TLS). */
+  /**
+   * CA certificates in PEM format. If set, clients need a certificate signed by one of them (mutual
+   * TLS).
+   */
   Optional<Path> clientCa();
 
   /** Host name to verify in the certificates of cluster peers. Default: their advertised host. */

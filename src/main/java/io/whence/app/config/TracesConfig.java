@@ -3,7 +3,7 @@ package io.whence.app.config;
 import java.net.URI;
 import java.util.Optional;
 
-/** Tracing, below {@code whence.traces.}. */
+/** Tracing ({@code whence.traces.*}). */
 public interface TracesConfig {
   /** OTLP/gRPC receiver, such as {@code http://localhost:4317}. Enables tracing. */
   Optional<URI> endpoint();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The server's settings, below {@code whence.}. Unknown keys and bad values stop startup. */
+/** The server's settings ({@code whence.*}). Unknown keys and bad values stop startup. */
 @ConfigMapping(prefix = "whence")
 public interface WhenceConfig {
   /** Data directory of the embedded source, created if missing. Servers cannot share it. */
@@ -51,8 +51,9 @@ public interface WhenceConfig {
   /** The cache for index data that is read on demand. */
   interface IndexCacheConfig {
     /**
-     * Block index cache shared by all sources; 0 disables it. Serves reads, and lookups in
-     * disordered or unloaded segments. 1 GiB of log needs up to 13 MiB.
+     * Block index cache shared by all sources; 0 disables it. It is used for record reads, and for
+     * lookups in segments that have out-of-order timestamps or whose time index is not in memory.
+     * Each GiB of log needs up to 13 MiB of cache.
      */
     @WithDefault("64M")
     MemorySize memory();
@@ -64,7 +65,7 @@ public interface WhenceConfig {
     @WithDefault("true")
     boolean enabled();
 
-    /** Threads that fsync, shared by all partitions; positive. */
+    /** Number of fsync threads, shared by all partitions; positive. */
     @WithDefault("4")
     int flushThreads();
 
@@ -72,7 +73,10 @@ public interface WhenceConfig {
     @WithDefault("5m")
     Duration retentionInterval();
 
-    /** How long deleted segment files remain for calls still reading them. */
+    /**
+     * How long the files of a deleted segment are kept, so that running calls can finish reading
+     * them.
+     */
     @WithDefault("1m")
     Duration fileDeleteDelay();
 
@@ -85,8 +89,9 @@ public interface WhenceConfig {
     List<Path> dirs();
 
     /**
-     * Keep data after a corrupt batch, and fail lookups whose result could be in it. Otherwise the
-     * log ends there, as after a broker restart.
+     * Keep serving the data that follows a corrupt batch, and fail only lookups whose result could
+     * be in the corrupt range. If false, the log ends at the corrupt batch, as it would after a
+     * broker restart.
      */
     @WithDefault("false")
     boolean salvage();

@@ -3,7 +3,7 @@ package io.whence.app.config;
 import io.smallrye.config.WithDefault;
 import java.util.OptionalInt;
 
-/** The worker pools for lookups and writes, below {@code whence.workers.}. */
+/** The worker pools for lookups and writes ({@code whence.workers.*}). */
 public interface WorkersConfig {
   /** Lookup threads. Default: twice the CPU count, at least 4. */
   OptionalInt threads();

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The span of one call. It records the source, the partition count and the outcomes, but no topics,
- * groups or records. Thread safety: thread-safe.
+ * The OpenTelemetry span of one gRPC call. It records the source, the partition count and the
+ * outcomes, but no topics, groups or records. Thread-safe.
  */
 final class CallSpan implements CallTrace {
   private final Span span;

@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records the status that the client received for each call. It is a stream tracer rather than an
- * interceptor, so that it also observes calls that never reach a service. Thread safety:
- * thread-safe.
+ * interceptor, so that it also observes calls that never reach a service. Thread-safe.
  */
 final class CallStatuses extends ServerStreamTracer.Factory {
   private final CallMetrics metrics;

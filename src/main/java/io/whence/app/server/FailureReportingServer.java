@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Wraps the gRPC server to report a startup failure to the {@link GrpcServerHandle}. Quarkus would
- * only log the failure and continue without gRPC. Thread safety: thread-safe.
+ * only log the failure and continue without gRPC. Thread-safe.
  */
 final class FailureReportingServer extends Server {
   private final Server server;

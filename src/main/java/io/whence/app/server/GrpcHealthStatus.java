@@ -12,9 +12,7 @@ import jakarta.inject.Singleton;
 import java.util.List;
 import java.util.TreeSet;
 
-/**
- * Sets the grpc.health.v1 status of the server and all its services. Thread safety: thread-safe.
- */
+/** Sets the grpc.health.v1 status of the server and all its services. Thread-safe. */
 @Singleton
 class GrpcHealthStatus {
   private static final List<String> NAMES =

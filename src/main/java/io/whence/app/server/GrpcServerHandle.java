@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** Gives access to the gRPC server that Quarkus starts. Thread safety: thread-safe. */
+/** Gives access to the gRPC server that Quarkus starts. Thread-safe. */
 @Singleton
 public class GrpcServerHandle {
   private static final Logger LOG = Logger.getLogger("io.whence.app.GrpcServerHandle");
@@ -76,11 +76,11 @@ public class GrpcServerHandle {
   }
 
   /**
-   * Ends health watches, rejects new calls and waits for running ones. After the grace period, it
-   * cancels them and closes the connections.
+   * Ends the gRPC health Watch streams, rejects new calls and waits for running ones. After the
+   * grace period, cancels the remaining calls and closes the connections.
    */
   public void drain(Duration grace) throws InterruptedException {
-    healthWatches.drain(); // Clients never end health watches, so these would block the drain.
+    healthWatches.drain(); // Clients never close these streams, which would block the drain.
     Server grpcServer = server;
     if (grpcServer == null
         || grpcServer.shutdown().awaitTermination(grace.toMillis(), TimeUnit.MILLISECONDS)) {

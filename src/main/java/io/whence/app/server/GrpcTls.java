@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Registers the server's certificates with Quarkus's TLS registry, whose updater reloads them
- * periodically. Thread safety: thread-safe.
+ * periodically. Thread-safe.
  */
 @Singleton
 class GrpcTls {

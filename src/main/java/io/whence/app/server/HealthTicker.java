@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
 /**
- * Copies readiness to gRPC health every {@link #INTERVAL}. HTTP readiness is computed per request,
- * but gRPC health must be pushed to watchers. After {@link #stop}, the status stays NOT_SERVING.
- * Thread safety: thread-safe.
+ * Publishes the server's readiness as its gRPC health status every {@link #INTERVAL}. HTTP
+ * readiness is computed per request, but gRPC health must be pushed to watchers. After {@link
+ * #stop}, the status stays NOT_SERVING. Thread-safe.
  */
 @Singleton
 public class HealthTicker {

@@ -12,8 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Tracks client connections, so that shutdown can force them closed. gRPC flushes a connection
- * before closing it, which never finishes if the client has stopped reading. Thread safety:
- * thread-safe.
+ * before closing it, which never finishes if the client has stopped reading. Thread-safe.
  */
 @Singleton
 class OpenConnections {

@@ -10,7 +10,7 @@ import io.whence.grpc.SafeParsing;
 
 /**
  * Wraps the Netty server builder to register the server and its interceptors with the {@link
- * GrpcServerHandle}. Thread safety: single-writer.
+ * GrpcServerHandle}. Not thread-safe.
  */
 public final class RegisteringServerBuilder
     extends ForwardingServerBuilder<RegisteringServerBuilder> {

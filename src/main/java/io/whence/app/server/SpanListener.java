@@ -2,10 +2,7 @@ package io.whence.app.server;
 
 import io.whence.service.call.CallListener;
 
-/**
- * Forwards a call's events to its listener and records them in its span. Thread safety:
- * thread-safe.
- */
+/** Forwards a call's events to its listener and records them in its span. Thread-safe. */
 final class SpanListener implements CallListener {
   private final CallSpan span;
   private final CallListener listener;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates a span for each call to a Whence service, as a child of the caller's W3C trace context if
- * it has one. Thread safety: thread-safe.
+ * it has one. Thread-safe.
  */
 final class TracedCalls {
   private final Tracer tracer;

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /**
- * Exports call traces over OTLP. Without an endpoint, it creates no SDK and no interceptor. Thread
- * safety: thread-safe.
+ * Exports call traces over OTLP. Without an endpoint, it creates no SDK and no interceptor.
+ * Thread-safe.
  */
 @Singleton
 @Unremovable

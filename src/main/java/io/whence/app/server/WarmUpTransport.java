@@ -14,7 +14,7 @@ import java.net.SocketAddress;
 
 /**
  * Builds the loopback gRPC server and client for the lookup warm-up. The server has the settings
- * and interceptors of the real one, except for TLS and tracing. Thread safety: thread-safe.
+ * and interceptors of the real one, except for TLS and tracing. Thread-safe.
  */
 @Singleton
 public final class WarmUpTransport {

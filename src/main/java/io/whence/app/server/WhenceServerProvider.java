@@ -33,8 +33,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Builds the gRPC server for Quarkus, using grpc-java with Netty on the Vert.x event loops. A
  * custom builder is needed to set options that Quarkus does not expose, and to drain the server at
- * shutdown. ServiceLoader creates this class, so it looks up its CDI beans itself. Thread safety:
- * immutable.
+ * shutdown. ServiceLoader creates this class, so it looks up its CDI beans itself. Immutable.
  */
 public final class WhenceServerProvider implements GrpcBuilderProvider<RegisteringServerBuilder> {
   private static final int RESET_WINDOW_SECONDS = 30;

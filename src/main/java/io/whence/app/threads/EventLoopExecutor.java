@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 
 /**
  * Runs gRPC callbacks on a Vert.x context of the current event loop, as Quarkus's interceptors
- * require. Thread safety: thread-safe.
+ * require. Thread-safe.
  */
 @Singleton
 public final class EventLoopExecutor implements Executor, Supplier<EventLoop> {

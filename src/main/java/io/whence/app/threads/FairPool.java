@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A bounded thread pool with one task queue per owner, such as a client connection. The queues are
- * served round-robin, so the backlog of one owner delays another owner by only one task. A task
- * that blocks in a {@link KafkaWait} releases its slot in the pool. Thread safety: thread-safe.
+ * served round-robin, so an owner with a long backlog runs only one task before each other owner
+ * gets to run one. A task that blocks in a {@link KafkaWait} releases its slot in the pool.
+ * Thread-safe.
  */
 final class FairPool {
   /** The latest task has a weight of 1/16 in the moving average. */
@@ -204,7 +205,7 @@ final class FairPool {
     }
   }
 
-  /** Releases a task's slot while the task blocks on Kafka. Thread safety: single-writer. */
+  /** Releases a task's slot while the task blocks on Kafka. Not thread-safe. */
   private final class KafkaWaitTracker implements KafkaWait.Waiter {
     private long waitStartNanos;
     private long nanos;

@@ -6,10 +6,10 @@ import org.jboss.logging.Logger;
 
 /**
  * Handles uncaught throwables on background threads. An {@link Error} leaves the server in an
- * unknown state, so the process halts and its supervisor can restart it. Thread safety: immutable.
+ * unknown state, so the process halts and its supervisor can restart it. Immutable.
  */
 final class FatalErrors implements UncaughtExceptionHandler {
-  /** The exit code of {@code -XX:+ExitOnOutOfMemoryError}. */
+  /** The same exit code that the JVM uses for {@code -XX:+ExitOnOutOfMemoryError}. */
   static final int EXIT_CODE = 3;
 
   static final FatalErrors HANDLER = new FatalErrors();
@@ -18,7 +18,10 @@ final class FatalErrors implements UncaughtExceptionHandler {
 
   private FatalErrors() {}
 
-  /** Logs the failure and halts after an error, except in Quarkus test and dev modes. */
+  /**
+   * Logs the failure. If it is an {@link Error}, also halts the process, except in Quarkus test and
+   * dev modes.
+   */
   @Override
   public void uncaughtException(Thread thread, Throwable failure) {
     if (!(failure instanceof Error)) {

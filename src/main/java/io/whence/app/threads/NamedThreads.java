@@ -4,8 +4,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Creates background threads named after their role. An uncaught {@link Error} on one halts the
- * process. Thread safety: thread-safe.
+ * Creates background threads named after their role. An uncaught {@link Error} on such a thread
+ * halts the process. Thread-safe.
  */
 public final class NamedThreads implements ThreadFactory {
   private final String role;

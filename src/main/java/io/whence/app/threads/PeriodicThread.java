@@ -8,7 +8,7 @@ import org.jboss.logging.Logger;
 /**
  * A single-threaded scheduler whose tasks never fail silently. An exception is logged and the task
  * stays scheduled; an {@link Error} halts the process. A plain scheduler would swallow both and
- * cancel the task. Thread safety: thread-safe.
+ * cancel the task. Thread-safe.
  */
 public final class PeriodicThread extends ScheduledThreadPoolExecutor {
   private static final Logger LOG = Logger.getLogger("io.whence");

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.function.ToIntFunction;
 
-/** The bounded worker pools for lookups and writes. Thread safety: thread-safe. */
+/** The bounded worker pools for lookups and writes. Thread-safe. */
 @Singleton
 public class Workers implements CallWorkers {
   private static final int MIN_THREADS = 4;
@@ -18,8 +18,8 @@ public class Workers implements CallWorkers {
   private final FairPool lookups;
   private final FairPool writes;
 
-  Workers(CheckedConfig checked) {
-    WorkersConfig config = checked.values().workers();
+  Workers(CheckedConfig checkedConfig) {
+    WorkersConfig config = checkedConfig.values().workers();
     int processors = Runtime.getRuntime().availableProcessors();
     int threads = config.threads().orElse(Math.max(MIN_THREADS, 2 * processors));
     lookups = new FairPool("whence-worker-lookups", threads, config.queue());

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The server's certificates, as an entry in Quarkus's TLS registry. Only validated files are used.
- * A reload rejects invalid files and logs each distinct cause once. Thread safety: thread-safe.
+ * A reload rejects invalid files and logs each distinct cause once. Thread-safe.
  */
 public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
   /** The name of this configuration in the TLS registry. */

@@ -10,7 +10,7 @@ import javax.net.ssl.SSLSessionContext;
 /**
  * Delegates each new connection to the current context. The whole context is swapped atomically, so
  * a handshake never mixes an old certificate with a new key, and a client cannot resume a session
- * that a removed CA authenticated. Thread safety: thread-safe.
+ * that a removed CA authenticated. Thread-safe.
  */
 final class SwappableSslContext extends SslContext {
   private volatile SslContext current;

@@ -56,9 +56,7 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
     }
   }
 
-  /**
-   * Returns the layout that a header or a headerless data row implies, or empty for other lines.
-   */
+  /** Detects the layout from a header or a data row. Returns empty if the line is neither. */
   static Optional<CsvLayout> detect(CsvLine line) {
     return DELIMITERS
         .chars()
@@ -104,8 +102,8 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
   }
 
   /**
-   * Returns the outcome of a reset plan's row in lower case, or "move" if the file has no outcome
-   * column.
+   * Returns the lower-case outcome of a row in a saved reset plan. Returns "move" (commit this
+   * offset) if the file has no outcome column.
    */
   String outcome(CsvLine line) {
     int index = fields.indexOf(Field.OUTCOME);

@@ -14,8 +14,8 @@ import io.whence.v1.PlannedReset;
 import java.util.List;
 
 /**
- * Prints the CSV output of the group commands. Scripts depend on the column order, so append new
- * columns.
+ * Prints the CSV output of the group commands. Scripts depend on the column order, so add new
+ * columns only at the end.
  */
 public record GroupCsv(OutputOptions output) {
   /**

@@ -19,8 +19,8 @@ import io.whence.v1.WindowAnswer;
 import io.whence.v1.WindowQueryResult;
 
 /**
- * Prints the CSV output of the lookup commands. Scripts depend on the column order, so append new
- * columns.
+ * Prints the CSV output of the lookup commands. Scripts depend on the column order, so add new
+ * columns only at the end.
  */
 public record LookupCsv(OutputOptions output, TimeDisplay times) {
   public void print(ResolveTimestampResponse response) {

@@ -29,9 +29,9 @@ import java.util.stream.Stream;
  * per group. Immutable.
  *
  * @param hasGroups whether the file has a group column
- * @param fallbacks the partitions whose offset is a substitute for a reset target that had no
- *     match: {@code topic:partition} if kafka-consumer-groups warned about it, or {@code
- *     topic:partition:group} if a saved reset plan marks it
+ * @param fallbacks the partitions that were given a fallback offset because no record matched the
+ *     reset target. An entry is {@code topic:partition} if it comes from a kafka-consumer-groups
+ *     warning, or {@code topic:partition:group} if it comes from a saved reset plan.
  */
 public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallbacks) {
   private static final int MAX_MEBIBYTES = 8;

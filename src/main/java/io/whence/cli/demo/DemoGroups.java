@@ -41,7 +41,7 @@ record DemoGroups(Client client, OutputOptions output, String topic) {
   private static final List<Integer> PARTITIONS = List.of(0, 1, 2, DemoTraffic.IDLE);
 
   /**
-   * Commits, shows the lag, and plans a reset.
+   * Commits sample offsets, shows the group's lag, and plans an offset reset.
    *
    * @throws IOException if the server rejects a commit
    */

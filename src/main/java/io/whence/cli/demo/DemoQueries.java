@@ -48,8 +48,9 @@ record DemoQueries(Client client, OutputOptions output) {
   }
 
   /**
-   * Queries the archive for yesterday's hour. If no record matches, queries the same hour of the
-   * archive's last full day, and then the archive's last hour.
+   * Queries the sample broker log directory (the archive) for 15:00 to 16:00 yesterday. If no
+   * record matches, tries the same hour on the archive's last full day, and finally the archive's
+   * last hour.
    */
   void showArchive(String topic, LocalDate yesterday) {
     ResolveWindowResponse first = resolveHour("sample", topic, start(yesterday));
@@ -77,7 +78,10 @@ record DemoQueries(Client client, OutputOptions output) {
             : resolveHour("sample", topic, end.truncatedTo(ChronoUnit.HOURS)));
   }
 
-  /** A day counts as full if the log ends in its last hour. */
+  /**
+   * Returns the last day that the log covers fully. A day also counts if the log ends after 23:00
+   * on that day.
+   */
   private static LocalDate lastFullDay(LocalDateTime end) {
     return end.plusHours(1).toLocalDate().minusDays(1);
   }

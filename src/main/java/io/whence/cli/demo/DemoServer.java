@@ -20,12 +20,12 @@ record DemoServer(DemoProcess process, int port, int httpPort) {
   static final String LAUNCHER = System.getProperty("whence.launcher", "./whence");
 
   /** Starts {@code whence serve} with further options. Port 0 selects a free port. */
-  static DemoServer start(DemoProcess process, int wantedPort, List<String> options)
+  static DemoServer start(DemoProcess process, int requestedPort, List<String> options)
       throws IOException {
     int port;
     InetAddress loopback = InetAddress.getLoopbackAddress();
     int httpPort;
-    try (ServerSocket grpc = bind(wantedPort);
+    try (ServerSocket grpc = bind(requestedPort);
         ServerSocket http = new ServerSocket(0, 1, loopback)) {
       port = grpc.getLocalPort();
       httpPort = http.getLocalPort();

@@ -15,15 +15,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queues the record batches of a replay until the destination acknowledges them.
+ * Queues the record batches of a replay, which copies records to a destination topic, until the
+ * destination acknowledges them.
  *
  * <p>The reader thread adds a {@link Group} of batches at a time, and the sender threads take
  * batches for their Append requests. A partition has at most one batch in flight, and nothing is
  * sent after a failure, which keeps each partition in order and free of gaps. The {@link
  * ReplayState} advances past a group only after that group and all earlier groups are acknowledged.
  *
- * <p>The waits need no timeout, because they depend on Append calls, which have deadlines. Thread
- * safety: thread-safe.
+ * <p>The blocking methods need no timeout, because they only wait for Append calls, which have
+ * deadlines. Thread-safe.
  */
 final class AppendQueue {
   /** Half of the server's default request limit. */

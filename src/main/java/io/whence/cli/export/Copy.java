@@ -7,7 +7,7 @@ import io.whence.v1.RecordData;
 import io.whence.v1.RecordHeader;
 
 /**
- * A record to replay. Thread safety: immutable.
+ * A copy of a record that the replay command writes to the destination topic. Immutable.
  *
  * @param partition the original partition, or {@link #NO_PARTITION}
  * @param data the record, whose last header identifies the original record

@@ -4,12 +4,15 @@ import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.TopicWords;
 import io.whence.v1.ReadRecord;
 
-/** Counts printed records that could not be decoded. Thread safety: single-writer. */
+/** Counts printed records that could not be decoded. Not thread-safe. */
 final class DecodeFailures {
   private long count;
   private String firstFailure = "";
 
-  /** Returns why the value or else the key could not be decoded, or an empty string. */
+  /**
+   * Returns the decoding error of the record's value or, if there is none, of its key. Returns an
+   * empty string if neither failed.
+   */
   static String of(ReadRecord record) {
     String value = record.getDecodedValue().getError();
     String key = record.getDecodedKey().getError();

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that interpret keys and values. Filled once by the parser. */
+/** The command-line options that control how keys and values are decoded. Populated by picocli. */
 final class DecodeOptions {
   @Option(
       names = "--decode",
@@ -19,15 +19,16 @@ final class DecodeOptions {
       names = "--schema-registry",
       paramLabel = "URL",
       description =
-          "Schema Registry without a server. Default: schema.registry.url in --command-config.")
+          "Schema Registry URL, for use with --bootstrap-server or --dir. Default:"
+              + " schema.registry.url in --command-config.")
   private @Nullable String registry;
 
   @Option(
       names = "--key-format",
       paramLabel = "TYPE",
       description =
-          "Type of the keys: text (default), long, int, uuid (16 bytes), hex or base64. Keys of the"
-              + " other types are never decoded.")
+          "Type of the keys: text (default), long, int, uuid (16 bytes), hex or base64. With any"
+              + " type other than text, --decode does not decode keys.")
   private ByteFormat keyFormat = ByteFormat.TEXT;
 
   static BadInputException unsupportedByServer(String option) {

@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The topic that a replay writes to. Validates each record against the topic's configuration.
- * Thread safety: several threads may call {@link #append} while one thread prepares records.
+ * The topic that the replay command copies records to. Validates each record against the topic's
+ * configuration. Several threads may call {@link #append} while one thread prepares records.
  */
 final class Destination implements AutoCloseable {
   private static final int MAX_BATCH_BYTES = 900 << 10; // Below Kafka's default limit.
@@ -126,8 +126,9 @@ final class Destination implements AutoCloseable {
   }
 
   /**
-   * Rejects differing partition counts. The producer's partitioner would send new records of a key
-   * to a different partition than the copies of that key.
+   * Throws if the origin and destination topics have different partition counts. Copies keep their
+   * partition number, so a producer would send new records with the same key to a different
+   * partition than the copies.
    */
   void requireSamePartitionCount(TopicSummary origin) {
     if (origin.getPartitionCount() != topic.getPartitionCount()) {
@@ -227,7 +228,9 @@ final class Destination implements AutoCloseable {
     if (!copy.data().hasTimestampMs()) {
       if (!warnedOfMissingTimestamp) {
         warnedOfMissingTimestamp = true;
-        warn("gets the current time for records without a timestamp, such as " + copy.location());
+        warn(
+            "will assign the current time to records without a timestamp, such as "
+                + copy.location());
       }
       return;
     }

@@ -284,7 +284,7 @@ class ConfigTest {
     "http.host=0.0.0.0 http.allow-plaintext=true, ''",
     "http.host=::1, ''",
   })
-  void plaintextBeyondLoopback_mustBeAllowedExplicitly(String settings, String problem) {
+  void plaintextOnNonLoopbackAddress_mustBeAllowedExplicitly(String settings, String problem) {
     Map<String, String> all = new TreeMap<>();
     for (String setting : settings.split(" ")) {
       String[] parts = setting.split("=", 2);

@@ -69,7 +69,7 @@ class EventTimeSettingsTest {
   }
 
   @Test
-  void eventTimeSettings_arePartOfStartValueThatClusterNodesCompare() {
+  void eventTimeSettings_areIncludedInSettingsThatMustMatchAcrossNodes() {
     assertThat(sharedStart("e.bootstrap=a:1")).isEqualTo("earliest");
     assertThat(sharedStart(EVENTS)).contains("value:/t");
     assertThat(sharedStart(EVENTS + "e.event-time-topics.t=key:/t")).contains("t=key:/t");

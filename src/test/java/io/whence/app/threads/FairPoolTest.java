@@ -35,7 +35,7 @@ class FairPoolTest {
   }
 
   @Test
-  void ownerWithBacklog_delaysOtherOwnersByOneTaskEach() throws InterruptedException {
+  void tasksFromSeveralOwners_runRoundRobinDespiteOneOwnersBacklog() throws InterruptedException {
     blockPool();
     for (int i = 0; i < 5; i++) {
       submit("greedy", "g" + i);
@@ -65,7 +65,7 @@ class FairPoolTest {
   }
 
   @Test
-  void expectedWaitNanos_growsWithOwnersQueuedTasks() throws InterruptedException {
+  void estimatedQueueTime_growsWithNumberOfTasksQueuedBySameOwner() throws InterruptedException {
     assertThat(pool.expectedWaitNanos("a")).isZero();
     CountDownLatch slow = new CountDownLatch(1);
     pool.execute("a", () -> spin(TimeUnit.MILLISECONDS.toNanos(20)));

@@ -143,7 +143,7 @@ class GrpcTlsConfigurationTest {
   }
 
   @Test
-  void validity_decreasesOverTimeAndUpdatesOnReload() throws Exception {
+  void timeUntilCertificateExpiry_decreasesOverTimeAndUpdatesOnReload() throws Exception {
     GrpcTlsConfiguration configuration = open();
     Duration initialValidity = configuration.validity();
     assertThat(initialValidity).isBetween(Duration.ofDays(9), Duration.ofDays(10));

@@ -47,7 +47,7 @@ class SavedCsvTest {
   }
 
   @Test
-  void titleExtraColumnAndCommentedRow_areSkippedWithWarnings() throws IOException {
+  void csvWithTitleLineExtraColumnAndCommentedRow_skipsThemWithWarnings() throws IOException {
     assertThat(
             read("Für Freitag\ntopic,partition,offset,owner\n#t,0,1\nt,1,2,Jörg", "ISO-8859-1")
                 .rows())

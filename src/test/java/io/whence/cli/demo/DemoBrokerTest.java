@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DemoBrokerTest {
   @Test
-  void demoBrokerOutsideSourceCheckout_isRejectedWithTheRemedy(@TempDir Path installation) {
+  void demoBrokerOutsideSourceCheckout_failsWithErrorSuggestingAFix(@TempDir Path installation) {
     assertThatThrownBy(() -> new DemoBroker(installation))
         .isInstanceOf(BadInputException.class)
         .hasMessageContaining("from a source checkout");

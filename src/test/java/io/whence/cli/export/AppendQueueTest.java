@@ -18,7 +18,7 @@ class AppendQueueTest {
   private final AppendQueue queue = new AppendQueue(state);
 
   @Test
-  void takeWhilePartitionHasABatchInFlight_skipsThatPartitionUntilAcknowledged() throws Exception {
+  void take_partitionHasBatchInFlight_skipsPartitionUntilBatchIsAcknowledged() throws Exception {
     Batch first = add(0, 1);
     assertThat(queue.take()).containsExactly(first);
     Batch second = add(0, 2);

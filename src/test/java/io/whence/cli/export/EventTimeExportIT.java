@@ -137,7 +137,7 @@ class EventTimeExportIT {
   }
 
   @Test
-  void exportWithMaxLateness_searchesBothSidesOfTheWindowAndIsMarkedBounded() {
+  void exportWithMaxLateness_searchesBothSidesOfWindowAndReportsPartialScan() {
     CliRun run = serverless("export changes --event-time header:at --max-lateness 1h" + window());
 
     assertThat(keysAndTimes(run))
@@ -178,7 +178,7 @@ class EventTimeExportIT {
   }
 
   @Test
-  void resumedReplayWithMaxLateness_isStillMarkedAsBounded() {
+  void resumedReplayWithMaxLateness_stillReportsPartialScan() {
     cluster.create("resumed", 3, Map.of());
     String replay =
         "replay changes --event-time header:at --max-lateness 1h --to-topic resumed --apply --resume "

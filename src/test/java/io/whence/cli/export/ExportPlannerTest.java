@@ -23,7 +23,7 @@ import picocli.CommandLine;
 
 class ExportPlannerTest extends CommandFixture {
   @Test
-  void boundedWindowResult_plansUnsearchedOffsetsBeforeAndAfterItsRange() {
+  void exportPlan_partialWindowScan_includesUnsearchedOffsetsBeforeAndAfterRange() {
     WindowAnswer answer =
         found(0)
             .setBounded(
@@ -58,7 +58,7 @@ class ExportPlannerTest extends CommandFixture {
   }
 
   @Test
-  void planWithMaxLateness_extendsTheWindowEndWithoutALocalOnlyLookup() throws Exception {
+  void exportPlanWithMaxLateness_extendsWindowEndWithoutSettingLocalOnly() throws Exception {
     server.answer(DescribeTopicResponse.getDefaultInstance());
     respond(failed(Integer.MAX_VALUE));
     respond(found(0));

@@ -85,7 +85,7 @@ class ReplayIT {
   }
 
   @Test
-  void replayOfAWindow_previewsWithoutWritingAndCopiesExactlyWithApply() {
+  void replayOfTimeWindow_isDryRunByDefaultAndCopiesRecordsWithApplyOption() {
     cluster.create("window", PARTITIONS, Map.of("max.message.bytes", "20000"));
     long from = START + 700;
     long to = START + 4000;
@@ -130,7 +130,7 @@ class ReplayIT {
   }
 
   @Test
-  void destinationWithoutAnOriginPartition_isRejectedBeforeAnyWrite() {
+  void replay_destinationLacksASourcePartition_isRejectedBeforeAnyWrite() {
     cluster.create("fewer", 2, Map.of());
     run("replay orders --to-topic fewer --partition-by number --apply")
         .assertFailed(2, "fewer has no partition 2");
@@ -242,7 +242,7 @@ class ReplayIT {
   }
 
   @Test
-  void appendRejectedByTheBroker_stopsTheReplayWhichResumesWithoutAGap() throws Exception {
+  void replay_brokerRejectsAppend_stopsAndLaterResumesWithoutGap() throws Exception {
     cluster.create("growing", 1, Map.of());
     cluster.create("small", 1, Map.of("max.message.bytes", "2000"));
     Random random = new Random(1);

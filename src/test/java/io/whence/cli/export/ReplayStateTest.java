@@ -19,7 +19,8 @@ class ReplayStateTest {
   @TempDir private Path directory;
 
   @Test
-  void resumeWithChangedAddresses_isRejectedUnlessBothTopicsHaveRealIds() throws IOException {
+  void resumeReplayWithChangedAddresses_isRejectedUnlessBothTopicsHaveTopicIds()
+      throws IOException {
     assertThat(resume(REAL, REAL, "from c to d").remaining()).hasSize(1);
     assertThat(resume(PLACEHOLDER, PLACEHOLDER, "from a to b").remaining()).hasSize(1);
     for (String missingId : List.of(PLACEHOLDER, "")) {

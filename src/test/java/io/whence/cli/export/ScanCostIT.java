@@ -69,7 +69,7 @@ class ScanCostIT {
   }
 
   @Test
-  void exportWithMaxLateness_downloadsUnderFivePercentAndIsMarkedBounded() {
+  void exportWithMaxLateness_downloadsUnderFivePercentOfTopicAndReportsPartialScan() {
     CliRun run = run("export", " --max-lateness 10m", 5);
 
     assertThat(run.offsets()).containsExactlyInAnyOrderElementsOf(expected(minutesLateOffset));

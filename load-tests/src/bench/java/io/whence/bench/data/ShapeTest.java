@@ -26,7 +26,7 @@ class ShapeTest {
 
   @ParameterizedTest
   @EnumSource
-  void firstAtOrAfter_forEveryShape_matchesLinearScan(Shape shape) {
+  void firstOffsetAtOrAfterTimestamp_everyGeneratedLogShape_matchesLinearScan(Shape shape) {
     Random random = new Random(SEED);
     long lastMs = shape.timestampMs(COUNT - 1) - Shape.BASE_MS;
     for (int i = 0; i < 200; i++) {

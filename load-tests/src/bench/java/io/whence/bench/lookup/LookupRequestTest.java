@@ -40,7 +40,7 @@ class LookupRequestTest {
   }
 
   @Test
-  void whenceAndKafkaRequests_targetTheLookupsPartitions() {
+  void whenceAndKafkaRequestsForOneLookup_targetTheSamePartitions() {
     LookupRequest lookup = LookupRequest.of(PLAN, 3, 1).get(0);
     assertThat(lookup.request().getQueries(0).getPartitionsList())
         .containsExactly(
@@ -52,7 +52,7 @@ class LookupRequestTest {
   }
 
   @Test
-  void checkWithOffsetOffByOne_throwsWrongResultException() {
+  void responseCheck_offsetOffByOne_throwsWrongResultException() {
     LookupRequest lookup = LookupRequest.of(PLAN, 3, 1).get(0);
     long[] offsets = expectedOffsets(lookup);
     offsets[2]++;
@@ -62,7 +62,7 @@ class LookupRequestTest {
   }
 
   @Test
-  void checkWithMissingPartition_throwsWrongResultException() {
+  void responseCheck_missingPartition_throwsWrongResultException() {
     LookupRequest lookup = LookupRequest.of(PLAN, 3, 1).get(0);
     assertThatThrownBy(() -> lookup.check(new long[2], "Whence"))
         .isInstanceOf(WrongResultException.class);

@@ -34,7 +34,7 @@ class ReportTest {
   }
 
   @Test
-  void severalRuns_giveTheMedianOfEachCellAndTheRangeOfRatios() {
+  void combiningBenchmarkRuns_reportsMedianOfEachCellAndRangeOfRatios() {
     Report medians = Medians.of(List.of(run(3.0, 12.4), run(1.0, 9.0), run(2.0, 10.0)));
 
     assertThat(medians.sections().get(0).tables().get(0).rows())
@@ -69,7 +69,7 @@ class ReportTest {
   }
 
   @Test
-  void newerSection_replacesTheOneWithTheSameName() {
+  void addingReportSection_replacesExistingSectionWithSameName() {
     Section other = new Section("other", Map.of(), List.of(), List.of(), List.of("kept"));
     Section newer = new Section("speed", Map.of(), List.of(), List.of(), List.of("newer"));
     assertThat(new Report(List.of(SPEED, other)).with(new Report(List.of(newer))).sections())
@@ -77,7 +77,7 @@ class ReportTest {
   }
 
   @Test
-  void fill_replacesTheTextBetweenMarkersIdempotently() throws Exception {
+  void insertingReportIntoDocument_replacesTextBetweenMarkersIdempotently() throws Exception {
     Path document = directory.resolve("doc.md");
     Files.writeString(document, "# A\n\n<!-- begin speed -->\nold\n<!-- end speed -->\n\nend\n");
     new Report(List.of(SPEED)).fill(document);
@@ -101,7 +101,7 @@ class ReportTest {
   }
 
   @Test
-  void writeDocsWithRecordedSections_reproducesThePublishedFiles() throws Exception {
+  void docsGeneratedFromRecordedResults_matchThePublishedFiles() throws Exception {
     Path docs = Path.of("docs");
     for (String name : List.of("performance.json", "PERFORMANCE.md")) {
       Files.copy(docs.resolve(name), directory.resolve(name));
