@@ -45,7 +45,7 @@ public interface Cluster {
   /** Returns the live member that a token belongs to. */
   Optional<Member> authenticate(String token);
 
-  /** Returns all nodes with their states, including absent ones, ordered by ID. */
+  /** Returns all nodes with their states, including nodes that left recently, ordered by ID. */
   default List<Node> nodes() {
     return members().stream().map(member -> new Node(member, Node.State.WARM)).toList();
   }

@@ -4,14 +4,19 @@ package io.whence.cluster;
 public record Node(Member member, State state) {
   /** The membership state. Partitions are assigned to nodes in any of these states. */
   public enum State {
-    /** The node is in the membership group, but is still downloading its partitions. */
+    /**
+     * The node has joined the Whence cluster, but is still replicating its partitions from Kafka.
+     */
     WARMING,
     /**
-     * The node is in the membership group, and its replicas have caught up at least once since
+     * The node has joined the Whence cluster, and its replicas have caught up at least once since
      * startup.
      */
     WARM,
-    /** The node left the group recently. It keeps its partitions in case it is only restarting. */
+    /**
+     * The node left the Whence cluster recently. It keeps its partitions in case it is only
+     * restarting.
+     */
     ABSENT
   }
 

@@ -12,8 +12,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Maps partitions and consumer groups to Whence nodes, for one version of the membership list.
- * Thread-safe.
+ * Maps partitions and consumer groups to Whence nodes, for one version of the membership list. A
+ * node is warming until its replicas have caught up, and warm afterwards. An absent node left
+ * recently and keeps its partitions in case it is only restarting. Thread-safe.
  */
 public final class Placement {
   /** Keeps a request for a huge partition number from allocating a huge array. */
@@ -29,7 +30,8 @@ public final class Placement {
 
   /**
    * The hosts of each topic, indexed by partition. Array elements are written without
-   * synchronization, which is safe because they are immutable and can be recomputed.
+   * synchronization, which is safe because Hosts is immutable and a lost write is simply
+   * recomputed.
    */
   private final Map<TopicId, Hosts[]> cache = new ConcurrentHashMap<>();
 

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 
 /**
  * Zone-aware rendezvous hashing over a list of nodes ordered by ID. All releases must compute the
- * same scores, or a rolling upgrade moves data. Immutable.
+ * same scores, because otherwise a rolling upgrade would reassign partitions. Immutable.
  */
 final class Rendezvous {
   private static final long GOLDEN_RATIO = 0x9e3779b97f4a7c15L;

@@ -4,7 +4,10 @@ package io.whence.cluster;
 public enum Role {
   /** The node replicates and indexes the partition. */
   OWNER,
-  /** The node keeps any existing replica, because an owner is absent or still warming up. */
+  /**
+   * The node keeps any existing replica, because one of the partition's owners is offline or still
+   * catching up.
+   */
   STANDBY,
   /** The node deletes any existing replica, because all owners have caught up. */
   NONE

@@ -5,7 +5,7 @@ import io.whence.model.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The offset to commit for one partition, with its guards. Thread safety: immutable.
+ * The offset to commit for one partition, with the preconditions for committing it. Immutable.
  *
  * @param nextOffset the offset of the next record to read; not negative
  * @param leaderEpoch the leader epoch of the last consumed record; negative for none
@@ -33,8 +33,8 @@ public record CommitEntry(
   }
 
   /**
-   * Returns whether this commit may cause consumers to reread records. An offset outside the log
-   * triggers their {@code auto.offset.reset}.
+   * Returns whether this commit may cause consumers to reread records. That includes an offset
+   * outside the log, which makes consumers apply {@code auto.offset.reset}.
    */
   public boolean mayReset() {
     return allowRewind || allowOutOfRange;

@@ -6,9 +6,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
- * The results of a commit request, which are final once they are durable. The embedded source
- * predicts the results before its fsync. A Kafka source has them only once the broker has
- * responded. Thread safety: immutable.
+ * The results of a commit request, which are final once they are durable. For offsets that Whence
+ * stores itself, the results are computed before the fsync and are provisional until it completes.
+ * For offsets stored in Kafka, the results are available only after the broker responds. Immutable.
  */
 public final class CommitReply {
   private final CompletableFuture<List<CommitResult>> results;
@@ -25,7 +25,7 @@ public final class CommitReply {
   }
 
   /**
-   * Creates a reply with predicted results.
+   * Creates a reply whose results are already known, but may not be durable yet.
    *
    * @param results one per entry, in order
    * @param replayed whether the results come from an earlier request with the same ID
@@ -71,9 +71,9 @@ public final class CommitReply {
 
   /**
    * Completes when the commits are on disk. The results must not be sent to a client before then.
-   * Fails with a {@link io.whence.model.WhenceException} if the request is rejected. The commits
-   * may still have taken effect after a broker timeout, or if the process dies after a disk failure
-   * and before it can truncate the log.
+   * Fails with a {@link io.whence.model.WhenceException} if the request is rejected. Despite a
+   * failure, the commits may have taken effect in two cases: the broker timed out, or a disk write
+   * failed and the process died before it could truncate that write from the log.
    */
   public CompletionStage<Void> durable() {
     return durable;

@@ -68,7 +68,7 @@ class PlacementTest {
   }
 
   @Test
-  void warmingNodeJoins_previousOwnersStayFirstAndKeepReplicas() {
+  void newNodeStillCatchingUp_previousOwnersStayPreferredAndKeepReplicas() {
     Placement before = placement(3, 1, 2);
     Placement duringJoin = placement(3, 1, 2, node(3, 1, Node.State.WARMING));
     for (int partition = 0; partition < 300; partition++) {
@@ -80,7 +80,7 @@ class PlacementTest {
   }
 
   @Test
-  void absentNode_getsNoRequests_butKeepsItsPartitions() {
+  void recentlyDepartedNode_getsNoRequestsButKeepsItsPartitions() {
     Node absent = node(3, 1, Node.State.ABSENT);
     Placement before = placement(4, 1, 2);
     Placement after = placement(3, 1, 2, absent);
@@ -93,7 +93,7 @@ class PlacementTest {
   }
 
   @Test
-  void emptyMembership_roleIsStandby() {
+  void clusterWithoutMembers_nodeRoleIsStandby() {
     assertThat(placement(0, 1, 2).role(TOPIC, Integer.MAX_VALUE)).isEqualTo(Role.STANDBY);
   }
 

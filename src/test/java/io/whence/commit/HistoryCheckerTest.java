@@ -112,7 +112,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void callsMadeConcurrent_historyStaysValid() {
+  void validHistoryWithCallsChangedToOverlap_hasNoViolations() {
     for (int i = 0; i < ops.size(); i++) {
       makeConcurrent(i);
       assertThat(violations()).isEmpty();
@@ -227,7 +227,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void falseRequestIdReusedError_isAViolation() {
+  void unjustifiedRequestIdReusedError_isAViolation() {
     replaceResponse(REPLAY, new RecordedOp.Rejected(ErrorReason.REQUEST_ID_REUSED));
     assertThat(violations().toString()).contains("no other request used");
   }

@@ -116,7 +116,7 @@ class KafkaOffsetsIT {
   }
 
   @Test
-  void embeddedOffsets_areReadableByKafka() throws Exception {
+  void offsetsWrittenByWhence_areReadableByKafka() throws Exception {
     Path whenceDir = directory.resolve("ours");
     Map<String, Map<TopicPartition, Value>> expected;
     try (GroupsDir dir = GroupsDir.open(whenceDir)) {
@@ -303,7 +303,7 @@ class KafkaOffsetsIT {
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void brokerOffsets_areReadableByAnArchive() throws Exception {
+  void offsetsWrittenByBroker_areReadableFromItsLogDirectory() throws Exception {
     try (KafkaBroker broker = KafkaBroker.start(Map.of("offsets.topic.num.partitions", "50"));
         Admin admin = broker.admin()) {
       KafkaTopics.create(admin, TOPIC, 4);

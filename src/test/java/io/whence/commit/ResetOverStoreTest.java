@@ -142,7 +142,7 @@ class ResetOverStoreTest {
   }
 
   @Test
-  void commitAfterThePlan_rejectsTheWholeReset() {
+  void commitAfterResetIsPlanned_wholeResetIsRejected() {
     ResetPlan plan = plan(10);
     dir.commit(GROUP, withEpochs(entry(5, 51), -1, 3));
     assertThatThrownBy(() -> apply(plan))
@@ -159,7 +159,7 @@ class ResetOverStoreTest {
   }
 
   @Test
-  void commitByANewerWriter_outdatesThePlan() {
+  void commitByANewerWriter_invalidatesTheResetPlan() {
     ResetPlan plan = plan(10);
     dir.commit(GROUP, withEpochs(entry(5, 50), -1, 4));
     assertThatThrownBy(() -> apply(plan)).hasMessageContaining("orders-5 changed");
@@ -167,7 +167,7 @@ class ResetOverStoreTest {
   }
 
   @Test
-  void offsetThatChangedAndChangedBack_outdatesThePlan() {
+  void offsetChangedAndChangedBack_invalidatesTheResetPlan() {
     ResetPlan plan = plan(10);
     dir.commit(GROUP, withEpochs(entry(5, 60), -1, 3));
     dir.commit(GROUP, allowing(withEpochs(entry(5, 50), -1, 3), true, false));

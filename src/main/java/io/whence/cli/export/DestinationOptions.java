@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The options that select a replay's destination and how records are written to it. Filled once by
- * the parser.
+ * The options that select a replay's destination and how records are written to it. Populated by
+ * picocli.
  */
 final class DestinationOptions {
   enum Partitioning {
@@ -67,7 +67,7 @@ final class DestinationOptions {
       names = "--partition-by",
       paramLabel = "RULE",
       description =
-          "key (as Kafka's Java producer does) or number (keep it). Default: number, if the"
+          "key (hash it as Kafka's Java producer does) or number (keep the partition). Default: number, if the"
               + " partition counts are equal.")
   @Nullable Partitioning partitioning;
 
@@ -129,7 +129,7 @@ final class DestinationOptions {
           withDestinationOptions(e.field()), withDestinationOptions(e.getMessage()));
     } catch (BrokerUnreachableException e) {
       output.warn(
-          "the destination failed; its options are --to-bootstrap-server and --to-command-config");
+          "cannot connect to the destination; check --to-bootstrap-server and --to-command-config");
       throw e;
     }
   }
@@ -144,7 +144,8 @@ final class DestinationOptions {
   }
 
   /**
-   * Replaces the origin's option names in a connection error with the destination's option names.
+   * Rewrites --bootstrap-server and --command-config in a connection error to their --to-
+   * equivalents, so that the error refers to the destination.
    */
   private static String withDestinationOptions(String message) {
     return message.replaceAll("--(bootstrap-server|command-config)", "--to-$1");

@@ -25,7 +25,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Prints the records of a time window or an offset range. Thread safety: single-writer. */
+/** Prints the records of a time window or an offset range. Not thread-safe. */
 @Command(
     name = "export",
     description = "Print the records of a time window as JSON Lines, CSV or raw values.",

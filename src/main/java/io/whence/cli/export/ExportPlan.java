@@ -19,7 +19,9 @@ import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
 /**
- * The offset ranges that can contain the records of a time window. Thread safety: single-writer.
+ * The offset ranges that can contain the records of a time window. Timestamps can be out of order,
+ * so late records of the window can be stored outside the range that the server located. A bounded
+ * export accepts missing such records and does not search for them. Not thread-safe.
  */
 final class ExportPlan {
   /**
@@ -41,7 +43,7 @@ final class ExportPlan {
   /** Partitions whose range is the whole log, because the server could not locate the window. */
   final PartitionSet wholeLogs = new PartitionSet();
 
-  /** The log start offset of each partition. The keys are ranges without offsets. */
+  /** The log start offset of each partition. The keys come from {@link #partition}. */
   private final Map<ExportRange, Long> logStarts = new LinkedHashMap<>();
 
   /** Partitions in which retention may have deleted records of the window. */
@@ -57,7 +59,7 @@ final class ExportPlan {
   /** Whether the window applies to an event time that the source does not index. */
   boolean unindexedEventTime;
 
-  /** The offsets that a bounded export does not search. */
+  /** Offsets that could contain late records, but that a bounded export does not read. */
   final List<ExportRange> skipped = new ArrayList<>();
 
   /** The server's estimate of the average bytes per offset, keyed by partition. */
@@ -71,7 +73,7 @@ final class ExportPlan {
     this.allowBounded = allowBounded;
   }
 
-  /** Returns a range's partition, as a range without offsets. */
+  /** Returns a map key for the range's partition: a copy of the range with its offsets cleared. */
   static ExportRange partition(ExportRange range) {
     return range.toBuilder().clearStartOffset().clearEndOffset().build();
   }
@@ -129,7 +131,7 @@ final class ExportPlan {
     }
   }
 
-  /** Returns one range per partition that covers its earlier, located and later offsets. */
+  /** Merges {@link #earlier}, {@link #ranges} and {@link #later} into one range per partition. */
   List<ExportRange> spans() {
     Map<ExportRange, ExportRange> spans = new LinkedHashMap<>();
     for (List<ExportRange> list : List.of(earlier, ranges, later)) {

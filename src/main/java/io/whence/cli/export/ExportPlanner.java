@@ -30,9 +30,9 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
- * Resolves one time window to an {@link ExportPlan}. It always resolves as read uncommitted, so
- * that the plan also covers matching records above the last stable offset. Thread safety:
- * single-writer.
+ * Resolves one time window to an {@link ExportPlan}. The window is always resolved at the
+ * read_uncommitted isolation level, so that the plan also covers matching records above the last
+ * stable offset. Not thread-safe.
  */
 final class ExportPlanner {
   private static final long BACKOFF_MS = 500;
@@ -42,7 +42,10 @@ final class ExportPlanner {
   private final SearchOptions search;
   private final Map<String, TopicSummary> topics = new HashMap<>();
 
-  /** The ResolveWindow result of each partition. The keys are ranges without offsets. */
+  /**
+   * The ResolveWindow result of each partition. Each key is an ExportRange that has only its topic
+   * and partition set.
+   */
   private final Map<ExportRange, WindowAnswer> answers = new LinkedHashMap<>();
 
   ExportPlanner(Client client, ResolveWindowRequest request, SearchOptions search) {
@@ -117,9 +120,10 @@ final class ExportPlanner {
   }
 
   /**
-   * Requests the window's times as validated epoch milliseconds. The query names a partition that
-   * cannot exist, so that the server downloads nothing. A {@code local_only} query would also
-   * download nothing, but it can start an on-demand index.
+   * Has the server validate the window's start and end and convert them to epoch milliseconds. The
+   * query names a partition that cannot exist, so that the server fetches nothing from Kafka. A
+   * {@code local_only} query would also fetch nothing, but it can cause the server to start
+   * indexing the topic.
    */
   private WindowQueryResult resolveTimes() {
     WindowQuery.Builder query =
@@ -197,7 +201,8 @@ final class ExportPlanner {
   }
 
   private void useWholeLogs(boolean unbounded, ExportPlan plan) {
-    // An unbounded export includes records without a timestamp, which are in no window.
+    // An export without time limits must include records that have no timestamp. No window matches
+    // those records, so it reads the whole log.
     Predicate<WindowAnswer> needsWholeLog =
         answer -> needsScan(answer) || (unbounded && !answer.hasError());
     Map<String, List<Integer>> unresolved = select(needsWholeLog);

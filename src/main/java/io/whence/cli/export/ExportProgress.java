@@ -4,7 +4,7 @@ import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.TopicWords;
 import java.util.concurrent.TimeUnit;
 
-/** A progress line that is updated a few times per second. Thread safety: single-writer. */
+/** A progress line that is updated a few times per second. Not thread-safe. */
 final class ExportProgress {
   private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final int BAR_COLUMNS = 20;

@@ -22,7 +22,7 @@ import java.util.Set;
 /**
  * Reads offset ranges with the ExportRecords RPC. An export can take longer than a call's deadline
  * or a connection's maximum age, and the server can restart, so an interrupted call is resumed at
- * the next unread offsets. Thread safety: single-writer.
+ * the next unread offsets. Not thread-safe.
  */
 final class ExportReader {
   private static final Set<Status.Code> RESUMABLE =
@@ -61,7 +61,7 @@ final class ExportReader {
     return records;
   }
 
-  /** Warns about the records that the filters could not evaluate. */
+  /** Warns about records that could not be decoded for filtering, or that had no event time. */
   void reportOmissions(ExportRecordsRequest filters, OutputOptions warnings) {
     if (undecodableOmitted > 0) {
       warnings.warn(

@@ -21,9 +21,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Supplies the records of an exported file. They are numbered from 0, like the offsets of one
- * partition. The input is first copied to a temporary file, so that a pipe can be read twice and
- * the replay sends exactly the validated records. Thread safety: single-writer.
+ * Supplies the records of an exported file. The records are numbered from 0, like the offsets of
+ * one partition. The input is first copied to a temporary file, so that a pipe can be read twice
+ * and the replay sends exactly the validated records. Not thread-safe.
  */
 final class FileInput implements ReplayInput {
   private final String name;
@@ -100,8 +100,8 @@ final class FileInput implements ReplayInput {
   }
 
   /**
-   * An exported file lacks the partition count, so this looks up the original topic, which often
-   * still exists.
+   * Checks that the destination has as many partitions as the exported topic. The file does not
+   * store that count, so this looks up the exported topic, which often still exists.
    */
   private void comparePartitionCount(String topic, Destination destination) {
     try {

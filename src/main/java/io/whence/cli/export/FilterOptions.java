@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options that select records by their contents. Filled once by the parser. */
+/** The options that select records by their contents. Populated by picocli. */
 final class FilterOptions {
   private static final int EXAMPLE_COLUMNS = 100;
 
@@ -78,7 +78,7 @@ final class FilterOptions {
     }
   }
 
-  /** Explains why a record's key or value cannot match the filters as they are written. */
+  /** Returns a hint if the record's encoding prevents it from matching --key or --contains. */
   Optional<String> mismatch(ReadRecord record) {
     Optional<String> hint = key != null && record.hasKey() ? keyMismatch(record) : Optional.empty();
     if (hint.isPresent() || contains == null || !record.getDecodedValue().getJson().isEmpty()) {

@@ -10,7 +10,7 @@ import java.util.Map;
 /**
  * Finds the offset at which the last N matching records of each partition start. Subtracting N from
  * the log end would be wrong with compaction, transactions or filters. This class therefore counts
- * matches backwards from the end, in ranges that double in size. Thread safety: single-writer.
+ * matches backwards from the end, in ranges that double in size. Not thread-safe.
  */
 final class LastRecords {
   /** Passes the matching records of ranges to a sink. */
@@ -34,7 +34,9 @@ final class LastRecords {
     this.targetCount = targetCount;
   }
 
-  /** Returns the first offset to read, by partition. */
+  /**
+   * Returns the first offset to read in each partition, given one range to search per partition.
+   */
   Map<ExportRange, Long> starts(List<ExportRange> spans) throws IOException, InterruptedException {
     long length = targetCount;
     for (List<ExportRange> steps = steps(spans, length);

@@ -33,7 +33,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Prints consecutive records of one partition. Thread safety: single-writer. */
+/** Prints consecutive records of one partition. Not thread-safe. */
 @Command(
     name = "read",
     description = "Print records from a partition, for example to verify a lookup.",

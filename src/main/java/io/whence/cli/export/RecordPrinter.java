@@ -26,7 +26,7 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
 import java.util.StringJoiner;
 
-/** Writes records as JSON Lines, raw values or CSV. Thread safety: single-writer. */
+/** Writes records as JSON Lines, raw values or CSV. Not thread-safe. */
 final class RecordPrinter implements RecordSink, Flushable {
   enum Format {
     jsonl,
@@ -221,7 +221,7 @@ final class RecordPrinter implements RecordSink, Flushable {
     return present ? epochMs + "," + cell(csvTimes.text(epochMs)) : ",";
   }
 
-  /** Returns the cells for the data and its encoding. */
+  /** Returns two CSV cells: the key or value, and the name of its encoding. */
   private String cells(ByteString bytes, ByteFormat encoding, DecodedData data) {
     return isDecoded(data)
         ? cell(data.getJson()) + ",json"

@@ -3,10 +3,11 @@ package io.whence.cli.export;
 import com.google.protobuf.ByteString;
 
 /**
- * Chooses how undecoded bytes are printed. Thread safety: immutable.
+ * Chooses how undecoded bytes are printed. Immutable.
  *
  * @param base64 whether even text is printed as base64
- * @param controlsAreText whether all valid UTF-8 is text, as JSON Lines without --decode requires
+ * @param controlsAreText whether valid UTF-8 that contains control characters is still printed as
+ *     text, which JSON Lines output without --decode requires
  */
 record RecordStyle(ByteFormat keyFormat, boolean base64, boolean controlsAreText) {
   static final String BASE64_HELP = "Print all undecoded keys, values and header values as base64.";

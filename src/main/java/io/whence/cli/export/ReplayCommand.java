@@ -36,8 +36,8 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /**
- * Copies the selected records of a topic, or the records of an exported file, to a topic. Thread
- * safety: single-writer.
+ * Copies the selected records of a topic, or the records of an exported file, to a topic. Not
+ * thread-safe.
  */
 @Command(
     name = "replay",
@@ -137,8 +137,8 @@ public final class ReplayCommand implements Callable<Integer> {
   }
 
   /**
-   * Defaults to read committed, because the copy of an aborted record would be visible to all
-   * consumers.
+   * Returns the isolation level. The default is read_committed, because a copy of an aborted record
+   * would be visible to all consumers of the destination topic.
    */
   private IsolationLevel isolation() {
     if (parsed().hasMatchedOption("--isolation-level")

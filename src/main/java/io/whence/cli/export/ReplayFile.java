@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Parses the JSON Lines of an undecoded export. It also accepts the variations that editors and jq
  * produce: indented records, one enclosing array, a byte order mark and UTF-16. Unknown fields are
- * rejected, because they are probably editing mistakes. Thread safety: single-writer.
+ * rejected, because they are probably editing mistakes. Not thread-safe.
  */
 final class ReplayFile {
   private static final JsonFactory PARSERS =
@@ -61,8 +61,8 @@ final class ReplayFile {
   }
 
   /**
-   * Returns the next record, or throws {@link BadInputException} with the line number of an invalid
-   * one.
+   * Returns the next record, or empty at the end of the file. If the record is invalid, throws a
+   * {@link BadInputException} that includes its line number.
    */
   Optional<Copy> next() throws IOException {
     try {

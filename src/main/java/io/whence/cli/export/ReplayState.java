@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the offset ranges that a replay has not copied yet, and saves them in the resume file. The
- * file records only progress that the destination has acknowledged. Thread safety: thread-safe.
+ * file records only progress that the destination has acknowledged. Thread-safe.
  */
 final class ReplayState {
   private static final int VERSION = 1;
@@ -78,7 +78,7 @@ final class ReplayState {
   final long toMs;
   private final Identity identity;
 
-  /** The remaining range of each partition. The keys are ranges without offsets. */
+  /** The remaining range of each partition. The keys come from {@link ExportPlan#partition}. */
   private final Map<ExportRange, ExportRange> remaining = new LinkedHashMap<>();
 
   private long copied;
@@ -174,7 +174,10 @@ final class ReplayState {
     return new BadInputException("--resume", "--resume " + file + " " + problem);
   }
 
-  /** Records that the ranges omit offsets that can hold late records. */
+  /**
+   * Marks the replay as bounded: it skips offsets that could contain out-of-order records of the
+   * time window.
+   */
   synchronized void markBounded() {
     bounded = true;
   }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects replayed records into batches, which sender threads append to the destination while the
- * caller reads further records. Thread safety: single-writer.
+ * caller reads further records. Not thread-safe.
  */
 final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
   /** With two senders, one can encode a request while the broker is writing the other's request. */
@@ -39,8 +39,8 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
   private Group currentGroup = new Group();
 
   /**
-   * Wraps a failed Append call, so that {@link ExportReader} does not treat it as a failed
-   * ExportRecords call and retry.
+   * Wraps a failed Append call, so that {@link ExportReader} does not mistake it for a failed
+   * ExportRecords call, which it would retry.
    */
   static final class AppendFailedException extends IOException {
     private static final long serialVersionUID = 1L;
@@ -99,7 +99,7 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
     currentGroup.positions.put(range, nextOffset);
   }
 
-  /** Queues the current group if it is older than the linger time. */
+  /** Queues the pending group of batches for sending if it is older than the linger time. */
   @Override
   public void flush() throws IOException {
     if (System.nanoTime() - currentGroup.startNanos >= LINGER_NANOS) {
@@ -157,7 +157,7 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
       throw unsaved == 0
           ? failed
           : new IOException(
-              "%s; the replay also wrote %s that the next run repeats"
+              "%s; the replay also wrote %s that the next run will write again"
                   .formatted(failed.getMessage(), TopicWords.count(unsaved, "record")),
               failed);
     } else if (failure != null) {

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options that decide which offsets are searched for a window. Filled once by the parser. */
+/** The options that decide which offsets are searched for a window. Populated by picocli. */
 final class SearchOptions {
   @Option(
       names = "--event-time",

@@ -28,7 +28,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The options with which export and replay select records. Thread safety: single-writer. */
+/** The record selection options that the export and replay commands share. Not thread-safe. */
 final class Selection {
   /** The number of records that are sampled to explain an empty result. */
   private static final int SAMPLE_RECORDS = 20;
@@ -199,7 +199,10 @@ final class Selection {
     }
   }
 
-  /** Prints the cost of searching these ranges for late records, and the options that reduce it. */
+  /**
+   * Prints how much data the search for late (out-of-order) records will read, and the options that
+   * reduce it.
+   */
   void announceSearch(ExportPlan plan, List<ExportRange> ranges) {
     if (!ranges.isEmpty()) {
       output()
@@ -251,7 +254,9 @@ final class Selection {
     }
   }
 
-  /** Shows the event times of a few records, which reveals a wrong unit or a wrong field. */
+  /**
+   * Prints the event time range of a few records, so that the user can spot a wrong unit or field.
+   */
   private void reportSampledEventTimes(
       Client client, ExportRecordsRequest request, List<ExportRange> ranges)
       throws IOException, InterruptedException {

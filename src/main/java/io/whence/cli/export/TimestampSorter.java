@@ -21,10 +21,10 @@ import java.util.Queue;
 /**
  * Orders records by timestamp, topic, partition and offset. Timestamps can be out of order within a
  * partition, so this uses an external merge sort. Its temporary files are unlinked as soon as they
- * are open. Thread safety: single-writer.
+ * are open. Not thread-safe.
  */
 final class TimestampSorter implements RecordSink, Closeable {
-  /** The heap that a record or header takes in addition to its bytes. */
+  /** The estimated heap overhead of a record or header, in addition to its serialized size. */
   private static final int OBJECT_BYTES = 256;
 
   private static final Comparator<Entry> ORDER =

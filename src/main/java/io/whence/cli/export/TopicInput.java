@@ -13,10 +13,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Supplies the records that an export with the same options would print. Thread safety:
- * single-writer.
- */
+/** Supplies the records that an export with the same options would print. Not thread-safe. */
 record TopicInput(
     Client client,
     String source,
@@ -26,8 +23,8 @@ record TopicInput(
     OutputOptions output)
     implements ReplayInput {
   /**
-   * Includes the source's event time setting, because two sources can index the same topic by
-   * different times.
+   * Returns the isolation level and each topic's event time setting. The setting is included
+   * because two sources can index the same topic by different times.
    */
   @Override
   public String fingerprint() {
@@ -43,7 +40,7 @@ record TopicInput(
       throws IOException, InterruptedException {
     ExportPlan plan = selection.plan(client, source, isolation, window);
     if (plan.tally.hasFailures()) {
-      throw new IOException("retry, or leave the failed partitions out with --partitions");
+      throw new IOException("retry, or exclude the failed partitions with --partitions");
     }
     PartitionSet heldBack = selection.heldBack(client, request(plan.fromMs, plan.toMs), plan);
     if (!heldBack.isEmpty()) {
@@ -60,7 +57,9 @@ record TopicInput(
     }
     if (!plan.eventTimes.isEmpty()) {
       output.warn(
-          "selecting" + plan.eventTimeSuffix() + "; the copies do not get it as their timestamp");
+          "selecting"
+              + plan.eventTimeSuffix()
+              + "; the event time is not used as the timestamp of the copied records");
     }
     selection.announceSearch(
         plan, Stream.concat(plan.earlier.stream(), plan.later.stream()).toList());

@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Commits offsets of a group. Single-writer. */
+/** Commits offsets of a group. Not thread-safe. */
 @Command(
     name = "commit",
     description = "Commit offsets for a consumer group.",
@@ -127,7 +127,10 @@ public final class CommitCommand implements Callable<Integer> {
     return request.build();
   }
 
-  /** Returns the given request ID or a random one. A dry run stores no result, so it needs none. */
+  /**
+   * Returns the given request ID or a random one. A dry run is never deduplicated, so no ID is
+   * generated for it.
+   */
   private String requestId() {
     if (!requestId.isBlank() || dryRun) {
       return requestId.strip();
@@ -158,8 +161,8 @@ public final class CommitCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns partition 0, unless the topic has several partitions. An unknown topic is left for the
-   * server to report.
+   * Returns partition 0, or throws if the topic has several partitions. If the topic is unknown,
+   * the server reports that error when it receives the commit.
    */
   private int onlyPartition(Client client, String topic) {
     ListTopicsRequest request = ListTopicsRequest.newBuilder().setSource(server.source()).build();

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
-/** The guard and metadata options of a commit. Not thread-safe. */
+/** The options that set a commit's preconditions (guards) and metadata. Not thread-safe. */
 final class CommitGuards {
   /** The compare-and-set condition. */
   static final class Expectation {

@@ -58,12 +58,12 @@ record CommitTable(OutputOptions output) {
   }
 
   private static Cell outcome(CommitOutcome outcome) {
-    TextStyle ink =
+    TextStyle style =
         switch (outcome) {
           case COMMIT_OUTCOME_COMMITTED, COMMIT_OUTCOME_UNCHANGED -> TextStyle.GREEN;
           case COMMIT_OUTCOME_FAILED -> TextStyle.RED;
           default -> TextStyle.YELLOW;
         };
-    return new Cell(Cells.words(outcome, "COMMIT_OUTCOME_"), ink);
+    return new Cell(Cells.words(outcome, "COMMIT_OUTCOME_"), style);
   }
 }

@@ -48,7 +48,10 @@ final class FallbackOptions {
       description = "Accept the fallback offsets of these partitions. Repeatable.")
   private List<String> accepted = List.of();
 
-  /** The user's replies at the prompt. They also apply to a new plan with the same fallback. */
+  /**
+   * The user's replies at the prompt. A reply is reused if a later plan proposes the same fallback
+   * offset.
+   */
   private final Map<Proposal, Boolean> replies = new HashMap<>();
 
   private record Proposal(String group, String topic, int partition, long offset) {
@@ -91,7 +94,7 @@ final class FallbackOptions {
             + "; nothing was changed. Review the plan with --dry-run");
   }
 
-  /** Returns the fallbacks that are neither accepted nor left out. */
+  /** Returns the partitions whose fallback offset has been neither accepted nor skipped. */
   List<PlannedReset> undecided(PlanResetResponse plan) {
     return fallbacks(plan).stream()
         .filter(
@@ -149,7 +152,7 @@ final class FallbackOptions {
     }
   }
 
-  /** Adds the decisions to a request. */
+  /** Sets in the ApplyReset request which fallback offsets are accepted and which are skipped. */
   void decide(PlanResetResponse plan, ApplyResetRequest.Builder request) {
     if (defaultChoice.accept) {
       request.setFallbacks(FallbackChoice.FALLBACK_CHOICE_ACCEPT);

@@ -15,10 +15,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/**
- * Filters a group listing, as {@code kafka-consumer-groups --list} does. Only picocli sets the
- * fields.
- */
+/** Filters a group listing, as {@code kafka-consumer-groups --list} does. Populated by picocli. */
 final class GroupFilter {
   @Option(
       names = "--state",

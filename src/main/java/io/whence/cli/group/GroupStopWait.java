@@ -14,8 +14,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Polls ListGroups until a group has no members. All waits share one deadline. It never removes a
- * member. Not thread-safe.
+ * Polls ListGroups until a group has no members. One deadline applies to all groups. Members are
+ * never removed forcibly. Not thread-safe.
  */
 final class GroupStopWait {
   private static final Duration INTERVAL = Duration.ofSeconds(1);

@@ -17,7 +17,10 @@ import java.util.Map;
 final class GroupWarnings {
   private GroupWarnings() {}
 
-  /** Prints to standard error, which keeps exports parsable. JSON output has a field instead. */
+  /**
+   * Prints warnings to standard error, so that exported CSV stays parsable. Prints nothing with
+   * JSON output, because the document already contains the warnings.
+   */
   static void print(String group, List<String> warnings, OutputOptions output) {
     if (!output.json()) {
       printAlways(group, warnings, output);
@@ -28,7 +31,10 @@ final class GroupWarnings {
     warnings.forEach(warning -> output.warn("warning: group " + group + ": " + warning));
   }
 
-  /** Prints the skipped partitions and row warnings of a plan that is not shown itself. */
+  /**
+   * Prints the skipped partitions and row warnings of a plan, for output modes that do not print
+   * the plan.
+   */
   static void printRowNotes(PlanResetResponse plan, OutputOptions output) {
     Map<String, PartitionSet> notes = new LinkedHashMap<>();
     for (PlannedReset reset : plan.getPartitionsList()) {
@@ -60,12 +66,13 @@ final class GroupWarnings {
    */
   static int exitCode(
       List<PlanResetRequest> requests, List<PlanResetResponse> plans, OutputOptions output) {
-    boolean move = requests.stream().anyMatch(request -> request.getTarget().hasSourceGroup());
-    boolean skipped =
+    boolean fromAnotherSource =
+        requests.stream().anyMatch(request -> request.getTarget().hasSourceGroup());
+    boolean allSkipped =
         plans.stream()
             .flatMap(plan -> plan.getPartitionsList().stream())
             .allMatch(reset -> reset.getOutcome() == PlanOutcome.PLAN_OUTCOME_SKIP);
-    if (!move || !skipped) {
+    if (!fromAnotherSource || !allSkipped) {
       return ExitCode.ANSWERED;
     }
     output

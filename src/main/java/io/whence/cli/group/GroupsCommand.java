@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Lists the groups of a source, page by page. Single-writer. */
+/** Lists the groups of a source, page by page. Not thread-safe. */
 @Command(
     name = "groups",
     description = "List the consumer groups that have committed offsets.",

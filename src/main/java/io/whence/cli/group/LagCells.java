@@ -14,15 +14,17 @@ import io.whence.v1.PartitionLag;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Decides which lag values are known, and formats them for tables and CSV. */
+/**
+ * Determines which lag values are known, and formats them for tables and CSV. The time lag
+ * ("staleness" in the API) is the age of the next unread record. The span is the time range of all
+ * unread records.
+ */
 final class LagCells {
   private static final Cell BLANK = Cell.of("");
 
   private LagCells() {}
 
-  /**
-   * Returns whether any partition has a known lag. If none has, the sum is unknown rather than 0.
-   */
+  /** Returns whether any partition has a known lag. Otherwise, the sum is unknown rather than 0. */
   static boolean isKnown(LagSum sum) {
     return sum.getPartitionCount()
         > sum.getPartitionsWithoutOffset() + sum.getPartitionsStale() + sum.getPartitionsFailed();
@@ -33,8 +35,8 @@ final class LagCells {
   }
 
   /**
-   * Returns whether a partition with unread records lacks a span. The server can report a span
-   * without a record count.
+   * Returns whether the span is missing for any partition with unread records. A missing record
+   * count does not imply this, because the server can report a span without counting the records.
    */
   static boolean isSpanUnknown(GroupLag group) {
     return group.getPartitionsList().stream().anyMatch(LagCells::lacksTimestamp)
@@ -62,7 +64,10 @@ final class LagCells {
     return lag.hasNextUnread() && !lag.hasStalenessMs();
   }
 
-  /** Returns the largest known time lag, which is a lower bound if any partition's is unknown. */
+  /**
+   * Returns the largest known time lag, which is only a lower bound if the time lag of some
+   * partition is unknown.
+   */
   static long largestKnownTimeLagMs(GroupLag group) {
     return group.getPartitionsList().stream()
         .mapToLong(PartitionLag::getStalenessMs)
@@ -126,26 +131,26 @@ final class LagCells {
     if (isUncommitted(lag)) {
       return new Cell("no commit", TextStyle.YELLOW);
     }
-    TextStyle ink =
+    TextStyle style =
         switch (lag.getStatus()) {
           case LAG_STATUS_CAUGHT_UP -> TextStyle.GREEN;
           case LAG_STATUS_BEHIND -> TextStyle.PLAIN;
           case LAG_STATUS_FAILED -> TextStyle.RED;
           default -> TextStyle.YELLOW;
         };
-    return new Cell(Cells.words(lag.getStatus(), "LAG_STATUS_"), ink);
+    return new Cell(Cells.words(lag.getStatus(), "LAG_STATUS_"), style);
   }
 
   /**
    * Returns a blank cell for an unknown trend, so that a table omits the column if all are unknown.
    */
   static Cell trend(LagTrend trend) {
-    String words = Cells.words(trend, "LAG_TREND_");
+    String label = Cells.words(trend, "LAG_TREND_");
     return switch (trend) {
-      case LAG_TREND_CATCHING_UP -> new Cell(words, TextStyle.GREEN);
-      case LAG_TREND_STEADY -> Cell.of(words);
-      case LAG_TREND_FALLING_BEHIND -> new Cell(words, TextStyle.YELLOW);
-      case LAG_TREND_STALLED -> new Cell(words, TextStyle.RED);
+      case LAG_TREND_CATCHING_UP -> new Cell(label, TextStyle.GREEN);
+      case LAG_TREND_STEADY -> Cell.of(label);
+      case LAG_TREND_FALLING_BEHIND -> new Cell(label, TextStyle.YELLOW);
+      case LAG_TREND_STALLED -> new Cell(label, TextStyle.RED);
       default -> BLANK;
     };
   }

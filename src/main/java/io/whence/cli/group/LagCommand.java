@@ -151,14 +151,14 @@ public final class LagCommand implements Callable<Integer> {
   public Integer call() {
     LagTable table = new LagTable(output, zone.display(), wide || members);
     Function<Client, LagReport> query = query();
-    Watch rounds = watch();
+    Watch refreshLoop = watch();
     Optional<Duration> interval =
         Optional.ofNullable(sample)
             .map(text -> DurationText.within("--sample", text, "1s", "5m", "10s"));
     checkUnusedOptions();
     try (Client client = server.connect()) {
       interval.ifPresent(span -> takeFirstSample(() -> query.apply(client), span));
-      return rounds.run(
+      return refreshLoop.run(
           output,
           () -> {
             LagReport report = query.apply(client);
@@ -286,7 +286,8 @@ public final class LagCommand implements Callable<Integer> {
     Membership.countFailures(report.listing(), tally);
     printResults(report, table);
     LagNotes notes = new LagNotes(output, response);
-    // If the groups were listed, their member errors have already been counted as failures.
+    // If ListGroups was called, errors from describing members were already counted as failures
+    // above.
     if (report.listing().getGroupsCount() == 0) {
       notes.printMemberErrors();
     }

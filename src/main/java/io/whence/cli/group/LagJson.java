@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Formats lag as JSON. Without --wide, the document has only its original fields, plus those that
- * explain why a value is missing.
+ * Formats lag as JSON. For backward compatibility, newer fields appear only with --wide, unless
+ * they explain why a value is missing.
  */
 final class LagJson {
   /**
@@ -44,7 +44,10 @@ final class LagJson {
     return wide ? OutputOptions.json(lag) : narrow(lag);
   }
 
-  /** Merges a group listing into a lag document. If both have a field, the lag's value is kept. */
+  /**
+   * Merges a group listing into a lag document. If both have the same field, the value from the lag
+   * document is kept.
+   */
   static String withListing(String lag, ListGroupsResponse listing) {
     JsonObject merged = JsonParser.parseString(lag).getAsJsonObject();
     JsonParser.parseString(OutputOptions.json(listing))

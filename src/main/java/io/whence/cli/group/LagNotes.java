@@ -45,8 +45,8 @@ record LagNotes(OutputOptions output, GetGroupLagResponse response) {
   }
 
   /**
-   * Prints the errors from describing groups, whose consumers and uncommitted partitions are then
-   * not shown.
+   * Prints the error for each group whose members could not be described. The output lacks such a
+   * group's consumers and its assigned partitions without a commit.
    */
   void printMemberErrors() {
     response.getResultsList().stream()
@@ -59,7 +59,8 @@ record LagNotes(OutputOptions output, GetGroupLagResponse response) {
   }
 
   /**
-   * Explains the JSON or CSV result of each group without a commit, which may still be running.
+   * For JSON and CSV output, explains why the lag of a group without committed offsets is unknown.
+   * Such a group can still have running consumers.
    *
    * @param wide whether the response includes the groups' members
    */

@@ -1,6 +1,6 @@
 package io.whence.cli.group;
 
-import com.google.common.base.Enums;
+import com.google.common.template.Enums;
 import io.whence.cli.options.Client;
 import io.whence.cli.options.ScanBudgetOption;
 import io.whence.cli.output.CallFailedException;
@@ -29,14 +29,14 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The lag of some groups. Immutable.
+ * The lag of the selected consumer groups. Immutable.
  *
  * @param listing the state and members of these groups; empty unless requested
  */
 record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
   /**
-   * The committed offsets per GetGroupLag call. This is well below the server's default partition
-   * limit, because that limit also counts partitions without an offset.
+   * The target number of committed offsets per GetGroupLag call. This is well below the server's
+   * default partition limit, because that limit also counts partitions without an offset.
    */
   private static final int OFFSETS_PER_REQUEST = 2_000;
 
@@ -48,22 +48,25 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
 
   /** Returns the named groups in the given order, without their state and members. */
   static LagReport ofNamed(
-      Client client, GetGroupLagRequest base, List<String> groups, List<TopicPartitions> topics) {
+      Client client,
+      GetGroupLagRequest template,
+      List<String> groups,
+      List<TopicPartitions> topics) {
     return new LagReport(
-        fetch(client, base, groups, topics), ListGroupsResponse.getDefaultInstance());
+        fetch(client, template, groups, topics), ListGroupsResponse.getDefaultInstance());
   }
 
   /** Returns the named groups that pass the filter, with their state and members. */
   static LagReport ofDescribed(
       Client client,
-      GetGroupLagRequest base,
+      GetGroupLagRequest template,
       List<String> groups,
       List<TopicPartitions> topics,
       Predicate<GroupSummary> filter) {
     ListGroupsResponse.Builder listing = ListGroupsResponse.newBuilder();
     List<String> selected = new ArrayList<>(groups);
     for (String name : new LinkedHashSet<>(groups)) {
-      Optional<GroupSummary> group = GroupPages.described(client, base.getSource(), name);
+      Optional<GroupSummary> group = GroupPages.described(client, template.getSource(), name);
       if (filter.test(group.orElse(GroupSummary.getDefaultInstance()))) {
         group.ifPresent(listing::addGroups);
       } else {
@@ -73,33 +76,34 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
     return new LagReport(
         selected.isEmpty()
             ? GetGroupLagResponse.getDefaultInstance()
-            : fetch(client, base, selected, topics),
+            : fetch(client, template, selected, topics),
         listing.build());
   }
 
   /**
    * Returns every group that passes the filter and consumes the topics. Groups with failures come
-   * first, then those with a backlog but no commit, then the largest lag.
+   * first, then groups with a backlog but no commit, and then the rest by descending lag.
    */
   static LagReport ofAll(
       Client client,
-      GetGroupLagRequest base,
+      GetGroupLagRequest template,
       List<TopicPartitions> topics,
       Predicate<GroupSummary> filter,
       Order order) {
     ListGroupsResponse listing =
         GroupPages.all(
             client,
-            ListGroupsRequest.newBuilder().setSource(base.getSource()).setIncludeMembers(true));
+            ListGroupsRequest.newBuilder().setSource(template.getSource()).setIncludeMembers(true));
     List<GroupSummary> matching = listing.getGroupsList().stream().filter(filter).toList();
     List<GroupSummary> candidates =
         matching.stream()
             .filter(
-                group -> base.getIncludeMembers() || group.getKind() != GroupKind.GROUP_KIND_SHARE)
+                group ->
+                    template.getIncludeMembers() || group.getKind() != GroupKind.GROUP_KIND_SHARE)
             .toList();
     GetGroupLagResponse.Builder all =
         GetGroupLagResponse.newBuilder().setSource(listing.getSource());
-    all.mergeFrom(fetchBatches(client, base, batches(candidates), topics));
+    all.mergeFrom(fetchBatches(client, template, batches(candidates), topics));
     List<GroupLag> ranked = new ArrayList<>();
     new LagReport(all.build(), listing)
         .forEach(
@@ -183,17 +187,20 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
     return batches;
   }
 
-  /** Divides the scan budget among the batches. Throws only if every call fails. */
+  /**
+   * Calls GetGroupLag for each batch of groups, and divides the scan budget (the bytes that the
+   * server may fetch from Kafka) among the calls. Throws only if every call fails.
+   */
   private static GetGroupLagResponse fetchBatches(
       Client client,
-      GetGroupLagRequest base,
+      GetGroupLagRequest template,
       List<List<String>> batches,
       List<TopicPartitions> topics) {
-    GetGroupLagRequest.Builder batchRequest = base.toBuilder();
+    GetGroupLagRequest.Builder batchRequest = template.toBuilder();
     if (batches.size() > 1) {
       long budget =
-          base.getScan().hasMaxBytes()
-              ? base.getScan().getMaxBytes()
+          template.getScan().hasMaxBytes()
+              ? template.getScan().getMaxBytes()
               : ScanBudgetOption.DEFAULT_BYTES;
       batchRequest.getScanBuilder().setMaxBytes(budget / batches.size());
     }
@@ -229,9 +236,12 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
 
   /** Fetches a batch, and splits it in half if it exceeds the server's partition limit. */
   private static GetGroupLagResponse fetchSplitting(
-      Client client, GetGroupLagRequest base, List<String> groups, List<TopicPartitions> topics) {
+      Client client,
+      GetGroupLagRequest template,
+      List<String> groups,
+      List<TopicPartitions> topics) {
     try {
-      return fetch(client, base, groups, topics);
+      return fetch(client, template, groups, topics);
     } catch (CallFailedException e) {
       int half = groups.size() / 2;
       if (half == 0 || !Failure.of(e).reason().equals("LIMIT_EXCEEDED")) {
@@ -239,15 +249,18 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
       }
       return fetchBatches(
           client,
-          base,
+          template,
           List.of(groups.subList(0, half), groups.subList(half, groups.size())),
           topics);
     }
   }
 
   private static GetGroupLagResponse fetch(
-      Client client, GetGroupLagRequest base, List<String> groups, List<TopicPartitions> topics) {
-    GetGroupLagRequest.Builder request = base.toBuilder();
+      Client client,
+      GetGroupLagRequest template,
+      List<String> groups,
+      List<TopicPartitions> topics) {
+    GetGroupLagRequest.Builder request = template.toBuilder();
     groups.forEach(group -> request.addQueriesBuilder().setGroup(group).addAllTopics(topics));
     return client.groups(service -> service.getGroupLag(request.build()));
   }

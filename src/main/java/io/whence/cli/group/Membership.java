@@ -18,7 +18,9 @@ import java.util.List;
 final class Membership {
   private Membership() {}
 
-  /** Returns empty text if the state is unknown, as for sources without a group coordinator. */
+  /**
+   * Returns an empty string if the state is unknown, as for sources without a group coordinator.
+   */
   static String state(GroupSummary group) {
     return group.getState() == GroupState.GROUP_STATE_UNSPECIFIED
         ? ""

@@ -38,7 +38,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Shows or removes the offsets that groups have committed. Single-writer. */
+/** Shows or removes the offsets that groups have committed. Not thread-safe. */
 @Command(
     name = "offsets",
     description = "Show, export or delete a consumer group's committed offsets.",

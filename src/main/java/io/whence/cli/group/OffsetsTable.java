@@ -138,12 +138,12 @@ record OffsetsTable(OutputOptions output, TimeDisplay times) {
   private static Cell status(OffsetResult offset) {
     OffsetStatus status = offset.getStatus();
     String resume = offset.hasSafeNextOffset() ? ": resume from " + offset.getSafeNextOffset() : "";
-    TextStyle ink =
+    TextStyle style =
         switch (status) {
           case OFFSET_STATUS_CURRENT -> TextStyle.GREEN;
           case OFFSET_STATUS_FAILED -> TextStyle.RED;
           default -> TextStyle.YELLOW;
         };
-    return new Cell(Cells.words(status, "OFFSET_STATUS_") + resume, ink);
+    return new Cell(Cells.words(status, "OFFSET_STATUS_") + resume, style);
   }
 }

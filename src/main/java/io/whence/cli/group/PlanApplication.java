@@ -39,14 +39,14 @@ record PlanApplication(Client client, Watch.Pause pause) {
           "DRAINING",
           "OVERLOADED");
 
-  /** An expired plan may have been applied by an earlier attempt. */
+  /** The error reason for an expired plan, which an earlier attempt may already have applied. */
   private static final String UNKNOWN_PLAN = "UNKNOWN_PLAN";
 
   /**
    * Applies a plan.
    *
-   * @throws CallFailedException if the server rejected it
-   * @throws OutcomeUnknownException if it may have been applied
+   * @throws CallFailedException if the server rejected the plan
+   * @throws OutcomeUnknownException if the plan may or may not have been applied
    */
   ApplyResetResponse apply(String group, ApplyResetRequest request) {
     boolean maybeApplied = false;

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Applies a confirmed plan, and plans again if the server lost it or the group was still running.
- * Not thread-safe.
+ * Applies a reset plan that the user confirmed. Requests a new plan if the server no longer has the
+ * original, or if the group was still running. Not thread-safe.
  *
  * @param request the request that produced {@code plan}
  */
@@ -76,9 +76,9 @@ record PlanRenewal(Client client, PlanResetRequest request, PlanResetResponse pl
   }
 
   /**
-   * Returns whether the server rejected the whole plan as outdated. A running group can cause this
-   * instead of GROUP_ACTIVE, because the server compares offsets before the broker checks for
-   * members.
+   * Returns whether the server rejected the whole plan as outdated. A running group can cause
+   * PLAN_OUTDATED instead of GROUP_ACTIVE, because the server compares offsets before the broker
+   * checks for members.
    */
   private static boolean isPlanOutdated(CallFailedException e) {
     Failure failure = Failure.of(e);
@@ -105,8 +105,8 @@ record PlanRenewal(Client client, PlanResetRequest request, PlanResetResponse pl
   }
 
   /**
-   * Plans again. A relative time is replaced by the confirmed plan's timestamp, so that the wait
-   * does not move the target past more records.
+   * Requests a new plan. A relative target time is replaced by the confirmed plan's absolute
+   * timestamp, so that the time spent waiting does not move the target forward.
    */
   private PlanResetResponse renew() {
     PlanResetRequest.Builder next = request.toBuilder();

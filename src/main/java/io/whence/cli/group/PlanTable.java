@@ -25,7 +25,7 @@ import java.util.function.ToLongFunction;
 /** Prints reset plans and their results. Immutable. */
 public record PlanTable(OutputOptions output, TimeDisplay times) {
 
-  /** Counts the partitions that could not be planned. */
+  /** Adds the partitions that could not be planned to the tally's failures. */
   static void count(PlanResetResponse plan, Tally tally) {
     for (PlannedReset reset : plan.getPartitionsList()) {
       if (reset.getOutcome() == PlanOutcome.PLAN_OUTCOME_FAILED || reset.hasError()) {
@@ -93,7 +93,10 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
     output.line("");
   }
 
-  /** Returns the reason that all moves share, so that no row needs to repeat it; or empty text. */
+  /**
+   * Returns the reason shared by all partitions whose offset changes, so that it can be printed
+   * once. Returns an empty string if their reasons differ.
+   */
   private static String commonReason(PlanResetResponse plan) {
     List<String> reasons =
         plan.getPartitionsList().stream()
@@ -137,8 +140,8 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
   }
 
   /**
-   * Returns whether a row shows its reason. The reason for a fallback offset is too long for a
-   * cell, so it is printed below the table.
+   * Returns whether a row shows its reason. The reason for a fallback offset (proposed when the
+   * target has no match) is too long for a cell, so it is printed below the table.
    */
   private static boolean isInTable(PlannedReset reset, String commonReason) {
     return reset.getOutcome() != PlanOutcome.PLAN_OUTCOME_FALLBACK
@@ -147,19 +150,19 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
   }
 
   private void printNotes(PlanResetResponse plan) {
-    Map<String, PartitionSet> shared = new LinkedHashMap<>();
+    Map<String, PartitionSet> partitionsByNote = new LinkedHashMap<>();
     for (PlannedReset reset : plan.getPartitionsList()) {
       List<String> notes = new ArrayList<>(reset.getWarningsList());
       if (reset.getOutcome() == PlanOutcome.PLAN_OUTCOME_FALLBACK) {
         notes.add(0, reset.getReason());
       }
       for (String note : notes) {
-        shared
+        partitionsByNote
             .computeIfAbsent(note, key -> new PartitionSet())
             .add(reset.getTopic(), reset.getPartition());
       }
     }
-    shared.forEach((note, partitions) -> output.note(partitions + ": " + note));
+    partitionsByNote.forEach((note, partitions) -> output.note(partitions + ": " + note));
     boolean unknown =
         plan.getPartitionsList().stream()
             .anyMatch(
@@ -167,7 +170,7 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
     if (unknown) {
       output.note("<=: upper bound from the offsets; to count, raise --scan-budget (up to 1G)");
     }
-    if (unknown || !shared.isEmpty()) {
+    if (unknown || !partitionsByNote.isEmpty()) {
       output.line("");
     }
   }
@@ -207,12 +210,12 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
   }
 
   private static Cell outcome(PlanOutcome outcome) {
-    TextStyle ink =
+    TextStyle style =
         switch (outcome) {
           case PLAN_OUTCOME_MOVE, PLAN_OUTCOME_UNCHANGED -> TextStyle.GREEN;
           case PLAN_OUTCOME_FAILED -> TextStyle.RED;
           default -> TextStyle.YELLOW;
         };
-    return new Cell(Cells.words(outcome, "PLAN_OUTCOME_"), ink);
+    return new Cell(Cells.words(outcome, "PLAN_OUTCOME_"), style);
   }
 }

@@ -46,8 +46,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * Plans resets and applies them. No plan is applied until all plans have been shown and none has a
- * failed partition. Not thread-safe.
+ * Plans resets and applies them. Plans are applied only after all of them have been shown, and only
+ * if none has a failed partition. Not thread-safe.
  */
 @Command(
     name = "reset",
@@ -93,7 +93,7 @@ public final class ResetCommand implements Callable<Integer> {
       names = "--wait",
       paramLabel = "DURATION",
       description =
-          "Wait up to DURATION for a running group to stop, then plan again and apply. Removes no"
+          "Wait up to DURATION for a running group to stop, then plan again and apply. Never removes a"
               + " member.")
   private @Nullable String wait;
 

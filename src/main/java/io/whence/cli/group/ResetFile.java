@@ -17,7 +17,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 
-/** The rows of {@code --from-file} that a reset uses, each with its group. Immutable. */
+/**
+ * The rows of {@code --from-file} that a reset uses, each with its group. A row holds a fallback
+ * offset if the tool that wrote the file found no record for its target and substituted another
+ * offset. Immutable.
+ */
 record ResetFile(OffsetsCsv csv) {
 
   /** Selects the rows of the given groups. An empty list selects all. */

@@ -49,7 +49,10 @@ final class ResetRun {
     Arrays.fill(outcomes, Outcome.NOT_ATTEMPTED);
   }
 
-  /** Returns the exit code of the last failure, which is the most severe one, or 0. */
+  /**
+   * Applies the plans in order, and returns the exit code of the last failure, or 0. A server
+   * failure ends the run, so the last failure is also the most severe.
+   */
   int apply(Function<PlanResetResponse, ApplyResetResponse> apply) {
     Thread onInterrupt = new Thread(this::printSummary);
     Runtime.getRuntime().addShutdownHook(onInterrupt);
@@ -125,8 +128,8 @@ final class ResetRun {
   }
 
   /**
-   * Prints the results. After a failure, the document also has the {@code error} that every failed
-   * command prints.
+   * Prints the results. After a failure, the document also has the standard top-level {@code error}
+   * object.
    */
   private void printJson(@Nullable Failure last) {
     if (last == null) {

@@ -29,7 +29,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Selects the groups and partitions of a reset. Only picocli sets the fields. */
+/** Selects the groups and partitions of a reset. Populated by picocli. */
 final class ResetScope {
   @Parameters(
       index = "0",

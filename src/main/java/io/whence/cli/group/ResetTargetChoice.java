@@ -112,12 +112,12 @@ final class ResetTargetChoice {
     return time != null;
   }
 
-  /** Returns how an ambiguous time was interpreted, or empty text. */
+  /** Returns how an ambiguous time was interpreted, or an empty string. */
   String note() {
     return note;
   }
 
-  /** Returns the request's target, unless it is a file. */
+  /** Builds the request's reset target. Not used with {@code --from-file}. */
   ResetTarget target(TimeOptions options, List<String> arguments) {
     ResetTarget.Builder target = ResetTarget.newBuilder();
     if (time != null) {

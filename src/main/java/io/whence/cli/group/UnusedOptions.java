@@ -23,16 +23,16 @@ record UnusedOptions(OutputOptions output) {
   }
 
   /**
-   * Warns about --zone with CSV, which has no formatted times here. ZoneOption handles the other
-   * formats.
+   * Warns about --zone with CSV, because the CSV output of group commands has no formatted times.
+   * ZoneOption handles the other formats.
    */
   void checkZone() {
     warnIf(output.format() == Format.csv, "with --format csv", "--zone");
   }
 
   /**
-   * Warns about --writer on a Kafka source. This needs an extra request, so call it after the
-   * commit or reset, which its failure must not prevent.
+   * Warns about --writer on a Kafka source. The check needs an extra request. Call it after the
+   * commit or reset, so that a failure of that request cannot prevent the change.
    */
   void checkWriter(Client client, String source) {
     if (!isGiven("--writer")) {

@@ -10,7 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** Draws one horizontal bar per bucket. Thread safety: immutable. */
+/** Draws one horizontal bar per bucket. Immutable. */
 record HistogramChart(OutputOptions output, TimeDisplay times) {
   private static final int MAX_BAR_COLUMNS = 60;
   private static final String EIGHTHS = "▏▎▍▌▋▊▉█";

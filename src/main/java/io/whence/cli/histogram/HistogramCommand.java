@@ -62,7 +62,7 @@ public final class HistogramCommand implements Callable<Integer> {
       names = "--buckets",
       paramLabel = "N",
       description =
-          "Maximum number of buckets. Default: " + DEFAULT_BUCKETS + ", with a round width.")
+          "Maximum number of buckets. Default: " + DEFAULT_BUCKETS + ", with the width rounded up.")
   private @Nullable Integer maxBuckets;
 
   @Override
@@ -137,8 +137,8 @@ public final class HistogramCommand implements Callable<Integer> {
   }
 
   /**
-   * Repeats the request from an earlier start that is a round time in the display zone, such as
-   * 13:20 for 10-minute buckets.
+   * Repeats the request with its start rounded down to a multiple of the bucket width in the
+   * display zone, such as 13:20 for 10-minute buckets.
    */
   private static GetHistogramResponse alignToRoundTime(
       Client client,

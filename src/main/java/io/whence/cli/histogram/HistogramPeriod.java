@@ -46,8 +46,9 @@ record HistogramPeriod(Client client, GetHistogramRequest.Builder request) {
 
   /**
    * Returns candidates for the topic's smallest timestamp: the minimum of each partition's index,
-   * and the timestamp of each partition's first record. The latter is an approximation for
-   * unindexed records, whose buckets are marked as incomplete anyway.
+   * and the timestamp of each partition's first record. The first record only approximates the
+   * minimum of the unindexed records, which is acceptable because their buckets are marked as
+   * incomplete.
    */
   private LongStream minTimestampCandidates() {
     DescribeTopicRequest describe =

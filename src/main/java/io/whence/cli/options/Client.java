@@ -54,7 +54,10 @@ public final class Client implements AutoCloseable {
     this.onClose = onClose;
   }
 
-  /** Creates a client for a serverless command. Closing the client closes the channel. */
+  /**
+   * Creates a client for a command that runs without a Whence server. Closing the client closes the
+   * channel.
+   */
   public static Client inProcess(LocalChannel channel, Duration timeout) {
     return new Client(channel.authority(), timeout, channel, channel::close);
   }

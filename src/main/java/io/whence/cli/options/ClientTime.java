@@ -18,7 +18,8 @@ import java.time.zone.ZoneOffsetTransition;
  * needed for request fields that accept only absolute times.
  */
 public final class ClientTime {
-  // The years 1973 and 5138. Values outside this range are probably seconds or microseconds.
+  // As epoch milliseconds, these limits fall in the years 1973 and 5138. Values outside this range
+  // are probably seconds or microseconds.
   private static final long SMALLEST_USUAL_MS = 100_000_000_000L;
   private static final long LARGEST_USUAL_MS = 100_000_000_000_000L;
 

@@ -28,7 +28,7 @@ public interface ConditionalOptions {
         .forEach(OutputOptions.defaults(command)::warn);
   }
 
-  /** Returns the warning if the condition holds. */
+  /** Returns the warning if the condition is true, and otherwise an empty stream. */
   static Stream<String> when(boolean condition, String warning) {
     return condition ? Stream.of(warning) : Stream.empty();
   }

@@ -6,7 +6,11 @@ import io.whence.v1.ScanOptions;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Chooses what a lookup does when its scan exceeds the budget. Populated by picocli. */
+/**
+ * Selects what a lookup does when it exhausts its scan budget, the number of bytes that it may
+ * fetch from Kafka. It can fail, keep scanning, or return a bounded result, which may miss late
+ * (out-of-order) records. Populated by picocli.
+ */
 public final class ExactnessOptions {
   @Mixin private ScanBudgetOption budget = new ScanBudgetOption();
 

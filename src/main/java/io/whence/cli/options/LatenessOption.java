@@ -8,7 +8,10 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Bounds the search for late records. Populated by picocli. */
+/**
+ * Limits the search for late records, whose timestamps are older than those of preceding records.
+ * Populated by picocli.
+ */
 public final class LatenessOption {
   private static final String NAME = "--max-lateness";
   private static final Duration MAX_LATENESS = Duration.ofDays(36_500);

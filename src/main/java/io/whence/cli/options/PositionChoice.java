@@ -83,7 +83,7 @@ public final class PositionChoice {
     return position.build();
   }
 
-  /** Returns how the time was interpreted, or empty text if that is obvious. */
+  /** Returns how the time was interpreted, or an empty string if that is obvious. */
   public String note() {
     return note;
   }

@@ -127,7 +127,8 @@ public final class QueryOptions implements ConditionalOptions {
         scopes.stream().map(TopicPartitions::getTopic).collect(Collectors.toSet());
     matches.forEach(
         (topic, partitions) -> {
-          // The listing may lack new partitions, so leave the list empty to select them all.
+          // The ListTopics response may lack newly added partitions. An empty partition list
+          // selects all partitions, including those.
           boolean wholeTopic =
               !namedTopics.contains(topic)
                   && patterns.stream().anyMatch(pattern -> pattern.selectsWhole(topic));

@@ -9,7 +9,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Limits what a request downloads outside the indexed range. Populated by picocli. */
+/**
+ * Sets the scan budget: the number of bytes that a request may fetch from Kafka for offsets that
+ * are not indexed. Populated by picocli.
+ */
 public final class ScanBudgetOption {
   /** The note below a table with unknown counts. */
   public static final String UNKNOWN_NOTE =

@@ -44,7 +44,7 @@ public final class ServerOptions {
 
   @Mixin private TokenOptions token = new TokenOptions();
 
-  /** Returns the source name, or empty text for the default. */
+  /** Returns the source name, or an empty string for the default. */
   public String source() {
     return source;
   }
@@ -79,8 +79,8 @@ public final class ServerOptions {
   }
 
   private Duration timeout() {
-    // As in Kafka's tools, a number without a unit is in milliseconds. It needs at least four
-    // digits, because the user might mean a smaller number as seconds.
+    // As in Kafka's tools, a number without a unit is in milliseconds. Such a number must have at
+    // least four digits, because a smaller one might be meant as seconds.
     return DurationText.parse(timeout.matches("\\d{4,}") ? timeout + "ms" : timeout)
         .filter(span -> !span.isZero() && span.compareTo(MAX_TIMEOUT) <= 0)
         .orElseThrow(

@@ -74,8 +74,8 @@ final class ServerlessOptions {
   }
 
   /**
-   * Rejects the options for a Whence server. If --tls were ignored, the user might assume that it
-   * applies to the Kafka connection.
+   * Rejects options that apply only to a Whence server. If --tls were ignored, the user might
+   * assume that it applies to the Kafka connection.
    */
   private void rejectConflicts(CommandSpec command) {
     String mode = bootstrap != null ? "--bootstrap-server" : "--dir";

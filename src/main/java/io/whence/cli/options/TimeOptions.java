@@ -96,7 +96,10 @@ public final class TimeOptions implements ConditionalOptions {
     return allowUnusualTime;
   }
 
-  /** Returns the display for the zone, or throws {@link BadInputException} for an unknown zone. */
+  /**
+   * Returns the time formatter for the zone, or throws {@link BadInputException} for an unknown
+   * zone.
+   */
   public TimeDisplay display() {
     displayUsed = true;
     return zone().map(TimeDisplay::new).orElse(TimeDisplay.UTC);

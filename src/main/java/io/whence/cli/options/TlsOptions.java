@@ -129,7 +129,9 @@ final class TlsOptions implements ConditionalOptions {
         });
   }
 
-  /** gRPC parses the private key only when a channel builder is created. */
+  /**
+   * Validates the private key by creating a channel builder, because gRPC parses the key only then.
+   */
   private void requireUsableKey(ChannelCredentials credentials) {
     try {
       OkHttpChannelBuilder unused = OkHttpChannelBuilder.forTarget("dns:///localhost", credentials);

@@ -7,7 +7,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Names a whole topic, for commands that cannot apply to single partitions. Populated by picocli.
+ * The topic argument of commands that operate on a whole topic rather than on partitions. Populated
+ * by picocli.
  */
 public final class TopicNameOption {
   @Parameters(arity = "0..1", paramLabel = "TOPIC", description = "Same as --topic.")

@@ -14,11 +14,14 @@ import java.util.Optional;
  */
 public record Window(
     TimePoint from, TimePoint to, boolean allowUnusualTime, List<String> notes, boolean computed) {
-  /** The start for {@code earliest}, which includes every record that has a timestamp. */
+  /**
+   * The window start for {@code --from earliest}. It includes every record that has a timestamp.
+   */
   static final TimePoint EARLIEST = TimePoint.newBuilder().setEpochMs(0).build();
 
   /**
-   * The end for {@code latest}, which includes even records whose timestamps are in the wrong unit.
+   * The window end for {@code --to latest}. It includes even far-future timestamps, such as
+   * microseconds that a producer wrote as milliseconds.
    */
   static final TimePoint LATEST = TimePoint.newBuilder().setEpochMs(Long.MAX_VALUE).build();
 

@@ -52,7 +52,7 @@ public final class WindowOptions {
     return parse(times, "latest");
   }
 
-  /** Returns the window, with another default for {@code --to}. */
+  /** Returns the window, using {@code defaultTo} if {@code --to} is omitted. */
   public Window parse(TimeOptions times, String defaultTo) {
     if (length != null) {
       return withLength(length, times);

@@ -13,7 +13,10 @@ public final class ZoneOption implements ConditionalOptions {
       description = "IANA time zone for output. Default: UTC.")
   private String zone = "";
 
-  /** Returns the display for the zone, or throws {@link BadInputException} for an unknown zone. */
+  /**
+   * Returns the time formatter for the zone, or throws {@link BadInputException} for an unknown
+   * zone.
+   */
   public TimeDisplay display() {
     return TimeOptions.inZone(zone).display();
   }

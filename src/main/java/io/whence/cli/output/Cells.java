@@ -20,19 +20,22 @@ public final class Cells {
     return NONE;
   }
 
-  /** Returns the cell for a value that the server did not compute within the scan budget. */
+  /**
+   * Returns the cell for a value that the server could not compute within its limit on bytes
+   * fetched from Kafka.
+   */
   public static Cell unknown() {
     return new Cell("unknown", TextStyle.YELLOW);
   }
 
   public static Cell outcome(Outcome outcome) {
-    TextStyle ink =
+    TextStyle style =
         switch (outcome) {
           case OUTCOME_FOUND -> TextStyle.GREEN;
           case OUTCOME_FAILED -> TextStyle.RED;
           default -> TextStyle.YELLOW;
         };
-    return new Cell(words(outcome, "OUTCOME_"), ink);
+    return new Cell(words(outcome, "OUTCOME_"), style);
   }
 
   /** Returns the name of a proto enum's value in words, without its prefix. */
@@ -58,9 +61,10 @@ public final class Cells {
   }
 
   /** Returns the notes for a result, separated by commas. */
-  public static Cell notes(RecordInfo record, boolean startCut, boolean future, String... more) {
+  public static Cell notes(
+      RecordInfo record, boolean olderRecordsDeleted, boolean future, String... more) {
     List<String> notes = new ArrayList<>();
-    if (startCut) {
+    if (olderRecordsDeleted) {
       notes.add("older records deleted");
     }
     if (future) {
@@ -71,6 +75,7 @@ public final class Cells {
     }
     Stream.of(more).filter(note -> !note.isEmpty()).forEach(notes::add);
     return new Cell(
-        String.join(", ", notes), startCut || future ? TextStyle.YELLOW : TextStyle.PLAIN);
+        String.join(", ", notes),
+        olderRecordsDeleted || future ? TextStyle.YELLOW : TextStyle.PLAIN);
   }
 }

@@ -16,8 +16,10 @@ import java.util.TreeSet;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Prints a note that a topic's times are event times, once per topic and before the results. It
- * observes every response of the client, so that no command can omit the note. Thread-safe.
+ * Notifies the user when a topic's times are event times (read from the key, value or a header)
+ * rather than record timestamps. The note is printed once per topic, before the results. This class
+ * observes every response that the client receives, so that no command can omit the note.
+ * Thread-safe.
  */
 public final class ClockNotes {
   private static final int MAX_LISTED_TOPICS = 5;

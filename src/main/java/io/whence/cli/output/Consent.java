@@ -41,7 +41,7 @@ public final class Consent {
     }
   }
 
-  /** Returns whether standard input is a terminal. */
+  /** Returns whether standard input is a terminal, as detected by the launcher script. */
   public static boolean canPrompt() {
     return Boolean.getBoolean("whence.asks");
   }

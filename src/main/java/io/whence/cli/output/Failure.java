@@ -136,14 +136,14 @@ public record Failure(
   }
 
   Message document() {
-    Struct.Builder metadata = Struct.newBuilder();
-    new TreeMap<>(facts).forEach((name, value) -> metadata.putFields(name, value(value)));
+    Struct.Builder metadataFields = Struct.newBuilder();
+    new TreeMap<>(facts).forEach((name, value) -> metadataFields.putFields(name, value(value)));
     Struct.Builder error =
         Struct.newBuilder()
             .putFields("status", value(status))
             .putFields("reason", value(reason))
             .putFields("message", value(message))
-            .putFields("metadata", Value.newBuilder().setStructValue(metadata).build())
+            .putFields("metadata", Value.newBuilder().setStructValue(metadataFields).build())
             .putFields("hint", value(hint));
     return Struct.newBuilder()
         .putFields("error", Value.newBuilder().setStructValue(error).build())

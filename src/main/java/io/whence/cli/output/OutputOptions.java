@@ -68,8 +68,8 @@ public final class OutputOptions {
   }
 
   /**
-   * Returns whether the format is a table, the only format whose standard output may include notes
-   * and errors.
+   * Returns whether the output is a table. Only table output may mix notes and errors into standard
+   * output.
    */
   public boolean isTable() {
     return format == Format.table;
@@ -121,8 +121,8 @@ public final class OutputOptions {
   }
 
   /** Prints prose, wrapped to the terminal's width. */
-  public void line(String text, TextStyle ink) {
-    DisplayText.wrap(text, columns()).forEach(line -> out().println(ink.paint(line, colour())));
+  public void line(String text, TextStyle style) {
+    DisplayText.wrap(text, columns()).forEach(line -> out().println(style.paint(line, colour())));
   }
 
   /** Prints a line without wrapping it. */

@@ -31,7 +31,10 @@ public final class PartitionSet {
     add(topic, OptionalInt.of(partition));
   }
 
-  /** Adds a partition, or only the name if the partition is absent. */
+  /**
+   * Adds a partition of the named topic. Without a partition, adds just the name, such as a topic
+   * or group.
+   */
   void add(String name, OptionalInt partition) {
     partition.ifPresent(topics.computeIfAbsent(name, key -> new TreeSet<>())::add);
   }

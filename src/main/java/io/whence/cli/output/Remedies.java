@@ -9,8 +9,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Rewrites the advice in server errors, which names request fields, to name the running command's
- * options.
+ * Rewrites the advice in server errors so that it refers to the running command's options instead
+ * of request fields.
  */
 record Remedies(CommandSpec command) {
   private static final Pattern POSITION =

@@ -17,8 +17,8 @@ public final class SeekOffsets {
   private boolean includesOtherRecords;
 
   /**
-   * Adds start offsets. A partition without a match gets its log start offset if the time precedes
-   * its records, and otherwise its log end offset.
+   * Adds start offsets. For a partition without a match, uses the log start offset if the requested
+   * time precedes all its records, and otherwise the log end offset.
    */
   public void add(TimestampQueryResult result) {
     for (TimestampAnswer answer : result.getAnswersList()) {

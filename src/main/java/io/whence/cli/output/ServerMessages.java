@@ -17,7 +17,10 @@ import picocli.CommandLine.Model.OptionSpec;
  * ISO 8601 durations become {@code 30s}. Depends only on field names and error metadata.
  */
 record ServerMessages(CommandSpec command) {
-  /** Options and positional labels, for fields whose option is not simply {@code --field-name}. */
+  /**
+   * Maps a proto field to the options or positional arguments that set it, where the option is not
+   * simply {@code --field-name}.
+   */
   private static final Map<String, List<String>> ALIASES =
       Map.ofEntries(
           alias("partition_count", "--partitions"),
@@ -58,7 +61,7 @@ record ServerMessages(CommandSpec command) {
           alias("source_group.group", "--from-group"),
           alias("accepted_fallbacks", "--accept-fallback"));
 
-  /** A quoted value, or a whole name or path without the period that ends a sentence. */
+  /** Matches a quoted value, a name or a field path, excluding any trailing period. */
   private static final Pattern TOKEN =
       Pattern.compile("(?<!\\w)'[^']*'|[\\w/-](?:[\\w/.\\[\\]-]*[\\w\\]])?");
 

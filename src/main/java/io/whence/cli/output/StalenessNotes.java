@@ -9,8 +9,8 @@ import java.util.TreeSet;
  */
 public final class StalenessNotes {
   /**
-   * The age at which a partition list is outdated. A server normally refreshes a queried topic's
-   * list sooner.
+   * The age above which a topic's cached partition list counts as outdated. The server normally
+   * refreshes the metadata of queried topics more often than this.
    */
   public static final long MAX_LIST_AGE_MS = 3_000;
 
@@ -26,8 +26,8 @@ public final class StalenessNotes {
   }
 
   /**
-   * Records the partition list age of a query for a whole topic. The duration of the call does not
-   * count towards the limit.
+   * Records a warning if a query for a whole topic used an outdated partition list. The call's own
+   * duration is subtracted from the list's age before comparing it with {@link #MAX_LIST_AGE_MS}.
    */
   public void addPartitionList(String topic, long ageMs, long callMs) {
     if (ageMs - callMs > MAX_LIST_AGE_MS) {

@@ -52,18 +52,18 @@ record TableColumn(String upper, String lower, boolean right, List<Cell> cells, 
   /** Moves the date and UTC offset to the header if all timestamps share them. */
   TableColumn withShortTimes() {
     Set<String> days = new HashSet<>();
-    List<Cell> clocks = new ArrayList<>();
+    List<Cell> timesOfDay = new ArrayList<>();
     for (Cell cell : cells) {
       Matcher time = TIMESTAMP.matcher(cell.text());
       if (time.matches()) {
         days.add(time.group(1) + " " + time.group(3));
-        clocks.add(new Cell(time.group(2), cell.ink()));
+        timesOfDay.add(new Cell(time.group(2), cell.ink()));
       } else {
-        clocks.add(cell);
+        timesOfDay.add(cell);
       }
     }
     return days.size() == 1
-        ? of(header().replaceFirst(" \\(.*", ""), days.iterator().next(), right, clocks)
+        ? of(header().replaceFirst(" \\(.*", ""), days.iterator().next(), right, timesOfDay)
         : this;
   }
 }

@@ -83,7 +83,7 @@ final class TableLayout {
 
   /**
    * If only some of the first column's values are too wide, moves only those to a line above their
-   * row. Returns whether it did.
+   * row. Returns whether any value was moved.
    */
   private boolean moveLongNamesToHeadings() {
     TableColumn first = inlineColumns.get(0);
@@ -175,8 +175,8 @@ final class TableLayout {
     return Optional.of(count == 1 ? "" : count + " rows above: ");
   }
 
-  private void addWrapped(String text, TextStyle ink) {
-    DisplayText.wrap(text, width).forEach(line -> lines.add(ink.paint(line, colour)));
+  private void addWrapped(String text, TextStyle style) {
+    DisplayText.wrap(text, width).forEach(line -> lines.add(style.paint(line, colour)));
   }
 
   private void addAligned(Function<TableColumn, Cell> cells) {

@@ -79,8 +79,8 @@ public final class Tally {
   }
 
   /**
-   * Formats the failures. Identical errors share a line, as do numerous errors that differ only in
-   * their numbers or topic.
+   * Formats the failures. Identical errors share one line. Errors that differ only in their numbers
+   * or topic also share one line if there are many of them.
    */
   private List<String> lines(OutputOptions output) {
     Map<List<Object>, List<FailedResult>> similar =

@@ -9,7 +9,7 @@ import java.time.Duration;
 public record Watch(Duration interval, long rounds, Pause pause) {
   private static final String CLEAR = "\u001b[H\u001b[2J";
 
-  /** Sleeps between rounds. Tests replace it. */
+  /** Sleeps between rounds. This is an interface so that tests can avoid sleeping. */
   public interface Pause {
     void await(Duration interval) throws InterruptedException;
   }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The brokers in {@code --bootstrap-server}. Thread safety: immutable. */
+/** The brokers in {@code --bootstrap-server}. Immutable. */
 record BootstrapServers(List<HostAndPort> addresses) {
   private static final int DEFAULT_PORT = 9092;
 

@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Builds the Kafka client settings of a serverless command from its {@code --command-config} file.
+ * Builds the Kafka client settings from the {@code --command-config} file, for a command that
+ * connects directly to Kafka.
  */
 final class CommandSettings {
   private CommandSettings() {}

@@ -16,9 +16,9 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a blocking stub to the dispatcher without serializing messages. Thread safety: listener
- * callbacks are submitted in order under a lock. This is safe because a blocking stub's executor
- * only queues them.
+ * An in-process gRPC call that connects a blocking stub to the request dispatcher without
+ * serializing messages. Listener callbacks are submitted under a lock to keep them in order.
+ * Holding the lock is safe because a blocking stub's executor only queues the callbacks.
  */
 final class LocalCall<Q, R> extends ClientCall<Q, R> implements RequestContext.Signal {
   private final BiFunction<Q, RequestContext.Signal, Multi<R>> operation;

@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An in-process gRPC channel that passes the calls of blocking stubs directly to the service layer.
- * Calls may run concurrently only if earlier calls have used all their topics, because a new topic
- * reopens the source.
+ * A call that names a topic for the first time can reopen the underlying Kafka or directory source,
+ * so it must not run concurrently with other calls.
  */
 public final class LocalChannel extends Channel implements AutoCloseable {
   private static final int MAX_PARTITIONS = 100_000;

@@ -33,8 +33,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Kafka source of a serverless command. It builds no index and stores nothing on disk. Not
- * thread-safe.
+ * The Kafka source of a command that runs without a Whence server. It builds no index and stores
+ * nothing on disk. Not thread-safe.
  */
 final class LocalKafka implements LocalSource {
   private static final Duration UNLIMITED = Duration.ofDays(1);
@@ -64,7 +64,8 @@ final class LocalKafka implements LocalSource {
     this.name = name;
     this.bootstrap = bootstrap;
     settings = Suppliers.memoize(() -> CommandSettings.of(fileSettings, bootstrap, warnings));
-    // A call consists of several broker requests.
+    // One call can need several broker requests, so each request gets a third of the call's
+    // timeout.
     requestTimeout = Duration.ofMillis(Math.min(60_000, Math.max(1000, timeout.toMillis() / 3)));
   }
 

@@ -3,7 +3,10 @@ package io.whence.cli.serverless;
 import io.whence.service.call.OpenSources;
 import java.util.regex.Pattern;
 
-/** The single source of a serverless command. It can be reopened after it is closed. */
+/**
+ * The Kafka cluster or log directories that a command accesses without a Whence server. It can be
+ * reopened after it is closed.
+ */
 interface LocalSource extends AutoCloseable {
   /** Blocks until the source can serve the matching topics, and consumer groups if required. */
   OpenSources open(Pattern topics, boolean withGroups, LocalThreads threads)

@@ -12,7 +12,10 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The daemon threads of a serverless command, which makes one call at a time. Thread-safe. */
+/**
+ * The daemon threads that execute calls in-process when a command runs without a Whence server.
+ * Thread-safe.
+ */
 final class LocalThreads implements CallWorkers, EventLoop, ThreadFactory, AutoCloseable {
   final ExecutorService workers = Executors.newCachedThreadPool(this);
   private volatile @Nullable Thread loopThread;

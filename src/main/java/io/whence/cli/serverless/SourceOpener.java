@@ -28,9 +28,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the source for only the topics that the command's requests name, which avoids scanning or
- * describing the others. Thread safety: one thread opens and closes; any thread may get the
- * sources.
+ * Opens a {@link LocalSource} for only the topics named in the command's requests, to avoid
+ * scanning or describing other topics. Only one thread may open and close the source, but any
+ * thread may call {@link #get}.
  */
 final class SourceOpener implements Supplier<OpenSources>, AutoCloseable {
   private final LocalSource source;
@@ -79,7 +79,8 @@ final class SourceOpener implements Supplier<OpenSources>, AutoCloseable {
   }
 
   /**
-   * Returns the topics that a request names, or none if it may need any topic or consumer group.
+   * Returns the topics that a request names, or an empty stream if the request may need any topic
+   * or consumer group.
    */
   private static Stream<String> topicsOf(Object request) {
     if (request instanceof ResolveTimestampRequest lookup) {

@@ -129,7 +129,7 @@ class ServerlessIT {
   }
 
   @Test
-  void lateRecordFarFromTheWindow_isExportedUnlessAllowBoundedIsSet() {
+  void export_outOfOrderRecordFarFromWindow_isIncludedUnlessAllowBoundedIsSet() {
     fill("late");
     try (var producer = producer(Map.of())) {
       producer.send(new ProducerRecord<>("late", 0, START, null, new byte[0]));
@@ -188,7 +188,7 @@ class ServerlessIT {
   }
 
   @Test
-  void firstOfMoreThanAHundredResetPlans_canStillBeApplied() {
+  void moreThan100ResetPlansCreated_firstPlanCanStillBeApplied() {
     KafkaCoordinators.await(admin);
     Path config = directory.resolve("plans");
     security.writeClientFile(config, broker, "admin");

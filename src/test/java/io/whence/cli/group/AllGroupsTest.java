@@ -133,7 +133,7 @@ class AllGroupsTest extends CommandFixture {
   }
 
   @Test
-  void lagBatchExceedsServerLimit_isSplitAndFailedGroupsRankFirst() {
+  void lagRequestExceedsServerLimit_isSplitAndFailedGroupsAreListedFirst() {
     server.fail(
         FakeServer.failure(
             Code.INVALID_ARGUMENT, "LIMIT_EXCEEDED", "too many partitions", Map.of()));
@@ -238,7 +238,7 @@ class AllGroupsTest extends CommandFixture {
   }
 
   @Test
-  void lagInACompactedPartition_warnsWithTheAgeOfTheLastCheck() {
+  void lagOfCompactedPartition_warningShowsAgeOfLastCompactionCheck() {
     GroupLag.Builder busy = lag("busy", 900, 10).toBuilder();
     busy.getPartitionsBuilder(0).setCompactionCheckAgeMs(5_000);
     respond(busy.build(), lag("stuck", 5, 60_000));

@@ -47,7 +47,7 @@ class CommitCommandTest extends CommandFixture {
   }
 
   @Test
-  void guardOptions_areSentWithEveryEntry() {
+  void commitPreconditionOptions_areSentWithEveryEntry() {
     server.answer(response(result(0, CommitOutcome.COMMIT_OUTCOME_UNCHANGED)));
 
     String line =
@@ -78,7 +78,7 @@ class CommitCommandTest extends CommandFixture {
   }
 
   @Test
-  void omittedGuardOptions_areUnsetInTheRequest() {
+  void omittedPreconditionOptions_areUnsetInTheCommitRequest() {
     server.answer(response(result(0, CommitOutcome.COMMIT_OUTCOME_COMMITTED)));
 
     run("commit", "g", "t:0=1", "--expect-none");
@@ -160,7 +160,7 @@ class CommitCommandTest extends CommandFixture {
   }
 
   @Test
-  void rejectedCall_suggestsNoRetry() {
+  void commitRejectedByServer_errorDoesNotSuggestRetrying() {
     server.fail(
         FakeServer.failure(Code.FAILED_PRECONDITION, "READ_ONLY_SOURCE", "read-only", Map.of()));
 

@@ -30,7 +30,7 @@ class GroupOutputTest extends CommandFixture {
   }
 
   @Test
-  void groupNamedLikeFormula_isEscapedInCsvButNotInKafkaExport() {
+  void groupNameLikeSpreadsheetFormula_isEscapedInCsvButNotInKafkaExport() {
     server.answer(offsets("=1+1")).answer(offsets("=1+1"));
 
     assertThat(run("offsets", "=1+1", "--group", "g", "--format", "csv")).isZero();
@@ -90,7 +90,7 @@ class GroupOutputTest extends CommandFixture {
     "lag g --sum, g +1 +70 +unknown",
     "lag g --format csv, 'g,t,0,,,70,,,,behind'"
   })
-  void uncountedRecordLag_isShownAsUnknown(String line, String pattern) {
+  void lagWithoutRecordCount_showsRecordsAsUnknown(String line, String pattern) {
     server.answer(
         GetGroupLagResponse.newBuilder()
             .addResults(
@@ -146,7 +146,7 @@ class GroupOutputTest extends CommandFixture {
 
   @ParameterizedTest
   @CsvSource({"lag g, max 5.000 s", "lag g --sum, 5.000 s", "lag g --sum --format csv, 5000"})
-  void uncountedRecordLag_knownSpanIsStillShown(String line, String span) {
+  void lagWithoutRecordCount_stillShowsTimeSpanOfUnreadRecords(String line, String span) {
     server.answer(
         GetGroupLagResponse.newBuilder()
             .addResults(

@@ -36,7 +36,7 @@ class GroupWarningsTest extends CommandFixture {
   }
 
   @Test
-  void resetFromSourceSkipsEveryPartition_exits4() {
+  void resetFromAnotherSource_allPartitionsSkipped_exits4() {
     server.answer(plan("g", reset(0, PlanOutcome.PLAN_OUTCOME_SKIP)).build());
     String command =
         "reset g --from-source old --mirror-prefix east. --mirror-topic a=b --mirror-topic c=d";

@@ -81,7 +81,7 @@ class LagCommandTest extends CommandFixture {
   }
 
   @Test
-  void offsetOutsideTheLog_showsTheDistance() {
+  void committedOffsetOutsideLogRange_showsHowFarOutsideItIs() {
     server.answer(
         response(
             group(
@@ -223,7 +223,7 @@ class LagCommandTest extends CommandFixture {
   }
 
   @Test
-  void durationAfterWatchWithoutEqualsSign_suggestsTheAttachedForm() {
+  void watchIntervalWithoutEqualsSign_suggestsAddingTheEqualsSign() {
     server.answer(response(group(LagSum.newBuilder()), GroupLag.newBuilder().setGroup("5s")));
 
     assertThat(run("lag", "billing", "--watch", "5s", "--rounds", "1")).isZero();

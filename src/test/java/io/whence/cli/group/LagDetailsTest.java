@@ -63,7 +63,7 @@ class LagDetailsTest extends CommandFixture {
   }
 
   @Test
-  void csvWithoutWide_hasOnlyTheOriginalColumns() {
+  void lagCsvWithoutWideOption_omitsTheExtraColumns() {
     respond(stopped());
 
     assertThat(run("lag", "billing", "--format", "csv")).isZero();
@@ -73,7 +73,7 @@ class LagDetailsTest extends CommandFixture {
   }
 
   @Test
-  void jsonWithoutWide_hasOnlyTheOriginalFields() {
+  void lagJsonWithoutWideOption_omitsTheExtraFields() {
     respond(stopped());
 
     assertThat(run("lag", "billing", "--format", "json")).isZero();
@@ -104,7 +104,7 @@ class LagDetailsTest extends CommandFixture {
   }
 
   @Test
-  void sampleYieldsNoTrend_printsAnExplanation() {
+  void sampleOption_serverReportsNoLagTrend_printsAnExplanation() {
     GroupLag.Builder group = stopped();
     group.getPartitionsBuilder(0).clearTrend();
     respond(group);
@@ -136,7 +136,8 @@ class LagDetailsTest extends CommandFixture {
 
   @ParameterizedTest
   @CsvSource({"0, unknown", "900, at least 900 ms"})
-  void nextUnreadRecordWithoutTimestamp_sumIsNotShownAsComplete(long otherMs, String expected) {
+  void nextUnreadRecordWithoutTimestamp_groupTimeLagIsNotShownAsExact(
+      long otherMs, String expected) {
     GroupLag.Builder group = stopped();
     group.getPartitionsBuilder(0).setStalenessMs(otherMs);
     group
@@ -157,7 +158,7 @@ class LagDetailsTest extends CommandFixture {
   }
 
   @Test
-  void jsonOfGroupWithoutCommit_suggestsWideOnStandardError() {
+  void lagJsonOfGroupWithoutCommits_suggestsWideOptionOnStandardError() {
     respond(GroupLag.newBuilder().setGroup("billing"));
 
     assertThat(run("lag", "billing", "--format", "json")).isEqualTo(4);

@@ -213,7 +213,7 @@ class OffsetsCommandTest extends CommandFixture {
   }
 
   @Test
-  void deleteOfTopics_removesTheirOffsets() {
+  void deleteWithTopics_removesTheOffsetsOfThoseTopics() {
     server.answer(
         DeleteOffsetResponse.newBuilder()
             .addResults(

@@ -163,7 +163,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void undecidedFallbackOffset_exits2WithoutApplying() {
+  void reset_fallbackOffsetNeitherAcceptedNorSkipped_exits2WithoutApplying() {
     server.answer(plan("billing", move(0, 50, 42), fallback(1)).build());
 
     assertThat(run("reset", "billing", "--by-duration", "1h", "--apply")).isEqualTo(2);
@@ -183,7 +183,7 @@ class ResetCommandTest extends CommandFixture {
         "--accept-fallback orders|UNSPECIFIED|1",
         "--accept-fallback orders:1 --leave-out-fallbacks|LEAVE_OUT|1"
       })
-  void fallbackOffsetDecidedByOption_isSentWithoutPrompt(
+  void fallbackOffsetAcceptedOrSkippedByOption_choiceIsSentWithoutPrompt(
       String options, String choice, Integer named) {
     server.answer(plan("billing", fallback(1)).build());
     server.answer(applied("billing", AppliedReset.newBuilder()));
@@ -206,7 +206,8 @@ class ResetCommandTest extends CommandFixture {
         "--apply --accept-fallback orders:7 --accept-fallbacks|no partition 7 of topic 'orders'",
         "--dry-run --accept-fallback order:1|the plan has no topic 'order'",
       })
-  void acceptFallbackNamesUnplannedPartition_exits2WithoutApplying(String options, String message) {
+  void acceptFallbackOption_partitionNotInPlan_exits2WithoutApplying(
+      String options, String message) {
     server.answer(plan("billing", fallback(1)).build());
 
     assertThat(run(("reset billing --to-latest " + options).split(" "))).isEqualTo(2);
@@ -269,7 +270,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void lostResponseAndExpiredPlan_exits5AndAdvisesHowToCheck() {
+  void applyResponseLostAndPlanExpired_exits5AndExplainsHowToCheckTheOutcome() {
     server.answer(plan("billing", move(0, 50, 42)).build());
     server.fail(Status.UNAVAILABLE.asRuntimeException());
     server.fail(FakeServer.failure(Code.NOT_FOUND, "UNKNOWN_PLAN", "no such plan", Map.of()));
@@ -307,7 +308,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void exportWithUndecidedFallbackOffset_exits2AndPrintsNothing() {
+  void exportPlan_fallbackOffsetNeitherAcceptedNorSkipped_exits2AndPrintsNothing() {
     server.answer(plan("billing", move(0, 50, 42), fallback(1)).build());
 
     assertThat(run("reset", "billing", "--to-earliest", "--export")).isEqualTo(2);

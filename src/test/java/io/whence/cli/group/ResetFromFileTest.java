@@ -98,7 +98,7 @@ class ResetFromFileTest extends CommandFixture {
   }
 
   @Test
-  void undecidedFallbackOffsetInOneGroup_noGroupIsReset() throws IOException {
+  void unconfirmedFallbackOffsetInOneGroup_noGroupIsReset() throws IOException {
     server.answer(plan("a", PlanOutcome.PLAN_OUTCOME_MOVE));
     server.answer(plan("b", PlanOutcome.PLAN_OUTCOME_FALLBACK));
 
@@ -195,7 +195,7 @@ class ResetFromFileTest extends CommandFixture {
           --apply --accept-fallback orders:0 | 0 | 2 | substituted the log end
           --apply --leave-out-fallbacks | 0 | 1 | skipped group 'g', orders partition 0
           """)
-  void kafkaExportWithEmptyPartitionWarning_rowIsAFallbackOffset(
+  void kafkaExportWarnsOfEmptyPartition_itsOffsetRequiresConfirmation(
       String options, int exitCode, int planned, String message) throws IOException {
     System.setIn(
         new ByteArrayInputStream(

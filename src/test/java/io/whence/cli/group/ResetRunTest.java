@@ -71,7 +71,7 @@ class ResetRunTest extends CommandFixture {
   }
 
   @Test
-  void lostResponse_isReportedAsUnknown() {
+  void applyResponseLost_resetOutcomeIsReportedAsUnknown() {
     planAll();
     fail(Code.DEADLINE_EXCEEDED, "DEADLINE_EXCEEDED");
     fail(Code.NOT_FOUND, "UNKNOWN_PLAN");

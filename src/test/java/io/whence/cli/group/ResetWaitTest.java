@@ -88,7 +88,7 @@ class ResetWaitTest extends CommandFixture {
   }
 
   @Test
-  void partlyAppliedShiftBy_isNotRetried() {
+  void partlyAppliedShiftByReset_isNotRetried() {
     server.answer(plan("g", move(0, 50, 40), move(1, 50, 40)).build());
     server.fail(groupActive(Map.of("applied_count", "1")));
 
@@ -98,7 +98,7 @@ class ResetWaitTest extends CommandFixture {
 
   @ParameterizedTest
   @CsvSource({"812, 1", "900, 2"})
-  void acceptedFallback_isConfirmedAgainOnlyIfItsOffsetChanged(long offset, int prompts) {
+  void newPlanAfterWait_promptsAgainOnlyIfFallbackOffsetChanged(long offset, int prompts) {
     System.setProperty(STDIN_IS_TERMINAL, "true");
     System.setIn(new ByteArrayInputStream("y\ny\ny\n".getBytes(UTF_8)));
     server.answer(running(plan("g", fallback(0))));

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TableLayoutTest {
   @Test
-  void narrowTerminal_movesTopicAboveRowsDateToHeaderAndNotesBelow() {
+  void narrowTerminal_movesTopicDateAndNotesOutOfTheRows() {
     TextTable table =
         new TextTable(
             TextTable.left("topic"),

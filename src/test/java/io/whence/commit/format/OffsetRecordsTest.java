@@ -96,7 +96,7 @@ class OffsetRecordsTest {
   }
 
   @Test
-  void randomOffsetValuesAndChangeNotes_surviveEncodingAndParsing() {
+  void randomOffsetValuesAndChangeMetadata_surviveEncodingAndParsing() {
     long seed = Long.getLong("whence.seed", System.nanoTime());
     System.out.println("seed " + seed);
     Random random = new Random(seed);

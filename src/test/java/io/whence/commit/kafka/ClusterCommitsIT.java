@@ -177,7 +177,7 @@ class ClusterCommitsIT {
   }
 
   @Test
-  void crashedNodeLeavesOpenTransaction_itsResultIsDiscardedAndOtherGroupsCommit()
+  void nodeCrashesInTransaction_itsCommitResultIsDiscardedAndOtherGroupsCanCommit()
       throws Exception {
     RequestKey hash = RequestKey.of("dead", "r");
     byte[] key = ("request/" + new UUID(hash.high(), hash.low())).getBytes(StandardCharsets.UTF_8);

@@ -59,7 +59,7 @@ class CommitDecisionTest {
   }
 
   @Test
-  void identicalCommit_isUnchangedButStillWritten() {
+  void identicalCommit_isReportedAsUnchangedButStillWritten() {
     CommitRequest request =
         request(
             "g",
@@ -90,7 +90,7 @@ class CommitDecisionTest {
   }
 
   @Test
-  void offsetsChangeBeforeSecondRead_onlyWrittenPartitionsConflict() {
+  void offsetsChangeDuringCommit_onlyPartitionsBeingCommittedConflict() {
     CommitRequest request = request("g", write(0, 6), write(1, 4));
     CommitDecision decision = decide(request, group(Map.of(P0, at(5), P1, at(5))));
     assertThat(decision.partitions()).containsExactly(P0);

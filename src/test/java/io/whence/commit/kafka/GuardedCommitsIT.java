@@ -143,7 +143,8 @@ class GuardedCommitsIT {
    * offsets topic shows the resulting order.
    */
   @Test
-  void compareAndSetAgainstAPlainWriter_replacesOnlyTheExpectedOffset() throws Exception {
+  void compareAndSetRacingWithUnconditionalCommits_replacesOnlyTheExpectedOffset()
+      throws Exception {
     long seed = System.nanoTime();
     System.out.println("seed " + seed);
     Random random = new Random(seed);
@@ -196,7 +197,7 @@ class GuardedCommitsIT {
 
   /** An offset in an open transaction must not be read as absent or as committed. */
   @Test
-  void openTransactionOfAnotherApplication_blocksGuardedCommitButNotReads() {
+  void openTransactionOfAnotherApplication_blocksCompareAndSetCommitButNotReads() {
     KafkaGroupOffsets offsets = cluster.open();
     KafkaGroupOffsets shortTimeout =
         cluster.open(Duration.ofSeconds(4), KafkaGroupOptions.defaultTransactionPrefix("cluster"));

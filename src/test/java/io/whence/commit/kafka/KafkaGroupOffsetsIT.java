@@ -151,7 +151,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void entriesViolateGuards_eachFailsWithItsOwnReason() {
+  void commitEntriesViolatePreconditions_eachFailsWithItsOwnReason() {
     commit(offsets, request("guards", write(0, 5), write(1, 5), write(2, 5)));
 
     List<CommitResult> results =
@@ -181,7 +181,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void invalidEntriesInGuardedCommit_validEntryIsCommitted() {
+  void invalidEntriesInCompareAndSetCommit_validEntryIsCommitted() {
     List<CommitResult> results =
         commit(
             offsets,
@@ -207,7 +207,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void invalidEntryInPlainCommit_validEntryIsCommitted() {
+  void invalidEntryInUnconditionalCommit_validEntryIsCommitted() {
     List<CommitResult> results =
         commit(offsets, request("partial-plain", anywhere(0, 99), anywhere(7, 1)));
     assertThat(results.get(0).outcome()).isEqualTo(CommitOutcome.COMMITTED);

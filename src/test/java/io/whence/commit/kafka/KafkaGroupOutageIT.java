@@ -73,7 +73,7 @@ class KafkaGroupOutageIT {
    * The guard check reads the clock just before the write, so the test's clock pauses the broker.
    */
   @Test
-  void brokerHangsAfterTheGuardCheck_outcomeIsUnknownOnlyIfTheCommitWasSent() {
+  void brokerHangsAfterPreconditionCheck_outcomeIsUnknownOnlyIfCommitWasSent() {
     try (GroupBroker cluster = GroupBroker.start(Map.of())) {
       AtomicBoolean hangs = new AtomicBoolean();
       InstantSource clock =
@@ -110,7 +110,7 @@ class KafkaGroupOutageIT {
   }
 
   @Test
-  void brokerHangsDuringAHistoryRead_failsTheRead() {
+  void brokerHangsWhileReadingOffsetHistory_readFails() {
     try (GroupBroker cluster = GroupBroker.start(Map.of())) {
       // One batch per Fetch response, so that the read can be interrupted halfway.
       KafkaGroupOffsets offsets =
