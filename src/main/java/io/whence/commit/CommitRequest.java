@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Offsets to commit for one group. Thread safety: immutable.
+ * Offsets to commit for one group. Immutable.
  *
  * @param entries at most one per partition
  * @param requestId the idempotency key; empty for none
@@ -12,7 +12,7 @@ import java.util.Map;
  * @param writer the name to record in the history
  * @param cause the operation to record in the history
  * @param partitionCounts the partition count that each of these topics must have. Only Kafka
- *     sources check it, because other topics cannot gain partitions.
+ *     sources check it, because topics in other sources cannot gain partitions.
  */
 public record CommitRequest(
     String group,
@@ -50,7 +50,10 @@ public record CommitRequest(
     return new CommitRequest(group, entries, requestId, atomic, dryRun, writer, cause, counts);
   }
 
-  /** Returns whether an entry's result depends on the committed offsets or on other entries. */
+  /**
+   * Returns whether the commit is conditional: it is atomic, forbids rewinding, or expects a
+   * particular committed offset.
+   */
   public boolean isGuarded() {
     return atomic
         || entries.stream()

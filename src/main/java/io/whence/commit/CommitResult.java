@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of one commit entry. Thread safety: immutable.
+ * The result of one commit entry. Immutable.
  *
  * @param before the previously committed offset; negative for none
  * @param now the current committed offset; negative for none
@@ -32,7 +32,8 @@ public record CommitResult(
   }
 
   /**
-   * Returns whether the entry failed temporarily, so that a request with the same ID runs it again.
+   * Returns whether the entry failed temporarily, in which case a retry with the same request ID
+   * runs the entry again.
    */
   public boolean isRetriable() {
     return error != null && error.reason().isRetriable();

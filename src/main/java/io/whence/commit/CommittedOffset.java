@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's committed offset for one partition. Thread safety: immutable.
+ * A group's committed offset for one partition. Immutable.
  *
  * @param nextOffset the offset of the next record to read
  * @param epoch the leader epoch of the last consumed record; negative for none
@@ -49,7 +49,10 @@ public record CommittedOffset(
     return id != null && topic.isPresent() && !topic.get().equals(id);
   }
 
-  /** Returns whether the two differ only in their commit time, with no change in between. */
+  /**
+   * Returns whether both values result from the same offset change. A later commit that only
+   * refreshed the commit time does not count as a change.
+   */
   public boolean isSameChange(CommittedOffset other) {
     return nextOffset == other.nextOffset
         && changePosition == other.changePosition

@@ -4,7 +4,7 @@ import io.whence.model.TopicPartition;
 import java.util.OptionalLong;
 
 /**
- * The result of deleting one partition's offset. Thread safety: immutable.
+ * The result of deleting one partition's offset. Immutable.
  *
  * @param before the deleted offset; negative if there was none
  */

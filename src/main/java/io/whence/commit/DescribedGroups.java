@@ -12,7 +12,7 @@ public interface DescribedGroups {
    */
   Optional<Membership> membership(String name);
 
-  /** Emits a result in which no group has a known membership. */
+  /** Returns a result that reports the membership of every group as unknown. */
   static Uni<DescribedGroups> none() {
     DescribedGroups none = name -> Optional.empty();
     return Uni.createFrom().item(none);

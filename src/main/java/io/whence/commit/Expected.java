@@ -9,12 +9,17 @@ public sealed interface Expected {
   /** No condition. */
   record Anything() implements Expected {}
 
-  /** No offset is committed, or only one for a deleted topic with the same name. */
+  /**
+   * No offset is committed. An offset left over from a deleted topic with the same name is ignored.
+   */
   record Nothing() implements Expected {}
 
   /** The committed offset has this value. */
   record Offset(long offset) implements Expected {}
 
-  /** The offset has not changed since this commit, not even to the same value. */
+  /**
+   * The given commit is still the latest change. The condition fails even if a later change
+   * restored the same offset.
+   */
   record Change(CommittedOffset committed) implements Expected {}
 }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * A snapshot of a group's committed offsets. Thread safety: immutable.
+ * A snapshot of a group's committed offsets. Immutable.
  *
  * <p>A server may hold a hundred thousand groups, so this class uses parallel arrays instead of
  * maps.

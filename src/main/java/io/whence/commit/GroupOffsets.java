@@ -15,9 +15,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The committed offsets of one source. Reads return durable state and a consistent snapshot of each
- * group. Writes to a read-only source fail with {@code READ_ONLY_SOURCE}. Thread safety:
- * thread-safe.
+ * The committed offsets of one source (a Kafka cluster, an archived log directory or Whence's
+ * embedded log store). Reads return durable state and a consistent snapshot of each group. Writes
+ * to a read-only source fail with {@code READ_ONLY_SOURCE}. Thread-safe.
  */
 public interface GroupOffsets {
   /** Returns warnings for the operator, such as unreadable groups. */

@@ -3,7 +3,7 @@ package io.whence.commit;
 import java.util.OptionalLong;
 
 /**
- * A summary of a group's membership. Thread safety: immutable.
+ * A summary of a group's membership. Immutable.
  *
  * @param memberCount the number of members when the group's metadata was last written; negative if
  *     unknown

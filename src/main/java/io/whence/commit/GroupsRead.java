@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The result of reading several groups. Thread safety: immutable.
+ * The result of reading several groups. Immutable.
  *
  * @param groups a snapshot of each readable group
  * @param failures one per unreadable group or unreachable coordinator

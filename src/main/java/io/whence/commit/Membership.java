@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A group's state and members according to its coordinator. Thread safety: immutable. */
+/** A group's state and members according to its coordinator. Immutable. */
 public record Membership(GroupKind kind, State state, List<Member> members) {
   /** The membership of a group that does not exist on the coordinator. */
   public static final Membership ABSENT = new Membership(GroupKind.SIMPLE, State.DEAD, List.of());
@@ -106,7 +106,7 @@ public record Membership(GroupKind kind, State state, List<Member> members) {
     }
   }
 
-  /** Describes the first few members for a message. */
+  /** Formats the first few members for use in an error or warning message. */
   public static String summary(List<Member> members) {
     String shown =
         members.stream()

@@ -3,7 +3,7 @@ package io.whence.commit;
 import java.util.OptionalLong;
 
 /**
- * An entry in the history of a committed offset. Thread safety: immutable.
+ * An entry in the history of a committed offset. Immutable.
  *
  * @param writer empty if unknown
  * @param before the previously committed offset; negative for none

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The offsets that a group has committed for one topic. Thread safety: immutable. */
+/** The offsets that a group has committed for one topic. Immutable. */
 final class TopicOffsets {
   static final TopicOffsets NONE = new TopicOffsets(new int[0], new CommittedOffset[0]);
 

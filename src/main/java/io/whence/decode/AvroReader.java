@@ -30,7 +30,7 @@ import org.apache.avro.io.DecoderFactory;
 /**
  * Streams Avro's binary encoding to plain JSON: unions are unwrapped, and logical types become
  * text. It builds no object tree and checks each length against the payload, so a corrupt record
- * cannot exhaust the heap. Thread safety: immutable after construction.
+ * cannot exhaust the heap. Immutable after construction.
  */
 final class AvroReader implements PayloadReader {
   private static final int DURATION_BYTES = 12;

@@ -1,6 +1,6 @@
 package io.whence.decode;
 
-/** The event time of one record, or the reason why it has none. Thread safety: immutable. */
+/** The event time of one record, or the reason why it has none. Immutable. */
 public sealed interface EventTime {
   /** Returns epoch milliseconds, or -1, which is Kafka's value for no timestamp. */
   long timestampMs();

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Extracts the event time from records. If the key or value has a schema ID, the JSON Pointer
  * applies to the document that {@link RecordDecoder} produces. Otherwise, the bytes are parsed as
- * JSON. Thread safety: thread-safe.
+ * JSON. Thread-safe.
  */
 public final class EventTimeExtractor {
   private static final JsonFactory PARSERS =

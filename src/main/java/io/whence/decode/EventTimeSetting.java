@@ -4,7 +4,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The event time that a source indexes in place of the record timestamp. Thread safety: immutable.
+ * Configures which field or header a source indexes as the event time, in place of Kafka's record
+ * timestamp. Immutable.
  *
  * @param spec applies to every topic without an override
  * @param overrides by exact topic name

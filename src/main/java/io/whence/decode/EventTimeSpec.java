@@ -12,11 +12,12 @@ import java.util.regex.Pattern;
 
 /**
  * Where a record holds its event time and how to read it, written as {@code
- * value:/source/ts,unit=us,zone=UTC}. Thread safety: immutable.
+ * value:/source/ts,unit=us,zone=UTC}. Immutable.
  *
  * @param path a header name, or an RFC 6901 JSON Pointer
  * @param unit the unit of epoch numbers; without it, only 13-digit milliseconds are accepted
- * @param zone the zone of text that has no UTC offset; without it, such text is rejected
+ * @param zone the time zone for timestamps without a UTC offset; if empty, such timestamps are
+ *     rejected
  */
 public record EventTimeSpec(
     Part part, String path, Optional<EpochUnit> unit, Optional<ZoneId> zone) {

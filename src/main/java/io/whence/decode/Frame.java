@@ -9,14 +9,15 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Confluent's wire format. The same bytes either precede the payload or fill a record header:
+ * Confluent's wire format. The following framing bytes are stored either before the payload or in a
+ * record header:
  *
  * <pre>
  * magic 0, 4-byte big-endian ID | magic 1, 16-byte GUID
  * Protobuf only: message indexes, as a zigzag varint count and that many zigzag varints
  * </pre>
  *
- * <p>Only the schema determines whether message indexes follow. Thread safety: single-writer.
+ * <p>Only the schema determines whether message indexes follow. Not thread-safe.
  */
 final class Frame {
   private static final int MAGIC_NUMERIC = 0;

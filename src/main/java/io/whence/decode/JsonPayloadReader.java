@@ -8,8 +8,8 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 
 /**
- * Copies a JSON Schema payload as compact JSON, without validating it against the schema. Thread
- * safety: immutable.
+ * Copies a JSON Schema payload as compact JSON, without validating it against the schema.
+ * Immutable.
  */
 final class JsonPayloadReader implements PayloadReader {
   private static final JsonFactory PARSERS = new JsonFactory();

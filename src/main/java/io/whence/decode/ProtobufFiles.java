@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /**
  * Links a Protobuf schema with its references and with the files that registries treat as built in.
- * Thread safety: immutable after construction.
+ * Immutable after construction.
  */
 final class ProtobufFiles {
   private static final List<FileDescriptor> BUILT_IN =

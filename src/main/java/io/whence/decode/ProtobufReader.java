@@ -20,8 +20,8 @@ import java.util.Optional;
 /**
  * Writes a Protobuf payload in the JSON mapping, with the schema's field names and default values.
  * Unlike {@code JsonFormat}, it keeps fields that the schema lacks (as base64 under {@code
- * "@unknown"}), accepts an {@code Any} of an unknown type, and does not escape characters that a
- * search should find. Thread safety: immutable.
+ * "@unknown"}), accepts an {@code Any} of an unknown type, and does not escape HTML characters, so
+ * that text searches can match them. Immutable.
  */
 final class ProtobufReader implements PayloadReader {
   /**

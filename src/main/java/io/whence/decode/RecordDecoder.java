@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decodes keys and values with the writer's schema from one registry. A schema that is not cached
  * is fetched with a blocking request, so never call this on an event loop. Every method throws
- * {@code REGISTRY_UNAVAILABLE} if that request fails. Thread safety: thread-safe.
+ * {@code REGISTRY_UNAVAILABLE} if that request fails. Thread-safe.
  */
 public final class RecordDecoder {
   private static final String KEY_HEADER = "__key_schema_id";
@@ -48,7 +48,7 @@ public final class RecordDecoder {
 
   /**
    * Returns a decoder with its own schema cache that backs off after a registry failure. Use it on
-   * a shared thread, which a hung registry must not block continuously.
+   * shared threads, so that an unresponsive registry cannot keep them blocked.
    */
   public RecordDecoder withBackoff() {
     return new RecordDecoder(schemas.withBackoff());

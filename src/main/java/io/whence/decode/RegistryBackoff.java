@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the effect of a registry outage on indexing. After a failure, requests are suspended, so
- * that a hung registry blocks a shared thread for at most a fifth of the time. A request that
- * succeeded earlier returns its last response instead of failing, so only new schemas pause a
- * partition. Thread safety: thread-safe.
+ * that a hung registry blocks a shared thread for at most a fifth of the time. If a request
+ * succeeded earlier, its last response is returned instead of the failure, so a partition's
+ * indexing pauses only when it needs a new schema. Thread-safe.
  */
 final class RegistryBackoff implements Function<String, Optional<JsonObject>> {
   /** The pause after a failure, as a multiple of the failed request's duration. */

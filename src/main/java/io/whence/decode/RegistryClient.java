@@ -21,7 +21,7 @@ import javax.net.ssl.SSLException;
 
 /**
  * Fetches schemas with blocking HTTP requests. To protect the credentials, it does not follow
- * redirects or include response bodies in error messages. Thread safety: thread-safe.
+ * redirects or include response bodies in error messages. Thread-safe.
  */
 final class RegistryClient {
   static final int MAX_RESPONSE_BYTES = 4 << 20;

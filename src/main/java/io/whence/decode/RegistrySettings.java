@@ -21,7 +21,7 @@ import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 /**
  * The URLs and credentials of a Schema Registry, read from the properties of Confluent's Java
  * clients. Error messages never contain property values, because even a URL can contain a password.
- * Thread safety: immutable.
+ * Immutable.
  */
 public final class RegistrySettings {
   private static final String PREFIX = "schema.registry.";
@@ -63,7 +63,7 @@ public final class RegistrySettings {
             : Optional.empty();
   }
 
-  /** Returns whether a key of a client file configures the registry instead of Kafka. */
+  /** Returns whether a key in a client properties file configures the registry instead of Kafka. */
   public static boolean isKey(String key) {
     String name = key.startsWith(PREFIX) ? key.substring(PREFIX.length()) : key;
     if (name.equals("url") || SSL.names().contains(name)) {

@@ -22,14 +22,17 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 
 /**
- * Loads schemas and their references from the registry, and caches a bounded number of them. Thread
- * safety: thread-safe.
+ * Loads schemas and their references from the registry, and caches a bounded number of them.
+ * Thread-safe.
  */
 final class SchemaCache {
   /** Bounds the text of one schema with its references, and of all cached schemas. */
   private static final int MAX_SCHEMA_CHARS = 8 << 20;
 
-  /** The weight of an entry beyond its text, which limits the cache to 2,048 schemas. */
+  /**
+   * A fixed weight added to each entry's text length, so that the cache holds at most 2,048
+   * schemas.
+   */
   private static final int ENTRY_WEIGHT = 4 << 10;
 
   private static final int MAX_REFERENCES = 256;

@@ -2,7 +2,7 @@ package io.whence.decode;
 
 import java.util.UUID;
 
-/** Identifies a schema in a registry. Thread safety: immutable. */
+/** Identifies a schema in a registry. Immutable. */
 public sealed interface SchemaId {
   /** Returns the schema's path in the registry's REST API. */
   String path();

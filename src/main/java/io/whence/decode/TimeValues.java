@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 
 /**
  * Converts epoch numbers and ISO 8601 text to event times, without guessing a unit or a zone.
- * Thread safety: immutable.
+ * Immutable.
  */
 record TimeValues(Optional<EpochUnit> unit, Optional<ZoneId> zone) {
   /** The maximum length of text that is parsed as a time. */

@@ -155,7 +155,7 @@ class RecordDecoderTest {
   }
 
   @Test
-  void registryThatReturnsProtoText_errorNamesTheMissingSerializedFormat() {
+  void registryReturnsProtoSourceText_errorSaysSerializedFormatWasIgnored() {
     registry.serializesProtobuf = false;
     assertThat(error(RegistryFixtures.named("protobuf").bytes())).contains("format=serialized");
   }

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FuzzRegressionTest {
   @ParameterizedTest
   @ValueSource(strings = {"batches", "indexes", "checkpoints", "offsets", "requests", "frames"})
-  void fuzzTarget_acceptsItsSeedsAndRejectsRecordedFindings(String name, @TempDir Path scratch)
-      throws Exception {
+  void fuzzTarget_acceptsSeedInputsAndRejectsInputsThatOnceExposedBugs(
+      String name, @TempDir Path scratch) throws Exception {
     try (FuzzTarget target = Fuzzer.open(name, scratch);
         DirectoryStream<Path> findings =
             Files.newDirectoryStream(Path.of("src/test/resources/fuzz"), name + "-*")) {

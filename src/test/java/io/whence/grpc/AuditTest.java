@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class AuditTest {
   @Test
-  void changesAndRecordReadsWithoutPolicy_eachWriteOneAuditLine(@TempDir Path directory)
+  void noAccessPolicy_eachMutationAndRecordReadLogsOneAuditLine(@TempDir Path directory)
       throws Exception {
     try (PolicyServer server = new PolicyServer(directory, false, false)) {
       String planId = runWorkload(server);

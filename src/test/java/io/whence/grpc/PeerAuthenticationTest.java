@@ -73,7 +73,7 @@ class PeerAuthenticationTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void peerService_acceptsOnlyAMembersTokenForThisNodeAndSource(boolean hasPolicy)
+  void peerService_acceptsOnlyClusterMemberTokensIssuedForThisNodeAndSource(boolean hasPolicy)
       throws Exception {
     try (TestNodes cluster =
         new TestNodes(directory, TIMEOUT, hasPolicy ? POLICY : "", node -> null)) {

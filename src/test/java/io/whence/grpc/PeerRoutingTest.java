@@ -315,7 +315,7 @@ class PeerRoutingTest {
   }
 
   @Test
-  void pausedLastReplica_isSkippedUntilItResponds() throws IOException {
+  void lastRemainingReplicaUnresponsive_lookupsSkipItUntilItResponds() throws IOException {
     start(Duration.ofMillis(300));
     cluster.node(2).kill();
     Runnable resume = cluster.node(1).pause();
@@ -332,7 +332,7 @@ class PeerRoutingTest {
   }
 
   @Test
-  void laggingPeer_catchesUpBeforeRespondingOrReportsStalenessIfLocalOnly() throws IOException {
+  void lookupOnLaggingPeer_waitsForCatchUpOrReportsStalenessInLocalOnlyMode() throws IOException {
     start(TIMEOUT);
     LogSnapshot old = cluster.kafka.snapshot(FIRST);
     cluster.append(0, LongStream.of(300));

@@ -176,7 +176,7 @@ class StreamDeadlinesTest {
 
   @ParameterizedTest
   @CsvSource({"60000, 100", "2000, 100", "1000, 100", "300, 30", "100, 10", "50, 10", "10, 5"})
-  void streamWithDeadline_isClosedEarlyByATenthOfItsTimeoutAtMost100Ms(
+  void streamWithDeadline_closesEarlyBy10PercentOfTimeoutCappedAt100Ms(
       long deadlineMs, long aheadMs) {
     begin(WATCH, deadlineMs);
 

@@ -10,7 +10,7 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes Kafka's primitive types; grows as needed. Thread safety: single-writer. */
+/** Writes Kafka's primitive types; grows as needed. Not thread-safe. */
 public final class BytesWriter {
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);

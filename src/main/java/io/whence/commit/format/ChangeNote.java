@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Audit data that Whence stores in a header of an offset record, which Kafka preserves but ignores.
- * It identifies the writer and links to the previous change, so that an offset's changes form a
- * chain. Immutable.
+ * Audit data that Whence stores in a header of an offset commit record. Kafka preserves the header
+ * but ignores it. It identifies the writer and links to the previous change, so that an offset's
+ * changes form a chain. Immutable.
  *
  * <pre>
  *   int8 version 1, int8 cause, int8 renewal flag, int64 previous offset, int64 previous position,

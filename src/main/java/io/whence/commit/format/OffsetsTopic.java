@@ -24,8 +24,8 @@ public final class OffsetsTopic {
   /**
    * Returns the topic settings, with retention disabled.
    *
-   * @param segmentBytes the maximum segment size, which determines how much obsolete data startup
-   *     may read per partition
+   * @param segmentBytes the maximum segment size, which bounds the uncompacted data per partition
+   *     that must be replayed at startup
    */
   public static Map<String, String> settings(int segmentBytes) {
     return Map.of(

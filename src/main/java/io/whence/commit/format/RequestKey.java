@@ -5,8 +5,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * Identifies a request by the first 128 bits of the SHA-256 of its group and request ID, which is
- * compact and collision-resistant. Immutable.
+ * A compact, collision-resistant key for a request: the first 128 bits of the SHA-256 hash of its
+ * group ID and request ID. Immutable.
  */
 public record RequestKey(long high, long low) {
   public static RequestKey of(String group, String requestId) {

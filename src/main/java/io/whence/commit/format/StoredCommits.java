@@ -32,8 +32,8 @@ public final class StoredCommits {
   }
 
   /**
-   * Returns an offset's changes, newest first, from the log that it was committed to. The list ends
-   * at the first change that compaction removed.
+   * Returns the history of a committed offset, newest first, by following each record's link to the
+   * previous change. Stops when a linked record has been removed by compaction.
    */
   public static List<OffsetChange> history(
       LogSnapshot log, CommittedOffset offset, int limit, Cancellation cancellation) {

@@ -15,8 +15,8 @@ final class AdminCalls {
   private AdminCalls() {}
 
   /**
-   * Sends AdminClient calls, and emits once they have completed or timed out. Read each result with
-   * {@link AdminFutures#result}.
+   * Sends AdminClient calls, and returns a {@code Uni} that completes when all of them have
+   * finished or timed out. Read each result with {@link AdminFutures#result}.
    */
   static <T> Uni<T> send(
       BrokerWait wait,

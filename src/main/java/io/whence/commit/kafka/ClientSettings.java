@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The settings of the group clients. The operator's settings override these defaults. */
+/**
+ * The settings of the Kafka clients that read and commit group offsets. The operator's settings
+ * override these defaults.
+ */
 final class ClientSettings {
   /**
    * The transaction timeout, which limits how long a crashed server's transaction blocks
@@ -21,7 +24,7 @@ final class ClientSettings {
   /** Returns the settings of an admin client, whose client ID ends with {@code role}. */
   static Map<String, Object> admin(KafkaGroupOptions options, String role) {
     Map<String, Object> settings = common(options, role);
-    // Describing a group tries one group protocol after another, with this backoff in between.
+    // AdminClient tries each group protocol in turn to describe a group, with this backoff.
     settings.put("retry.backoff.ms", ADMIN_PAUSE_MS);
     if (!options.clientConfig().containsKey(REQUEST_TIMEOUT)) {
       settings.put(

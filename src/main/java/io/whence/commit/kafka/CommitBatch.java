@@ -20,8 +20,8 @@ final class CommitBatch implements Supplier<Boolean> {
   private final List<PendingCommit> commits = new ArrayList<>();
 
   /**
-   * Whether other commits may join this batch. A commit that requires partition counts runs alone,
-   * because those are checked once for the whole batch.
+   * Whether other commits may join this batch. A commit that specifies expected partition counts
+   * runs alone, because the counts are checked only once per batch.
    */
   private final boolean shareable;
 
@@ -41,8 +41,9 @@ final class CommitBatch implements Supplier<Boolean> {
   }
 
   /**
-   * Adds the only commit of a new batch to this batch, and returns whether it fits. A retry never
-   * joins the batch of its original request, because it needs that request's stored result.
+   * Tries to merge {@code next}, which holds a single commit, into this batch, and returns whether
+   * it succeeded. A retry never joins the batch of its original request, because it needs that
+   * request's stored result.
    */
   boolean absorb(CommitBatch next) {
     PendingCommit commit = next.commits.get(0);

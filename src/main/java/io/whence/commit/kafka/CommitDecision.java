@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
 /**
- * The result of checking a request's guards against the committed offsets. Thread safety:
- * immutable.
+ * The result of checking a commit request's guards (preconditions, such as an expected offset)
+ * against the committed offsets. Immutable.
  *
  * @param before the offsets that the guards were checked against
  * @param results one per entry, in order
@@ -33,16 +33,16 @@ record CommitDecision(
     Group before, List<CommitResult> results, Map<TopicPartition, CommitEntry> writes) {
 
   static CommitDecision of(
-      CommitRequest request, List<EntryFacts> facts, Group before, long nowMs) {
-    List<CommitResult> results = new ArrayList<>(facts.size());
+      CommitRequest request, List<EntryFacts> prechecks, Group before, long nowMs) {
+    List<CommitResult> results = new ArrayList<>(prechecks.size());
     Map<TopicPartition, CommitEntry> writes = new LinkedHashMap<>();
-    List<CommitResult> checked = CommitRules.validate(request, facts, before, nowMs);
+    List<CommitResult> checked = CommitRules.validate(request, prechecks, before, nowMs);
     for (int i = 0; i < checked.size(); i++) {
       CommitResult result = checked.get(i);
       CommitEntry entry = request.entries().get(i);
       if (result.outcome() == CommitOutcome.COMMITTED) {
-        writes.put(facts.get(i).partition(), entry);
-        Optional<CommittedOffset> stored = before.offset(facts.get(i).partition());
+        writes.put(prechecks.get(i).partition(), entry);
+        Optional<CommittedOffset> stored = before.offset(prechecks.get(i).partition());
         boolean same = stored.isPresent() && isSame(entry, stored.get());
         result = same ? unchanged(result) : result;
       }
@@ -62,12 +62,15 @@ record CommitDecision(
   }
 
   /** Returns the partitions whose committed offsets the coordinator can report. */
-  static List<TopicPartition> readable(List<EntryFacts> facts) {
-    return facts.stream().filter(CommitDecision::isReadable).map(EntryFacts::partition).toList();
+  static List<TopicPartition> readable(List<EntryFacts> prechecks) {
+    return prechecks.stream()
+        .filter(CommitDecision::isReadable)
+        .map(EntryFacts::partition)
+        .toList();
   }
 
-  private static boolean isReadable(EntryFacts facts) {
-    WhenceException rejection = facts.rejection();
+  private static boolean isReadable(EntryFacts precheck) {
+    WhenceException rejection = precheck.rejection();
     return rejection == null
         || switch (rejection.reason()) {
           case UNKNOWN_TOPIC, UNKNOWN_PARTITION, NOT_AUTHORIZED, LEADER_UNAVAILABLE -> false;
@@ -79,7 +82,10 @@ record CommitDecision(
     return writes.isEmpty();
   }
 
-  /** Returns whether a later read shows the same offsets in all partitions to write. */
+  /**
+   * Returns whether the committed offsets of all partitions to be written are unchanged in a later
+   * read.
+   */
   boolean holdsFor(Group later) {
     return writes.keySet().stream()
         .allMatch(partition -> later.offset(partition).equals(before.offset(partition)));
@@ -109,8 +115,8 @@ record CommitDecision(
   }
 
   /**
-   * Merges the writes of consecutive decisions, keeping the last one per partition. The result has
-   * no entry results.
+   * Merges the writes of consecutive decisions, keeping the last one per partition. The merged
+   * decision has an empty {@code results} list.
    */
   static CommitDecision combine(List<CommitDecision> sequence) {
     Map<TopicPartition, CommitEntry> writes = new LinkedHashMap<>();
@@ -132,10 +138,10 @@ record CommitDecision(
 
   /** Returns the results after the coordinator has rejected some of the writes. */
   List<CommitResult> withRejections(
-      List<EntryFacts> facts, Map<TopicPartition, WhenceException> rejected) {
+      List<EntryFacts> prechecks, Map<TopicPartition, WhenceException> rejected) {
     List<CommitResult> updated = new ArrayList<>(results);
     for (int i = 0; i < updated.size(); i++) {
-      TopicPartition partition = facts.get(i).partition();
+      TopicPartition partition = prechecks.get(i).partition();
       if (writes.containsKey(partition) && rejected.containsKey(partition)) {
         long stored = updated.get(i).before();
         WhenceException rejection = Objects.requireNonNull(rejected.get(partition));

@@ -20,8 +20,8 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * Runs commits in a transaction or as a plain OffsetCommit. Blocking. Thread safety: thread-safe,
- * but one call per group at a time.
+ * Runs commits in a transaction or as a plain OffsetCommit. Blocking. Thread-safe, provided that
+ * calls for the same group do not overlap.
  */
 final class CommitWork {
   private final OffsetRequests requests;
@@ -40,7 +40,11 @@ final class CommitWork {
     this.transactions = transactions;
   }
 
-  /** In cluster mode a request ID also needs a transaction, which stores the result. */
+  /**
+   * Returns whether a request runs in a transaction. Guarded (conditional) commits do if possible.
+   * When Whence runs as a cluster, requests with an ID also do, because their result is stored in
+   * the same transaction.
+   */
   boolean usesTransaction(CommitRequest request) {
     if (request.dryRun()) {
       return false;
@@ -79,9 +83,10 @@ final class CommitWork {
   }
 
   private List<CommitResult> dryRun(CommitRequest request, Deadline deadline) {
-    List<EntryFacts> facts = checks.facts(request, deadline);
+    List<EntryFacts> prechecks = checks.facts(request, deadline);
     guarded.members().requireNone(request.group(), deadline);
-    return decide(request, new TopicChecks.Checked(facts, Optional.empty()), deadline).results();
+    return decide(request, new TopicChecks.Checked(prechecks, Optional.empty()), deadline)
+        .results();
   }
 
   private void transactional(List<PendingCommit> commits, Deadline deadline) {
@@ -104,8 +109,8 @@ final class CommitWork {
   }
 
   /**
-   * Repeats one commit of a rejected transaction with fresh topic checks, failing only the rejected
-   * entries.
+   * Retries one commit on its own after its batch's transaction was rejected. Uses fresh topic
+   * metadata, and fails only the entries that the coordinator rejects.
    */
   private void retryAlone(PendingCommit commit, Deadline deadline) {
     Map<TopicPartition, WhenceException> failed = new HashMap<>();
@@ -114,11 +119,11 @@ final class CommitWork {
       commit.setFacts(
           checks.facts(commit.request(), deadline).stream()
               .map(
-                  facts -> {
-                    WhenceException failure = failed.get(facts.partition());
+                  precheck -> {
+                    WhenceException failure = failed.get(precheck.partition());
                     return failure == null
-                        ? facts
-                        : EntryFacts.rejected(facts.partition(), failure);
+                        ? precheck
+                        : EntryFacts.rejected(precheck.partition(), failure);
                   })
               .toList());
       Map<TopicPartition, WhenceException> rejected =
@@ -138,8 +143,9 @@ final class CommitWork {
   }
 
   /**
-   * Returns the rejected partitions. Leaves the commits incomplete if they must fall back to plain
-   * commits.
+   * Runs the commits in one transaction and returns the partitions that the coordinator rejected.
+   * If transactions are unavailable, leaves the commits pending so that the caller can fall back to
+   * plain OffsetCommit requests.
    */
   private Map<TopicPartition, WhenceException> transact(
       List<PendingCommit> commits, Optional<Group> prefetched, Deadline deadline) {
@@ -194,10 +200,10 @@ final class CommitWork {
   private void refineRejections(
       CommitRequest request, Map<TopicPartition, WhenceException> rejected, Deadline deadline) {
     try {
-      for (EntryFacts facts : checks.facts(request, deadline)) {
-        WhenceException rejection = facts.rejection();
+      for (EntryFacts precheck : checks.facts(request, deadline)) {
+        WhenceException rejection = precheck.rejection();
         if (rejection != null && !rejection.reason().isRetriable()) {
-          rejected.replace(facts.partition(), rejection);
+          rejected.replace(precheck.partition(), rejection);
         }
       }
     } catch (WhenceException e) {
@@ -238,7 +244,7 @@ final class CommitWork {
   private WhenceException groupFailure(KafkaException failure, String group, Deadline deadline) {
     return switch (KafkaErrors.GROUP.reason(failure)) {
       case GROUP_ACTIVE -> guarded.members().active(group, deadline);
-      // OffsetCommit creates a missing group, so this error means that it has another type.
+      // OffsetCommit creates a missing group, so the ID must belong to another group type.
       case UNKNOWN_GROUP ->
           guarded
               .members()

@@ -25,8 +25,8 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes committed offsets and groups. Blocking. Thread safety: thread-safe, but one call per
- * group at a time.
+ * Deletes committed offsets and groups. Blocking. Thread-safe, provided that calls for the same
+ * group do not overlap.
  */
 final class GroupDeletion {
   private final ReconnectingAdmin admin;
@@ -41,7 +41,10 @@ final class GroupDeletion {
     failures = context.failures();
   }
 
-  /** Deletes offsets. If the coordinator rejects any, the error lists those that it deleted. */
+  /**
+   * Deletes offsets. If the coordinator rejects some partitions, the error lists the offsets that
+   * were deleted.
+   */
   List<DeletedOffset> offsets(String group, List<TopicPartition> partitions, Deadline deadline) {
     try {
       Group before = reads.settled(group, partitions, deadline);
@@ -63,22 +66,23 @@ final class GroupDeletion {
   }
 
   private void remove(String group, List<DeletedOffset> present, Deadline deadline) {
-    int longest = OffsetBatches.recordBytes(group, "", "") + TopicName.MAX_LENGTH;
-    RuntimeException first = null;
+    int maxRecordBytes = OffsetBatches.recordBytes(group, "", "") + TopicName.MAX_LENGTH;
+    RuntimeException firstFailure = null;
     Map<String, Long> removed = new LinkedHashMap<>();
-    for (List<DeletedOffset> batch : Lists.partition(present, OffsetBatches.MAX_BYTES / longest)) {
+    for (List<DeletedOffset> batch :
+        Lists.partition(present, OffsetBatches.MAX_BYTES / maxRecordBytes)) {
       DeleteConsumerGroupOffsetsResult response = send(group, batch, deadline);
       for (DeletedOffset offset : batch) {
         RuntimeException failure = failure(response, offset.partition(), deadline);
         if (failure != null) {
-          first = first == null ? failure : first;
+          firstFailure = firstFailure == null ? failure : firstFailure;
         } else {
           removed.put(offset.partition().toString(), offset.before());
         }
       }
     }
-    if (first != null) {
-      throw PartialDeletion.annotate(explain(first, group, deadline), removed);
+    if (firstFailure != null) {
+      throw PartialDeletion.annotate(explain(firstFailure, group, deadline), removed);
     }
   }
 

@@ -24,7 +24,7 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
  * Describes a batch of groups of any type. Kafka has one API per type, and each reports groups of
- * other types as not found. Thread safety: one thread at a time.
+ * other types as not found. Not thread-safe.
  */
 final class GroupDescriber {
   private final ReconnectingAdmin admin;
@@ -39,7 +39,7 @@ final class GroupDescriber {
     this.wait = wait;
   }
 
-  /** Describes the groups, and emits this object once every group has a result. */
+  /** Describes the groups. The {@code Uni} yields this describer once every group has a result. */
   Uni<GroupDescriber> run(List<String> names) {
     // No member can join the group with the empty ID, and ConsumerGroupDescribe rejects that ID.
     found.put("", new Membership(GroupKind.SIMPLE, Membership.State.EMPTY, List.of()));

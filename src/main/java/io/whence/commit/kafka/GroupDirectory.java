@@ -31,7 +31,7 @@ import org.apache.kafka.common.KafkaFuture;
 
 /**
  * Lists a Kafka cluster's groups and reads their offsets. Every unreadable group is reported as a
- * failure, except that groups hidden by ACLs count as absent. Thread safety: thread-safe.
+ * failure, except that groups hidden by ACLs count as absent. Thread-safe.
  */
 final class GroupDirectory {
   /** The groups per OffsetFetch batch. Each batch needs only one request per coordinator. */
@@ -73,7 +73,8 @@ final class GroupDirectory {
 
   private Uni<GroupsRead> matching(
       Predicate<GroupListing> wanted, Deadline deadline, BrokerWait wait) {
-    // An unresponsive broker uses the whole timeout, so half is reserved for OffsetFetch.
+    // ListGroups waits for an unresponsive broker until it times out, so it gets only half of
+    // the remaining time. The other half is reserved for OffsetFetch.
     Deadline listingDeadline = deadline.within(deadline.remaining().dividedBy(2));
     List<WhenceException> failed = new ArrayList<>();
     return AdminCalls.send(wait, listingDeadline, () -> list(listingDeadline), Listing::responses)

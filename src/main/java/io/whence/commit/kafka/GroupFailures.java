@@ -7,8 +7,8 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 
 /**
- * Converts Kafka's exceptions to client errors that name their group, topic or partition. Thread
- * safety: immutable.
+ * Converts Kafka's exceptions to client errors that name their group, topic or partition.
+ * Immutable.
  */
 final class GroupFailures {
 
@@ -77,7 +77,7 @@ final class GroupFailures {
     return of(failure, "the cluster", "source", source);
   }
 
-  private static WhenceException of(Throwable failure, String subject, Object... facts) {
+  private static WhenceException of(Throwable failure, String subject, Object... metadata) {
     Throwable cause = KafkaErrors.cause(failure);
     if (cause instanceof WhenceException known) {
       return known;
@@ -85,8 +85,8 @@ final class GroupFailures {
     ErrorReason reason = KafkaErrors.GROUP.reason(cause);
     String message = subject + ": " + advice(reason) + " (" + KafkaFailureText.of(cause) + ")";
     return reason == ErrorReason.INTERNAL
-        ? WhenceException.causedBy(cause, reason, message, facts)
-        : WhenceException.of(reason, message, facts);
+        ? WhenceException.causedBy(cause, reason, message, metadata)
+        : WhenceException.of(reason, message, metadata);
   }
 
   private static String advice(ErrorReason reason) {

@@ -21,15 +21,18 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /**
- * Reads all offsets of several groups with batched OffsetFetch requests. A stable read omits
- * partitions with a pending transactional commit. A group with such a partition is retried briefly,
- * and then reported with its offsets from before the transaction. Thread safety: one thread at a
- * time.
+ * Reads all offsets of several groups with batched OffsetFetch requests. With {@code
+ * requireStable}, the result omits partitions with a pending transactional commit. A group with
+ * such a partition is retried briefly, and then reported with its offsets from before the
+ * transaction. Not thread-safe.
  */
 final class GroupFetch {
   private static final int GROUPS_PER_REQUEST = 100;
 
-  /** Bounds memory, because a call's partition limit applies only after the fetch. */
+  /**
+   * Bounds memory use during the fetch. The API's limit on partitions per call cannot do so,
+   * because it is checked only afterwards.
+   */
   private static final int MAX_OFFSETS = 500_000;
 
   private final ReconnectingAdmin admin;
@@ -52,7 +55,7 @@ final class GroupFetch {
     this.wait = wait;
   }
 
-  /** Fetches the groups, and emits this object once every group has a result. */
+  /** Fetches the offsets. The {@code Uni} yields this instance once every group has a result. */
   Uni<GroupFetch> run(List<String> names) {
     if (groups.values().stream().mapToLong(Group::offsetCount).sum() > MAX_OFFSETS) {
       throw WhenceException.of(

@@ -15,7 +15,7 @@ import org.apache.kafka.common.KafkaException;
 /**
  * Describes a group to explain why its coordinator rejects changes. The coordinator's error does
  * not list the members, and a share group causes the same error. Methods block on the brokers.
- * Thread safety: thread-safe.
+ * Thread-safe.
  */
 final class GroupMembers {
   private final ReconnectingAdmin admin;

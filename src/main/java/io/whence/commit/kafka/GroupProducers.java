@@ -6,9 +6,9 @@ import io.whence.kafka.protocol.commit.GroupProducer;
 import io.whence.kafka.protocol.commit.ProtocolClient;
 
 /**
- * Keeps each active group's producer between commits. Every Whence release uses the transactional
- * ID {@code PREFIX + GROUP}, so servers of different releases fence each other. Thread safety:
- * thread-safe.
+ * Caches one transactional producer per group for reuse across commits. Every Whence release uses
+ * the transactional ID {@code PREFIX + GROUP}, so servers of different releases fence each other.
+ * Thread-safe.
  */
 final class GroupProducers {
   private static final int MAX_GROUPS = 20_000;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the tasks of each group sequentially in order, and those of different groups concurrently.
- * An idle group uses no memory. Thread safety: thread-safe.
+ * An idle group uses no memory. Thread-safe.
  */
 final class GroupQueues implements AutoCloseable {
   /** The maximum number of queued tasks, which bounds memory while the brokers do not respond. */
@@ -90,8 +90,8 @@ final class GroupQueues implements AutoCloseable {
   }
 
   /**
-   * Tries to merge more work into the group's last queued task. That task cannot start while {@code
-   * accepts} runs.
+   * Tries to merge more work into the group's last queued task. {@code accepts} performs the merge
+   * under the queue lock, so the task cannot start in the meantime.
    *
    * @return that task's future, or empty if no task is queued or {@code accepts} returned false
    */

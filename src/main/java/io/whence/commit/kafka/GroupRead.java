@@ -5,7 +5,7 @@ import io.whence.model.TopicPartition;
 import java.util.Set;
 
 /**
- * The result of a stable OffsetFetch. Thread safety: immutable.
+ * The result of an OffsetFetch request with {@code requireStable} set. Immutable.
  *
  * @param pending partitions with an open transactional commit. They are missing from {@code group},
  *     although they may have an offset.

@@ -28,9 +28,10 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs commits of one group as a compare-and-set: read, check the guards, write in a transaction,
- * read again, and commit only if nothing changed. The second read detects plain commits, and the
- * producer epoch fences other servers.
+ * Runs commits of one group as a compare-and-set: read, check the guards (preconditions such as an
+ * expected offset), write in a transaction, read again, and commit only if nothing changed. The
+ * second read detects concurrent non-transactional commits, and the producer epoch fences other
+ * Whence servers.
  *
  * <p>Invariant: each commit takes effect at most once, and only if the offsets that it replaces
  * were unchanged when its records were written. docs/group-offsets.md lists the remaining races.
@@ -43,7 +44,7 @@ final class GuardedCommit {
    */
   private static final Duration FENCE_AFTER = Duration.ofMillis(50);
 
-  /** The time that one more backoff and broker response need before the deadline. */
+  /** The minimum time that must remain before the deadline to back off and retry once more. */
   private static final int LAST_READ_MS = 250;
 
   private static final int MAX_FAULTS = 3;
@@ -110,9 +111,9 @@ final class GuardedCommit {
     if (before == null) {
       return;
     }
-    CommitDecision unknown = inDoubt;
-    if (unknown != null && !unknown.holdsFor(before)) {
-      inferOutcome(unknown, before);
+    CommitDecision unresolved = inDoubt;
+    if (unresolved != null && !unresolved.holdsFor(before)) {
+      inferOutcome(unresolved, before);
       return;
     }
     inDoubt = null;
@@ -120,13 +121,16 @@ final class GuardedCommit {
     if (combined.isEmpty() && store == null) {
       succeed();
     } else if (!producer.isInitialized()) {
-      producer.init(deadline); // Reads that precede the fence must be repeated.
+      producer.init(deadline); // This fences other servers, so the next attempt reads again.
     } else if (write(combined, store)) {
       end(combined);
     }
   }
 
-  /** Completes the commits that have a stored result. Returns null if the attempt must restart. */
+  /**
+   * Completes each commit whose result an earlier attempt already stored, and returns the result
+   * store session. Returns null if the attempt must restart.
+   */
   private ResultStore.@Nullable Session deduplicate(ResultStore results) {
     ResultStore.Session store =
         awaitTransaction(
@@ -205,16 +209,16 @@ final class GuardedCommit {
   }
 
   /**
-   * Infers from the committed offsets whether a transaction with a lost response succeeded. That is
-   * impossible with an expected offset, because another client may have requested the same change,
-   * and only one of them may succeed.
+   * Infers from the committed offsets whether a transaction with a lost response succeeded. If an
+   * entry has an expected offset, the outcome stays unknown: another client may have made the same
+   * change, and only one of the two clients may be told that it succeeded.
    */
-  private void inferOutcome(CommitDecision unknown, Group now) {
-    boolean exclusive =
+  private void inferOutcome(CommitDecision unresolved, Group now) {
+    boolean hasExpectedOffset =
         decisions.stream()
             .flatMap(decision -> decision.writes().values().stream())
             .anyMatch(entry -> !(entry.expected() instanceof Expected.Anything));
-    if (exclusive || !unknown.isAppliedIn(now)) {
+    if (hasExpectedOffset || !unresolved.isAppliedIn(now)) {
       throw new TimeoutException("the response was lost");
     }
     succeed();
@@ -264,8 +268,8 @@ final class GuardedCommit {
   /**
    * Handles a membership error from TxnOffsetCommit, and throws if the group has members. If the
    * group is empty, its last member may just have left, so the commit is retried. Redpanda and
-   * Kafka before 3.3 reject an unknown member ID even for an empty group. No API version indicates
-   * this, so a second rejection switches to commits without a member ID.
+   * Kafka before 3.3 reject an unknown member ID even for an empty group. This behavior cannot be
+   * detected from API versions, so a second rejection switches to commits without a member ID.
    */
   private void handleMembershipError() {
     Optional<WhenceException> explained = context.members().explainRejection(group, deadline);

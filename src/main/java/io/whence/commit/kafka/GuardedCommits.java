@@ -5,10 +5,11 @@ import java.time.InstantSource;
 import java.util.Optional;
 
 /**
- * The thread-safe collaborators that all guarded commits of a source share.
+ * The thread-safe dependencies shared by every {@link GuardedCommit} (compare-and-set offset
+ * commit) against one Kafka cluster.
  *
  * @param source the source name, for messages
- * @param results present in cluster mode
+ * @param results the store of commit results; present only when Whence runs as a cluster
  */
 record GuardedCommits(
     String source,

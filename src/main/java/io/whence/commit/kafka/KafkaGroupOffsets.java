@@ -53,11 +53,12 @@ import org.apache.kafka.common.KafkaException;
  * concurrent commit, which {@link #warnings} reports.
  *
  * <p>The coordinator does not report an offset's commit time, topic ID, writer or expiry, so these
- * are absent. Results of requests with an ID are cached in memory, or in the state topic in cluster
- * mode, which never falls back to plain commits.
+ * are absent. Results of requests with an ID are cached in memory, or, when Whence runs as a
+ * cluster, in a Kafka topic that all nodes share (the state topic). In that mode, guarded commits
+ * never fall back to non-transactional commits.
  *
- * <p>Thread safety: thread-safe. Methods without a {@link BrokerWait} may block on the brokers, so
- * do not call them on an event loop.
+ * <p>Thread-safe. Methods without a {@link BrokerWait} may block on the brokers, so do not call
+ * them on an event loop.
  */
 public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   private final KafkaGroupOptions options;
@@ -116,7 +117,10 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
     history = new OffsetsHistory(readAdmin, clients, options, failures);
   }
 
-  /** Opens the offsets outside cluster mode, with clients that start from the bootstrap servers. */
+  /**
+   * Creates an instance for a standalone server, with clients that connect through the bootstrap
+   * servers.
+   */
   public static KafkaGroupOffsets open(KafkaGroupOptions options) {
     return open(options, new ClientFactory(options.clientConfig()), Optional.empty());
   }
@@ -211,8 +215,8 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   }
 
   /**
-   * Reads a group. It waits briefly for an open transactional commit, and then returns the offsets
-   * from before it.
+   * Reads a group. If a transactional commit is still open after a brief wait, returns the offsets
+   * from before that transaction.
    *
    * @throws WhenceException {@code LEADER_UNAVAILABLE} or {@code NOT_AUTHORIZED}
    */
@@ -313,7 +317,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   /**
    * Queues a commit without blocking. The whole request fails with {@code GROUP_ACTIVE} if the
    * group has members, {@code NOT_AUTHORIZED} without an ACL on the group, and {@code
-   * LEADER_UNAVAILABLE} after a timeout. It may still have been applied if {@link
+   * LEADER_UNAVAILABLE} after a timeout. A failed commit may still have been applied; see {@link
    * WhenceException#isOutcomeUnknown}.
    */
   @Override

@@ -6,15 +6,17 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 
 /**
- * The settings of {@link KafkaGroupOffsets}. Thread safety: immutable.
+ * The settings of {@link KafkaGroupOffsets}. Immutable.
  *
  * @param source the source name, for messages
  * @param clientConfig Kafka client settings, which override this package's defaults
- * @param requestTimeout limits a read, or a commit once it leaves the queue
+ * @param requestTimeout the timeout of a read, or of a commit from the time that it leaves the
+ *     queue
  * @param executor runs blocking broker requests. A commit holds one thread, so the pool size limits
  *     how many groups commit concurrently.
  * @param transactionPrefix precedes the group ID in transactional IDs, and must be the same on all
- *     servers. Empty disables transactions, so guards hold only among this server's commits.
+ *     servers. An empty prefix disables transactions; conditional commits are then protected only
+ *     against other commits made through this server.
  */
 public record KafkaGroupOptions(
     String source,

@@ -24,12 +24,13 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /**
- * Reads committed offsets from group coordinators. Blocks, and throws Kafka's exceptions. Thread
- * safety: thread-safe.
+ * Reads committed offsets from group coordinators. Blocks, and throws Kafka's exceptions.
+ * Thread-safe.
  */
 final class OffsetReads {
   /**
-   * How long a read waits for an open transaction. One that lasts longer may stay open for minutes.
+   * How long a read waits for an open transaction to finish. The wait is short, because a
+   * transaction that has not finished by then may stay open for minutes.
    */
   static final Duration SETTLING = Duration.ofMillis(250);
 

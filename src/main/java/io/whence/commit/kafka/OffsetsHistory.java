@@ -30,7 +30,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
  * Reads a group's offset history from the offsets topic with a temporary consumer. Like the
- * coordinator, it ignores open and aborted transactions. Thread safety: thread-safe.
+ * coordinator, it ignores open and aborted transactions. Thread-safe.
  */
 final class OffsetsHistory {
   static final String TOPIC = "__consumer_offsets";
@@ -43,7 +43,8 @@ final class OffsetsHistory {
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
 
   /**
-   * How long a read waits for an open transaction. One that lasts longer may stay open for minutes.
+   * How long a read waits for an open transaction to finish. The wait is short, because a
+   * transaction that has not finished by then may stay open for minutes.
    */
   private static final Duration SETTLING = Duration.ofMillis(250);
 

@@ -17,7 +17,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 /**
  * Detects an incomplete group listing. A broker lists only the groups in the partitions of {@code
  * __consumer_offsets} that it leads, so the groups in a leaderless partition are silently missing.
- * Thread safety: thread-safe.
+ * Thread-safe.
  */
 final class OffsetsLeaders {
   private final ReconnectingAdmin admin;
@@ -30,7 +30,10 @@ final class OffsetsLeaders {
     this.source = source;
   }
 
-  /** Returns why some groups cannot be listed, given the response to {@link #describe}. */
+  /**
+   * Returns an error if the response to {@link #describe} shows that the group listing may be
+   * incomplete.
+   */
   Optional<WhenceException> failure(KafkaFuture<TopicDescription> response) {
     try {
       return leaderlessFailure(AdminFutures.result(response));

@@ -27,8 +27,8 @@ final class PendingCommit {
   private List<EntryFacts> facts = List.of();
 
   /**
-   * The stored results of an earlier call with this request ID. Only its retriable entries run
-   * again.
+   * The stored results of an earlier call with this request ID. Only the entries that failed with a
+   * retriable error run again.
    */
   private List<CommitResult> earlierResults = List.of();
 
@@ -52,8 +52,8 @@ final class PendingCommit {
     return facts;
   }
 
-  void setFacts(List<EntryFacts> facts) {
-    this.facts = facts;
+  void setFacts(List<EntryFacts> updated) {
+    this.facts = updated;
   }
 
   boolean isDone() {
@@ -70,7 +70,11 @@ final class PendingCommit {
     return !isDone();
   }
 
-  /** Applies the rules of {@link RequestIdCache} to the results that any node has stored. */
+  /**
+   * Looks for a result that any Whence node has stored for this request. As in {@link
+   * RequestIdCache}, a final result is replayed, a partly applied request reruns only its retriable
+   * entries, and reuse of the ID for a different request fails.
+   */
   void deduplicate(ResultStore.Session store) {
     ResultStore.Stored stored = store.find(call).orElse(null);
     if (stored == null) {
@@ -91,7 +95,10 @@ final class PendingCommit {
     }
   }
 
-  /** Checks the guards. The results cover all entries, including those of an earlier call. */
+  /**
+   * Checks the commit's preconditions, such as expected offsets. The results cover all entries,
+   * including those of an earlier call.
+   */
   CommitDecision checkGuards(Group before, long nowMs) {
     if (earlierResults.isEmpty()) {
       return CommitDecision.of(request(), facts, before, nowMs);

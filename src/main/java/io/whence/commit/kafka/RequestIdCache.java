@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * entirely with retriable errors are not cached. A retry of a partly applied request runs only the
  * entries with a retriable error.
  *
- * <p>Invariant: no result is evicted within the window; a full cache rejects new IDs instead.
- * Thread safety: thread-safe.
+ * <p>Invariant: no result is evicted within the deduplication window; a full cache rejects new IDs
+ * instead. Thread-safe.
  */
 final class RequestIdCache {
   private final Object lock = new Object();
@@ -57,7 +57,8 @@ final class RequestIdCache {
   /**
    * Runs a request, or returns the result of an earlier one with the same ID.
    *
-   * @param cancellation shared work is cancelled only when all of its calls are
+   * @param cancellation this call's cancellation; an attempt that several calls wait for is
+   *     cancelled only when all of them are cancelled
    * @param work runs the request, or its retriable entries
    * @throws WhenceException {@code REQUEST_ID_REUSED} or {@code OVERLOADED}
    */
@@ -90,7 +91,7 @@ final class RequestIdCache {
 
   /**
    * The results of one request ID, and the calls that wait for its running attempt. State changes
-   * under the cache's lock. Thread safety: thread-safe.
+   * under the cache's lock. Thread-safe.
    */
   private final class CachedRequest implements Cancellation {
     private final Key key;

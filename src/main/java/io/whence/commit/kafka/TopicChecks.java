@@ -39,10 +39,10 @@ import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /**
- * Checks commit entries against the brokers, because the local replicas can lag or be partial. Log
- * bounds are never cached. An entry is never rejected on the basis of a cached topic description.
- * Accepting one is safe, because the coordinator checks the topic's existence and Read ACL again on
- * every write. Blocking and thread-safe.
+ * Checks commit entries against the brokers, because Whence's local replicas can be behind or
+ * incomplete. Log bounds are never cached. An entry is never rejected on the basis of a cached
+ * topic description. Accepting an entry on that basis is safe, because the coordinator checks the
+ * topic's existence and Read ACL again on every write. Blocking and thread-safe.
  */
 final class TopicChecks {
   /** The default of the brokers' offset.metadata.max.bytes. */
@@ -62,7 +62,8 @@ final class TopicChecks {
   /**
    * The topic ID, log bounds or rejection of each entry, in order.
    *
-   * @param committed the group's stable offsets; present exactly if cached descriptions were used
+   * @param committed the group's stable offsets; present if and only if cached descriptions were
+   *     used
    */
   record Checked(List<EntryFacts> facts, Optional<Group> committed) {}
 
@@ -82,7 +83,7 @@ final class TopicChecks {
   }
 
   private Optional<Checked> fromCache(String group, List<CommitEntry> entries, Deadline deadline) {
-    List<EntryFacts> facts = new ArrayList<>(entries.size());
+    List<EntryFacts> prechecks = new ArrayList<>(entries.size());
     Map<Node, List<org.apache.kafka.common.TopicPartition>> leaders = new HashMap<>();
     Set<org.apache.kafka.common.TopicPartition> distinct = new LinkedHashSet<>(2 * entries.size());
     TopicDescription topic = null;
@@ -97,7 +98,7 @@ final class TopicChecks {
       if (known.rejection() != null) {
         return Optional.empty();
       }
-      facts.add(known);
+      prechecks.add(known);
       var partition = KafkaTypes.kafka(entry.partition());
       distinct.add(partition);
       if (!entry.allowOutOfRange()) {
@@ -112,55 +113,55 @@ final class TopicChecks {
         .map(
             snapshot ->
                 new Checked(
-                    facts.stream().map(known -> withBounds(known, snapshot)).toList(),
+                    prechecks.stream().map(known -> withBounds(known, snapshot)).toList(),
                     Optional.of(OffsetReads.group(group, snapshot.committed()))));
   }
 
   /**
-   * Returns whether an entry must bypass the cache. An entry with a topic ID must, because no later
-   * request verifies that ID. So must an entry with an expected offset and no range check, because
-   * a deleted topic would otherwise be reported as a conflict.
+   * Returns whether an entry must bypass the cache. This applies to an entry with a topic ID,
+   * because no later request verifies that ID. It also applies to an entry with an expected offset
+   * and no range check, because a deleted topic would otherwise be reported as a conflict.
    */
   private static boolean needsFreshDescription(CommitEntry entry) {
     return entry.topicId() != null
         || (entry.allowOutOfRange() && !(entry.expected() instanceof Expected.Anything));
   }
 
-  private static EntryFacts withBounds(EntryFacts facts, OffsetRequests.Snapshot snapshot) {
-    var partition = KafkaTypes.kafka(facts.partition());
+  private static EntryFacts withBounds(EntryFacts precheck, OffsetRequests.Snapshot snapshot) {
+    var partition = KafkaTypes.kafka(precheck.partition());
     LogBounds bounds =
         new LogBounds(
             snapshot.starts().getOrDefault(partition, 0L),
             snapshot.ends().getOrDefault(partition, 0L));
-    return new EntryFacts(facts.partition(), facts.id(), bounds, null);
+    return new EntryFacts(precheck.partition(), precheck.id(), bounds, null);
   }
 
   /**
-   * Returns the facts of each entry, in order, from fresh topic descriptions.
+   * Checks each entry against fresh topic descriptions, and returns the results in entry order.
    *
    * @throws WhenceException {@code LEADER_UNAVAILABLE} if no topic can be described
    */
   List<EntryFacts> facts(CommitRequest request, Deadline deadline) {
     List<CommitEntry> entries = request.entries();
     Topics topics = topics(entries, deadline);
-    List<EntryFacts> facts = new ArrayList<>(entries.size());
+    List<EntryFacts> prechecks = new ArrayList<>(entries.size());
     List<TopicPartition> bounded = new ArrayList<>();
     for (CommitEntry entry : entries) {
       EntryFacts known = facts(entry, topics, request.partitionCounts());
-      facts.add(known);
+      prechecks.add(known);
       if (known.rejection() == null && !entry.allowOutOfRange()) {
         bounded.add(known.partition());
       }
     }
     if (!bounded.isEmpty()) {
       Bounds bounds = new Bounds(bounded, deadline);
-      for (int i = 0; i < facts.size(); i++) {
-        if (facts.get(i).rejection() == null && !entries.get(i).allowOutOfRange()) {
-          facts.set(i, bounds.addTo(facts.get(i)));
+      for (int i = 0; i < prechecks.size(); i++) {
+        if (prechecks.get(i).rejection() == null && !entries.get(i).allowOutOfRange()) {
+          prechecks.set(i, bounds.addTo(prechecks.get(i)));
         }
       }
     }
-    return facts;
+    return prechecks;
   }
 
   /** The DescribeTopics results by name. Each topic is in exactly one map. */
@@ -212,11 +213,11 @@ final class TopicChecks {
       WhenceException failure = topics.failed().get(partition.topic());
       return EntryFacts.rejected(partition, Objects.requireNonNull(failure));
     }
-    EntryFacts facts = facts(entry, topic);
+    EntryFacts precheck = facts(entry, topic);
     int count = topic.partitions().size();
     int expected = counts.getOrDefault(topic.name(), count);
-    if (facts.rejection() != null || expected == count) {
-      return facts;
+    if (precheck.rejection() != null || expected == count) {
+      return precheck;
     }
     return EntryFacts.rejected(
         partition,
@@ -244,7 +245,10 @@ final class TopicChecks {
     }
   }
 
-  /** whence.groups.metadata-max-chars applies only to the embedded source. */
+  /**
+   * Enforces Kafka's default metadata limit. The setting whence.groups.metadata-max-chars applies
+   * only to the embedded source.
+   */
   private static void requireMetadataLength(CommitEntry entry) {
     int length = entry.metadata().length();
     if (length > METADATA_MAX_CHARS) {
@@ -340,18 +344,19 @@ final class TopicChecks {
           .listOffsets(specs, new ListOffsetsOptions().timeoutMs(deadline.remainingMs()));
     }
 
-    EntryFacts addTo(EntryFacts facts) {
+    EntryFacts addTo(EntryFacts precheck) {
       try {
-        LogBounds bounds = new LogBounds(end(earliest, facts), end(latest, facts));
-        return new EntryFacts(facts.partition(), facts.id(), bounds, null);
+        LogBounds bounds = new LogBounds(end(earliest, precheck), end(latest, precheck));
+        return new EntryFacts(precheck.partition(), precheck.id(), bounds, null);
       } catch (RuntimeException e) {
-        return EntryFacts.rejected(facts.partition(), failures.ofPartition(e, facts.partition()));
+        return EntryFacts.rejected(
+            precheck.partition(), failures.ofPartition(e, precheck.partition()));
       }
     }
 
-    private long end(ListOffsetsResult result, EntryFacts facts) {
+    private long end(ListOffsetsResult result, EntryFacts precheck) {
       return AdminFutures.await(
-              result.partitionResult(KafkaTypes.kafka(facts.partition())), deadline)
+              result.partitionResult(KafkaTypes.kafka(precheck.partition())), deadline)
           .offset();
     }
   }

@@ -14,9 +14,9 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether guarded commits can use transactions. After the brokers reject a transaction,
- * transactions are retried once a minute, which detects new ACLs and broker upgrades. Thread
- * safety: thread-safe.
+ * Tracks whether guarded (compare-and-set) commits can use transactions. After the brokers reject a
+ * transaction, transactions are retried once a minute, which detects new ACLs and broker upgrades.
+ * Thread-safe.
  */
 final class TransactionSupport {
   private static final Logger LOG = Logger.getLogger("io.whence");
@@ -116,8 +116,9 @@ final class TransactionSupport {
   }
 
   /**
-   * Records that a guarded commit ran without a transaction. The warning then stays for that
-   * commit's response, even if another group's transaction succeeds meanwhile.
+   * Records that a guarded commit ran without a transaction. The warning stays active for a minute,
+   * so that the commit's response includes it even if another group's transaction succeeds in the
+   * meantime.
    */
   void fellBack() {
     warnUntil = Deadline.in(RETRY_INTERVAL);

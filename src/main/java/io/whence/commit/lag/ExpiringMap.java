@@ -6,9 +6,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bounded map whose entries expire an hour after their last update. A full map rejects new keys:
- * polls visit all keys in a cycle, so evicting the oldest would lose every entry before its next
- * use. Thread safety: one thread at a time.
+ * A bounded map whose entries expire an hour after their last update. A full map ignores new keys
+ * instead of evicting old ones. Each lag poll visits all keys in turn, so LRU eviction would remove
+ * every entry before its next use. Not thread-safe.
  */
 final class ExpiringMap<K, V> {
   static final long EXPIRY_MS = 3_600_000;

@@ -3,8 +3,8 @@ package io.whence.commit.lag;
 import java.util.OptionalLong;
 
 /**
- * Estimates whether a group will catch up, and whether retention will reach it first. Thread
- * safety: immutable.
+ * Estimates whether a group will catch up, and whether retention will delete its unread records
+ * first. Immutable.
  *
  * @param windowMs the interval over which the trend was measured
  * @param catchUpMs 0 if the group keeps up; empty if that is unknown or it will never catch up

@@ -8,7 +8,7 @@ import io.whence.model.TopicPartition;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks the progress of one source's groups in each partition. Thread safety: thread-safe. */
+/** Tracks the progress of one source's groups in each partition. Thread-safe. */
 final class LagForecaster {
   /** The estimated heap usage of one group's progress in one partition. */
   static final int PARTITION_BYTES = 400;
@@ -53,7 +53,8 @@ final class LagForecaster {
       return forecast;
     }
     if (forecast.trend() == LagTrend.STALLED && lag.recordsError() != null && sample.lag() == 1) {
-      // The unreadable last offset may be a transaction marker, which many consumers never pass.
+      // The only unread offset could not be fetched. It may be a transaction marker, and many
+      // consumers never commit past a trailing marker.
       return LagForecast.UNKNOWN;
     }
     OptionalLong ageMs = lag.stalenessMs();

@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The last hour of lag for each group and topic of one source. Thread safety: thread-safe. */
+/** The last hour of lag for each group and topic of one source. Thread-safe. */
 public final class LagHistory {
   static final int MAX_SAMPLES = 60;
 
@@ -23,7 +23,8 @@ public final class LagHistory {
   /**
    * A group's lag in one topic at one time.
    *
-   * @param stalenessMs the largest age of a next unread record; negative if unknown
+   * @param stalenessMs the time lag: the age of the next unread record, maximized over the
+   *     partitions; negative if unknown
    */
   public record Sample(long timeMs, long offsetLag, long stalenessMs) {}
 

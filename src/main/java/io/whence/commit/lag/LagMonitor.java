@@ -18,7 +18,7 @@ import java.util.Optional;
 /**
  * Holds the state that is shared by one source's lag polls and GetGroupLag calls: fetched
  * timestamps, topic settings, and earlier samples for trends and history. The state is in memory
- * and limited to a fraction of the heap. Thread safety: thread-safe.
+ * and limited to a fraction of the heap. Thread-safe.
  */
 public final class LagMonitor {
   private static final long CACHE_BYTES = Runtime.getRuntime().maxMemory() / 8;
@@ -69,7 +69,7 @@ public final class LagMonitor {
     cache.endPoll();
   }
 
-  /** Measures lag for a single poll or GetGroupLag call. Thread safety: thread-safe. */
+  /** Measures lag for a single poll or GetGroupLag call. Thread-safe. */
   public final class Measurement {
     private final LogSource source;
     private final Map<String, Retention> retentionByTopic;
@@ -107,14 +107,14 @@ public final class LagMonitor {
       }
       Retention retention = retention(partition.topic());
       if (source.eventTime().isPresent()) {
-        // Kafka applies retention.ms to record timestamps, which this source does not have.
+        // Kafka applies retention.ms to record timestamps, but this source indexes event times.
         retention = new Retention(retention.mayCompact(), -1, retention.limitsSize());
       }
       var key = new LagForecaster.Key(group, partition, lag.topicId(), isolation);
       return forecaster.add(key, lag, timeMs, retention);
     }
 
-    /** Records the totals of a whole topic. Only read uncommitted lag is recorded. */
+    /** Records the totals of a whole topic. Only lag measured with read_uncommitted is recorded. */
     public void addToHistory(String group, String topic, LagSum sum) {
       if (isolation == IsolationLevel.READ_UNCOMMITTED) {
         history.add(group, topic, timeMs, sum);

@@ -4,7 +4,7 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Holds the {@link LagMonitor} of each source. Thread safety: thread-safe. */
+/** Holds the {@link LagMonitor} of each source. Thread-safe. */
 public final class LagMonitors {
   private final InstantSource clock;
   private final Map<String, LagMonitor> bySource = new ConcurrentHashMap<>();

@@ -3,13 +3,13 @@ package io.whence.commit.lag;
 import java.util.List;
 
 /**
- * The result of one lag poll over many groups. Thread safety: immutable.
+ * The result of one lag poll over many groups. Immutable.
  *
  * @param lags by group and topic, for topics with a known lag or an assigned partition that has no
  *     committed offset
  * @param unknownPartitions the partitions whose lag could not be computed, excluding those of
  *     topics that do not exist
- * @param unreadablePartitions the partitions that have only an offset lag, because Whence lacks the
+ * @param unreadablePartitions the partitions whose time lag is unknown because Whence lacks the
  *     Read ACL
  * @param failedGroups the groups, or group coordinators, that could not be read
  * @param problem a description of the first failure; empty if there was none

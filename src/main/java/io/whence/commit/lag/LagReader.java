@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes a group's lag in a partition from the committed offset and the records alone, without
- * sampling or interpolation. It reads files, so it must not run on an event loop. Thread safety:
- * thread-safe.
+ * sampling or interpolation. It reads files, so it must not run on an event loop. Thread-safe.
  */
 public final class LagReader {
 
@@ -24,7 +23,8 @@ public final class LagReader {
    * end.
    *
    * @param topicId the ID of the log's topic, if known
-   * @param nowMs the time at which staleness is measured, in epoch milliseconds
+   * @param nowMs the time at which the age of the next unread record is measured, in epoch
+   *     milliseconds
    * @throws WhenceException {@code DAMAGED_LOG} if a corrupt range could contain an unread record
    */
   public PartitionLag lag(

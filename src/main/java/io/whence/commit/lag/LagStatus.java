@@ -6,7 +6,7 @@ public enum LagStatus {
   CAUGHT_UP,
   /** There are unread records. */
   BEHIND,
-  /** The offset is below the log start offset, from which the lag is counted. */
+  /** The offset is below the log start offset. The lag is counted from the log start. */
   BELOW_START,
   /** The offset is beyond the log end. The lag is 0. */
   AHEAD_OF_END,

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The total lag of several partitions. Sums saturate at {@link Long#MAX_VALUE}, so they are never
- * negative. Thread safety: single-writer.
+ * negative. Not thread-safe.
  */
 public final class LagSum {
   private int partitionCount;
@@ -87,8 +87,9 @@ public final class LagSum {
   }
 
   /**
-   * Returns the largest staleness; empty if no partition has one, or if the next unread record of
-   * any partition is unreadable or has no timestamp.
+   * Returns the largest time lag (the age of a partition's next unread record); empty if no
+   * partition has one, or if the next unread record of any partition is unreadable or has no
+   * timestamp.
    */
   public OptionalLong maxStalenessMs() {
     return maxStalenessMs < 0 || timeLagUnknown
@@ -96,7 +97,10 @@ public final class LagSum {
         : OptionalLong.of(maxStalenessMs);
   }
 
-  /** Returns the largest span; empty if no partition has one, or if any time lag is unknown. */
+  /**
+   * Returns the largest time span covered by a partition's unread records; empty if no partition
+   * has one, or if any time lag is unknown.
+   */
   public OptionalLong maxSpanMs() {
     return maxSpanMs < 0 || timeLagUnknown ? OptionalLong.empty() : OptionalLong.of(maxSpanMs);
   }
@@ -122,7 +126,10 @@ public final class LagSum {
     return failed;
   }
 
-  /** Returns how many partitions are missing from {@link #recordLag} because of the scan budget. */
+  /**
+   * Returns how many partitions are excluded from {@link #recordLag} because counting their records
+   * would exceed the limit on data fetched from the brokers.
+   */
   public int partitionsUncounted() {
     return uncounted;
   }
@@ -147,8 +154,8 @@ public final class LagSum {
   }
 
   /**
-   * Returns the worst forecast of any partition. A backlog without a commit has an unknown
-   * forecast.
+   * Returns the worst forecast of any partition. An assigned partition that has records but no
+   * committed offset counts as having an unknown forecast.
    */
   public LagForecast forecast() {
     if (forecast == null) {

@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 /**
  * Polls the lag of many groups of a source and sums it by topic. It covers the partitions that have
  * a committed offset or are assigned to a member, and never reports an unknown lag as 0. It waits
- * for brokers and reads files, so it must not run on an event loop. Thread safety: thread-safe.
+ * for brokers and reads files, so it must not run on an event loop. Thread-safe.
  */
 public final class LagSurvey {
   private static final IsolationLevel ISOLATION = IsolationLevel.READ_UNCOMMITTED;
@@ -198,9 +198,9 @@ public final class LagSurvey {
   }
 
   /**
-   * Fetches the log bounds of unindexed partitions in advance, which is much cheaper than
-   * suspending each group's lookup for them. Cluster mode skips this step, because peers return the
-   * bounds with their results.
+   * Prefetches the log bounds of partitions that Whence has not indexed. This is much cheaper than
+   * making each group's lookup wait for them separately. A Whence cluster skips this step, because
+   * the other nodes return the bounds with their results.
    */
   private Uni<?> readBounds(PartitionLookups lookups, List<Lookup> keys) {
     if (source.cluster().isPresent()) {
@@ -213,8 +213,8 @@ public final class LagSurvey {
   }
 
   /**
-   * Repeats on the brokers the lookups that failed because a peer's index starts after the
-   * committed offset.
+   * Retries lookups directly against the brokers if they failed because another Whence node's index
+   * starts after the committed offset.
    */
   private Uni<Function<Lookup, PartitionLag>> readUnindexed(
       PartitionLookups brokers,

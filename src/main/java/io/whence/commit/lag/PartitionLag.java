@@ -12,12 +12,13 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's lag in one partition. No lag value is ever negative. Thread safety: immutable.
+ * A group's lag in one partition. No lag value is ever negative. Immutable.
  *
  * @param committed the offset of the next record to read; negative if there is no committed offset
  * @param logBounds the bounds that the lag was computed from; null if no log was read
  * @param unread the unread records; none if the lag is unknown
- * @param nowMs the time at which staleness is measured, in epoch milliseconds
+ * @param nowMs the time at which the age of the first unread record is measured, in epoch
+ *     milliseconds
  * @param topicId the ID of the log's topic; null if unknown
  * @param recordsError the error that prevented fetching the first unread record; null if there was
  *     none

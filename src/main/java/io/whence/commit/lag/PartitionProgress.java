@@ -7,12 +7,12 @@ import java.util.OptionalLong;
  *
  * <p>Lag is a sawtooth, because it grows between commits. Rates are therefore measured between
  * <i>checkpoints</i>: samples in which the committed offset has just moved or nothing is unread.
- * Thread safety: one thread at a time.
+ * Not thread-safe.
  */
 final class PartitionProgress {
   /**
-   * The minimum time between recorded samples. Concurrent requests can deliver closer samples out
-   * of order.
+   * The minimum time between recorded samples. Samples that are closer together can come from
+   * concurrent requests and arrive out of order.
    */
   static final long MIN_INTERVAL_MS = 1_000;
 
@@ -26,8 +26,8 @@ final class PartitionProgress {
   private static final long STALL_MS = 60_000;
 
   /**
-   * A lag of up to this many milliseconds of produced records is normal with Kafka's default
-   * auto.commit.interval.ms of 5 s.
+   * A lag no larger than the number of records produced in this interval is normal, given Kafka's
+   * default auto.commit.interval.ms of 5 s.
    */
   private static final long IN_FLIGHT_MS = 6_000;
 
@@ -75,7 +75,7 @@ final class PartitionProgress {
   }
 
   /**
-   * Returns whether a new sample is comparable with the earlier ones. It is not after an offset
+   * Returns whether a new sample is comparable with the earlier ones. Returns false after an offset
    * rewind, a log truncation, or an out-of-range consumer's jump to the log start.
    */
   boolean continuesWith(Sample now) {
@@ -177,9 +177,9 @@ final class PartitionProgress {
   }
 
   /**
-   * Estimates when the log start reaches the committed offset if the log keeps its length, as it
-   * does once it has reached retention.bytes. Returns empty until the log start has moved, because
-   * the log may still be below that limit.
+   * Estimates the time until size-based retention deletes the record at the committed offset.
+   * Assumes a constant log length, which holds once the log has reached retention.bytes. Returns
+   * empty until the log start has moved, because the log may still be below that limit.
    */
   OptionalLong sizeMarginMs(Sample now) {
     long produced = latest.end - windowStart.end;

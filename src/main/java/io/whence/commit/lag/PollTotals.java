@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 
-/** Sums the results of one poll by group and topic. Thread safety: one thread at a time. */
+/** Sums the results of one poll by group and topic. Not thread-safe. */
 final class PollTotals {
   private static final String OVER_BUDGET =
       "fetching the next unread records exceeds the poll's scan-budget, so later polls continue;"

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * The topic settings that determine when Kafka deletes records. Thread safety: immutable.
+ * The topic settings that determine when Kafka deletes records. Immutable.
  *
- * @param mayCompact false only if {@code cleanup.policy} is known to lack compaction
+ * @param mayCompact false only if {@code cleanup.policy} is known not to include {@code compact}
  * @param maxAgeMs {@code retention.ms}; negative if it is unlimited, unknown or does not apply
  * @param limitsSize whether {@code retention.bytes} is known to apply
  */
@@ -20,7 +20,7 @@ record Retention(boolean mayCompact, long maxAgeMs, boolean limitsSize) {
     if (config.isEmpty()) {
       return UNKNOWN;
     }
-    String policy = config.getOrDefault("cleanup.policy", "delete"); // Embedded topics have none.
+    String policy = config.getOrDefault("cleanup.policy", "delete"); // Unset for embedded topics.
     List<String> policies = Splitter.on(',').trimResults().splitToList(policy);
     boolean deletes = policies.contains("delete");
     return new Retention(
@@ -35,8 +35,8 @@ record Retention(boolean mayCompact, long maxAgeMs, boolean limitsSize) {
   }
 
   /**
-   * Returns the time until a record reaches {@code retention.ms}. This is a lower bound for its
-   * deletion, because Kafka keeps a segment until its newest record has expired.
+   * Returns the time until a record reaches {@code retention.ms}. The record may be deleted later
+   * than that, because Kafka keeps a segment until its newest record has expired.
    */
   OptionalLong ageMarginMs(long ageMs) {
     return maxAgeMs < 0 ? OptionalLong.empty() : OptionalLong.of(Math.max(0, maxAgeMs - ageMs));

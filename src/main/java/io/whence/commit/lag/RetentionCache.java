@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Caches the retention settings of one source's topics, because DescribeConfigs returns more than a
- * kilobyte per topic. Thread safety: thread-safe.
+ * kilobyte per topic. Thread-safe.
  */
 final class RetentionCache {
   static final long MAX_AGE_MS = 300_000;
@@ -62,7 +62,7 @@ final class RetentionCache {
     try {
       return Optional.of(new Key(topic, source.topic(topic).topicId()));
     } catch (WhenceException e) {
-      return Optional.empty(); // The topic's partitions report the failure.
+      return Optional.empty(); // The per-partition lag lookups will report this failure.
     }
   }
 }

@@ -4,11 +4,12 @@ import io.whence.model.UnreadRecords;
 import java.util.OptionalLong;
 
 /**
- * A group's lag in one topic, over the partitions whose lag is known. Thread safety: immutable.
+ * A group's lag in one topic, over the partitions whose lag is known. Immutable.
  *
  * @param offsets the total offset lag; negative if no partition's lag is known
  * @param messages the number of unread records, or {@link UnreadRecords#UNCOUNTED}
- * @param waitingMs the largest age of a partition's first unread record; negative if unknown
+ * @param waitingMs the time lag: the age of the first unread record, maximized over the partitions;
+ *     negative if unknown
  */
 public record TopicLag(
     String group,

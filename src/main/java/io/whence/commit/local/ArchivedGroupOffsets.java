@@ -39,8 +39,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The group offsets in an archive's offsets topic. Each partition is read on first use and cached.
- * A corrupt partition fails only the requests that could depend on it. Thread-safe.
+ * Reads group offsets from {@code __consumer_offsets} in an archive (a broker's log directories,
+ * opened read-only). Each partition is read on first use and cached. A corrupt partition fails only
+ * the requests that could depend on it. Thread-safe.
  */
 public final class ArchivedGroupOffsets implements GroupOffsets {
   private final LogSource source;
@@ -181,16 +182,16 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
    * original partition count may be unknown.
    */
   private OptionalInt partitionOf(String group) {
-    WhenceException damage = null;
+    WhenceException readFailure = null;
     for (int partition = 0; partition < partitionCount(); partition++) {
       Contents contents = contents(partition);
       if (contents.groups().containsKey(group)) {
         return OptionalInt.of(partition);
       }
-      damage = damage == null ? contents.damage() : damage;
+      readFailure = readFailure == null ? contents.damage() : readFailure;
     }
-    if (damage != null) {
-      throw damage; // The group may be in the unreadable partition.
+    if (readFailure != null) {
+      throw readFailure; // The group may be in the unreadable partition.
     }
     OptionalInt absent = loadCoverage().absentPartitionFor(group);
     if (absent.isPresent()) {
@@ -209,8 +210,8 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
       }
       groups.addAll(contents.groups().values());
     }
-    loadCoverage(); // The partitions that hold the groups can reveal missing partitions, which
-    // warnings() reports.
+    // Infer from the groups' placement whether partitions are missing, for warnings().
+    loadCoverage();
     return groups;
   }
 

@@ -35,8 +35,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The group offsets of the embedded source, stored in its offsets topic, which the first commit
- * creates. All offsets are held in memory; the log is read at startup and for history. Thread-safe.
+ * The group offsets of the embedded source (Whence's built-in log store). They are stored in its
+ * offsets topic, which is created on the first commit. All offsets are held in memory; the log is
+ * read at startup and for history. Thread-safe.
  */
 public final class EmbeddedGroupOffsets implements GroupOffsets {
   private static final int EXPIRY_BATCH_SIZE = 1_000;
@@ -134,19 +135,20 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
   @Override
   public CommitReply commit(CommitRequest request, Cancellation cancellation) {
     EntryChecks checks = new EntryChecks(source, options.metadataMaxChars());
-    List<EntryFacts> facts = new ArrayList<>(request.entries().size());
+    List<EntryFacts> prechecks = new ArrayList<>(request.entries().size());
     for (CommitEntry entry : request.entries()) {
-      facts.add(checks.check(entry));
+      prechecks.add(checks.check(entry));
     }
     long nowMs = options.clock().millis();
     if (request.dryRun() && partitions.isEmpty()) {
-      return OffsetsPartition.dryRun(request, facts, nowMs); // A dry run must not create the topic.
+      return OffsetsPartition.dryRun(
+          request, prechecks, nowMs); // A dry run must not create the topic.
     }
     List<OffsetsPartition> currentPartitions = ensureCreated();
     if (!request.requestId().isEmpty() && capacity.isFull()) {
       currentPartitions.forEach(partition -> partition.evictExpiredRequests(nowMs));
     }
-    return partitionOf(request.group(), currentPartitions).commit(request, facts, nowMs);
+    return partitionOf(request.group(), currentPartitions).commit(request, prechecks, nowMs);
   }
 
   /** Returns the partitions, creating the topic if needed. */

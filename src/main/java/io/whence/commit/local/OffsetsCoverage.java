@@ -8,11 +8,12 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Determines whether a group could be stored in an offsets partition that an archive lacks.
+ * Determines whether a group could be stored in a {@code __consumer_offsets} partition that is
+ * missing from an archive (a copy of a broker's log directories).
  *
  * <p>Kafka assigns a group to a partition by its hash modulo the partition count, but an archive
  * only provides a lower bound of that count. This class therefore considers every count that is
- * consistent with the partitions in which the archived groups were found. Thread safety: immutable.
+ * consistent with the partitions in which the archived groups were found. Immutable.
  */
 final class OffsetsCoverage {
   private static final int MAX_UNSEEN_PARTITIONS = 1_000;

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The groups of one partition of the offsets topic. Under one lock, each change is validated
  * against all earlier writes and then written. Changes are published and acknowledged in the same
- * order once they are durable (I9). Readers take no lock. Thread-safe.
+ * order once they are durable (invariant I9 in ARCHITECTURE.md). Readers take no lock. Thread-safe.
  */
 final class OffsetsPartition {
   private final Object lock = new Object();
@@ -134,18 +134,18 @@ final class OffsetsPartition {
   }
 
   /** Validates a request against an empty group. */
-  static CommitReply dryRun(CommitRequest request, List<EntryFacts> facts, long nowMs) {
+  static CommitReply dryRun(CommitRequest request, List<EntryFacts> prechecks, long nowMs) {
     CommitValidation validation =
-        CommitValidation.of(request, facts, Group.empty(request.group()), nowMs, 0);
+        CommitValidation.of(request, prechecks, Group.empty(request.group()), nowMs, 0);
     return new CommitReply(validation.results(), false, CompletableFuture.completedFuture(null));
   }
 
   /** Validates a request and writes the accepted entries. */
-  CommitReply commit(CommitRequest request, List<EntryFacts> facts, long nowMs) {
+  CommitReply commit(CommitRequest request, List<EntryFacts> prechecks, long nowMs) {
     requireReadable();
     if (request.requestId().isEmpty() || request.dryRun()) {
       synchronized (lock) {
-        return validateAndWrite(request, facts, nowMs, null);
+        return validateAndWrite(request, prechecks, nowMs, null);
       }
     }
     RequestKey key = RequestKey.of(request.group(), request.requestId());
@@ -155,7 +155,7 @@ final class OffsetsPartition {
       Optional<RequestTable.Entry> earlierRequest = requests.find(key, nowMs);
       if (earlierRequest.isEmpty()) {
         requests.requireCapacity(nowMs);
-        return validateAndWrite(request, facts, nowMs, key);
+        return validateAndWrite(request, prechecks, nowMs, key);
       }
       Optional<CommitReply> reply = earlierRequest.get().pending();
       if (reply.isPresent()) {
@@ -178,10 +178,10 @@ final class OffsetsPartition {
 
   @GuardedBy("lock")
   private CommitReply validateAndWrite(
-      CommitRequest request, List<EntryFacts> facts, long nowMs, @Nullable RequestKey key) {
+      CommitRequest request, List<EntryFacts> prechecks, long nowMs, @Nullable RequestKey key) {
     Group before = latest(request.group());
     CommitValidation validation =
-        CommitValidation.of(request, facts, before, nowMs, pending.nextOffset());
+        CommitValidation.of(request, prechecks, before, nowMs, pending.nextOffset());
     if (request.dryRun() || (validation.writes().isEmpty() && key == null)) {
       // The results reflect pending writes, which must be durable before the client sees them.
       return new CommitReply(validation.results(), false, pending.whenAllDurable());

@@ -87,9 +87,7 @@ final class PendingCommits {
   }
 
   /** Removes and returns the batches that are now durable, in order. */
-  @SuppressWarnings(
-      "ReferenceEquality") // Compare by identity, because a later batch may have changed the group
-  // to an equal state.
+  @SuppressWarnings("ReferenceEquality") // A later batch may hold an equal but distinct Group.
   List<Batch> takeDurable(long endOffset) {
     List<Batch> removed = new ArrayList<>();
     while (!batches.isEmpty() && batches.peekFirst().endOffset() <= endOffset) {

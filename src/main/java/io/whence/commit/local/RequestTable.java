@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The recent request IDs of one offsets partition, oldest first, for deduplication. No entry is
- * evicted before its window ends; new requests are rejected when the limit is reached. Guarded by
- * the partition's lock.
+ * evicted before its deduplication window ends; new requests are rejected when the limit is
+ * reached. Guarded by the partition's lock.
  */
 final class RequestTable {
   private final long windowMs;

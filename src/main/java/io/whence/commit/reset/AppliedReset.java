@@ -4,7 +4,7 @@ import io.whence.model.TopicPartition;
 import java.util.OptionalLong;
 
 /**
- * The result of a reset for one partition. Thread safety: immutable.
+ * The result of a reset for one partition. Immutable.
  *
  * @param before the previously committed offset; negative for none
  * @param after the offset that was read back after the commit

@@ -3,7 +3,7 @@ package io.whence.commit.reset;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 
-/** Handles unexpected exceptions while a partition is planned. */
+/** Handles unexpected exceptions thrown while planning the offset reset of a partition. */
 @FunctionalInterface
 public interface PartitionFaults {
   /** Reports the exception and returns the error for the client. */

@@ -22,8 +22,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the partitions of one reset. It reads a topic's ID before its logs, so a plan for a topic
- * that is recreated in between has the old ID and cannot be applied. Thread safety: single-writer.
+ * Computes the target offset of each partition in one offset reset. It reads a topic's ID before
+ * its logs, so a plan for a topic that is recreated in between has the old ID and cannot be
+ * applied. Not thread-safe.
  */
 final class PartitionPlanner {
   private final ResetRequest request;
@@ -81,8 +82,8 @@ final class PartitionPlanner {
 
   /**
    * Returns whether skipping the partition could leave the group partly reset. Kafka deletes
-   * offsets with their topic, so a committed offset indicates a partition that is not discovered
-   * yet.
+   * offsets with their topic, so a committed offset indicates a partition that exists but that
+   * Whence has not discovered yet.
    */
   private boolean mayExist(ResetStart start, WhenceException failure) {
     return ExcludedTopic.isCauseOf(failure)
@@ -90,8 +91,8 @@ final class PartitionPlanner {
   }
 
   /**
-   * For a reset from a group in another source, returns an error if that source's settings exclude
-   * the topic of the group's offset.
+   * Applies when offsets are copied from a group in another source. Returns an error if that group
+   * has an offset for the partition, but the other source is configured to exclude the topic.
    */
   private Optional<WhenceException> excludedAtOrigin(TopicPartition partition) {
     return request.target() instanceof ResetTarget.OfSourceGroup other

@@ -41,21 +41,21 @@ final class PlanRejections {
    * planning. Unrelated failures are returned unchanged.
    */
   static WhenceException outdated(
-      PlanState kept, PlannedReset planned, CommitResult result, WhenceException failure) {
+      PlanState state, PlannedReset planned, CommitResult result, WhenceException failure) {
     return switch (failure.reason()) {
       case CONFLICT, FENCED, REGRESSION ->
           outdated(
-              kept, planned, describeCommitChange(planned.offsetBefore(), result.offsetBefore()));
+              state, planned, describeCommitChange(planned.offsetBefore(), result.offsetBefore()));
       case STALE_TOPIC, UNKNOWN_TOPIC, UNKNOWN_PARTITION ->
-          outdated(kept, planned, "the topic was deleted or recreated");
+          outdated(state, planned, "the topic was deleted or recreated");
       case OFFSET_OUT_OF_RANGE ->
           outdated(
-              kept,
+              state,
               planned,
               "the planned offset "
                   + Objects.requireNonNull(planned.planned()).offset()
                   + " is no longer within the log");
-      case PARTITION_COUNT_CHANGED -> withMessageSuffix(failure, " as planned" + remedy(kept));
+      case PARTITION_COUNT_CHANGED -> withMessageSuffix(failure, " as planned" + remedy(state));
       default -> failure;
     };
   }
@@ -80,7 +80,7 @@ final class PlanRejections {
 
   private static Stream<Object> metadataPairs(WhenceException failure) {
     return failure.metadata().entrySet().stream()
-        .flatMap(fact -> Stream.of(fact.getKey(), fact.getValue()));
+        .flatMap(pair -> Stream.of(pair.getKey(), pair.getValue()));
   }
 
   private static WhenceException withMessageSuffix(WhenceException failure, String text) {
@@ -88,8 +88,8 @@ final class PlanRejections {
         failure.reason(), failure.getMessage() + text, metadataPairs(failure).toArray());
   }
 
-  private static String remedy(PlanState kept) {
-    return kept.isMaybeApplied()
+  private static String remedy(PlanState state) {
+    return state.isMaybeApplied()
         ? "; an earlier attempt to apply this plan may have succeeded; check the committed offsets and create a new plan"
         : "; nothing was changed, create a new plan";
   }
@@ -104,12 +104,12 @@ final class PlanRejections {
     return offset.isPresent() ? "offset " + offset.getAsLong() : "nothing";
   }
 
-  private static WhenceException outdated(PlanState kept, PlannedReset planned, String change) {
+  private static WhenceException outdated(PlanState state, PlannedReset planned, String change) {
     return rejection(
         ErrorReason.PLAN_OUTDATED,
-        kept.plan(),
+        state.plan(),
         planned.partition(),
-        planned.partition() + " changed since the plan was created: " + change + remedy(kept));
+        planned.partition() + " changed since the plan was created: " + change + remedy(state));
   }
 
   private static WhenceException rejection(

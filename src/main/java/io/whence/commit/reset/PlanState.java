@@ -51,8 +51,8 @@ final class PlanState {
   }
 
   /**
-   * Returns the result of the attempt that is in progress or cannot be retried, or empty if a new
-   * attempt may start.
+   * Returns the result of the previous attempt if it is still running or cannot be retried. Returns
+   * empty if a new attempt may start.
    */
   Optional<CompletionStage<List<AppliedReset>>> applied() {
     CompletableFuture<List<AppliedReset>> previous = application.get();

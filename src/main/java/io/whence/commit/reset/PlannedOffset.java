@@ -4,7 +4,7 @@ import io.whence.model.RecordStamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The offset that a reset commits. Thread safety: immutable.
+ * The offset that a reset commits. Immutable.
  *
  * @param record the first record at or after the offset; null if there is none
  */

@@ -9,8 +9,8 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The plan for one partition. Its offset, effect and bounds come from one log snapshot, which is at
- * least as recent as the committed offset. Thread safety: immutable.
+ * The planned offset reset of one partition. Its offset, effect and bounds come from one log
+ * snapshot, which was taken after the committed offset was read. Immutable.
  *
  * @param bounds null if the log was not read
  * @param planned null for {@code SKIP} and {@code FAILED}

@@ -54,15 +54,15 @@ public final class ResetApplier {
       String writer,
       GroupOffsets offsets,
       Cancellation cancellation) {
-    PlanState kept = plans.kept(planId);
-    Optional<CompletionStage<List<AppliedReset>>> earlier = kept.applied();
+    PlanState state = plans.kept(planId);
+    Optional<CompletionStage<List<AppliedReset>>> earlier = state.applied();
     if (earlier.isPresent()) {
       return earlier.get();
     }
-    List<PlannedReset> included = included(kept.plan(), decision);
-    return kept.applyOnce(
+    List<PlannedReset> included = included(state.plan(), decision);
+    return state.applyOnce(
         () ->
-            commit(kept, included, writer, offsets, cancellation)
+            commit(state, included, writer, offsets, cancellation)
                 .thenApply(
                     applied -> {
                       plans.renew(planId);
@@ -90,7 +90,7 @@ public final class ResetApplier {
   }
 
   private static CompletionStage<List<AppliedReset>> commit(
-      PlanState kept,
+      PlanState state,
       List<PlannedReset> included,
       String writer,
       GroupOffsets offsets,
@@ -98,7 +98,7 @@ public final class ResetApplier {
     if (included.isEmpty()) {
       return CompletableFuture.completedFuture(List.of());
     }
-    ResetPlan plan = kept.plan();
+    ResetPlan plan = state.plan();
     boolean changesNothing = included.stream().noneMatch(ResetApplier::isChange);
     CommitReply reply =
         offsets.commit(
@@ -118,7 +118,7 @@ public final class ResetApplier {
         .durable()
         .thenApply(
             durable -> {
-              requireCommitted(kept, included, reply.results());
+              requireCommitted(state, included, reply.results());
               return readBack(included, readGroup(plan.group(), offsets));
             });
   }
@@ -163,8 +163,8 @@ public final class ResetApplier {
   }
 
   private static void requireCommitted(
-      PlanState kept, List<PlannedReset> included, List<CommitResult> results) {
-    if (kept.isMaybeApplied() && isAlreadyApplied(included, results)) {
+      PlanState state, List<PlannedReset> included, List<CommitResult> results) {
+    if (state.isMaybeApplied() && isAlreadyApplied(included, results)) {
       return;
     }
     for (int i = 0; i < included.size(); i++) {
@@ -173,7 +173,7 @@ public final class ResetApplier {
       if (failure.isPresent()) {
         long applied = countApplied(included, results);
         throw applied == 0
-            ? PlanRejections.outdated(kept, included.get(i), result, failure.get())
+            ? PlanRejections.outdated(state, included.get(i), result, failure.get())
             : PlanRejections.partial(applied, included.get(i), failure.get());
       }
     }

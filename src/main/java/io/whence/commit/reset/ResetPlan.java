@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A stored reset plan. Thread safety: immutable.
+ * A stored reset plan. Immutable.
  *
  * @param id 22 characters of URL-safe base64
  * @param expiresAtMs the exclusive end of the plan's lifetime, in epoch milliseconds
@@ -33,7 +33,10 @@ public record ResetPlan(
         .collect(Collectors.toMap(topic -> topic, topic -> 1, Integer::sum));
   }
 
-  /** Returns whether the plan can be applied without a decision on fallback offsets. */
+  /**
+   * Returns whether the plan can be applied as it is: no partition failed, and none has a fallback
+   * offset (a substitute for a target that does not exist) that the client must accept.
+   */
   public boolean isReady() {
     return partitions.stream()
         .map(PlannedReset::outcome)

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Plans resets without changing offsets. Each partition fails independently. Reads files, so it
- * must not run on an event loop. Thread safety: thread-safe.
+ * must not run on an event loop. Thread-safe.
  */
 public final class ResetPlanner {
   private static final int MAX_RESTARTS = 2;
@@ -55,7 +55,7 @@ public final class ResetPlanner {
     Supplier<Uni<List<PlannedReset>>> attempt =
         () -> attempt(request, PartitionLookups.onCachedMetadata(source, options), faults);
     Uni<List<PlannedReset>> plans = attempt.get();
-    // If a peer fails during planning, start the whole plan again. Continuing on another replica
+    // If another Whence node fails during planning, start again. Continuing on another replica
     // would mix data from different log snapshots.
     for (int i = 0; i < MAX_RESTARTS; i++) {
       plans =

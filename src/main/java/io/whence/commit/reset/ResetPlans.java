@@ -90,8 +90,8 @@ public final class ResetPlans {
 
   PlanState kept(String id) {
     synchronized (lock) {
-      PlanState kept = plans.get(id);
-      if (kept == null || kept.untilMs() <= clock.millis()) {
+      PlanState state = plans.get(id);
+      if (state == null || state.untilMs() <= clock.millis()) {
         throw WhenceException.of(
             ErrorReason.UNKNOWN_PLAN,
             "plan_id: unknown plan '"
@@ -100,17 +100,17 @@ public final class ResetPlans {
             "plan_id",
             id);
       }
-      return kept;
+      return state;
     }
   }
 
   /** Renews a plan's lifetime, so that a client whose response was lost can get the result. */
   void renew(String id) {
     synchronized (lock) {
-      PlanState kept = plans.remove(id);
-      if (kept != null) {
-        kept.keepUntil(nextExpiryMs());
-        plans.put(id, kept);
+      PlanState state = plans.remove(id);
+      if (state != null) {
+        state.keepUntil(nextExpiryMs());
+        plans.put(id, state);
       }
     }
   }

@@ -49,9 +49,10 @@ public record ResetRequest(
 
   /**
    * Returns whether the reset would rewind or advance an internal topic of the group's Kafka
-   * Streams application. The application writes such a topic again when it replays its input, so
-   * rewinding both would process the records twice. Copying a group's position from another source
-   * is safe, because it neither rewinds nor advances the group.
+   * Streams application. When the application replays its input, it writes the same records to the
+   * internal topic again, so rewinding that topic as well would process them twice. Copying a
+   * group's position from another source is safe, because it neither rewinds nor advances the
+   * group.
    */
   boolean movesStreamsTopic(String topic) {
     return !(target instanceof ResetTarget.Current || target instanceof ResetTarget.OfSourceGroup)

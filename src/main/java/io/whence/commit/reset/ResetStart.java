@@ -7,7 +7,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a partition when it was planned. Thread safety: immutable.
+ * A partition's topic ID and committed offset at the time that its offset reset was planned.
+ * Immutable.
  *
  * @param topicId null if unknown
  * @param stored the committed offset, even if it predates the recreation of the topic; null for

@@ -5,7 +5,7 @@ import io.whence.model.TopicPartition;
 import io.whence.source.LogSource;
 import java.util.Map;
 
-/** The position to reset a group to. Thread safety: immutable. */
+/** The position to reset a group to. Immutable. */
 public sealed interface ResetTarget {
   /** The first record at or after a time. */
   record AtOrAfter(long targetTimestampMs) implements ResetTarget {}

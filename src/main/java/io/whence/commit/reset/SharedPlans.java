@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.jboss.logging.Logger;
 
 /**
- * Gives one call access to the reset plans of all nodes in a Whence cluster. A standalone server
- * uses only its local plans. Immutable.
+ * Gives a single RPC access to the reset plans of all nodes in a Whence cluster. A standalone
+ * server uses only its local plans. Immutable.
  */
 public record SharedPlans(ResetPlans local, Optional<SharedState> state, BrokerWait brokerWait) {
   private static final Logger LOG = Logger.getLogger("io.whence");
@@ -39,9 +39,9 @@ public record SharedPlans(ResetPlans local, Optional<SharedState> state, BrokerW
   }
 
   /**
-   * Shares the result of a reset with the other nodes for another plan lifetime. Failures are
-   * ignored, because the reset is already committed and its request ID prevents it from being
-   * applied twice.
+   * Publishes the result of a reset to the other nodes, and restarts the plan's time to live.
+   * Failures are ignored, because the reset is already committed and its request ID prevents it
+   * from being applied twice.
    */
   public Uni<Void> publishResult(ResetPlan plan, List<AppliedReset> applied) {
     return put(new StoredPlan(plan, Optional.of(applied)), local.nextExpiryMs())

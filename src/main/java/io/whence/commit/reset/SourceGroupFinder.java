@@ -35,7 +35,7 @@ import java.util.function.UnaryOperator;
  * smallest timestamp of all unread records, not the timestamp of the next record.
  *
  * <p>Invariant: no unread record precedes the translated offset. If this cannot be proven, the
- * result is marked as a fallback offset. Thread safety: immutable.
+ * result is marked as a fallback offset, which the client must accept explicitly. Immutable.
  */
 final class SourceGroupFinder {
 
@@ -59,7 +59,10 @@ final class SourceGroupFinder {
     this.logs = logs;
   }
 
-  /** Creates a finder after confirming the origin's log end offsets. */
+  /**
+   * Creates a finder after fetching the origin's current log end offsets from the partition
+   * leaders.
+   */
   static Uni<SourceGroupFinder> open(
       ResetRequest request,
       LogSource destination,
@@ -179,8 +182,8 @@ final class SourceGroupFinder {
   }
 
   /**
-   * Returns the missing range before the first segment if it has unread offsets, as in an archive
-   * of a tiered topic.
+   * Returns the offset range that is missing before the first local segment, if the group has not
+   * consumed all of it. This occurs in a copy of a tiered topic's log directory.
    */
   private static Optional<OffsetRange> missingPrefix(long offset, LogSnapshot originLog) {
     return originLog.damages().stream()
@@ -256,7 +259,7 @@ final class SourceGroupFinder {
   }
 
   private TargetOffset offsetForTimestamp(
-      long timestampMs, String description, boolean endIsSafe, LogView mirrorLog) {
+      long timestampMs, String description, boolean groupHasNoLag, LogView mirrorLog) {
     Instant time = Instant.ofEpochMilli(timestampMs);
     Resolution found = mirrorLog.resolve(new Position.AtOrAfter(timestampMs)).value();
     String reason = "the first record at or after " + time + ", " + description;
@@ -265,7 +268,7 @@ final class SourceGroupFinder {
       case NO_TIMESTAMP -> fallBackToLogStart(mirrorLog, "no record has a timestamp");
       case AFTER_END, EMPTY -> {
         String end = "no record at or after " + time + ", " + description;
-        yield endIsSafe
+        yield groupHasNoLag
             ? TargetOffset.hit(found.bounds().endOffset(), end + ": the log end")
             : TargetOffset.fallback(
                 found.bounds().endOffset(),

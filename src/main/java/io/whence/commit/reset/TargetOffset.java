@@ -3,7 +3,7 @@ package io.whence.commit.reset;
 import java.util.List;
 
 /**
- * A reset target resolved in one partition. Thread safety: immutable.
+ * A reset target resolved in one partition. Immutable.
  *
  * @param offset meaningless for {@code NONE}
  * @param reason a human-readable explanation

@@ -25,7 +25,7 @@ public final class CommitFailures {
           ErrorReason.RECORD_TOO_LARGE,
           "entries: the commit exceeds the batch size limit; send fewer entries",
           known.metadata().entrySet().stream()
-              .flatMap(fact -> Stream.of(fact.getKey(), fact.getValue()))
+              .flatMap(pair -> Stream.of(pair.getKey(), pair.getValue()))
               .toArray());
     }
     return cause instanceof RuntimeException known ? known : new IllegalStateException(cause);

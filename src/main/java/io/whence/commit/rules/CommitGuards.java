@@ -18,15 +18,16 @@ final class CommitGuards {
 
   /** Returns the error that rejects a commit; null if it is allowed. */
   static @Nullable WhenceException check(
-      CommitEntry entry, EntryFacts facts, Optional<CommittedOffset> stored) {
-    WhenceException known = facts.rejection();
-    if (known != null) {
-      return known;
+      CommitEntry entry, EntryFacts precheck, Optional<CommittedOffset> stored) {
+    WhenceException precheckError = precheck.rejection();
+    if (precheckError != null) {
+      return precheckError;
     }
-    boolean stale = stored.isPresent() && stored.get().isStaleFor(Optional.ofNullable(facts.id()));
+    boolean stale =
+        stored.isPresent() && stored.get().isStaleFor(Optional.ofNullable(precheck.id()));
     if (stale && entry.topicId() == null) {
       return EntryChecks.stale(
-          entry.partition(), facts.id(), "has a different ID than the stored offset");
+          entry.partition(), precheck.id(), "has a different ID than the stored offset");
     }
     // An offset of a deleted topic does not constrain commits to the recreated one.
     Optional<CommittedOffset> current = stale ? Optional.empty() : stored;
@@ -35,7 +36,7 @@ final class CommitGuards {
       rejection = conflict(entry, current);
     }
     if (rejection == null) {
-      rejection = outOfRange(entry, facts.bounds());
+      rejection = outOfRange(entry, precheck.bounds());
     }
     return rejection == null ? regression(entry, current) : rejection;
   }
@@ -45,8 +46,8 @@ final class CommitGuards {
     if (current.isEmpty() || current.get().writerEpoch().isEmpty() || isReset(entry)) {
       return null;
     }
-    long fence = current.get().fence();
-    if (entry.writerEpoch() >= fence) {
+    long highestEpoch = current.get().fence();
+    if (entry.writerEpoch() >= highestEpoch) {
       return null;
     }
     String given = entry.writerEpoch() < 0 ? "not set" : Long.toString(entry.writerEpoch());
@@ -55,19 +56,19 @@ final class CommitGuards {
         "writer_epoch: "
             + given
             + ", but a writer with epoch "
-            + fence
+            + highestEpoch
             + " has committed; commits require that epoch or a higher one",
         "topic",
         entry.partition().topic(),
         "partition",
         entry.partition().partition(),
         "writer_epoch",
-        fence);
+        highestEpoch);
   }
 
   /**
-   * Returns whether the entry belongs to an offset reset. A reset is exempt from fencing: it names
-   * the exact commit that it replaces, so it cannot overwrite a newer commit.
+   * Returns whether the entry belongs to an offset reset. A reset is exempt from fencing: it
+   * identifies the exact commit that it replaces, so it cannot overwrite a newer commit.
    */
   private static boolean isReset(CommitEntry entry) {
     return entry.expected() instanceof Expected.Change;

@@ -32,15 +32,15 @@ public final class CommitRules {
   /**
    * Validates a request without writing anything.
    *
-   * @param facts one per entry
+   * @param prechecks one per entry
    * @param before the group's current state
    * @param nowMs the current time, in epoch milliseconds
    * @return one result per entry, in order; the caller writes the entries whose result is {@code
    *     COMMITTED}
    */
   public static List<CommitResult> validate(
-      CommitRequest request, List<EntryFacts> facts, Group before, long nowMs) {
-    return List.copyOf(CommitValidation.of(request, facts, before, nowMs, 0).results());
+      CommitRequest request, List<EntryFacts> prechecks, Group before, long nowMs) {
+    return List.copyOf(CommitValidation.of(request, prechecks, before, nowMs, 0).results());
   }
 
   /** Returns a hash of the request's contents that is stable across processes. */

@@ -40,17 +40,21 @@ public final class CommitValidation {
   /**
    * Validates a request.
    *
-   * @param facts one per entry
+   * @param prechecks one per entry
    * @param before the group's current state
    * @param nowMs the current time, in epoch milliseconds
    * @param basePosition the log offset that the first written record will get
    */
   public static CommitValidation of(
-      CommitRequest request, List<EntryFacts> facts, Group before, long nowMs, long basePosition) {
+      CommitRequest request,
+      List<EntryFacts> prechecks,
+      Group before,
+      long nowMs,
+      long basePosition) {
     CommitValidation validation = new CommitValidation(request, before, nowMs);
     boolean anyRejected = false;
-    for (int i = 0; i < facts.size(); i++) {
-      anyRejected |= !validation.evaluate(request.entries().get(i), facts.get(i), basePosition);
+    for (int i = 0; i < prechecks.size(); i++) {
+      anyRejected |= !validation.evaluate(request.entries().get(i), prechecks.get(i), basePosition);
     }
     if (anyRejected && request.atomic()) {
       validation.discardWrites();
@@ -75,18 +79,18 @@ public final class CommitValidation {
    * Validates an entry and records its result. If the entry is accepted, also records its write and
    * returns true.
    */
-  private boolean evaluate(CommitEntry entry, EntryFacts facts, long basePosition) {
-    Optional<CommittedOffset> stored = before.offset(facts.partition());
+  private boolean evaluate(CommitEntry entry, EntryFacts precheck, long basePosition) {
+    Optional<CommittedOffset> stored = before.offset(precheck.partition());
     long storedOffset = stored.isPresent() ? stored.get().nextOffset() : -1;
-    WhenceException rejection = CommitGuards.check(entry, facts, stored);
+    WhenceException rejection = CommitGuards.check(entry, precheck, stored);
     if (rejection != null) {
       results.add(new CommitResult(CommitOutcome.FAILED, storedOffset, storedOffset, rejection));
       return false;
     }
     long position = basePosition + writes.size();
-    CommittedOffset after = offsetToStore(entry, facts.id(), stored, position);
+    CommittedOffset after = offsetToStore(entry, precheck.id(), stored, position);
     boolean renewal = after.changePosition() != position;
-    writes.add(new Write(facts.partition(), after, note(after, stored, renewal)));
+    writes.add(new Write(precheck.partition(), after, note(after, stored, renewal)));
     results.add(
         new CommitResult(
             renewal ? CommitOutcome.UNCHANGED : CommitOutcome.COMMITTED,

@@ -7,7 +7,8 @@ import io.whence.model.WhenceException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a commit entry's partition, independent of the committed offsets. Immutable.
+ * The result of checking a commit entry against its topic and partition, before the committed
+ * offsets are considered. Immutable.
  *
  * @param partition the partition; it reuses the source's String instance of the topic name
  * @param id the topic ID; null if it has none
@@ -22,7 +23,7 @@ public record EntryFacts(
     @Nullable WhenceException rejection) {
   private static final LogBounds NO_BOUNDS = new LogBounds(0, 0);
 
-  /** Returns the facts for an entry that is rejected regardless of the committed offset. */
+  /** Returns the result for an entry that is rejected regardless of the committed offset. */
   public static EntryFacts rejected(TopicPartition partition, WhenceException rejection) {
     return new EntryFacts(partition, null, NO_BOUNDS, rejection);
   }

@@ -103,7 +103,7 @@ class KafkaGroupRightsIT {
   }
 
   @Test
-  void transactionsDisabled_guardsApplyAndOnlyCommitResponsesWarn() {
+  void transactionsDisabled_checksCommitPreconditionsAndWarnsOnlyInCommitResponses() {
     KafkaGroupOffsets offsets = cluster.open(GroupBroker.TIMEOUT, "");
     commit(offsets, request("unwanted", write(0, 5)));
     CommitResult rejected = commit(offsets, request("unwanted", write(0, 4))).get(0);
@@ -113,7 +113,7 @@ class KafkaGroupRightsIT {
   }
 
   @Test
-  void deniedTopic_failsOnlyItsEntry() {
+  void commitToUnauthorizedTopic_failsOnlyThatEntry() {
     KafkaGroupOffsets offsets = cluster.open();
     for (boolean guarded : List.of(true, false)) {
       var permitted = guarded ? write(0, 5) : anywhere(0, 5);
@@ -141,7 +141,7 @@ class KafkaGroupRightsIT {
   }
 
   @Test
-  void deniedGroup_isRejectedAndNotListed() {
+  void unauthorizedGroup_isRejectedAndNotListed() {
     KafkaGroupOffsets offsets = cluster.open();
     commit(offsets, request("open", write(0, 5)));
     for (ThrowingCallable work :
@@ -177,7 +177,7 @@ class KafkaGroupRightsIT {
     "open, '', UNSUPPORTED, transactions=true",
     "closed, whence-, NOT_AUTHORIZED, __whence-state-closed"
   })
-  void clusterModeWithoutTransactionsOrStateTopic_rejectsGuardedCommits(
+  void clusterModeWithoutTransactionsOrStateTopic_rejectsConditionalCommits(
       String name, String prefix, ErrorReason reason, String remedy) {
     KafkaGroupOffsets node = cluster.node(name, prefix, InstantSource.system(), null);
     commit(node, request("strict", anywhere(0, 1)));

@@ -178,7 +178,7 @@ class LagForecasterTest {
   }
 
   @Test
-  void unreadableLastOffset_isNotStalledBecauseItMayBeATransactionMarker() {
+  void onlyUnreadOffsetMayBeTransactionMarker_groupIsNotReportedAsStalled() {
     assertThat(trendWithoutReadAcl("marker", 1)).isEqualTo(LagTrend.UNKNOWN);
     assertThat(trendWithoutReadAcl("records", 2)).isEqualTo(LagTrend.STALLED);
   }
@@ -241,7 +241,7 @@ class LagForecasterTest {
   }
 
   @Test
-  void timeBasedRetention_marginIsRetentionMinusNextRecordAge() {
+  void timeBasedRetention_timeUntilDeletionIsRetentionMinusNextRecordAge() {
     assertThat(marginWith("delete", 3 * HOUR_MS)).as("nothing unread").isEmpty();
     script(100, 0, 0);
 
@@ -254,7 +254,7 @@ class LagForecasterTest {
   }
 
   @Test
-  void sizeBasedRetention_marginIsKnownOnceTheLogStartMoves() {
+  void sizeBasedRetention_timeUntilDeletionIsKnownOnceTheLogStartMoves() {
     retention = Retention.of(Map.of("retention.ms", "-1", "retention.bytes", "1000000"));
     position = 7_000;
     committed = 7_000;

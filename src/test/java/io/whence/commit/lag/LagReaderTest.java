@@ -45,7 +45,7 @@ class LagReaderTest {
   }
 
   @Test
-  void offsetInAGap_usesTheNextRecordsTimestamp() {
+  void committedOffsetInAGap_timeLagUsesTimestampOfNextRecord() {
     load(written().write("0:10 1:20 | 7:50 8:90"));
 
     PartitionLag lag = lag(5, 1_000);
@@ -96,14 +96,14 @@ class LagReaderTest {
   }
 
   @Test
-  void steadyTraffic_stalenessIsTheAgeOfTheFirstUnreadRecord() {
+  void steadyTraffic_timeLagIsTheAgeOfTheFirstUnreadRecord() {
     load(written().segment(0, batch(0, 100, i -> 10 * i)));
 
     assertThat(lag(75, 1_000).stalenessMs()).hasValue(250);
   }
 
   @Test
-  void burstyTraffic_stalenessIsTheAgeOfTheUnreadBurst() {
+  void burstyTraffic_timeLagIsTheAgeOfTheUnreadBurst() {
     load(written().segment(0, batch(0, 100, i -> 0), batch(100, 100, i -> DAY_MS)));
 
     PartitionLag lag = lag(50, DAY_MS);
@@ -114,7 +114,7 @@ class LagReaderTest {
   }
 
   @Test
-  void futureTimestamp_isFlaggedWithZeroStaleness() {
+  void futureTimestamp_isFlaggedWithZeroTimeLag() {
     long future = NOW_MS + 600_000;
     load(written().write("0:10 1:" + future + " 2:20"));
 
@@ -128,7 +128,7 @@ class LagReaderTest {
   }
 
   @Test
-  void stoppedConsumer_lagGrowsWithClockAndLog() {
+  void stoppedConsumer_lagGrowsAsTimePassesAndRecordsAreAppended() {
     load(written().segment(0, batch(0, 10, i -> 100 * i)));
     PartitionLag before = lag(2, 1_000);
     log.close();
@@ -192,7 +192,7 @@ class LagReaderTest {
   }
 
   @Test
-  void nextRecordWithoutTimestamp_stalenessIsUnknown() {
+  void nextRecordWithoutTimestamp_timeLagIsUnknown() {
     load(written().write("0:10 1:-1 2:30"));
 
     PartitionLag lag = lag(1, 100);

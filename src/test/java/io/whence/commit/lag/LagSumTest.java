@@ -33,7 +33,7 @@ class LagSumTest {
   }
 
   @Test
-  void noPartitions_sumIsZeroWithoutStalenessOrSpan() {
+  void noPartitions_totalLagIsZeroAndTimeLagIsAbsent() {
     assertThat(sum.partitionCount()).isZero();
     assertThat(sum.offsetLag()).isZero();
     assertThat(sum.maxStalenessMs()).isEmpty();
@@ -71,7 +71,7 @@ class LagSumTest {
   }
 
   @Test
-  void nextUnreadRecordWithoutTimestamp_maximaAreUnknown() {
+  void nextUnreadRecordWithoutTimestamp_maxTimeLagAndTimeSpanAreUnknown() {
     sum.add(caughtUp(LagStatus.CAUGHT_UP, 100, new LogBounds(0, 100)));
     sum.add(behind(LagStatus.BEHIND, 40, new LogBounds(0, 100), -1, 950));
 

@@ -77,7 +77,7 @@ class LagSurveyTest {
   }
 
   @Test
-  void severalPartitions_sumRecordsAndReportMaxStaleness() {
+  void pollOfSeveralPartitions_sumsRecordLagAndReportsMaxTimeLag() {
     LagPollResult found =
         poll(
             List.of(),

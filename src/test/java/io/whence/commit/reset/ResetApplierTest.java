@@ -192,7 +192,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void commitBetweenPlanAndApply_failsApplyAsOutdated() {
+  void commitBetweenPlanAndApply_applyFailsWithPlanOutdated() {
     logs.offsets.put(GROUP, P1, 1);
     ResetPlan plan = plan(TO_2, P0, P1);
     logs.offsets.put(GROUP, P1, 3);
@@ -234,7 +234,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void commitToPartitionThatPlanLeavesUnchanged_failsApplyAsOutdated() {
+  void commitToPartitionThatPlanLeavesUnchanged_applyFailsWithPlanOutdated() {
     logs.offsets.put(GROUP, P1, 2);
     ResetPlan plan = plan(TO_2, P0, P1);
     logs.offsets.put(GROUP, P1, 3);
@@ -246,7 +246,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void offsetCreatedOrDeletedAfterPlanning_failsApplyAsOutdated() {
+  void offsetCreatedOrDeletedAfterPlanning_applyFailsWithPlanOutdated() {
     ResetPlan plan = plan(TO_2, P0, P1);
     logs.offsets.put(GROUP, P1, 3);
     assertThat(failure(() -> apply(plan, NONE)).getMessage())
@@ -275,7 +275,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void plannedOffsetNoLongerInTheLog_failsApplyAsOutdated() {
+  void plannedOffsetNoLongerInTheLog_applyFailsWithPlanOutdated() {
     ResetPlan plan = plan(TO_2, P0, P1);
     logs.log(1, 3, "0:10 1:11 2:12 3:13");
 
@@ -300,7 +300,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void writerEpoch_doesNotFenceAReset_andIsKept() {
+  void resetOfOffsetWithWriterEpoch_isNotFencedAndKeepsTheEpoch() {
     logs.offsets.put(GROUP, P1, 3, NEW_ID, 8);
 
     assertThat(apply(plan(TO_2, P1), NONE)).containsExactly(new AppliedReset(P1, 3, 2));
@@ -323,7 +323,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void concurrentApplies_commitOnce_andCompleteAfterTheFsync() {
+  void planAppliedConcurrently_commitsOnceAndCompletesAfterFsync() {
     ResetPlan plan = plan(TO_2, P0);
     logs.offsets.holdDisk();
     CompletableFuture<List<AppliedReset>> first = stage(plan, NONE).toCompletableFuture();
@@ -339,7 +339,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void fullDisk_changesNothing_andAllowsARetry() {
+  void applyWithFullDisk_changesNothingAndCanBeRetried() {
     ResetPlan plan = plan(TO_2, P0);
     logs.offsets.holdDisk();
     CompletionStage<List<AppliedReset>> first = stage(plan, NONE);
@@ -352,7 +352,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void readOnlySource_canBePlannedButNotApplied() {
+  void resetOnReadOnlySource_canBePlannedButNotApplied() {
     logs.offsets.makeReadOnly();
     ResetPlan plan = plan(TO_2, P0);
 
@@ -361,7 +361,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void leaderEpoch_comesOnlyFromARecordAtThePlannedOffset() {
+  void applyReset_commitsLeaderEpochOnlyIfARecordExistsAtThePlannedOffset() {
     logs.log(3, 0, "0:10 | 5:15");
     TopicPartition p3 = partition(3);
 
@@ -374,7 +374,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void commitBeforeResetIsDurable_isReportedAsOffsetAfterReset() {
+  void commitArrivesWhileResetAwaitsFsync_resetResultShowsTheNewerOffset() {
     ResetPlan plan = plan(TO_2, P0);
     logs.offsets.holdDisk();
     CompletionStage<List<AppliedReset>> applied = stage(plan, NONE);

@@ -44,7 +44,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void laggingReplica_failsThePartition() {
+  void planResetOnLaggingReplica_marksPartitionAsFailed() {
     createTenRecordLog();
     logs.source.behind(P0, WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "gone"));
 
@@ -112,7 +112,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void shiftOrCurrentTargetWithoutCommittedOffset_skipsPartition() {
+  void shiftByOrResetToCurrent_noCommittedOffset_skipsPartition() {
     createTenRecordLog();
 
     PlannedReset shift = plan(new ResetTarget.ShiftBy(1));
@@ -127,7 +127,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void currentTargetWithOffsetBeyondLogEnd_isUnchangedWithWarning() {
+  void resetToCurrentOffsetBeyondLogEnd_keepsOffsetAndWarns() {
     createTenRecordLog();
     logs.offsets.put(GROUP, P0, 25);
 

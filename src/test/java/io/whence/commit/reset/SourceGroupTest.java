@@ -89,7 +89,7 @@ class SourceGroupTest {
   }
 
   @Test
-  void outOfOrderRecords_resumeAtTheOldestUnreadOne() {
+  void outOfOrderTimestamps_groupResumesAtOldestUnreadRecordInMirror() {
     origin.log(0, 0, "0:100 1:200 2:300 3:150 4:400");
     mirror.log(0, 0, "0:100 1:200 2:300 3:150 4:400");
     commit(2);
@@ -123,7 +123,7 @@ class SourceGroupTest {
   }
 
   @Test
-  void unreadRecordsNotYetMirrored_fallBackToTheEnd() {
+  void unreadRecordsNotYetMirrored_resetFallsBackToMirrorLogEnd() {
     origin.log(0, 0, "0:100 1:200 2:300");
     mirror.log(0, 0, "0:100 1:200");
     commit(2);
@@ -135,7 +135,7 @@ class SourceGroupTest {
   }
 
   @Test
-  void recordsDeletedAtTheOrigin_fallBackToTheOldestRemainingOne() {
+  void unreadRecordsDeletedAtOrigin_resetFallsBackToOldestRemainingRecord() {
     origin.log(0, 1, "0:100 1:200 2:300");
     mirror.log(0, 0, "5:100 6:200 7:300");
     commit(0);
@@ -228,7 +228,7 @@ class SourceGroupTest {
   }
 
   @Test
-  void laggingOriginReplica_failsThePartition() {
+  void offsetTranslationWithLaggingOriginReplica_marksPartitionAsFailed() {
     origin.log(0, 0, "0:100");
     mirror.log(0, 0, "0:100");
     commit(0);
@@ -240,7 +240,7 @@ class SourceGroupTest {
   }
 
   @Test
-  void logAppendTimeInTheMirror_makesTheOffsetAFallback() {
+  void mirrorUsesLogAppendTime_translatedOffsetIsMarkedAsFallback() {
     origin.log(0, 0, "0:100 1:200");
     Path directory = Directories.temporary("whence-reset");
     try (TestLogs.Loaded log =

@@ -113,7 +113,7 @@ class UnknownCommitOutcomeTest {
   }
 
   @Test
-  void plannedOffsetsCommittedByAnotherWriter_failApplyAsOutdated() {
+  void plannedOffsetsCommittedByAnotherWriter_applyFailsWithPlanOutdated() {
     ResetPlan plan = plan(P0, P1);
     logs.offsets.put(GROUP, P0, 2);
     logs.offsets.put(GROUP, P1, 2);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * One client call's commit to one group.
+ * The offset commit that one client RPC makes for one group.
  *
  * @param id identifies the call on every node that runs it; a client's retry gets a new one
  * @param maybeDelivered whether another node may also be running this call
@@ -21,7 +21,10 @@ public record CommitCall(CommitRequest request, UUID id, boolean maybeDelivered)
     return new CommitCall(request, UUID.randomUUID(), false);
   }
 
-  /** Marks the outcome as unknown if the call can still succeed on another node. */
+  /**
+   * Converts a failure to an "outcome unknown" error if the call may still succeed on another node.
+   * Otherwise returns the failure unchanged.
+   */
   public Throwable qualify(Throwable failure) {
     if (!maybeDelivered
         || (failure instanceof WhenceException known

@@ -58,7 +58,10 @@ public final class CommitForwarder {
     CompletableFuture<CommitCall.Result> run(CommitCall call, Cancellation cancellation);
   }
 
-  /** Results complete on {@code executor}, because their consumers may block. */
+  /**
+   * Creates a forwarder. Forwarded calls complete on {@code executor}, because their callbacks may
+   * block.
+   */
   public CommitForwarder(
       Cluster cluster,
       CommitTransport transport,

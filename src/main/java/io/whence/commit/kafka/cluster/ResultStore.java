@@ -22,8 +22,9 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Commit results in the state topic. A result is written in the same transaction as its offsets, so
- * it exists if and only if the commit took effect. Blocking and thread-safe.
+ * Stores commit results in the state topic, a Kafka topic that all Whence nodes share. A result is
+ * written in the same transaction as its offsets, so it exists if and only if the commit took
+ * effect. Blocking and thread-safe.
  */
 public final class ResultStore {
   private static final String REQUEST = "request";
@@ -40,8 +41,8 @@ public final class ResultStore {
   public record Limits(
       Duration requestWindow, int maxRequests, Duration planTtl, Duration requestTimeout) {
     /**
-     * Returns how long a call's result is kept. This exceeds the time for which a forwarded
-     * duplicate can still run, and includes a margin for clock skew.
+     * Returns how long a call's result is kept. The result must outlive any copy of the call that
+     * was forwarded to another node, plus a margin for clock skew.
      */
     private Duration ofCall() {
       return CommitForwarder.MAX_AGE.multipliedBy(2).plus(requestTimeout.multipliedBy(3));

@@ -17,7 +17,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 
-/** The records of the state topic; see docs/storage-formats.md. */
+/**
+ * Encodes the records of the state topic, through which Whence nodes share commit results and reset
+ * plans; see docs/storage-formats.md.
+ */
 final class StateFormat {
   private static final short VERSION = 0;
 

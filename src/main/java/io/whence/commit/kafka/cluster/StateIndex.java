@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * Maps each key of the state topic to the offset of its last committed record. The index tracks
- * transactions itself, so that a transaction that a crashed node left open blocks only the keys
- * that it wrote. With a read_committed consumer, it would block all keys. Thread safety:
- * thread-safe.
+ * Maps each key of the state topic (the Kafka topic through which Whence nodes share state) to the
+ * offset of its last committed record. The index tracks transactions itself, so a transaction left
+ * open by a crashed node blocks only the keys written in that transaction. With a read_committed
+ * consumer, the open transaction would block all keys. Thread-safe.
  */
 final class StateIndex implements PartitionClient.Listener {
   private final InstantSource clock;
@@ -69,7 +69,7 @@ final class StateIndex implements PartitionClient.Listener {
     return ofKind(kind).size();
   }
 
-  /** Drops expired entries up to the first live one of each kind. */
+  /** Removes expired entries of each kind, oldest first, stopping at the first unexpired one. */
   synchronized void expire() {
     for (Map<String, Entry> entries : committed.values()) {
       Iterator<Entry> oldest = entries.values().iterator();

@@ -35,8 +35,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The compacted topic through which Whence nodes share request results and plans. Only keys and
  * offsets stay in memory. Every lookup first reads to the end of the topic. A background thread
- * also reads it periodically, so that lookups have little to catch up on. Thread safety:
- * thread-safe.
+ * also reads it periodically, so that lookups have little to catch up on. Thread-safe.
  */
 public final class StateTopic implements SharedState, AutoCloseable {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
@@ -209,11 +208,12 @@ public final class StateTopic implements SharedState, AutoCloseable {
   Optional<byte[]> read(View view, String key, Deadline deadline) {
     return StateFormat.decode(
         key,
-        part -> {
-          OptionalLong offset = view.index().offset(part);
+        chunkKey -> {
+          OptionalLong offset = view.index().offset(chunkKey);
           return offset.isEmpty()
               ? Optional.empty()
-              : Optional.of(access(deadline, () -> valueAt(offset.getAsLong(), part, deadline)));
+              : Optional.of(
+                  access(deadline, () -> valueAt(offset.getAsLong(), chunkKey, deadline)));
         });
   }
 

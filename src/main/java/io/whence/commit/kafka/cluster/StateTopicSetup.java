@@ -36,8 +36,8 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jboss.logging.Logger;
 
 /**
- * Creates the state topic if it is missing, and checks its ACLs and retention. Blocking and
- * thread-safe.
+ * Creates the state topic if it is missing, and checks its ACLs and retention. Whence nodes use
+ * this topic to share commit results and reset plans. Blocking and thread-safe.
  */
 public final class StateTopicSetup {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
