@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class EndableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
   /**
-   * The safety margin between checking the deadline and writing. A pause of the thread can exceed
-   * it.
+   * The safety margin between checking the deadline and writing. This is best effort, because the
+   * thread may be paused for longer than the margin.
    */
   private static final long WRITE_MARGIN_NANOS = TimeUnit.MICROSECONDS.toNanos(300);
 

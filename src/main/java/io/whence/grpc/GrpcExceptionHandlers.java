@@ -14,7 +14,7 @@ import org.jboss.logging.Logger;
 
 /**
  * Converts exceptions from listeners and interceptors into documented statuses, so that server
- * class names never reach a client. Thread safety: thread-safe.
+ * class names never reach a client. Thread-safe.
  */
 @ApplicationScoped
 class GrpcExceptionHandlers implements ExceptionHandlerProvider {

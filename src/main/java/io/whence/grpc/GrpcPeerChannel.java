@@ -29,7 +29,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client of {@link PeerGrpcService} on one other Whence node. It opens another connection when
+ * A client for the {@link PeerGrpcService} of another Whence node. It opens another connection when
  * the existing ones reach the server's limit on concurrent streams, so that long-lived watches
  * cannot delay lookups. Thread-safe.
  */

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Closes health watches at shutdown. Health-checking clients hold one open while connected, which
- * would block a graceful shutdown. Thread safety: thread-safe.
+ * would block a graceful shutdown. Thread-safe.
  */
 public final class HealthWatches implements ServerInterceptor {
   private static final String WATCH = "grpc.health.v1.Health/Watch";

@@ -12,7 +12,10 @@ import java.io.IOException;
  * memory use. Not thread-safe.
  */
 final class MessageCount {
-  /** The maximum count. No request within the {@code CallLimits} reaches it. */
+  /**
+   * The maximum number of nested messages. A request that respects {@code CallLimits} always has
+   * fewer.
+   */
   static final int LIMIT = 250_000;
 
   private static final int MAX_DEPTH = 32;

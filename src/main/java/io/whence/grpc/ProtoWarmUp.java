@@ -17,7 +17,7 @@ import java.util.List;
 
 /**
  * Loads protobuf descriptors at startup. That takes seconds on a busy machine, and would otherwise
- * block the first call's event loop. Thread safety: immutable.
+ * block the first call's event loop. Immutable.
  */
 public final class ProtoWarmUp {
   private ProtoWarmUp() {}

@@ -41,7 +41,9 @@ final class SentResponses {
     this.onStall = onStall;
   }
 
-  /** Records a sent response. The caller must then call {@link #areRead} or {@link #end}. */
+  /**
+   * Records that a response was sent. The caller must then call {@link #areRead} or {@link #end}.
+   */
   void sent(int bytes) {
     newBytes += bytes;
   }
@@ -61,7 +63,9 @@ final class SentResponses {
     return false;
   }
 
-  /** Starts the stall timer, which runs until the client reads. */
+  /**
+   * Starts the stall timer, unless it is already running. It is cancelled when the client reads.
+   */
   void startTimer() {
     if (timer == null) {
       timer = loop.schedule(this::onStallTimeout, stall);

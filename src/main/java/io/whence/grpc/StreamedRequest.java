@@ -12,22 +12,23 @@ import io.whence.v1.StreamResolveTimestampRequest;
 import io.whence.v1.StreamResolveTimestampResponse;
 
 /**
- * A StreamResolveTimestamp request that has been admitted but not started. If it is rejected, only
- * its tag is retained. Used by one thread at a time.
+ * A StreamResolveTimestamp request that has been received but not started. If the request is
+ * rejected, only its tag (the client's correlation ID) is kept in memory. Used by one thread at a
+ * time.
  */
 final class StreamedRequest {
   private final Dispatcher.Ticket<StreamResolveTimestampRequest, EncodedMessage> ticket;
-  private final RequestMemoryQuota held;
+  private final RequestMemoryQuota memoryQuota;
   private StreamResolveTimestampRequest message;
   private long heldBytes;
 
   StreamedRequest(
       StreamResolveTimestampRequest message,
       Dispatcher.Ticket<StreamResolveTimestampRequest, EncodedMessage> ticket,
-      RequestMemoryQuota held) {
+      RequestMemoryQuota memoryQuota) {
     this.message = message;
     this.ticket = ticket;
-    this.held = held;
+    this.memoryQuota = memoryQuota;
   }
 
   /**
@@ -37,7 +38,7 @@ final class StreamedRequest {
   void hold() {
     if (heldBytes == 0 && !ticket.isRejected()) {
       long bytes = RequestBytes.of(message.getRequest());
-      held.enter(bytes).ifPresentOrElse(ticket::reject, () -> heldBytes = bytes);
+      memoryQuota.enter(bytes).ifPresentOrElse(ticket::reject, () -> heldBytes = bytes);
     }
     if (ticket.isRejected()) {
       message = StreamResolveTimestampRequest.newBuilder().setTag(message.getTag()).build();
@@ -47,13 +48,13 @@ final class StreamedRequest {
   /** Runs the request. A failure becomes an error message, and the stream continues. */
   Uni<EncodedMessage> run(RequestContext context) {
     if (heldBytes > 0) {
-      held.leave(heldBytes);
+      memoryQuota.leave(heldBytes);
     }
     return ticket.run(message, context).onFailure().recoverWithItem(this::errorMessage);
   }
 
   void discard() {
-    held.leave(heldBytes);
+    memoryQuota.leave(heldBytes);
     ticket.release();
   }
 

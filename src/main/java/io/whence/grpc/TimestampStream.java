@@ -18,8 +18,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * One StreamResolveTimestamp call. Requests run sequentially, in order. While the client has unread
- * responses, no request is started or read, so the stream buffers at most a few requests and one
- * response. Each request counts against the limit on in-flight calls from its arrival.
+ * responses, the server neither starts nor reads further requests, so the stream buffers at most a
+ * few requests and one response. Each request counts against the limit on in-flight calls as soon
+ * as it arrives.
  *
  * <p>gRPC callbacks only record events, which the call's event loop then processes. Only lookups
  * that need I/O run on a worker. Thread-safe.

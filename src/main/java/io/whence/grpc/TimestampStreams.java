@@ -12,9 +12,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * Tracks open StreamResolveTimestamp calls and closes them at shutdown. Thread safety: thread-safe.
- */
+/** Tracks open StreamResolveTimestamp calls and closes them at shutdown. Thread-safe. */
 public final class TimestampStreams {
   private final Dispatcher dispatcher;
   private final Operation<StreamResolveTimestampRequest, EncodedMessage> operation;

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Dispatches a unary gRPC call, and counts its response as unread until the client has received it.
- * Thread safety: thread-safe.
+ * Thread-safe.
  */
 final class UnaryCall<R> {
   private final ServerCallStreamObserver<R> call;

@@ -95,7 +95,8 @@ public final class WarmUpServer implements AutoCloseable {
   /**
    * Sends one warm-up lookup; {@code call} is its sequence number. The timestamp is near the oldest
    * or the newest record, because new records are indexed differently from old ones. The response
-   * is not decoded, because a server never runs that code.
+   * is not decoded, because the server never decodes responses in production, so that code needs no
+   * warm-up.
    */
   public void resolve(
       String source,

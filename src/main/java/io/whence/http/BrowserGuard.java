@@ -12,8 +12,7 @@ import java.util.List;
 /**
  * Prevents other websites from calling the API through a visitor's browser, which may have network
  * access or a client certificate. The Host check blocks DNS rebinding; it accepts IP addresses,
- * because that attack needs a host name. The Origin check blocks cross-site requests. Thread
- * safety: immutable.
+ * because that attack needs a host name. The Origin check blocks cross-site requests. Immutable.
  */
 record BrowserGuard(List<String> allowedHosts, AccessControl access) {
   private static final String POLICY =
@@ -38,7 +37,7 @@ record BrowserGuard(List<String> allowedHosts, AccessControl access) {
     }
   }
 
-  /** The console may contact only this server and the issuer that it signs in with. */
+  /** Returns a policy that lets the web console contact only this server and its OAuth issuer. */
   private String contentSecurityPolicy() {
     return access
         .consoleClient()

@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
 /**
- * Runs one RPC and writes its response. Thread safety: confined to the request's event loop, except
- * for JSON conversion, which runs on worker threads.
+ * Runs one RPC and writes its response. Confined to the request's event loop, except for JSON
+ * conversion, which runs on worker threads.
  */
 final class ConnectCall {
   private static final Logger LOG = Logger.getLogger("io.whence");

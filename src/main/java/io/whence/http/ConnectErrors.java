@@ -17,7 +17,8 @@ final class ConnectErrors {
   private ConnectErrors() {}
 
   /**
-   * A streaming RPC always has HTTP status 200, and reports its error in the end-of-stream message.
+   * Sends the error response of an RPC. A streaming RPC always has HTTP status 200, and reports its
+   * error in the end-of-stream message.
    */
   static void send(HttpServerResponse response, Procedure procedure, WhenceException failure) {
     if (!procedure.isStream()) {

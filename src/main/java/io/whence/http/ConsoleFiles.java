@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the console's static files from the class path, never from the working directory. It
- * blocks on I/O, so it must not run on an event loop. Thread safety: thread-safe.
+ * blocks on I/O, so it must not run on an event loop. Thread-safe.
  */
 final class ConsoleFiles {
   private static final Pattern PATH =

@@ -16,11 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Serves the console's sign-in settings and the caller's permissions. Thread safety: thread-safe;
- * never blocks.
+ * Serves the console's sign-in settings and the caller's permissions. Thread-safe; never blocks.
  */
 record ConsoleSession(AccessControl access, HttpContexts contexts) {
-  /** Sends the OAuth client's settings, which are public, or null if the policy has none. */
+  /**
+   * Responds with the console's public OAuth client settings, or with JSON null if the access
+   * policy defines no such client.
+   */
   void signIn(RoutingContext route) {
     send(route, access.consoleClient().map(client -> json(client).encode()).orElse("null"));
   }

@@ -34,7 +34,8 @@ public final class HttpApi {
   private volatile boolean draining;
 
   /**
-   * {@code stallTimeout} limits the time to receive a request and to send each response message.
+   * Creates the API. {@code stallTimeout} limits the time to receive a request and to send each
+   * response message.
    */
   public HttpApi(
       Dispatcher dispatcher, Listener listener, long maxBodyBytes, Duration stallTimeout) {

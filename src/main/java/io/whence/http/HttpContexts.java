@@ -26,8 +26,9 @@ final class HttpContexts {
   private final AtomicLong heldBytes = new AtomicLong();
 
   /**
-   * The keys are weak, because Quarkus sets each connection's only close handler, so this class
-   * cannot remove an entry on close.
+   * The quota state of each HTTP connection. A connection has only one close handler, and Quarkus
+   * already uses it. This class therefore cannot remove an entry on close, and uses weak keys
+   * instead.
    */
   private final Map<HttpConnection, Connection> connections =
       Collections.synchronizedMap(new WeakHashMap<>());

@@ -19,7 +19,7 @@ import java.util.function.Function;
 
 /**
  * Parses the text of the console's time fields with the CLI's time formats. It reads no topic data,
- * so it requires no credentials. Thread safety: immutable.
+ * so it requires no credentials. Immutable.
  */
 record PastedTimes(InstantSource clock) {
   private static final int MAX_LENGTH = 200;

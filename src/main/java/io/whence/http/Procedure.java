@@ -19,9 +19,9 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
 
-/** Pairs a public RPC with the operation that handles it. Thread safety: immutable. */
+/** Pairs a public RPC with the operation that handles it. Immutable. */
 record Procedure(MethodDescriptor<?, ?> method, Object operation) {
-  /** Internal services must never be listed here. */
+  /** The services that are exposed over HTTP. Internal services must never be listed here. */
   private static final List<ServiceDescriptor> PUBLIC_SERVICES =
       List.of(
           ClusterServiceGrpc.getServiceDescriptor(),

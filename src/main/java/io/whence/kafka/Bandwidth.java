@@ -17,13 +17,14 @@ public final class Bandwidth {
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * The maximum idle time that is credited to later downloads, to compensate for request latency.
+   * The maximum idle time whose unused bandwidth later downloads may use. This compensates for
+   * request latency.
    */
   private static final long CREDIT_NANOS = SECOND_NANOS / 2;
 
   private static final long MIN_THROTTLED_RATE = 16 << 10;
 
-  /** After throttling, the rate recovers by doubling once in this period. */
+  /** After throttling, the rate doubles once per this interval until it is back at the limit. */
   private static final double RECOVERY_NANOS = 120.0 * SECOND_NANOS;
 
   private final long limit;

@@ -56,7 +56,10 @@ public final class ClientProperties {
           "max.partition.fetch.bytes",
           "transaction.timeout.ms");
 
-  /** librdkafka has no escapes, so a backslash in these lines is part of the value. */
+  /**
+   * Matches librdkafka's username and password lines. Its file format has no escape sequences, so a
+   * backslash in these lines is part of the value.
+   */
   private static final Pattern LIBRDKAFKA_LOGIN =
       Pattern.compile("(?m)^[ \\t]*sasl\\.(?:username|password)[ \\t]*=.*");
 
@@ -86,8 +89,8 @@ public final class ClientProperties {
   }
 
   /**
-   * Returns the keys that no Kafka client defines. Hides keys that could be part of a secret, such
-   * as the remainder of a wrapped line.
+   * Returns the keys that no Kafka client defines. A malformed key is masked, because it could be
+   * part of a secret, such as the second half of a password that was wrapped onto a new line.
    */
   public static List<String> unknownKeys(Set<String> keys) {
     return keys.stream()

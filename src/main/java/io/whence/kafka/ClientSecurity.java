@@ -27,7 +27,7 @@ public final class ClientSecurity {
     }
     String protocol = protocol(settings);
     LibrdkafkaSettings librdkafka = new LibrdkafkaSettings(settings, warnings);
-    // A config provider resolves a reference only later, inside Kafka's client.
+    // A ${...} reference is resolved later by Kafka's config providers, so it may be any protocol.
     boolean unresolved = protocol.contains("${");
     if (unresolved || protocol.startsWith("SASL_")) {
       fixMechanism(settings, warnings);

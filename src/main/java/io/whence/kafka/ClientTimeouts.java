@@ -5,9 +5,9 @@ import java.util.Map;
 import org.apache.kafka.clients.CommonClientConfigs;
 
 /**
- * Timeouts for Kafka's standard clients. A request may use the whole request timeout, because it
- * may have to go to one specific broker. A connection attempt has a shorter timeout, which leaves
- * time to try another broker.
+ * Timeouts for Kafka's standard clients. A request gets the full request timeout, because often
+ * only one broker can serve it. A connection attempt has a shorter timeout, which leaves time to
+ * try another broker.
  */
 public final class ClientTimeouts {
   private static final String REQUEST = CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG;

@@ -85,7 +85,7 @@ public final class ReconnectingAdmin implements AutoCloseable {
 
   /**
    * Creates a client, which connects on first use. Each replacement reads the settings again, so
-   * that it can start from the known brokers.
+   * that it can bootstrap from the broker addresses discovered since.
    *
    * @throws IllegalArgumentException if a setting is invalid
    */

@@ -5,9 +5,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The aborted transactions of a log, append-only and in marker order. Thread safety: one writer,
- * many readers. A reader of an older snapshot may see later aborts, but none of their records is
- * stable in that snapshot.
+ * The aborted transactions of a log, append-only and in marker order. Safe for one writer and many
+ * concurrent readers. A reader of an older log snapshot may see transactions that were aborted
+ * later. This is harmless, because their records are at or above that snapshot's last stable
+ * offset.
  */
 final class AbortedSpans {
   private static final int INITIAL_CAPACITY = 4;
@@ -59,7 +60,7 @@ final class AbortedSpans {
     }
   }
 
-  /** Adds a transaction, whose marker must follow the producer's earlier ones. */
+  /** Adds an aborted transaction. Each producer's transactions must be added in offset order. */
   void add(long producerId, long startOffset, long markerOffset) {
     ProducerSpans previous =
         byProducer.getOrDefault(producerId, new ProducerSpans(new long[0], new long[0], 0));
@@ -96,7 +97,7 @@ final class AbortedSpans {
     return sum;
   }
 
-  /** The finalizer of MurmurHash3. */
+  /** Mixes the bits of a value with MurmurHash3's finalization step. */
   private static long mix(long value) {
     long mixed = (value ^ (value >>> 33)) * 0xff51afd7ed558ccdL;
     mixed = (mixed ^ (mixed >>> 33)) * 0xc4ceb9fe1a85ec53L;

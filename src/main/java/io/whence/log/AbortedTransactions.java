@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * The aborted and open transactions of a log, derived from its batches and markers. A batch belongs
- * to the transaction that its producer's next marker ends. Thread safety: immutable, except as
- * {@link AbortedSpans} describes.
+ * The aborted and open transactions of a log, derived from its batches and markers. The outcome of
+ * a transactional batch is determined by the next marker from the same producer. Immutable, except
+ * that the shared {@link AbortedSpans} may gain transactions that are aborted later.
  */
 public final class AbortedTransactions {
   /** The state of a log without transactions. */
@@ -46,7 +46,7 @@ public final class AbortedTransactions {
    *
    * @param openBefore the first offset of each producer's transaction that was open before the
    *     first segment
-   * @param damages the corrupt ranges by offset, which may hide markers
+   * @param damages the corrupt ranges in offset order; transaction markers in them are unreadable
    */
   public static AbortedTransactions of(
       List<SegmentIndex> segments, Map<Long, Long> openBefore, List<Damage> damages) {
@@ -76,7 +76,7 @@ public final class AbortedTransactions {
         : TransactionOutcome.COMMITTED;
   }
 
-  /** Returns whether records of a range of offsets may belong to an aborted transaction. */
+  /** Returns whether any record in an offset range may belong to an aborted transaction. */
   boolean mayHide(long startOffset, long endOffset) {
     return aborted.intersect(startOffset, endOffset);
   }

@@ -10,9 +10,11 @@ import io.whence.model.TimeWindow;
 import io.whence.record.RecordBatch;
 
 /**
- * Iterates over the blocks of a snapshot that may hold visible records, optionally skipping by
- * timestamp, and reads the current block. Each move returns whether it reached a block; after
- * {@code false}, only an absolute move is valid. Thread safety: single-writer.
+ * A cursor over the blocks of a log snapshot, which can skip blocks by timestamp. A <i>block</i> is
+ * an indexed run of record batches of about 4 KiB. A record is <i>visible</i> if it is within the
+ * cursor's offset bounds and readable at its isolation level. Each move returns whether it reached
+ * a block. After a move returns {@code false}, reposition the cursor with {@link #moveToStart},
+ * {@link #moveToOffset} or {@link #moveToEnd}. Not thread-safe.
  */
 public final class BlockCursor {
   private final LogSnapshot log;
@@ -210,7 +212,10 @@ public final class BlockCursor {
     return index().endOffset(blocks(), block);
   }
 
-  /** Returns whether all records of the block are visible, so that its summary applies. */
+  /**
+   * Returns whether all records of the block are visible, so that its indexed record count and
+   * timestamp range can be used without reading it.
+   */
   public boolean isWhollyVisible() {
     return startOffset() >= bounds.logStartOffset()
         && endOffset() <= bounds.endOffset()

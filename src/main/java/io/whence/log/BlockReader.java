@@ -13,8 +13,9 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Reads the records of one block into reused buffers. It validates each batch first, because the
- * file may have been corrupted since it was indexed. Thread safety: one instance per thread.
+ * Reads the records of one block (an indexed run of record batches) into reused buffers. It
+ * validates each batch first, because the file may have been corrupted since it was indexed. Each
+ * thread has its own instance.
  */
 final class BlockReader {
 

@@ -10,14 +10,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Builds the read committed timelines of an immutable log. Segments with aborted or unstable
- * records are scanned; the others share their ordinary timeline. Thread safety: stateless.
+ * Builds the timelines (in-memory timestamp indexes, one per segment) that serve read_committed
+ * lookups in an immutable log. Segments with aborted or unstable records are rescanned. The other
+ * segments reuse their read_uncommitted timeline. Stateless.
  */
 final class CommittedTimelines {
   private CommittedTimelines() {}
 
   /**
-   * Returns a search over the read committed timelines, or empty if a segment is unreadable. A
+   * Returns a search over the read_committed timelines, or empty if a segment is unreadable. A
    * segment whose timeline exceeds the memory budget is served from its log file instead.
    */
   static Optional<TimelineSearch> of(LogSnapshot log, TimelineBudget budget) {

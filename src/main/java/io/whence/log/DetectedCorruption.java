@@ -3,10 +3,7 @@ package io.whence.log;
 import io.whence.log.file.Damage;
 import java.util.OptionalLong;
 
-/**
- * Reports the corruption found in a log during recovery or by later reads. Thread safety:
- * stateless.
- */
+/** Reports the corruption found in a log during recovery or by later reads. Stateless. */
 public final class DetectedCorruption {
   private DetectedCorruption() {}
 

@@ -4,10 +4,10 @@ import io.whence.log.file.LeaderEpochs;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The offset bounds and leader epochs of a log. Thread safety: immutable.
+ * The offset bounds and leader epochs of a log. Immutable.
  *
- * @param head the leader's older offsets that a partial replica does not contain; null for a
- *     complete log
+ * @param head the range of the leader's oldest offsets that this replica has not copied; null if
+ *     the local log is complete
  */
 public record LogExtent(
     long logStartOffset, long highWatermark, @Nullable UnfollowedHead head, LeaderEpochs epochs) {

@@ -21,11 +21,13 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consistent view of a partition's bounds, segments and indexes. The log start never exceeds the
- * end (I3). Thread safety: immutable.
+ * A consistent view of a partition's bounds, segments and indexes. The log start offset never
+ * exceeds the end offset (invariant I3 in ARCHITECTURE.md). A <i>timeline</i> is a segment's
+ * in-memory timestamp index, and a <i>block</i> is an indexed run of record batches. A <i>partial
+ * replica</i> lacks the oldest offsets of its leader's log. Immutable.
  */
 public final class LogSnapshot {
-  // These fields are copied from the timelines. A batch lookup in the active segment reads only
+  // These fields are copied from the timelines. A bulk lookup in the active segment reads only
   // them and the bounds, which avoids cache misses on TimelineSearch and TimelineSlot.
   private final @Nullable SegmentTimeline active;
   private final long maxMs;
@@ -67,7 +69,7 @@ public final class LogSnapshot {
   /**
    * Creates a snapshot that shares its sealed segments with earlier ones.
    *
-   * @param committedTimelines the read committed timelines, if the log has transactions
+   * @param committedTimelines the timelines for read_committed lookups, if the log has transactions
    */
   public LogSnapshot(
       SegmentTable sealed,
@@ -105,12 +107,12 @@ public final class LogSnapshot {
    * {@link UnfollowedHead}.
    */
   public static LogSnapshot unindexed(String source, long start, long lastStable, long end) {
-    UnfollowedHead head =
+    UnfollowedHead prefix =
         start < end ? new UnfollowedHead(source, start, end, Long.MAX_VALUE) : null;
     return new LogSnapshot(
         SegmentTable.EMPTY,
         null,
-        new LogExtent(start, end, head, LeaderEpochs.NONE),
+        new LogExtent(start, end, prefix, LeaderEpochs.NONE),
         new TransactionTracker(Map.of(), List.of()).transactions(OptionalLong.of(lastStable)),
         List.of(),
         null);
@@ -203,7 +205,8 @@ public final class LogSnapshot {
   }
 
   /**
-   * Returns an upper bound of the timestamps from an offset on, using only segment summaries.
+   * Returns an upper bound of the timestamps from an offset on, using only each segment's maximum
+   * timestamp.
    *
    * @return {@link Long#MIN_VALUE} if those segments have no timestamps
    */
@@ -220,8 +223,8 @@ public final class LogSnapshot {
   }
 
   /**
-   * Returns whether the summaries in memory suggest that the first record at or after a time is
-   * outside the indexed offsets.
+   * Returns whether the segments' timestamp ranges suggest that the first record at or after a time
+   * is outside the indexed offsets.
    */
   public boolean mayBeOutsideIndex(long timestampMs, IsolationLevel isolation) {
     TimelineSearch committed = hasOwnTimelines(isolation) ? committedTimelines : null;
@@ -266,8 +269,8 @@ public final class LogSnapshot {
   }
 
   /**
-   * Fails if part of an offset range is corrupt or not replicated. Under read committed, it also
-   * fails if corruption hides a transaction outcome in or next to the range.
+   * Fails if part of an offset range is corrupt or not replicated. Under read_committed, it also
+   * fails if corruption makes the outcome of a transaction in or next to the range unknown.
    *
    * @param fromMs unreplicated offsets are ignored if all their records are known to be older than
    *     this
@@ -323,9 +326,10 @@ public final class LogSnapshot {
     return blocks(bounds(isolation), isolation, cancellation);
   }
 
-  /** Returns a cursor that is limited to a part of {@link #bounds}. */
-  public BlockCursor blocks(LogBounds part, IsolationLevel isolation, Cancellation cancellation) {
-    return new BlockCursor(this, part, isolation, cancellation);
+  /** Returns a cursor that is limited to a subrange of {@link #bounds}. */
+  public BlockCursor blocks(
+      LogBounds subrange, IsolationLevel isolation, Cancellation cancellation) {
+    return new BlockCursor(this, subrange, isolation, cancellation);
   }
 
   /**
@@ -400,7 +404,7 @@ public final class LogSnapshot {
   }
 
   /**
-   * Returns a copy of this snapshot with read committed timelines for the segments that fit into
+   * Returns a copy of this snapshot with read_committed timelines for the segments that fit into
    * the memory budget.
    */
   public LogSnapshot withCommittedTimelines(TimelineBudget budget) {
@@ -441,7 +445,7 @@ public final class LogSnapshot {
   }
 
   /**
-   * Returns whether all records are readable and, under read committed, all transaction outcomes
+   * Returns whether all records are readable and, under read_committed, all transaction outcomes
    * are known.
    */
   private boolean isIntact(IsolationLevel isolation) {
@@ -458,7 +462,8 @@ public final class LogSnapshot {
   /**
    * Returns the outcome of a batch's transaction. A control batch has the outcome {@code NONE}.
    *
-   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if corruption hides the outcome
+   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if the outcome is unknown because
+   *     of corruption
    */
   public TransactionOutcome transactionOutcome(RecordBatch batch) {
     if (!batch.isTransactional() || batch.isControl()) {

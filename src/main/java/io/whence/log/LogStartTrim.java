@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Trims the first segment's timeline to the log start offset. A timeline may omit a record because
- * an earlier record has a larger timestamp. If that earlier record was deleted, the omitted records
- * are reread from the log. Thread safety: stateless.
+ * Removes the records below the log start offset from the first segment's <i>timeline</i>, its
+ * in-memory timestamp index. A timeline may omit a record when an earlier record has a larger
+ * timestamp. If that earlier record has been deleted, lookups may need the omitted records, so they
+ * are reread from the log. Stateless.
  */
 public final class LogStartTrim {
   private LogStartTrim() {}
@@ -19,10 +20,10 @@ public final class LogStartTrim {
   public static void apply(List<SegmentView> segments, long logStartOffset) {
     due(segments, logStartOffset)
         .ifPresent(
-            head ->
-                of(head, logStartOffset, Long.MAX_VALUE)
+            firstSegment ->
+                of(firstSegment, logStartOffset, Long.MAX_VALUE)
                     .map(SegmentTimeline::compacted)
-                    .ifPresent(timeline -> head.slot().set(Optional.of(timeline))));
+                    .ifPresent(timeline -> firstSegment.slot().set(Optional.of(timeline))));
   }
 
   /**
@@ -69,12 +70,12 @@ public final class LogStartTrim {
       return Optional.empty();
     }
     return rereadRecords(view, logStartOffset, knownFrom)
-        .map(head -> timeline.startingAt(logStartOffset, knownFrom, head));
+        .map(reread -> timeline.startingAt(logStartOffset, knownFrom, reread));
   }
 
   /**
-   * Scans the records from the log start to {@link SegmentTimeline#knownFrom}. Returns empty if
-   * they are unreadable.
+   * Builds a timeline of the records from the log start offset up to {@code knownFrom}, the offset
+   * from which the existing timeline is still valid. Returns empty if the records are unreadable.
    */
   public static Optional<SegmentTimeline> rereadRecords(
       SegmentView view, long logStartOffset, long knownFrom) {

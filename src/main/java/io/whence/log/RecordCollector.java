@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Copies records up to a count and size limit. Thread safety: single-writer. */
+/** Copies records up to a count and size limit. Not thread-safe. */
 final class RecordCollector implements RecordVisitor {
   private final long offset;
   private final int maxRecords;

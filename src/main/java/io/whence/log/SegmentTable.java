@@ -4,8 +4,9 @@ import io.whence.log.index.TimestampHealth;
 import java.util.List;
 
 /**
- * The sealed segments of a log, with running timestamp bounds for a binary search. Snapshots share
- * it until the segments change. Thread safety: immutable.
+ * The sealed (no longer active) segments of a log, with cumulative minimum and maximum timestamps
+ * that allow a binary search by time. Log snapshots share one table until the segments change.
+ * Immutable.
  */
 public final class SegmentTable {
   static final SegmentTable EMPTY = new SegmentTable(List.of());
@@ -13,7 +14,8 @@ public final class SegmentTable {
   private final SegmentView[] segments;
 
   /**
-   * For each segment, the maximum timestamp up to and including it. The first segment is excluded.
+   * For each segment, the maximum timestamp up to and including it. The first segment is excluded,
+   * because its timestamp range may include deleted records.
    */
   private final long[] maxMsUpTo;
 
@@ -29,7 +31,7 @@ public final class SegmentTable {
     this.minMsFrom = new long[this.segments.length];
     long maxMs = Long.MIN_VALUE;
     for (int i = 0; i < this.segments.length; i++) {
-      // The first segment's summary may include deleted records.
+      // The first segment's timestamp range may include deleted records.
       maxMs = i == 0 ? maxMs : Math.max(maxMs, timestamps(i).maxMs());
       maxMsUpTo[i] = maxMs;
     }

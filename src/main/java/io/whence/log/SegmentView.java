@@ -8,11 +8,11 @@ import io.whence.timeline.SegmentTimeline;
 import java.util.Optional;
 
 /**
- * A segment within a snapshot. Thread safety: immutable, except for the slot's contents.
+ * A segment within a snapshot. Immutable, except for the slot's contents.
  *
  * @param file the .log file, which may have grown since the snapshot
- * @param slot holds the timeline while it is loaded; the timeline may omit records below the log
- *     start
+ * @param slot holds the segment's timeline (its exact timestamp index) while that is in memory; the
+ *     timeline may omit records below the log start
  */
 public record SegmentView(SegmentFile file, SegmentIndex index, TimelineSlot slot) {
   public SegmentView(SegmentFile file, SegmentIndex index, Optional<SegmentTimeline> timeline) {

@@ -8,7 +8,10 @@ import io.whence.record.RecordCursor;
 import io.whence.timeline.SegmentTimeline;
 import io.whence.timeline.SegmentTimelineBuilder;
 
-/** Builds a timeline from the visible records of an offset range. Thread safety: single-writer. */
+/**
+ * Builds a timeline (an in-memory timestamp index) from the records of an offset range that are
+ * visible at an isolation level. Not thread-safe.
+ */
 public final class TimelineScan implements RecordVisitor {
   private final long startOffset;
   private final long endOffset;
@@ -91,7 +94,10 @@ public final class TimelineScan implements RecordVisitor {
     return timeline.build();
   }
 
-  /** Summarizes the scanned timestamps, without measuring their disorder. */
+  /**
+   * Returns the record counts and timestamp range of the scan. It does not measure how far
+   * timestamps are out of order, and reports 0 for that.
+   */
   public TimestampHealth timestampHealth() {
     return new TimestampHealth(recordCount, recordCount - timedCount, minMs, maxMs, 0);
   }

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches a snapshot's loaded timelines without locks, I/O or allocation. Like {@link
- * BlockCursor}, it skips corrupt ranges. Thread safety: immutable.
+ * Searches the timelines (per-segment timestamp indexes) of a log snapshot that are in memory,
+ * without locks, I/O or allocation. Like {@link BlockCursor}, it skips corrupt ranges. Immutable.
  */
 public final class TimelineSearch {
   /** The outcome of a search. */
@@ -73,13 +73,16 @@ public final class TimelineSearch {
     return segment(segmentIndex).index().nextOffset();
   }
 
-  /** Returns a segment's timeline if it is in memory and complete, and otherwise null. */
+  /** Returns a segment's timeline if it is in memory and omits no records, and otherwise null. */
   public @Nullable SegmentTimeline complete(int segmentIndex) {
     SegmentTimeline timeline = loadedTimeline(segmentIndex);
     return timeline != null && timeline.isComplete() ? timeline : null;
   }
 
-  /** Applies {@link SegmentTimeline#isCheapWindow} to every segment that a window may touch. */
+  /**
+   * Returns whether every segment that may overlap a time window has its timeline in memory and can
+   * be searched cheaply, as defined by {@link SegmentTimeline#isCheapWindow}.
+   */
   public boolean isCheapWindow(long fromMs, long toMs) {
     int end = lastSegmentReaching(toMs - 1);
     for (int segmentIndex = firstSegmentReaching(fromMs); segmentIndex <= end; segmentIndex++) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks the transactions of a growing log. {@link #transactions} returns a cached result if
  * nothing has changed. Otherwise its cost is proportional to the number of open transactions, not
- * to the size of the log. Thread safety: single-writer.
+ * to the size of the log. Not thread-safe.
  */
 public final class TransactionTracker {
   private final AbortedSpans aborted = new AbortedSpans();
@@ -82,7 +82,7 @@ public final class TransactionTracker {
    *
    * @param completedBelowOffset transactions that began below this offset have completed
    * @param endOffset the end of the fetched offsets, exclusive
-   * @return the ranges whose outcome is therefore unknown
+   * @return the offset ranges of those transactions, whose outcome is unknown
    */
   public List<Damage> endTransactionsWithoutMarker(
       long completedBelowOffset, long endOffset, String log) {

@@ -4,13 +4,12 @@ import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 
 /**
- * The leader's offsets {@code [startOffset, endOffset)} that precede a partial replica. They are
- * the oldest part, or head, of the leader's log, and this server has not replicated them. Thread
- * safety: immutable.
+ * The range {@code [startOffset, endOffset)} of the oldest offsets in the leader's log, which this
+ * server has not replicated. The local replica begins at {@code endOffset}. Immutable.
  *
  * @param source the source name, for error messages
- * @param belowMs all timestamps in the range are below this; {@link Long#MAX_VALUE} if no bound is
- *     known
+ * @param belowMs an exclusive upper bound on the timestamps in the range; {@link Long#MAX_VALUE} if
+ *     no bound is known
  */
 public record UnfollowedHead(String source, long startOffset, long endOffset, long belowMs) {
   public UnfollowedHead {
@@ -33,8 +32,8 @@ public record UnfollowedHead(String source, long startOffset, long endOffset, lo
             + endOffset
             + "), which this server does not follow. To backfill them, set whence.kafka."
             + source
-            + ".start earlier and restart, or with on-demand, query that time. index-retention limits"
-            + " the backfill, and whence describe shows its progress",
+            + ".start to an earlier time and restart, or query that time if the topic is indexed on"
+            + " demand. index-retention limits the backfill, and whence describe shows its progress",
         "first_offset",
         endOffset);
   }

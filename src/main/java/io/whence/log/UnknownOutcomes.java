@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds the records whose transaction outcome is hidden by corruption. If a transaction is open
- * where a corrupt range starts, its marker may be in that range, and the next readable marker may
- * end a later transaction of the same producer. Thread safety: single-writer.
+ * Finds the records whose transaction outcome is unknown because of corruption. If a transaction is
+ * open where a corrupt range starts, its marker may be in that range, and the next readable marker
+ * may end a later transaction of the same producer. Not thread-safe.
  */
 final class UnknownOutcomes {
   private final List<Damage> damages;

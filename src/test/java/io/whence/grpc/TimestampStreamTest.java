@@ -92,7 +92,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void streamedRequests_getResponsesInOrderAndEachAllowsOneMoreRequest() {
+  void streamedRequests_getResponsesInOrderAndServerReadsOneMoreAfterEachResponse() {
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     assertThat(client.requested).isEqualTo(WINDOW);
 

@@ -43,7 +43,8 @@ class PastedTimesTest {
         "1709949600000000 | divide it by 1000",
         "2024-10-27 02:30 | paste one of these, with its UTC offset"
       })
-  void rejectedTime_errorSuggestsCorrectedInputInsteadOfRequestField(String text, String remedy) {
+  void invalidTime_errorSuggestsCorrectedTextAndDoesNotMentionApiFields(
+      String text, String remedy) {
     assertThatThrownBy(() -> times.epochMs(text, "Europe/Berlin")).hasMessageEndingWith(remedy);
   }
 }

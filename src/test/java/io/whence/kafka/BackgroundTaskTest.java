@@ -19,7 +19,7 @@ class BackgroundTaskTest {
   }
 
   @Test
-  void twoWakeUpsBeforePause_runOneIteration() {
+  void twoWakeUpsBeforePause_causeOnlyOneExtraIteration() {
     task.wakeUp();
     task.wakeUp();
     task.start();

@@ -18,7 +18,7 @@ class BandwidthTest {
   }
 
   @Test
-  void idleTime_givesAtMostHalfASecondOfCredit() {
+  void afterIdlePeriod_burstIsLimitedToHalfASecondOfBandwidth() {
     nanos.set(TimeUnit.HOURS.toNanos(1));
     assertThat(bandwidth.charge(2_000)).isEqualTo(1_500);
   }

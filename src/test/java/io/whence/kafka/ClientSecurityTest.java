@@ -98,7 +98,7 @@ class ClientSecurityTest {
     "sasl.mechanisms=SCRAM-SHA-256, ScramLoginModule required username=",
     "sasl.mechanism=OAUTHBEARER, OAuthBearerLoginCallbackHandler"
   })
-  void incompleteSaslSettings_adviceNamesMissingSetting(String line, String advice)
+  void loginAdvice_incompleteSaslSettings_namesTheMissingSetting(String line, String advice)
       throws IOException {
     assertThat(ClientSecurity.loginAdvice(normalize(line, "security.protocol=SASL_SSL")))
         .get()

@@ -84,7 +84,7 @@ class FoundDamageTest {
   }
 
   @Test
-  void readOfCorruptSegments_countsEachAsCorruptUntilItIsTrimmed() throws IOException {
+  void readOfCorruptSegments_countsEachAsCorruptUntilLogStartPassesIt() throws IOException {
     try (LeaderLogFixture testLog = createLog()) {
       List<Long> bases = testLog.baseOffsets();
       corruptLastBatch(testLog, bases.get(0));

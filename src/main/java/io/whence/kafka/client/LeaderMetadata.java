@@ -75,8 +75,8 @@ public final class LeaderMetadata extends Metadata {
   }
 
   /**
-   * Bootstraps from the known brokers if there are any and rebootstrapping is enabled. Otherwise
-   * uses the configured addresses.
+   * Bootstraps from the broker addresses cached in {@link ClientFactory} (the known brokers) if
+   * there are any and rebootstrapping is enabled. Otherwise uses the configured addresses.
    */
   @Override
   public synchronized void bootstrap(List<InetSocketAddress> addresses) {

@@ -18,8 +18,9 @@ interface Network {
   Network TCP =
       new Network() {
         /**
-         * Larger than any record batch, but smaller than the bytes "HTTP" read as a size prefix, so
-         * that a response from an HTTP server is rejected.
+         * The response size limit, which is larger than any record batch. It also rejects a
+         * response from an HTTP server, whose first four bytes ("HTTP") would be read as a size of
+         * over 1 GiB.
          */
         private static final int MAX_RESPONSE_BYTES = 256 << 20;
 

@@ -39,8 +39,8 @@ public final class NetworkLoop<T> implements AutoCloseable {
   private final Queue<T> queued = new ConcurrentLinkedQueue<>();
 
   /**
-   * While this is non-null, the I/O thread is guaranteed to drain the queue again, so {@link
-   * #submit} needs no lock.
+   * The I/O thread's client. While it is non-null, the I/O thread is guaranteed to drain the queue
+   * again, so {@link #submit} needs no lock.
    */
   private volatile @Nullable BrokerClient client;
 

@@ -10,7 +10,8 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checkpoints and options for loading one partition of an archive. Immutable.
+ * The checkpoints and options for loading one partition of an archive (a broker's log directories,
+ * opened read-only). Immutable.
  *
  * @param cleanShutdown whether the broker shut down cleanly, so that no recovery is needed
  * @param checkpointedLogStartOffset the entry in log-start-offset-checkpoint; null if absent

@@ -18,9 +18,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Caches the indexes of archived segments on disk, so that they survive a restart. The cache never
- * causes a failure: an unreadable file is treated as missing, and a failed write only produces a
- * warning. Thread safety: single-writer.
+ * Caches the indexes that Whence builds for a broker's segment files on disk, so that they survive
+ * a restart. Each segment has a sparse <i>block index</i> of file positions, and a <i>timeline</i>,
+ * which is its exact timestamp index. The cache never causes a failure: an unreadable file is
+ * treated as missing, and a failed write only produces a warning. Not thread-safe.
  */
 final class ArchivedIndexCache {
   private final ArchiveRules rules;

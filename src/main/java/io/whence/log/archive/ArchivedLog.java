@@ -40,8 +40,8 @@ public final class ArchivedLog {
   private final List<Damage> damages = new ArrayList<>();
 
   /**
-   * The positions at which the log was cut short. They are reported as corruption, but their offset
-   * ranges are empty and affect no lookup.
+   * The positions at which the log was truncated because of corruption. They are reported as
+   * corruption, but their offset ranges are empty and affect no lookup.
    */
   private final List<Damage> truncations = new ArrayList<>();
 

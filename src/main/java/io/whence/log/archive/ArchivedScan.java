@@ -9,7 +9,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 
-/** Scans whole archived segments and closes their files afterwards. Stateless. */
+/**
+ * Scans entire segment files in a broker's log directory, and closes each file afterwards.
+ * Stateless.
+ */
 final class ArchivedScan {
   /** Kafka's default index interval. It does not need to match the broker's setting. */
   static final int INDEX_INTERVAL_BYTES = 4096;

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads partition counts from a KRaft metadata log: the latest snapshot, then the records after it.
- * Thread safety: immutable once read.
+ * Immutable once read.
  *
  * <pre>
  *   value              frame version 1, record type, record version (one byte each), then

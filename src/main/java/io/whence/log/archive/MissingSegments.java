@@ -15,10 +15,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Finds offsets that the broker had but that are missing from the archive. An offset gap alone does
- * not prove that data is missing, because compaction and retention also leave gaps. This class
- * therefore requires a checkpoint that covers the offsets, or an index file whose segment is
- * absent.
+ * Finds offsets that the broker had but that are missing from the archive (the copy of its log
+ * directory). An offset gap alone does not prove that data is missing, because compaction and
+ * retention also leave gaps. This class therefore requires a checkpoint that covers the offsets, or
+ * an index file whose segment is absent.
  */
 final class MissingSegments {
   private final Path directory;
@@ -72,9 +72,9 @@ final class MissingSegments {
 
   /**
    * Returns the broker's log start offset, which with tiered storage is below the first local
-   * segment. A stale checkpoint from before a retention run also looks like that. The leader epoch
-   * checkpoint distinguishes the two cases: retention truncates it, but deleting the local copy of
-   * a tiered segment does not.
+   * segment. The checkpointed offset is also below the first segment if retention deleted segments
+   * after the checkpoint was written. The leader epoch checkpoint distinguishes the two cases:
+   * retention truncates it, but deleting the local copy of a tiered segment does not.
    */
   private long tieredLogStart(long firstOffset) {
     long checkpointed = rules.logStartOffset().orElse(firstOffset);

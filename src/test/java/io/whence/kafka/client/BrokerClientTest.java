@@ -82,7 +82,7 @@ class BrokerClientTest {
   }
 
   @Test
-  void retiredBootstrapAddress_newClientStartsFromKnownBrokers() {
+  void bootstrapAddressUnreachable_newClientConnectsToCachedBrokerAddresses() {
     callOnNewClient();
     cluster.retireBootstrapAddress();
 
@@ -92,7 +92,7 @@ class BrokerClientTest {
   }
 
   @Test
-  void retiredBootstrapAddress_clientReconnectsAfterAFullOutage() {
+  void bootstrapAddressUnreachable_clientReconnectsAfterAllBrokersRestart() {
     try (BrokerClient client = connector.open()) {
       call(client);
       cluster.retireBootstrapAddress();

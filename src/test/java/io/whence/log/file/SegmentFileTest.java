@@ -50,7 +50,7 @@ class SegmentFileTest {
   }
 
   @Test
-  void force_afterFailure_failsUntilFileIsTruncated() throws IOException {
+  void force_afterFailedFsync_keepsFailingUntilFileIsTruncated() throws IOException {
     file.write(ByteBuffer.wrap(new byte[] {9, 9}), 4);
     disk.failForce("Input/output error");
 

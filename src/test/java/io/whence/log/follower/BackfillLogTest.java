@@ -75,7 +75,8 @@ class BackfillLogTest {
   }
 
   @Test
-  void transactionsSpanningReplicaStart_areResolvedAfterPrependAndReopen() throws IOException {
+  void transactionsSpanningReplicaStart_haveCorrectOutcomeAfterBackfillAndReopen()
+      throws IOException {
     try (Follower replica = partialReplica()) {
       assertThat(replica.log().prepend(stage(replica, leaderBatches(1)))).isTrue();
       assertThat(replica.offsets(IsolationLevel.READ_COMMITTED)).isEqualTo(COMMITTED);
@@ -136,7 +137,7 @@ class BackfillLogTest {
   }
 
   @Test
-  void backfillWithNewerEpochThanReplica_prependIsRejected() throws IOException {
+  void backfilledRecordsWithNewerLeaderEpochThanReplica_areRejected() throws IOException {
     try (Follower replica = partialReplica()) {
       assertThat(replica.log().prepend(stage(replica, leaderBatches(2)))).isFalse();
       assertThat(replica.reopen().log().firstOffset()).isEqualTo(REPLICA_START);

@@ -236,7 +236,7 @@ class FollowedCompactionTest {
   }
 
   @Test
-  void reopenAfterCompaction_doesNotRebuildReadCommittedTimelines() throws IOException {
+  void reopenAfterCompaction_doesNotRebuildReadCommittedTimeIndexes() throws IOException {
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 20_000)) {
       for (long offset = 0; offset < 22_000; offset += 11) {
         follower.append(

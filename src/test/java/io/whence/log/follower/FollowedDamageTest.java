@@ -86,7 +86,8 @@ class FollowedDamageTest {
   }
 
   @Test
-  void unreadableLastBatch_advancesPositionAndEpochDurably() throws IOException {
+  void unreadableLastBatch_stillAdvancesAndPersistsFetchPositionAndLeaderEpoch()
+      throws IOException {
     byte[] corruptBatch = BatchBuilder.batch(2).leaderEpoch(3).records(3, 4).build();
     try (Follower follower = Follower.open(directory, 0, "segment.bytes", 1024)) {
       follower.append(batch(0, 1, 2), withFlippedBit(corruptBatch, BatchFormat.RECORDS + 2));
@@ -135,7 +136,7 @@ class FollowedDamageTest {
   }
 
   @Test
-  void partialReplica_hidesReadCommittedRecordsUntilLeaderStableOffsetPassesStart()
+  void replicaStartsMidLog_readCommittedSeesNothingUntilLastStableOffsetPassesStart()
       throws IOException {
     try (Follower follower = Follower.open(directory, 10)) {
       follower.appendWith(4, batch(10, 1, 2));

@@ -47,7 +47,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void append_advancesPositionAndEpoch() throws IOException {
+  void append_advancesFetchPositionAndLeaderEpoch() throws IOException {
     try (Follower follower = Follower.open(directory, 3)) {
       assertThat(follower.log().position())
           .isEqualTo(new FollowPosition(3, FollowPosition.NO_EPOCH));
@@ -216,7 +216,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void fullDisk_keepsThePositionAndResumesWhenSpaceIsFreed() throws IOException {
+  void appendOnFullDisk_keepsFetchPositionAndSucceedsOnceSpaceIsFreed() throws IOException {
     try (Follower follower = Follower.open(directory, 0)) {
       follower.append(batch(0, 1, 2));
       follower.disk.failWrite(FaultyDisk.FULL);
@@ -331,7 +331,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void reloadedFirstTimeline_isTrimmedToTheLogStart() throws IOException {
+  void reloadingTimeIndexOfFirstSegment_dropsRecordsBelowLogStart() throws IOException {
     try (Follower follower = Follower.open(directory, 0, "segment.bytes", 1024)) {
       for (long offset = 0; offset < 100; offset++) {
         follower.append(batch(offset, 1_000 - offset));

@@ -20,8 +20,8 @@ public final class Backoff {
   }
 
   /**
-   * Returns a slowly growing backoff for waiting on transaction markers. They take about a
-   * millisecond, so doubling the pause would add latency to commits.
+   * Returns a slowly growing backoff for waiting on transaction markers. Writing the markers takes
+   * about a millisecond, so doubling the pause would add unnecessary latency to commits.
    */
   public static Backoff forMarkers() {
     return new Backoff(

@@ -15,7 +15,10 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 
-/** Blocking requests over a client that the calling thread polls. Used by one thread at a time. */
+/**
+ * Sends blocking requests by polling a {@link BrokerClient} on the calling thread. Used by one
+ * thread at a time.
+ */
 record BrokerSession(BrokerClient client, int requestTimeoutMs, BooleanSupplier closed) {
   private static final long POLL_MS = 20;
 
@@ -42,7 +45,10 @@ record BrokerSession(BrokerClient client, int requestTimeoutMs, BooleanSupplier 
         .orElse((short) 0);
   }
 
-  /** Sends independent requests concurrently, each at most once. Responses keep their order. */
+  /**
+   * Sends independent requests concurrently, each at most once. Returns the responses in request
+   * order.
+   */
   List<AbstractResponse> exchange(List<Call> calls, Deadline deadline) {
     ClientResponse[] responses = new ClientResponse[calls.size()];
     boolean[] sent = new boolean[calls.size()];

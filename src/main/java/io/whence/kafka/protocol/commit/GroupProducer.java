@@ -41,8 +41,9 @@ import org.apache.kafka.common.requests.TxnOffsetCommitResponse;
  */
 public final class GroupProducer {
   /**
-   * An unknown member ID makes the coordinator reject the commit while the group has members. With
-   * an empty ID it would overwrite the offsets of running consumers.
+   * A member ID that no consumer has. It makes the coordinator reject the commit while the group
+   * has members. With an empty member ID, the commit would overwrite the offsets of running
+   * consumers.
    */
   private static final String MEMBER_ID = "whence-not-a-member";
 
@@ -101,13 +102,13 @@ public final class GroupProducer {
         client.retry(
             coordinator,
             deadline,
-            to ->
+            endpoint ->
                 client.withSession(
                     session -> {
                       var responses =
                           session.exchange(
-                              List.of(new BrokerSession.Call(to.node(), request)), deadline);
-                      version2 = session.featureLevel(to.node(), "transaction.version") >= 2;
+                              List.of(new BrokerSession.Call(endpoint.node(), request)), deadline);
+                      version2 = session.featureLevel(endpoint.node(), "transaction.version") >= 2;
                       return ProtocolClient.checked(responses.get(0));
                     }));
     var assigned = ((InitProducerIdResponse) response).data();
@@ -161,8 +162,8 @@ public final class GroupProducer {
     return retry(
         Route.group(group),
         deadline,
-        to -> {
-          var response = (TxnOffsetCommitResponse) client.send(to, request, deadline);
+        endpoint -> {
+          var response = (TxnOffsetCommitResponse) client.send(endpoint, request, deadline);
           Map<TopicPartition, KafkaException> rejected = new HashMap<>();
           for (var topic : response.data().topics()) {
             for (var partition : topic.partitions()) {
@@ -197,7 +198,7 @@ public final class GroupProducer {
   /**
    * Adds records to the transaction. Every call must name the same partition. The request is not
    * retried after a leader change, so success proves that earlier reads from {@code leader} did not
-   * come from a deposed leader.
+   * come from a broker that had already lost its leadership.
    */
   public void send(
       PartitionClient partition, Endpoint leader, List<KeyValue> records, Deadline deadline) {
@@ -232,14 +233,15 @@ public final class GroupProducer {
   }
 
   /**
-   * Aborts the transaction and invalidates the producer. The coordinator can mistake a fenced
-   * producer's abort for a retry, so the epoch in its response is not used.
+   * Aborts the transaction and invalidates the producer. The epoch in the response is never used,
+   * because the coordinator can mistake a fenced producer's abort request for a retry and accept
+   * it.
    */
   public void abort(Deadline deadline) {
     try {
       end(false, deadline);
     } catch (KafkaException e) {
-      // The next init or the transaction timeout aborts it instead.
+      // The next init() or the transaction timeout aborts the transaction instead.
     }
     invalidate();
   }
@@ -258,22 +260,25 @@ public final class GroupProducer {
     if (ended.producerId() >= 0) {
       startEpoch(ended.producerId(), ended.producerEpoch());
     }
-    // Without a new epoch, a delayed request could become part of the next transaction.
+    // After a retry, require init(): its new epoch keeps a delayed request out of the next
+    // transaction.
     initialized = !resent;
   }
 
   private AbstractResponse coordinate(AbstractRequest.Builder<?> request, Deadline deadline) {
     return retry(
-        coordinator, deadline, to -> ProtocolClient.checked(client.send(to, request, deadline)));
+        coordinator,
+        deadline,
+        endpoint -> ProtocolClient.checked(client.send(endpoint, request, deadline)));
   }
 
   private <T> T retry(Route route, Deadline deadline, Function<Endpoint, T> operation) {
     return client.retry(
         route,
         deadline,
-        to -> {
+        endpoint -> {
           try {
-            return operation.apply(to);
+            return operation.apply(endpoint);
           } catch (RetriableException e) {
             resent |= !(e instanceof ConcurrentTransactionsException);
             throw e;

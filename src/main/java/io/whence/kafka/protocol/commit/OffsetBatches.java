@@ -22,7 +22,9 @@ public final class OffsetBatches {
 
   private OffsetBatches() {}
 
-  /** Returns an upper bound of an offset's size in the offsets topic. */
+  /**
+   * Returns an upper bound on the size of one offset commit record in {@code __consumer_offsets}.
+   */
   public static int recordBytes(String group, String topic, String metadata) {
     return RECORD_OVERHEAD + Utils.utf8Length(group) + topic.length() + Utils.utf8Length(metadata);
   }

@@ -41,7 +41,10 @@ public final class OffsetRequests {
 
   private final ProtocolClient client;
 
-  /** Log start and end offsets, and the stable committed offsets in the form of {@link #fetch}. */
+  /**
+   * The log start offsets, log end offsets and stable committed offsets of some partitions. {@code
+   * committed} follows the same conventions as the result of {@link #fetch}.
+   */
   public record Snapshot(
       Map<TopicPartition, Long> starts,
       Map<TopicPartition, Long> ends,
@@ -52,8 +55,8 @@ public final class OffsetRequests {
   }
 
   /**
-   * Reads committed offsets. As with AdminClient, a partition without an offset maps to null, and
-   * an unreadable or unstable one is omitted.
+   * Reads committed offsets. As with AdminClient, a partition without an offset maps to null, and a
+   * partition whose offset is unreadable or unstable (part of an open transaction) is omitted.
    */
   public Map<TopicPartition, OffsetAndMetadata> fetch(
       String group, List<TopicPartition> partitions, boolean stable, Deadline deadline) {
@@ -65,8 +68,8 @@ public final class OffsetRequests {
   }
 
   /**
-   * Reads log bounds and committed offsets in one round trip. Returns empty after any error,
-   * because the leaders may be outdated.
+   * Reads log bounds and committed offsets in one round trip. Does not retry, because {@code
+   * leaders} may be outdated; returns empty after any error.
    */
   public Optional<Snapshot> trySnapshot(
       String group,

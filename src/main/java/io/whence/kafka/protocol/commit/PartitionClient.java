@@ -45,7 +45,7 @@ public final class PartitionClient {
 
   /** Receives log entries in offset order. */
   public interface Listener {
-    /** {@code producerId} is negative outside a transaction. */
+    /** Receives a data record. {@code producerId} is negative outside a transaction. */
     void onRecord(long offset, long producerId, KeyValue record);
 
     default void onMarker(long producerId, boolean committed) {}
@@ -152,7 +152,7 @@ public final class PartitionClient {
       Endpoint leader,
       MemoryRecords batch,
       @Nullable String transactionalId,
-      boolean version2,
+      boolean transactionV2,
       Deadline deadline) {
     var data =
         new ProduceRequestData()
@@ -167,7 +167,7 @@ public final class PartitionClient {
     var request =
         new ProduceRequest.Builder(
             ApiKeys.PRODUCE.oldestVersion(),
-            version2
+            transactionV2
                 ? LAST_VERSION_BY_NAME
                 : ProduceRequest.LAST_STABLE_VERSION_BEFORE_TRANSACTION_V2,
             data);

@@ -27,13 +27,15 @@ import org.apache.kafka.common.requests.AbstractResponse;
 
 /**
  * Sends Kafka requests on the calling thread and caches coordinators, which AdminClient looks up
- * for every call. It keeps one set of connections per concurrent caller. Thread safety:
- * thread-safe.
+ * for every call. It keeps one set of connections per concurrent caller. Thread-safe.
  */
 public final class ProtocolClient implements AutoCloseable {
   private static final int MAX_ROUTES = 40_000;
 
-  /** Sessions close after this idle time, which releases the connections of a burst of commits. */
+  /**
+   * Sessions are closed after this idle time, to release the extra connections opened during a
+   * burst of commits.
+   */
   private static final Duration MAX_IDLE = Duration.ofMinutes(3);
 
   private final Connector connector;
@@ -50,7 +52,10 @@ public final class ProtocolClient implements AutoCloseable {
 
   private record Idle(BrokerSession session, Deadline expiry) {}
 
-  /** Connects on first use. The settings must include {@code transaction.timeout.ms}. */
+  /**
+   * Creates a client, which connects on first use. The settings must include {@code
+   * transaction.timeout.ms}.
+   */
   public ProtocolClient(
       ClientFactory clients, Map<String, Object> settings, Duration requestTimeout) {
     connector = clients.connector(settings);
@@ -93,8 +98,8 @@ public final class ProtocolClient implements AutoCloseable {
   }
 
   /**
-   * Sends a read-only request. The first attempt gets only part of the time, so that it can be
-   * repeated on a new connection if the old one was dropped silently.
+   * Sends a read-only request. The first attempt uses a shorter timeout, so that the request can be
+   * retried on a new connection if the old one was dropped silently.
    */
   <T> T read(
       Route route,

@@ -52,8 +52,8 @@ final class BatchHeaderScanner {
   }
 
   /**
-   * Returns whether the next batch is complete. Brokers cut a response at its size limit, even in
-   * the middle of a batch.
+   * Returns whether the next batch is complete. Brokers truncate a response at its size limit, even
+   * in the middle of a batch.
    */
   private boolean isComplete(ByteBuffer buffer) {
     int remaining = buffer.limit() - end;
@@ -77,7 +77,7 @@ final class BatchHeaderScanner {
     return new FetchPosition(nextOffset, lastEpoch);
   }
 
-  /** Returns the fault of the batch at {@link #end}, if that batch is invalid. */
+  /** Returns the validation error of the batch at {@link #end}, if that batch is invalid. */
   Optional<BatchFault> fault() {
     return fault;
   }

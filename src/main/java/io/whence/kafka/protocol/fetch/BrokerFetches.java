@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The Fetch session with one broker, for the partitions that the broker leads or serves as a {@link
  * ReadReplica}. At most one request is in flight, and no request is sent while two responses are
- * awaiting delivery. Confined to the I/O thread.
+ * still waiting to be processed by the worker thread. Confined to the I/O thread.
  *
- * <p>The session pauses after a small response. If a lookup is waiting for a partition's records
- * during that pause, an <i>expedited</i> Fetch is sent. It has no session and lists only the
- * awaited partitions.
+ * <p>After a small response, the next Fetch is delayed briefly. If a client's lookup is waiting for
+ * a partition's records during that delay, an <i>expedited</i> Fetch is sent immediately. It is a
+ * sessionless request that lists only the partitions that lookups are waiting for.
  */
 final class BrokerFetches {
   private static final long NO_TIMEOUT_MS = Long.MAX_VALUE;

@@ -12,12 +12,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The I/O thread's proxy for a {@link PartitionFeed}. It runs each call on the {@link FeedWorker}.
- * Only the I/O thread uses it, except for {@link #remove}.
+ * The I/O thread's proxy for a {@link PartitionFeed}, the callback that receives a partition's
+ * fetched records. It runs each call on the {@link FeedWorker}. Only the I/O thread uses it, except
+ * for {@link #remove}.
  *
- * <p>Invariants: the feed is not called after its removal. After a call throws, the remaining calls
- * of the same position generation (see {@link PartitionFetchState}) are skipped. At most one fault
- * report is queued between two other calls.
+ * <p>Invariants: the feed is not called after its removal. Each call has a <i>generation</i>, a
+ * number that is incremented whenever the fetch position is reset. After a call throws, the
+ * remaining calls of its generation are skipped. Consecutive queued fault reports are merged, so
+ * that only the latest is delivered.
  */
 final class FeedHandle {
   /** Matches no generation, so an exception while reporting a fault does not skip any delivery. */

@@ -6,10 +6,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * Calls the {@link PartitionFeed}s on a separate thread, so that the I/O thread can continue
- * fetching. Tasks run in order, and no task starts after {@link #stop}. The callers bound the
- * queue: they submit at most two responses per broker, one position request per partition, and one
- * fault per partition between those tasks. Thread-safe.
+ * Runs the {@link PartitionFeed} callbacks, which process fetched records, on a separate thread, so
+ * that the I/O thread can continue fetching. Tasks run in order, and no task starts after {@link
+ * #stop}. The queue has no capacity limit, because its callers limit what they queue: at most two
+ * Fetch responses per broker, one request for the fetch position per partition, and no two
+ * consecutive error reports for a partition. Thread-safe.
  */
 final class FeedWorker implements Runnable {
   private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>();

@@ -64,7 +64,10 @@ final class FetchAssignment {
             });
   }
 
-  /** Reads a feed's position again, and discards the responses in flight for it. */
+  /**
+   * Rereads the fetch position from a partition's feed (the callback that receives its records),
+   * and discards any in-flight responses for the old position.
+   */
   void reposition(FeedHandle feed) {
     find(feed)
         .ifPresent(

@@ -11,7 +11,7 @@ import org.apache.kafka.common.config.AbstractConfig;
 /**
  * The memory and time limits of a fetcher. At most two responses per broker are in memory.
  *
- * @param maxBytes the record bytes per response; a single larger batch is still returned
+ * @param maxBytes the maximum record bytes per response; a single larger batch is still returned
  * @param partitionMaxBytes the same limit per partition
  * @param maxWait how long a broker may wait for new records
  * @param pause the shortest pause after a response of less than 64 KiB
@@ -67,9 +67,9 @@ public record FetchLimits(
   }
 
   /**
-   * Returns the maximum wait for a Fetch of records that exist but were missing from the previous
-   * response. Kafka 3.7 cancels a read from tiered storage when the Fetch's wait expires, so a
-   * short wait would never make progress.
+   * Returns the Fetch wait time for a stalled partition: one for which the broker returned no
+   * records although the fetch offset is below the high watermark. Kafka 3.7 cancels a read from
+   * tiered storage when the Fetch's wait expires, so a short wait would never make progress.
    */
   int stalledWaitMillis() {
     return (int)

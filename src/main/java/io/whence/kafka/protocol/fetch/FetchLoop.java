@@ -103,7 +103,7 @@ final class FetchLoop implements Runnable {
     }
   }
 
-  /** Waits without polling the client, because polling would retry the login. */
+  /** Waits without polling the client, because polling would immediately retry a rejected login. */
   private void sleep(long millis) {
     try {
       context

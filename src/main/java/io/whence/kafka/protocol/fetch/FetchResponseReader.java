@@ -23,8 +23,9 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.FetchResponse;
 
 /**
- * Reads one Fetch response. It advances the positions of its partitions and collects the deliveries
- * for their feeds. Not thread-safe.
+ * Reads one Fetch response. It advances each partition's fetch position and collects
+ * <i>deliveries</i>: tasks that pass the results to the partition's {@link PartitionFeed} callback
+ * on the worker thread. Not thread-safe.
  */
 final class FetchResponseReader {
   private final String broker;
@@ -48,8 +49,9 @@ final class FetchResponseReader {
    * Creates a reader.
    *
    * @param broker the broker's name in error messages
-   * @param sessionBounds the bounds that the broker has sent in this session and will not repeat;
-   *     the reader updates them
+   * @param sessionBounds each partition's log start offset, high watermark and last stable offset
+   *     as last sent in this Fetch session; incremental responses omit unchanged partitions. The
+   *     reader updates this map
    * @param sentNanos when the request was sent
    */
   FetchResponseReader(
@@ -101,8 +103,9 @@ final class FetchResponseReader {
   }
 
   /**
-   * Returns the leader's bounds for a response, substituting them if the response came from a
-   * follower. A response in which the leader itself serves the records ends the redirect.
+   * Returns the log bounds to deliver with a response. For a follower's response, these are bounds
+   * that the leader reported earlier. If the leader itself served the records, this method also
+   * stops fetching from the follower.
    */
   private FetchedBounds leaderBounds(RequestedPartition requested, FetchedBounds reported) {
     ReadReplica replica = requested.replica();
@@ -118,8 +121,8 @@ final class FetchResponseReader {
   }
 
   /**
-   * Confirms the bounds of a partition that an incremental response omitted because it has not
-   * changed.
+   * Handles a partition that an incremental response omitted because it has not changed, by
+   * reporting that its cached bounds are still current.
    */
   void unchanged(RequestedPartition requested) {
     FetchedBounds cachedBounds = sessionBounds.get(requested.state().partition());
@@ -169,7 +172,7 @@ final class FetchResponseReader {
         scanner.isOldFormat() ? ErrorReason.UNSUPPORTED_FORMAT : ErrorReason.DAMAGED_LOG;
     String problem = scanner.fault().map(BatchFault::toString).orElse("incomplete batch");
     KafkaFault fault = new KafkaFault(reason, "fetched from " + broker + ": " + problem);
-    // An incomplete batch was cut off by the response size limit. It comes first in the next
+    // An incomplete batch was truncated by the response size limit. It comes first in the next
     // response, so retry quickly.
     state.fail(fault, scanner.fault().isPresent() ? RetryDelay.SLOWEST : RetryDelay.QUICK, nowMs);
   }
@@ -178,7 +181,7 @@ final class FetchResponseReader {
     int epoch = data.divergingEpoch().epoch();
     long end = data.divergingEpoch().endOffset();
     state.forgetPosition();
-    // Backs off in case the feed does not truncate and diverges again.
+    // Back off, so that a feed that fails to truncate its log does not cause a busy loop.
     state.delay(RetryDelay.QUICK, nowMs);
     deliver(state, feed -> feed.diverged(epoch, end));
     requestPosition(state);

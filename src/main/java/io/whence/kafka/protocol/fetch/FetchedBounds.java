@@ -18,7 +18,10 @@ public record FetchedBounds(
     int leaderEpoch,
     long asOfNanos) {
 
-  /** Returns the same bounds, confirmed by a later request. */
+  /**
+   * Returns a copy with the epoch and send time of a later request that found the offsets
+   * unchanged.
+   */
   FetchedBounds asOf(int epoch, long nanos) {
     return new FetchedBounds(logStartOffset, highWatermark, lastStableOffset, epoch, nanos);
   }

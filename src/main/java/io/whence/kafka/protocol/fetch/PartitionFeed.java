@@ -34,13 +34,14 @@ public interface PartitionFeed {
   /**
    * Receives the next records.
    *
-   * @param batches complete v2 batches in offset order, from position 0 to the limit, or none if
-   *     only the bounds changed. The first may start before the fetch position. Only their sizes
-   *     and offsets were validated. The buffer must not be modified or used after the call
+   * @param batches complete v2 batches in offset order, from position 0 to the limit, or an empty
+   *     buffer if only the log bounds changed. The first batch may start before the fetch position.
+   *     Only the batches' sizes and offsets have been validated. The buffer must not be modified or
+   *     used after the call
    */
   void fetched(ByteBuffer batches, FetchedBounds bounds);
 
-  /** Confirms that the log start and high watermark were unchanged at a later time. */
+  /** Reports that a later Fetch found the log start offset and high watermark unchanged. */
   void unchanged(FetchedBounds bounds);
 
   /**
@@ -60,7 +61,8 @@ public interface PartitionFeed {
   void outOfRange();
 
   /**
-   * Reports each distinct fault once. The next {@link #fetched} or {@link #unchanged} clears it.
+   * Reports that fetching is failing. Repeats of the same error are not reported. The next call to
+   * {@link #fetched} or {@link #unchanged} means that fetching has recovered.
    */
   void failed(KafkaFault fault);
 

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariant: a response is used only if it was requested for the current position. Whenever the
  * position is reset, the <i>generation</i> number is incremented, and responses from earlier
- * generations are no longer delivered to the feed.
+ * generations are no longer delivered to the <i>feed</i>, the {@link PartitionFeed} callback that
+ * stores the partition's records.
  */
 final class PartitionFetchState {
   /** The number of consecutive transient errors that are tolerated before a fault is reported. */
@@ -135,8 +136,8 @@ final class PartitionFetchState {
   }
 
   /**
-   * Returns the milliseconds until {@code target} should be polled for its log bounds, if it is the
-   * leader and a follower serves the records. Otherwise returns 0.
+   * While a follower serves the records, the leader is only polled periodically for its log bounds.
+   * Returns the milliseconds until the next poll if {@code target} is that leader, and otherwise 0.
    */
   long pollInMs(BrokerFetches target, long nowMs) {
     return replica != null && isLedBy(target) ? replica.leaderPollInMs(nowMs) : 0;
@@ -212,9 +213,9 @@ final class PartitionFetchState {
   }
 
   /**
-   * Returns whether to expedite a fetch from the leader, because a lookup is waiting for records
-   * beyond the position. Returns true only once per awaited offset, so that a leader that returns
-   * no records is not polled in a loop.
+   * Returns whether to fetch from the leader without the usual pause, because a lookup is waiting
+   * for records beyond the position. Returns true only once per awaited offset, so that a leader
+   * that returns no records is not polled in a loop.
    */
   boolean takeExpedite() {
     long awaited = feed.awaitedOffset();
@@ -291,7 +292,10 @@ final class PartitionFetchState {
     }
   }
 
-  /** Reports a general fault without replacing a more specific one. */
+  /**
+   * Reports a generic fault, unless the partition already has a fault, which is usually more
+   * specific.
+   */
   void reportUnlessFailing(KafkaFault failure) {
     if (fault == null) {
       report(failure);

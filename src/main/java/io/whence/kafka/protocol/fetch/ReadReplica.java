@@ -2,8 +2,9 @@ package io.whence.kafka.protocol.fetch;
 
 /**
  * The preferred read replica that a leader chose for {@code client.rack} (KIP-392). Records are
- * fetched from this follower. Log bounds and freshness come only from the leader, which is polled
- * regularly and repeats its redirect in each response.
+ * fetched from this follower. The log start offset and high watermark are taken only from the
+ * leader, which is polled regularly and names the preferred replica again (a <i>redirect</i>) in
+ * each response.
  *
  * <p>The leader does not check for divergence when it redirects, so its bounds are delivered only
  * together with a successful response from the follower. Used by the I/O thread only.
@@ -15,8 +16,9 @@ final class ReadReplica {
   private FetchedBounds latestLeaderBounds;
 
   /**
-   * Leader bounds that stay fixed until the follower reaches them. On a busy partition, the
-   * follower might never reach the latest bounds.
+   * An earlier copy of the leader's bounds, kept until the follower reaches its high watermark. Lag
+   * is measured against this copy, because on a busy partition the follower might never reach the
+   * latest high watermark.
    */
   private FetchedBounds targetBounds;
 

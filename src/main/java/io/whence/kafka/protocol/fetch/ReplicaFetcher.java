@@ -18,8 +18,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * sends Fetch requests, and a worker thread delivers the responses to each {@link PartitionFeed}.
  * The fetcher handles leader changes and reconnects, and reports only persistent faults.
  *
- * <p>Invariant: each delivery continues where the previous delivery ended, or at the position that
- * the feed reported. Records of a recreated topic are never delivered. Thread-safe.
+ * <p>Invariant: the records passed to a feed continue where the previous ones ended, or at the
+ * position that the feed returned from {@link PartitionFeed#position}. Records of a recreated topic
+ * are never delivered. Thread-safe.
  */
 public final class ReplicaFetcher implements AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(1_900);

@@ -11,8 +11,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The high watermark requests of one RPC for several partitions of a topic. Each partition is an
- * entry, identified by its index, and is completed once. Thread safety: thread-safe once submitted.
+ * A batch of high watermark lookups that one RPC needs for partitions of a topic. Each partition
+ * has one <i>entry</i>, which is identified by its index in the batch and is completed exactly
+ * once. Thread-safe once submitted.
  */
 public final class LogEndBatch {
   private final String topic;
@@ -22,7 +23,10 @@ public final class LogEndBatch {
   private final int[] knownEpochs;
   private final int[] leaderEpochs;
 
-  /** Each end offset plus one, so that 0 means pending. Writing it publishes the leader epoch. */
+  /**
+   * Each entry's high watermark plus one, so that 0 means pending. Writing an element also makes
+   * the entry's leader epoch visible to other threads.
+   */
   private final AtomicLongArray ends;
 
   private final Map<Integer, Throwable> failures = new ConcurrentHashMap<>();
@@ -33,8 +37,8 @@ public final class LogEndBatch {
   /**
    * Creates an empty batch.
    *
-   * @param fallback queries the entries that {@link LogEndClient} declines by other means, such as
-   *     the admin client; it must not block
+   * @param fallback receives the entries that {@link LogEndClient} declines (cannot resolve
+   *     quickly), and resolves them another way, such as with the admin client; it must not block
    */
   public LogEndBatch(
       String topic, TopicId topicId, int capacity, BiConsumer<LogEndBatch, int[]> fallback) {

@@ -14,8 +14,9 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One ListOffsets request for log ends, shared by all calls that arrived before it was sent. Thread
- * safety: confined to the I/O thread.
+ * One ListOffsets request for log ends, shared by all calls that arrived before it was sent. Each
+ * call contributes <i>entries</i>, one per partition of its {@link LogEndBatch}. Confined to the
+ * I/O thread.
  */
 final class LogEndRequest {
   /** Added to leader epochs so that they are all positive, including the -1 of an unknown epoch. */
@@ -130,7 +131,10 @@ final class LogEndRequest {
     }
   }
 
-  /** Declines the entries that are not complete, and returns whether there were any. */
+  /**
+   * Passes the entries that have no result to their batch's fallback lookup, and returns whether
+   * there were any.
+   */
   boolean declineRest() {
     boolean anyDeclined = false;
     for (Topic topic : topics.values()) {

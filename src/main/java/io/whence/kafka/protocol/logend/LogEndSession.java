@@ -18,9 +18,11 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes log end requests to leaders, with one request in flight per broker. An entry is never
- * added to a request that was already sent, because the broker may have read the offset before the
- * RPC started. Thread safety: confined to the I/O thread.
+ * Routes log end requests to leaders, with one request in flight per broker. An <i>entry</i> (one
+ * partition of a {@link LogEndBatch}) never shares a request that was already sent, because the
+ * broker may have read the offset before the entry's RPC started. An entry that cannot be resolved
+ * quickly is <i>declined</i>: it is passed to the batch's fallback lookup. Confined to the I/O
+ * thread.
  */
 final class LogEndSession implements NetworkLoop.Session<List<LogEndBatch>> {
   /**

@@ -33,8 +33,8 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 
 /**
- * A Fetch or ListOffsets request that batches compatible partition requests for one leader. Thread
- * safety: confined to the I/O thread.
+ * A Fetch or ListOffsets request that batches compatible partition requests for one leader.
+ * Confined to the I/O thread.
  */
 final class LeaderRequest {
   private static final int MAX_FETCH_BYTES = 8 << 20;

@@ -12,13 +12,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A ListOffsets or Fetch for one partition, retried until its deadline. Thread safety: confined to
- * the I/O thread once queued.
+ * A ListOffsets or Fetch for one partition, retried until its deadline. Confined to the I/O thread
+ * once queued.
  */
 final class PartitionRequest implements LeaderRouter.Routable {
   /**
-   * The retry period. It covers a leader change, but lets a request for an offline partition fail
-   * well before its deadline.
+   * How long to keep retrying after the first error. This is long enough for a leader change, but
+   * lets a request for an offline partition fail well before its deadline.
    */
   private static final long RETRY_FOR_MS = 2_000;
 
@@ -45,7 +45,7 @@ final class PartitionRequest implements LeaderRouter.Routable {
     FETCH
   }
 
-  /** {@code value} is the timestamp to search for or the offset to fetch. */
+  /** Creates a request. {@code value} is the timestamp to search for or the offset to fetch. */
   PartitionRequest(Brokers.Target target, Api api, long value, int maxBytes, long deadlineMs) {
     this.target = target;
     this.api = api;

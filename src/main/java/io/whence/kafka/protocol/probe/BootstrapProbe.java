@@ -38,8 +38,8 @@ public final class BootstrapProbe {
   private static final String ID = "0";
 
   /**
-   * This limit also rejects a TLS alert, whose first bytes would be read as a response size of 336
-   * MiB.
+   * The response size limit. It also rejects a TLS alert, whose first bytes would be read as a
+   * response size of 336 MiB.
    */
   private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
@@ -47,8 +47,8 @@ public final class BootstrapProbe {
    * The outcome of a probe. Both components are empty if the address did not respond in time.
    *
    * @param brokers the advertised listeners, if the address returned metadata
-   * @param problem the failure and its remedy, worded to follow the address, such as "did not
-   *     accept the connection"
+   * @param problem the failure and its remedy, as a phrase that is printed after the address, such
+   *     as "did not accept the connection"
    */
   public record Result(List<Broker> brokers, Optional<String> problem) {}
 

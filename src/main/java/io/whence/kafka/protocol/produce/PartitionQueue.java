@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The unacknowledged batches of one partition. Only the first batch is ever in flight. If the
  * broker may already have written that batch, retries keep its producer ID and sequence number, so
- * that the broker discards the duplicate. Thread safety: confined to the I/O thread.
+ * that the broker discards the duplicate. Confined to the I/O thread.
  */
 final class PartitionQueue implements LeaderRouter.Routable {
   private static final long BACKOFF_MS = 100;
@@ -32,8 +32,8 @@ final class PartitionQueue implements LeaderRouter.Routable {
   private @Nullable Producer producer;
 
   /**
-   * The last producer ID used in this partition. It cannot be adopted again, because its sequence
-   * numbers would restart at 0.
+   * The last producer ID used in this partition. Once discarded, it must not be reused, because its
+   * sequence numbers would restart at 0.
    */
   private long usedProducerId = -1;
 
@@ -81,8 +81,8 @@ final class PartitionQueue implements LeaderRouter.Routable {
   }
 
   /**
-   * Fails the batches that have waited since {@code cutoffMs} without the partition making
-   * progress.
+   * Fails the batches that were queued before {@code cutoffMs}, unless a batch is in flight or was
+   * acknowledged since then.
    */
   void expire(long cutoffMs) {
     while (!inFlight
@@ -202,7 +202,7 @@ final class PartitionQueue implements LeaderRouter.Routable {
     }
   }
 
-  private void fail(KafkaFault cause, Object... facts) {
+  private void fail(KafkaFault cause, Object... errorMetadata) {
     PendingBatch batch = batches.remove();
     if (mayBeWritten) {
       // Discard the producer ID. Otherwise, the broker could treat the next batch as a duplicate of
@@ -215,7 +215,7 @@ final class PartitionQueue implements LeaderRouter.Routable {
           WhenceException.OUTCOME,
           WhenceException.UNKNOWN);
     } else {
-      batch.fail(cause, facts);
+      batch.fail(cause, errorMetadata);
     }
   }
 }

@@ -23,9 +23,9 @@ record PendingBatch(
     return timestampsMs.size();
   }
 
-  void fail(KafkaFault fault, Object... facts) {
+  void fail(KafkaFault fault, Object... errorMetadata) {
     TopicPartition partition = target.partition();
-    Stream<Object> names =
+    Stream<Object> partitionMetadata =
         Stream.of(
             "source",
             target.source(),
@@ -37,6 +37,6 @@ record PendingBatch(
         WhenceException.of(
             fault.reason(),
             "cannot append to " + partition + ": " + fault.message(),
-            Stream.concat(names, Stream.of(facts)).toArray()));
+            Stream.concat(partitionMetadata, Stream.of(errorMetadata)).toArray()));
   }
 }

@@ -36,11 +36,10 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
   private static final long BUSY_POLL_MS = 20;
   private static final long IDLE_MS = 120_000;
 
-  /**
-   * Upper bounds for a request's header, and for the fields around a batch except the topic name.
-   */
+  /** An upper bound on the size of a request's header. */
   private static final int REQUEST_OVERHEAD_BYTES = 1_024;
 
+  /** An upper bound on the request bytes needed per batch, excluding its records and topic name. */
   private static final int BATCH_OVERHEAD_BYTES = 40;
 
   private final LeaderRouter router;

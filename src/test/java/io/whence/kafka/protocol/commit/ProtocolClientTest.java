@@ -59,7 +59,7 @@ class ProtocolClientTest {
   }
 
   @Test
-  void repeatedRequests_sendFindCoordinatorOnlyAfterItMoves() {
+  void repeatedRequests_resendFindCoordinatorOnlyAfterCoordinatorMoves() {
     assertThat(fetch(requests)).isEqualTo(1);
     assertThat(fetch(requests)).isEqualTo(1);
     assertThat(count(ApiKeys.FIND_COORDINATOR)).isEqualTo(1);
@@ -101,7 +101,7 @@ class ProtocolClientTest {
   }
 
   @Test
-  void readOnADroppedConnection_isRepeatedOnANewOne() {
+  void readRequestOnDroppedConnection_isRetriedOnNewConnection() {
     fetch(requests);
     cluster.dropConnectionsSilently();
     long startMs = cluster.nowMs();

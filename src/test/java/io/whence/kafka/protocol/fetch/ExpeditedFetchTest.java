@@ -115,7 +115,7 @@ class ExpeditedFetchTest {
   }
 
   @Test
-  void afterAnExpeditedFetch_sessionNeitherRepeatsRecordsNorReportsOldBounds() {
+  void afterExpeditedFetch_nextSessionFetchDeliversNoDuplicatesOrStaleHighWatermark() {
     log.append(2);
     feed.await(3);
     cluster.runUntil(() -> feed.nextOffset() == 3);

@@ -70,7 +70,7 @@ class FeedHandleTest {
   }
 
   @Test
-  void feedThrows_remainingCallsOfSameGenerationAreSkipped() throws Exception {
+  void feedCallbackThrows_queuedCallsForSameFetchPositionAreSkipped() throws Exception {
     List<String> executedCalls = Collections.synchronizedList(new ArrayList<>());
 
     deliver(3, throwing());
@@ -90,7 +90,7 @@ class FeedHandleTest {
   }
 
   @Test
-  void faultQueuedAfterDelivery_leavesFeedFailing() throws Exception {
+  void errorQueuedAfterRecords_isReportedAfterTheRecordsAreDelivered() throws Exception {
     KafkaFault first = new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "first");
     KafkaFault last = new KafkaFault(ErrorReason.NOT_AUTHORIZED, "last");
 

@@ -142,7 +142,7 @@ class FetchResponseReaderTest {
   }
 
   @Test
-  void partitionOmittedFromResponse_isConfirmedOnlyIfSessionHasItsBounds() {
+  void partitionOmittedFromResponse_isReportedUnchangedOnlyIfItsOffsetsAreCached() {
     reader.unchanged(state.toRequestedPartition());
     assertThat(reader.deliveries()).isEmpty();
     sessionBounds.put(state.partition(), new FetchedBounds(1, 2, 2, 0, 5));
@@ -154,7 +154,7 @@ class FetchResponseReaderTest {
   }
 
   @Test
-  void responseForAnOldPosition_updatesOnlyTheSessionBounds() {
+  void responseForOutdatedFetchPosition_onlyUpdatesCachedLogOffsets() {
     RequestedPartition outdatedRequest = state.toRequestedPartition();
     state.forgetPosition();
     state.feed().position(state.expectPosition()).run();
@@ -251,7 +251,7 @@ class FetchResponseReaderTest {
   }
 
   @Test
-  void emptyFetchBelowTheHighWatermark_stalledUntilCaughtUp() {
+  void emptyFetchBelowHighWatermark_marksPartitionStalledUntilItCatchesUp() {
     reader.read(state.toRequestedPartition(), data(Errors.NONE).setRecords(records(2)));
     assertThat(state.isStalled()).isFalse();
     reader.unchanged(state.toRequestedPartition());

@@ -50,7 +50,7 @@ class LimitedBandwidthIT {
 
   @ParameterizedTest
   @CsvSource({"consumer_byte_rate, 10000", "request_percentage, 0.00001"})
-  void throttledResponses_doNotConfirmStaleHighWatermark(String quota, double value)
+  void throttledFetchResponses_doNotReportStaleHighWatermarkAsCurrent(String quota, double value)
       throws Exception {
     TopicId id = topics.create(quota, 2, Map.of());
     topics.produce(quota, 0, 10);

@@ -103,7 +103,7 @@ class ReplicaFetcherIT {
   }
 
   @Test
-  void idlePartition_boundsAreConfirmedByEachFetch() {
+  void idlePartition_eachFetchReportsLogOffsetsAsUnchanged() {
     TopicId id = topics.create("idle", 2, Map.of());
     topics.produce("idle", 0, 10);
     try (TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers())) {
@@ -220,7 +220,7 @@ class ReplicaFetcherIT {
   }
 
   @Test
-  void blockedFeed_pausesFetchingWithoutLosingRecords() throws InterruptedException {
+  void blockedRecordCallback_pausesFetchingWithoutLosingRecords() throws InterruptedException {
     TopicId id = topics.create("slow", 1, Map.of());
     topics.produce("slow", 0, 30_000, 100, Map.of());
     FetchLimits small = limits(256 << 10, 64 << 10);
@@ -261,7 +261,7 @@ class ReplicaFetcherIT {
   }
 
   @Test
-  void feedThrows_recordsAreRedeliveredAndOtherPartitionsContinue() {
+  void recordCallbackThrows_recordsAreRedeliveredAndOtherPartitionsContinue() {
     TopicId id = topics.create("throwing", 2, Map.of());
     topics.produce("throwing", 0, 100);
     topics.produce("throwing", 1, 100);

@@ -66,7 +66,7 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void idlePartition_boundsAreTimestampedWithRequestSendTime() {
+  void idlePartition_reportedLogOffsetsCarryFetchRequestSendTime() {
     replicate(3);
     int confirmations = feed.unchangedCount();
 
@@ -78,7 +78,7 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void throttledFetch_doesNotConfirmFreshness() {
+  void throttledFetch_doesNotReportPartitionAsUpToDate() {
     feed.limit(new Bandwidth(64 << 20, cluster::nanos));
     replicate(10);
     FetchedBounds confirmed = feed.bounds();
@@ -181,7 +181,7 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void allBrokersDownAndBootstrapRetired_resumesFromKnownBrokers() {
+  void fullOutageAndBootstrapAddressUnreachable_fetchingResumesViaCachedBrokerAddresses() {
     replicate(1);
     cluster.retireBootstrapAddress();
     broker1.stop();

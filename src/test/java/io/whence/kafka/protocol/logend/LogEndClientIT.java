@@ -35,7 +35,8 @@ class LogEndClientIT {
   private TopicId id;
 
   @Test
-  void realBroker_returnsCurrentLogEndsAndDeclinesStaleOrUnreachablePartitions() throws Exception {
+  void realBroker_returnsLogEndOffsetsAndUsesFallbackForStaleOrUnreachablePartitions()
+      throws Exception {
     try (KafkaBroker broker = KafkaBroker.start(Map.of());
         Admin admin = broker.admin()) {
       KafkaTopics.create(admin, "ends", 2);

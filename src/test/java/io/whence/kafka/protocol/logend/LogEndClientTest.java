@@ -81,7 +81,7 @@ class LogEndClientTest {
   }
 
   @Test
-  void unresponsiveLeader_partitionIsDeclinedBeforeRequestTimeout() {
+  void unresponsiveLeader_lookupFallsBackBeforeRequestTimeout() {
     broker1.silence();
     LogEndBatch batch = submit(0, 1);
 
@@ -90,7 +90,7 @@ class LogEndClientTest {
   }
 
   @Test
-  void leaderChange_partitionIsDeclinedUntilMetadataRefresh() {
+  void leaderChange_lookupUsesFallbackUntilMetadataIsRefreshed() {
     cluster.partition("t", 0).elect(2);
     cluster.partition("t", 0).append(7);
 
@@ -99,7 +99,7 @@ class LogEndClientTest {
   }
 
   @Test
-  void rejectedLogin_declinesCallsWithoutRetryingLogin() {
+  void rejectedLogin_lookupsUseFallbackWithoutRetryingLogin() {
     broker1.stop();
     cluster.advance(Duration.ofSeconds(1));
     broker1.recover();

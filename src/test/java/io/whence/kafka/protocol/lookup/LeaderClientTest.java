@@ -73,7 +73,7 @@ class LeaderClientTest {
   }
 
   @Test
-  void leaderChange_isRetriedAtTheNewLeader() {
+  void leaderChange_requestIsRetriedAtTheNewLeader() {
     end(0).join();
     cluster.partition("t", 0).elect(2);
     cluster.partition("t", 0).append(4);

@@ -128,7 +128,7 @@ class BatchProducerTest {
   }
 
   @Test
-  void batchAboveMaxRequestSize_isSentAndADisconnectErrorNamesTheSetting() {
+  void brokerDisconnectsOnOversizedBatch_errorMentionsMaxRequestSize() {
     assertThat(offset(send(0, 2 * MAX_REQUEST_BYTES))).isZero();
 
     firstBroker.limitRequests(MAX_REQUEST_BYTES);
