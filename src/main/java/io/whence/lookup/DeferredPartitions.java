@@ -3,9 +3,10 @@ package io.whence.lookup;
 import java.util.BitSet;
 
 /**
- * The partitions of a topic whose results need a confirmation of the log end. A result computed
- * before the confirmation is provisional, and remains valid unless its partition is marked as
- * outdated. Thread safety: single-writer.
+ * The partitions of a topic whose results are deferred until a confirmation, which fetches the
+ * leader's log end offset and waits for the local replica to reach it. A result computed before the
+ * confirmation is provisional, and remains valid unless its partition is marked as outdated. Not
+ * thread-safe.
  */
 final class DeferredPartitions {
   private final BitSet all = new BitSet();

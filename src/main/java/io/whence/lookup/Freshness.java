@@ -7,13 +7,14 @@ import io.whence.model.WhenceException;
 import io.whence.source.LogSource;
 
 /**
- * Decides which of a request's results need a confirmation of the log end. A record found by
- * searching forward remains the result whatever is appended later, so it needs no confirmation. The
- * log start offset needs none either. Every other result depends on the log end. Thread safety:
- * immutable.
+ * Decides which of a request's results need a confirmation, which fetches the leader's log end
+ * offset and waits for the local replica to reach it. A record found by searching forward remains
+ * the correct result regardless of later appends, so it needs no confirmation. The log start offset
+ * needs none either. Every other result depends on the log end. Immutable.
  *
  * @param usesBrokers whether the source is a replica and the request allows contacting its brokers
- * @param sourceStalenessMs the source's staleness at the start of the request
+ * @param sourceStalenessMs the source's staleness (the time since its last confirmation) at the
+ *     start of the request
  */
 record Freshness(
     LogSource source, boolean usesBrokers, long maxStalenessMs, long sourceStalenessMs) {
@@ -31,7 +32,8 @@ record Freshness(
   }
 
   /**
-   * Staleness is rounded down, so a limit of 0 requires a confirmation even if the staleness is 0.
+   * Returns whether a result needs a confirmation. Staleness is rounded down, so a limit of 0
+   * requires a confirmation even if the staleness is 0.
    */
   boolean needsConfirmation(Position position, Outcome outcome, long stalenessMs) {
     return usesBrokers
@@ -43,7 +45,7 @@ record Freshness(
         && !(position instanceof Position.AtOrAfter && outcome == Outcome.FOUND);
   }
 
-  /** Throws if a partition list exceeds the request's staleness limit. */
+  /** Throws if the age of a topic's cached partition list exceeds the request's staleness limit. */
   void requireListWithinLimit(String topic, long ageMs) {
     if (ageMs > maxStalenessMs) {
       throw WhenceException.of(

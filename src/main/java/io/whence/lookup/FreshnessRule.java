@@ -4,7 +4,11 @@ import io.whence.log.LogSnapshot;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
-/** Decides which results are valid only if the replica has reached its leader's log end. */
+/**
+ * Decides which results are valid only if the replica has reached its leader's log end. Such a
+ * result needs a confirmation: the request fetches the leader's log end offset and waits for the
+ * replica to reach it.
+ */
 public final class FreshnessRule<K, T> {
   private final boolean always;
   private final BiPredicate<K, Supplier<LogSnapshot>> anticipated;
@@ -22,7 +26,10 @@ public final class FreshnessRule<K, T> {
     return new FreshnessRule<>(true, (key, log) -> true, (key, result) -> false);
   }
 
-  /** For results that do not depend on the log end, or that use views from an earlier run. */
+  /**
+   * For results that do not depend on the log end, or whose partitions were already confirmed
+   * earlier in the request.
+   */
   public static <K, T> FreshnessRule<K, T> never() {
     return when((key, log) -> false, (key, result) -> false);
   }
@@ -32,8 +39,8 @@ public final class FreshnessRule<K, T> {
    *
    * @param anticipated predicts from the local snapshot whether a key's result depends on the log
    *     end; an exception counts as true
-   * @param needed determines the same from the actual result; such a result is replaced by an error
-   *     if the confirmation failed
+   * @param needed determines from the actual result whether it depends on the log end; if so, and
+   *     the confirmation failed, the result is replaced by an error
    */
   public static <K, T> FreshnessRule<K, T> when(
       BiPredicate<K, Supplier<LogSnapshot>> anticipated, BiPredicate<K, T> needed) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses where a request reads each partition: the local replica, a peer, the brokers, or a
- * partial replica combined with the brokers. Thread safety: one thread at a time.
+ * partial replica combined with the brokers. Not thread-safe.
  */
 final class LogViews {
   private final PartitionReads reads;
@@ -39,7 +39,7 @@ final class LogViews {
 
   /**
    * The reason why each partition has no local replica. A replica that is opened later in the
-   * request is ignored (invariant I4).
+   * request is ignored, so that all results for a partition come from the same view.
    */
   private final Map<TopicPartition, WhenceException> missingReplicas = new HashMap<>();
 
@@ -50,8 +50,8 @@ final class LogViews {
   private final List<LogViews> otherSources = new ArrayList<>();
 
   /**
-   * The index misses that were already reported, by topic, so that a request with several runs is
-   * counted once.
+   * The index misses (lookups that had to read from the brokers) that were already reported, by
+   * topic. A request that runs several batches of lookups is thus counted once.
    */
   private final Map<String, IndexMiss> reportedMisses = new HashMap<>();
 
@@ -74,7 +74,10 @@ final class LogViews {
     this.cancellation = cancellation;
   }
 
-  /** Returns views of a second source that share this request's budget and rounds. */
+  /**
+   * Returns views of a second source that share this request's scan budget and its batched peer and
+   * broker requests.
+   */
   LogViews and(PartitionReads other) {
     LogViews views = new LogViews(other, rounds, cancellation);
     otherSources.add(views);
@@ -192,7 +195,10 @@ final class LogViews {
         key, null, new RemoteSearch(open(key, null), cause.reason(), Long.MAX_VALUE));
   }
 
-  /** Returns a search of the leader's whole log, for positions that no replica has. */
+  /**
+   * Returns a search of the leader's whole log, for positions that only a broker can resolve, such
+   * as tiered storage offsets.
+   */
   RemoteSearch leader(TopicPartition partition, IsolationLevel isolation) {
     if (reads.source().eventTime().isPresent()) {
       throw WhenceException.of(
@@ -224,8 +230,9 @@ final class LogViews {
   }
 
   /**
-   * Reports the topics and times that lookups had to read from the brokers. Requests an index if a
-   * lookup could not complete without one, or if the topic has had enough such lookups.
+   * Reports the topics and times that lookups had to read from the brokers. Requests an on-demand
+   * index of a topic if a lookup could not complete without one, or if the topic's lookups have
+   * repeatedly fallen back to the brokers.
    */
   void requestIndexes() {
     Map<String, IndexMiss> topics = new HashMap<>();

@@ -8,9 +8,10 @@ import io.whence.source.BrokerWait;
  * The lookup options of one request.
  *
  * @param localOnly whether the request must not contact the brokers
- * @param maxStalenessMs the maximum age of a replica or partition list
- * @param requestsIndexes whether the request counts as a query, which can start, extend and keep an
- *     on-demand index
+ * @param maxStalenessMs the maximum time since a replica or a topic's partition list was last
+ *     checked against Kafka
+ * @param requestsIndexes whether the request may create or extend an on-demand index (a topic's
+ *     replicas, created when queries need them) and prevent its deletion as idle
  */
 public record LookupOptions(
     IsolationLevel isolation,

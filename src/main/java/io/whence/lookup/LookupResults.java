@@ -14,6 +14,7 @@ public final class LookupResults<K, T> {
   /** The results of {@link Search#searchInMemory} by key index; null where it returned none. */
   private final List<@Nullable T> inMemory;
 
+  /** Returns the result of the full search, for keys that have no in-memory result. */
   private final Function<K, T> viewResults;
 
   LookupResults(
@@ -43,7 +44,10 @@ public final class LookupResults<K, T> {
     return viewResults.apply(key);
   }
 
-  /** Returns the staleness of a successful result. */
+  /**
+   * Returns a successful result's staleness: the time since its replica was last known to be in
+   * sync with the leader.
+   */
   public long stalenessMs(int index) {
     TopicPartition partition = partitionOf.apply(keys.get(index));
     return inMemory.get(index) == null

@@ -22,8 +22,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a request's lookups, exchanging rounds of requests with peers and brokers until no lookup is
- * suspended. Thread safety: one thread at a time.
+ * Runs a request's lookups in rounds. A lookup that needs a response from a broker or a peer
+ * (another Whence node) is suspended. Each round sends the queued requests together and retries the
+ * suspended lookups, until none remain. Not thread-safe.
  */
 final class LookupRounds {
   private static final Duration BACKOFF = Duration.ofMillis(25);

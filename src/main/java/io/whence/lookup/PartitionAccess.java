@@ -7,8 +7,9 @@ import io.whence.remote.RemoteSearch;
 import io.whence.resolve.LogView;
 
 /**
- * A search's access to its partition. Only {@link PartitionLookups} creates one, so no search can
- * skip the confirmation. Thread safety: one thread at a time.
+ * Gives a {@link Search} access to its partition. Only {@link PartitionLookups} creates instances,
+ * so no search can bypass the check that the replica has reached the leader's log end. Not
+ * thread-safe.
  */
 public final class PartitionAccess {
   private final LogViews views;
@@ -24,7 +25,10 @@ public final class PartitionAccess {
     this.needsLogEnd = needsLogEnd;
   }
 
-  /** Returns the log at the request's isolation level, wherever it is. */
+  /**
+   * Returns a view of the log at the request's isolation level, backed by the local replica,
+   * another Whence node or the brokers.
+   */
   public LogView view() {
     return view(isolation);
   }
@@ -42,12 +46,18 @@ public final class PartitionAccess {
     return views.reads().snapshot(partition);
   }
 
-  /** Returns a search of the leader's whole log, for positions that no replica has. */
+  /**
+   * Returns a search of the leader's whole log, for positions that only a broker can resolve, such
+   * as tiered storage offsets.
+   */
   public RemoteSearch leader() {
     return views.leader(partition, isolation);
   }
 
-  /** Returns the staleness of the view, which is 0 if it is read entirely from the leader. */
+  /**
+   * Returns the time since the view was last known to be in sync with the leader, or 0 if it is
+   * read entirely from the leader.
+   */
   public long stalenessMs() {
     LogView view = view();
     return view.snapshot().isEmpty()

@@ -25,16 +25,17 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Confirm.</b> If a result depends on the log end, the leader reports its high watermark
  *       and the request waits for the local replica to reach it. All partitions share one round
  *       trip.
- *   <li><b>Search locally.</b> A search reads one snapshot of the replica (I4). An in-memory search
- *       runs during the confirmation, and its result remains valid unless the snapshot changes
+ *   <li><b>Search locally.</b> A search reads one snapshot of the replica. An in-memory search runs
+ *       during the confirmation, and its result remains valid unless the snapshot changes
  *       meanwhile.
  *   <li><b>Try peers.</b> In a Whence cluster, a partition whose local replica is missing,
  *       unhealthy or still warming up skips step 3. It is searched on another node, which confirms
  *       its own log end.
  *   <li><b>Try brokers.</b> Offsets that no replica covers are read from the leader, within the
  *       request's scan budget.
- *   <li><b>Request indexes.</b> An on-demand source counts what step 5 had to read, and indexes it
- *       after repeated requests or if the brokers could not complete the search.
+ *   <li><b>Request indexes.</b> An on-demand source counts the lookups that needed step 5. It
+ *       indexes the topic after repeated such lookups, or if the brokers could not complete the
+ *       search.
  * </ol>
  *
  * <p>Steps 3 to 5 are invisible to a search, which gets a {@link io.whence.resolve.LogView} from
@@ -46,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * between {@link #startConfirmation} and {@link #applyConfirmation}, and uses the columnar peer
  * protocol for step 4. It passes the remaining rows to {@link #run}.
  *
- * <p>Thread safety: one thread at a time.
+ * <p>Not thread-safe.
  */
 public final class PartitionLookups {
   private final PartitionReads reads;
@@ -79,7 +80,10 @@ public final class PartitionLookups {
             });
   }
 
-  /** Begins a request that names its partitions, or whose topics have just been checked. */
+  /**
+   * Begins a request without a metadata check. Use it if the request lists its partitions
+   * explicitly, or if its topics have just been checked.
+   */
   public static PartitionLookups onCachedMetadata(LogSource source, LookupOptions options) {
     return new PartitionLookups(
         new PartitionReads(
@@ -103,14 +107,17 @@ public final class PartitionLookups {
         .replaceWithVoid();
   }
 
-  /** Returns lookups on a second source that share this request's budget and rounds. */
+  /**
+   * Returns lookups on a second source that share this request's scan budget and its batched peer
+   * and broker requests.
+   */
   public PartitionLookups and(LogSource other) {
     PartitionLookups second = onCachedMetadata(other, options);
     second.views = views().and(second.reads);
     return second;
   }
 
-  /** Returns lookups on the same confirmed snapshots that skip the peers. */
+  /** Returns lookups that use the same confirmed snapshots but never query peers. */
   public PartitionLookups withoutPeers() {
     PartitionLookups direct = new PartitionLookups(reads, options);
     direct.views = new LogViews(reads, options.limits(), options.brokerWait(), PeerViews.NONE);
@@ -159,8 +166,9 @@ public final class PartitionLookups {
   }
 
   /**
-   * Ends a confirmation. A deferred partition keeps its snapshot and its provisional results if it
-   * was confirmed and has not changed since.
+   * Applies the outcome of a confirmation. A deferred partition keeps its snapshot, and the
+   * provisional results computed from it, if the confirmation succeeded and the replica has not
+   * changed since the snapshot was taken.
    *
    * @return whether all provisional results are still valid, with a staleness of 0
    */

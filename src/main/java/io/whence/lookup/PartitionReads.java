@@ -20,11 +20,13 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request's view of a source. All results for a partition come from the same snapshot (I4).
+ * One request's view of a source. All results for a partition come from the same snapshot.
  *
  * <p>Results that depend on the log end, such as "not found", windows, lag and reset targets, are
- * valid only after a confirmation has brought the replica up to its leader's high watermark. See
- * {@link Freshness}. Thread safety: one thread at a time.
+ * valid only after a confirmation, which fetches the leader's high watermark and waits for the
+ * replica to reach it. A partition that is waiting for a confirmation is <i>deferred</i>, and
+ * results computed for it in the meantime are <i>provisional</i>. See {@link Freshness}. Not
+ * thread-safe.
  */
 public final class PartitionReads {
 
@@ -156,8 +158,8 @@ public final class PartitionReads {
   }
 
   /**
-   * Returns whether a read that failed on the replica should be repeated through a view. An
-   * event-time source has no broker fallback, but its views still try the peers.
+   * Returns whether a read that failed on the replica should be retried on a peer (another Whence
+   * node) or broker. An event-time source cannot fall back to the brokers, but can still use peers.
    */
   public boolean canFallBack(RuntimeException localFailure) {
     return lacksReplica(localFailure)

@@ -10,15 +10,16 @@ import io.whence.source.PartitionLogs;
 import java.util.Optional;
 
 /**
- * One request's access to the replicas on other nodes. The defaults describe a node without peers.
- * Thread safety: one thread at a time.
+ * Gives one request access to the replicas on peers (the other nodes of a Whence cluster). The
+ * default methods implement a node without peers. Not thread-safe.
  */
 public interface PeerViews {
   PeerViews NONE = new PeerViews() {};
 
   /**
-   * Returns a view whose lookups suspend until {@link #exchange}. The peer confirms the log end.
-   * Returns empty once it is known that no peer can serve the partition.
+   * Returns a view whose lookups are suspended until {@link #exchange} has fetched their results.
+   * The peer checks that its replica has reached the leader's log end. Returns empty once it is
+   * known that no peer can serve the partition.
    */
   default Optional<LogView> view(
       PartitionReads reads, TopicPartition partition, IsolationLevel isolation) {
@@ -30,14 +31,18 @@ public interface PeerViews {
     return PartitionLogs.NO_AGE;
   }
 
-  /** Returns the round trip that suspended lookups need, if any. */
+  /**
+   * Returns an operation that sends the queued requests to the peers and awaits their responses;
+   * empty if no request is queued.
+   */
   default Optional<Uni<Void>> exchange(BrokerWait wait) {
     return Optional.empty();
   }
 
   /**
-   * Returns whether a peer lost a pinned snapshot that this request had already read. If so, all
-   * views are discarded, and the caller can repeat its work on new ones.
+   * Returns whether a peer no longer has a snapshot that it was holding for this request and that
+   * the request had already read. If so, all views are discarded, and the caller can repeat its
+   * work on new ones.
    */
   default boolean restartIfLost() {
     return false;

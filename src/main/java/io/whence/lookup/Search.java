@@ -4,16 +4,18 @@ import io.whence.log.LogSnapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes one key's result from its partition. It is sequential code that may run several times:
- * it must have no side effects and must let {@link io.whence.remote.ResponsePending} propagate.
+ * Computes one key's result from its partition. A search that needs a remote response is aborted
+ * and rerun from the start when the response arrives, so it must have no side effects and must let
+ * {@link io.whence.remote.ResponsePending} propagate.
  */
 @FunctionalInterface
 public interface Search<K, T> {
   T search(K key, PartitionAccess partition);
 
   /**
-   * An optional shortcut, which runs while the log ends are being confirmed. Returns the same
-   * result as {@link #search}, or null if that needs more than the snapshot's in-memory index.
+   * An optional fast path, which runs while the request waits for the replicas to reach their
+   * leaders' log ends. Returns the same result as {@link #search}, or null if computing the result
+   * needs more than the snapshot's in-memory index.
    */
   default @Nullable T searchInMemory(K key, LogSnapshot log) {
     return null;

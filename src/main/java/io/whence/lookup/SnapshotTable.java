@@ -5,8 +5,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reusable open-addressing table of one call's snapshots, by topic and partition. It is sized by
- * the request, not by the topics. Thread safety: single-writer.
+ * A reusable open-addressing table of one call's snapshots, by topic and partition. Its size
+ * depends on the number of partitions requested, not on the topics' partition counts. Not
+ * thread-safe.
  */
 public final class SnapshotTable {
   private static final int MAX_RETAINED_SLOTS = 1 << 16;
@@ -21,7 +22,7 @@ public final class SnapshotTable {
 
   private long[] stalenessMs = new long[0];
 
-  /** How many slots are in use: a power of two, at least twice the number of entries. */
+  /** The current table size: a power of two, at least twice the number of entries. */
   private int slots;
 
   private int size;

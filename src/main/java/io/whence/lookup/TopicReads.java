@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One topic of a {@link PartitionReads}, read by partition number without allocating. Thread
- * safety: one thread at a time.
+ * One request's view of one topic (see {@link PartitionReads}). Partitions are read by number,
+ * without allocation. A partition is <i>deferred</i> if its result must wait for a confirmation,
+ * which fetches the leader's log end offset and waits for the replica to reach it. Not thread-safe.
  */
 public final class TopicReads {
   private final PartitionReads request;
@@ -62,8 +63,8 @@ public final class TopicReads {
 
   /**
    * Returns whether the partition list must be checked with Kafka to meet the request's staleness
-   * limit. At half of the limit it starts a background check, so that a client that queries
-   * regularly never waits.
+   * limit. Once the list's age exceeds half of the limit, this method starts a background check, so
+   * that a client that queries regularly never waits.
    */
   public boolean needsListCheck() {
     long limitMs = freshness.maxStalenessMs();
@@ -97,7 +98,10 @@ public final class TopicReads {
     return logs == null ? PartitionLogs.NO_AGE : logs.compactionCheckAgeMs(partition);
   }
 
-  /** Replaces a storage error with its cause if the topic was deleted during the read. */
+  /**
+   * If a storage error occurred because the topic was deleted during the read, returns the error
+   * for that deletion. Otherwise returns {@code failed}.
+   */
   public RuntimeException explain(RuntimeException failed) {
     WhenceException invalidation = logs == null ? null : logs.invalidation();
     return invalidation != null
@@ -128,8 +132,8 @@ public final class TopicReads {
   /**
    * Checks a query against the topic, and throws if the query fails as a whole.
    *
-   * @return the partition count; empty if the topic is unavailable and each listed partition
-   *     reports that itself
+   * @return the partition count; empty if the topic is unavailable, in which case each listed
+   *     partition reports its own error
    */
   public OptionalInt check(int listedPartitions, boolean expectsCount, int expected) {
     if (failure != null) {
@@ -155,7 +159,10 @@ public final class TopicReads {
     return OptionalInt.of(count);
   }
 
-  /** Marks a partition for the confirmation. Returns false if it is not known to exist. */
+  /**
+   * Defers a partition until the confirmation. Returns false if the partition is not known to
+   * exist.
+   */
   public boolean defer(int partition) {
     if (partition >= count) {
       return false;
@@ -169,7 +176,10 @@ public final class TopicReads {
     return true;
   }
 
-  /** Like {@link #defer}, for a partition whose lookups have no provisional result. */
+  /**
+   * Like {@link #defer}, for a partition that has no result yet and must be searched after the
+   * confirmation.
+   */
   public boolean deferWithoutResult(int partition) {
     boolean exists = defer(partition);
     if (exists) {
@@ -181,7 +191,7 @@ public final class TopicReads {
 
   /**
    * Defers the partitions whose lookup is likely to need a confirmation. The loop is kept short, so
-   * that the cache misses of consecutive partitions overlap.
+   * that the CPU cache misses of consecutive partitions overlap.
    */
   public void anticipate(
       int[] partitions, int length, Position position, IsolationLevel isolation) {

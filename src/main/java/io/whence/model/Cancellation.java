@@ -7,8 +7,8 @@ public interface Cancellation {
   Cancellation NONE = () -> {};
 
   /**
-   * Throws if the deadline has passed or the caller has cancelled. Cheap enough to call once per
-   * block.
+   * Throws if the deadline has passed or the caller has cancelled. Cheap enough to call for every
+   * few kilobytes read.
    *
    * @throws WhenceException with reason {@code DEADLINE_EXCEEDED}
    */

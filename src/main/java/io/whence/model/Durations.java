@@ -2,7 +2,7 @@ package io.whence.model;
 
 import java.time.Duration;
 
-/** Formats durations for messages in the syntax that settings accept. Thread safety: stateless. */
+/** Formats durations for messages in the syntax that settings accept. Stateless. */
 public final class Durations {
   private static final String[] UNITS = {"d", "h", "m", "s"};
   private static final long[] UNIT_SECONDS = {86_400, 3_600, 60, 1};

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Marks a blocking Kafka call, so that the worker pool can run another task in the meantime and an
  * unresponsive Kafka cluster does not delay requests to other sources. It is needed only for calls
  * that must block, such as consumer reads; elsewhere use the non-blocking {@code BrokerWait}. Use
- * it in try-with-resources; it may be nested. Thread safety: single-writer.
+ * it in try-with-resources; it may be nested. An instance must stay on the thread that created it.
  */
 public final class KafkaWait implements AutoCloseable {
   /**

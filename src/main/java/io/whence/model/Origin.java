@@ -6,7 +6,10 @@ public enum Origin {
   MEMORY,
   /** Index data in memory and records read from the log. */
   LOG_SCAN,
-  /** A broker of the source's Kafka cluster. These results are inexact in some cases. */
+  /**
+   * A broker of the source's Kafka cluster. Unlike indexed results, these are not guaranteed to be
+   * exact.
+   */
   BROKER,
   /** The replica on another Whence node. */
   PEER

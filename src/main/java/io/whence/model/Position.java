@@ -1,6 +1,9 @@
 package io.whence.model;
 
-/** A position in a log, by timestamp or symbolic. Timestamps are epoch milliseconds. */
+/**
+ * A position in a log, given as a timestamp or as a named position such as earliest or latest.
+ * Timestamps are epoch milliseconds.
+ */
 public sealed interface Position {
 
   /** The visible record with the lowest offset whose timestamp is at or after the target. */

@@ -8,7 +8,8 @@ import java.util.UUID;
 /** A topic ID, which distinguishes a recreated topic from a deleted one of the same name. */
 public record TopicId(UUID uuid) {
   /**
-   * The high bits of a placeholder. They have UUID version 0, whereas Kafka's IDs have version 4.
+   * The high 64 bits of every placeholder ID. They encode UUID version 0, so they cannot collide
+   * with Kafka's version 4 IDs.
    */
   private static final long PLACEHOLDER = 0x6e6f546f70630000L;
 

@@ -6,7 +6,7 @@ import jakarta.inject.Singleton;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 
-/** Records the {@link AccessMetric}s. Thread safety: thread-safe. */
+/** Records the {@link AccessMetric}s. Thread-safe. */
 @Singleton
 public class AccessMetrics {
   private final MeterRegistry registry;

@@ -2,7 +2,7 @@ package io.whence.ops;
 
 import java.util.List;
 
-/** The metrics of calls. Thread safety: immutable. */
+/** The metrics of gRPC calls. Immutable. */
 enum CallMetric implements Metric {
   CALLS(
       "whence.calls",

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
 
-/** Records the metrics of RPCs, which docs/metrics.md lists. Thread safety: thread-safe. */
+/** Records the metrics of RPCs, which docs/metrics.md lists. Thread-safe. */
 @Singleton
 public class CallMetrics implements CallListener {
   /**

@@ -2,7 +2,9 @@ package io.whence.ops;
 
 import java.util.List;
 
-/** The metrics of the embedded source's group offsets. */
+/**
+ * The metrics of consumer group offsets in the embedded source (the logs that Whence itself owns).
+ */
 enum GroupMetric implements Metric {
   GROUPS("whence.groups", Kind.GAUGE, "Groups with offsets in the embedded source."),
   OFFSETS("whence.groups.offsets", Kind.GAUGE, "Committed offsets in the embedded source."),

@@ -6,7 +6,10 @@ import io.whence.commit.local.GroupOffsetCounts;
 import jakarta.inject.Singleton;
 import org.jboss.logging.Logger;
 
-/** Records and logs the maintenance of group offsets. Thread safety: thread-safe. */
+/**
+ * Records metrics and logs events for the expiry and compaction of consumer group offsets.
+ * Thread-safe.
+ */
 @Singleton
 public class GroupMetrics {
   private static final Logger LOG = Logger.getLogger("io.whence.commit");

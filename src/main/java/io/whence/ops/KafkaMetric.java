@@ -2,7 +2,10 @@ package io.whence.ops;
 
 import java.util.List;
 
-/** The metrics of Kafka sources. */
+/**
+ * The metrics of Kafka sources. A followed partition is one that Whence replicates locally, and the
+ * {@code lane} label names the fetcher.
+ */
 enum KafkaMetric implements Metric {
   LISTED(
       "whence.kafka.listed",

@@ -19,7 +19,7 @@ import java.util.function.ToDoubleFunction;
 
 /**
  * Creates the metrics of Kafka sources. To limit cardinality, only the lag metrics have a topic
- * label, and their number of series is bounded. Thread safety: thread-safe.
+ * label, and their number of series is bounded. Thread-safe.
  */
 @Singleton
 public class KafkaMetrics {

@@ -24,8 +24,8 @@ import java.util.function.ToDoubleFunction;
 /**
  * Publishes one source's consumer lag as gauges, with a bounded number of series. A group-topic
  * pair keeps its series for as long as the pair exists, and pairs beyond the limit are aggregated
- * under the label value {@code _other}. Thread safety: single-writer, except for {@link #close};
- * any thread may scrape.
+ * under the label value {@code _other}. Only one thread may update the gauges, but any thread may
+ * scrape them or call {@link #close}.
  */
 public final class LagGauges implements AutoCloseable {
   private static final String OTHER = "_other";
@@ -234,7 +234,8 @@ public final class LagGauges implements AutoCloseable {
 
   /**
    * Aggregates two group-topic pairs. A pair without any committed offset contributes only its
-   * partition assignment, and an unknown forecast if it has a backlog.
+   * partition assignment. If such a pair has a backlog, it also counts as having an unknown
+   * forecast.
    */
   private static TopicLag sum(TopicLag a, TopicLag b) {
     TopicLag.Assignment assignment =

@@ -19,7 +19,7 @@ class SnapshotTableTest {
   @TempDir Path directory;
 
   @Test
-  void randomPartitions_returnTheSameSnapshotsAsAHashMap() throws IOException {
+  void get_randomPartitions_returnsSameSnapshotsAsHashMap() throws IOException {
     long seed = System.nanoTime();
     System.out.println("SnapshotTableTest seed " + seed);
     Random random = new Random(seed);

@@ -37,12 +37,12 @@ class ChangeCampaignIT {
   }
 
   @Test
-  void topicChangesOnOneNode_everyResultIsExactOrMarkedStaleOrAnError() throws Exception {
+  void lookupsDuringTopicChanges_oneNode_areCorrectOrMarkedStaleOrFail() throws Exception {
     new ChangeRun(broker, admin, Seeds.random(this)).run(1, RESULTS);
   }
 
   @Test
-  void topicChangesOnThreeNodes_everyResultIsExactOrMarkedStaleOrAnError() throws Exception {
+  void lookupsDuringTopicChanges_threeNodes_areCorrectOrMarkedStaleOrFail() throws Exception {
     new ChangeRun(broker, admin, Seeds.random(this)).run(3, RESULTS);
   }
 }

@@ -442,7 +442,7 @@ class EventTimeIT {
 
   @Test
   @Order(10)
-  void changedEventTimeSetting_conflictsUntilAllNodesRestartThenRebuildsAffectedTopics()
+  void eventTimeConfigChange_reportsConflictUntilAllNodesRestartThenReindexesTopics()
       throws IOException {
     List<Path> markerFiles = new ArrayList<>();
     for (Path segment : List.of(segments(json.name).get(0), segments(avro.name).get(0))) {

@@ -150,7 +150,7 @@ class OnDemandIndexIT {
   }
 
   @Test
-  void singleLookup_downloadsUnderOnePercent_andRepeatedLookupsStartAnIndex() {
+  void unindexedTopic_oneLookupDownloadsUnderOnePercentAndRepeatedLookupsStartIndexing() {
     long topicBytes = 2 * 10_000 * RECORD_BYTES;
     TopicCalls orders = topic("kafka", "orders", 2, 10_000);
     TopicCalls control = topic("kafka", "control", 1, 1);
@@ -179,7 +179,7 @@ class OnDemandIndexIT {
   }
 
   @Test
-  void resolveWindow_startsAnIndexOnlyIfItFailsOnTheScanBudget() {
+  void resolveWindow_startsIndexingOnlyIfBrokerScanLimitIsExceeded() {
     TopicCalls topic = topic("kafka", "windows", 1, 1_000);
     String window =
         "queries {topic: 'windows' from {epoch_ms: %d} to {epoch_ms: %d}} "
@@ -195,7 +195,7 @@ class OnDemandIndexIT {
   }
 
   @Test
-  void serverKilled_remembersQueriedTopicsAndPinnedAndDroppedIndexes() throws IOException {
+  void restartAfterKill_restoresQueryHistoryAndPinnedOrDroppedIndexState() throws IOException {
     TopicCalls queried = topic("kafka", "primed", 2, 300);
     TopicCalls pinned = topic("kafka", "pinned", 1, 300);
     TopicCalls dropped = topic("kafka", "dropped", 1, 300);
@@ -261,7 +261,7 @@ class OnDemandIndexIT {
   }
 
   @Test
-  void idleIndex_isDeletedDespiteLagPolling_unlessItIsWatchedOrPinned() throws Exception {
+  void idleIndex_isDeletedDespiteLagPollingUnlessWatchedOrPinned() throws Exception {
     TopicCalls watched = topic("idle", "watched", 1, 100);
     TopicCalls pinned = topic("idle", "kept", 1, 100);
     TopicCalls idle = topic("idle", "quiet", 1, 100);

@@ -61,7 +61,7 @@ class LagGaugesTest {
   }
 
   @Test
-  void forecastGauges_omitUnknownValuesAndAggregateToTheWorst() {
+  void forecastGauges_omitUnknownValuesAndReportWorstForecastWhenAggregated() {
     LagGauges gauges = new LagGauges("prod", 3, registry);
 
     update(
@@ -113,7 +113,7 @@ class LagGaugesTest {
   }
 
   @Test
-  void aggregatedPairWithUnknownTimeLag_otherLabelHasNoLagSeconds() {
+  void overflowSeries_includesGroupWithUnknownTimeLag_omitsLagSeconds() {
     update(new LagGauges("prod", 1, registry), lag("a", "t", 0, 0), lag("b", "t", 60, -1));
 
     assertThat(messages()).isEqualTo(Map.of("_other/_other", 60.0));
@@ -121,7 +121,7 @@ class LagGaugesTest {
   }
 
   @Test
-  void aggregatedPairWithBacklogAndNoCommit_otherLabelHasNoCatchUpTime() {
+  void overflowSeries_includesGroupWithBacklogAndNoCommit_omitsCatchUpTime() {
     update(
         new LagGauges("prod", 1, registry),
         lagWithForecast("a", LagTrend.CATCHING_UP, OptionalLong.of(51_000), 1),
@@ -131,7 +131,7 @@ class LagGaugesTest {
   }
 
   @Test
-  void steadyGroup_catchUpTimeIsZeroOnlyIfItKeepsUp() {
+  void groupWithSteadyLag_reportsZeroCatchUpTimeOnlyIfItKeepsUpWithProducers() {
     update(
         new LagGauges("prod", 2, registry),
         lagWithForecast("keeps-up", LagTrend.STEADY, OptionalLong.of(0), 1),
@@ -152,7 +152,7 @@ class LagGaugesTest {
   }
 
   @Test
-  void deletedGroup_releasesItsSeriesToAnAggregatedGroup() {
+  void groupDeletedAtSeriesLimit_previouslyAggregatedGroupGetsItsOwnSeries() {
     LagGauges gauges = new LagGauges("prod", 2, registry);
     update(gauges, lag("a", "t", 1, 0), lag("b", "t", 2, 0), lag("c", "t", 3, 0));
     assertThat(messages()).containsOnlyKeys("a/t", "_other/_other");
@@ -179,7 +179,7 @@ class LagGaugesTest {
   }
 
   @Test
-  void groupNamedLikeTheOtherLabel_isAggregated() {
+  void groupWithReservedOverflowName_isAggregatedIntoOverflowSeries() {
     LagGauges gauges = new LagGauges("prod", 5, registry);
 
     update(gauges, lag("_other", "_other", 1, 5_000), lag("a", "t", 2, 0));

@@ -202,7 +202,7 @@ class MonitoringTest {
   }
 
   @Test
-  void alertsOnCountersIncrementedAtStartup_alsoFireWithoutAnIncrease() throws IOException {
+  void alertsOnStartupCounters_fireEvenIfCounterRoseBeforeFirstScrape() throws IOException {
     for (Metric metric : INCREMENTED_AT_STARTUP) {
       String name = metric.spec().exposedName();
       assertThat(expressions())

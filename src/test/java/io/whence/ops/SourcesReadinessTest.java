@@ -47,7 +47,7 @@ class SourcesReadinessTest {
   }
 
   @Test
-  void staleSource_keepsServerReadyUntilItStopsServing() {
+  void readiness_staleSource_staysUpUntilSourceStopsServingLookups() {
     set("prod", State.STALE);
     assertThat(isUp()).isTrue();
 

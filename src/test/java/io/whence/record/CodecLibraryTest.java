@@ -22,7 +22,8 @@ class CodecLibraryTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SNAPPY", "ZSTD"})
-  void unloadableLibrary_failsAsUnsupportedNotCorrupt(CompressionCodec codec) throws Exception {
+  void codecLibraryCannotBeLoaded_reportsUnsupportedInsteadOfCorruption(CompressionCodec codec)
+      throws Exception {
     byte[] batch = BatchBuilder.batch(0).records(100, 200, 300).codec(codec).build();
     Path file = Files.write(directory.resolve("batch"), batch);
     assertThat(read(System.getProperty("java.io.tmpdir"), file))

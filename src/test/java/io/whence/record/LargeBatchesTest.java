@@ -81,7 +81,7 @@ class LargeBatchesTest {
   }
 
   @Test
-  void cancelledWaiter_failsWithoutHoldingThePermit() {
+  void cancelledWhileWaitingForLargeBatchPermit_failsWithoutAcquiringIt() {
     LargeBatches largeBatches = new LargeBatches(THRESHOLD);
     RecordCursor first = cursor(largeBatches);
     RecordCursor second = cursor(largeBatches);
@@ -141,7 +141,7 @@ class LargeBatchesTest {
   }
 
   @Test
-  void oversizedBatch_releasesThePermit() {
+  void decompressingOversizedBatch_failsAndReleasesLargeBatchPermit() {
     LargeBatches largeBatches = new LargeBatches(THRESHOLD);
     RecordCursor first = new RecordCursor(new Decompressor(LIMIT, 2 * THRESHOLD, largeBatches));
     RecordCursor second = new RecordCursor(new Decompressor(2 * THRESHOLD, LIMIT, largeBatches));
@@ -154,7 +154,7 @@ class LargeBatchesTest {
   }
 
   @Test
-  void resetToAnotherBatch_releasesThePermit() {
+  void cursorResetToAnotherBatch_releasesLargeBatchPermit() {
     LargeBatches largeBatches = new LargeBatches(THRESHOLD);
     RecordCursor first = cursor(largeBatches);
     first.reset(LARGE);

@@ -17,7 +17,8 @@ public record LeaderEpochs(List<EpochEntry> entries) {
 
   /**
    * Returns the end of the largest epoch at or below {@code epoch}, which is the start of the next
-   * one. Records of that epoch that were read beyond this offset are no longer in the log.
+   * one. If a client has read records of that epoch at or beyond this offset, they have since been
+   * truncated.
    *
    * @return the offset, exclusive; empty if no such epoch or no later one is known
    */

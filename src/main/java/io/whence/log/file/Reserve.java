@@ -5,8 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Reserves a little disk space for operations that free space. Trimming a log or deleting a topic
- * must write a small file first, which would fail on a full disk. Thread-safe.
+ * Keeps a small placeholder file that can be deleted to make space when the disk is full. Trimming
+ * a log or deleting a topic must write a small file first, which would fail on a full disk.
+ * Thread-safe.
  */
 public final class Reserve {
   private static final String FILE_NAME = ".whence-reserve";
@@ -19,7 +20,7 @@ public final class Reserve {
     this.path = directory.resolve(FILE_NAME);
   }
 
-  /** A write that leads to space being freed. */
+  /** A small write that must succeed before data can be deleted. */
   @FunctionalInterface
   public interface Write {
     /**

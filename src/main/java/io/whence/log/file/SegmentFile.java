@@ -17,12 +17,13 @@ import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The .log file of a segment. Opens on first use and again after {@link #close}. Otherwise it stays
- * open, so that readers of older snapshots can finish after the segment is deleted. Thread-safe,
- * but only the partition's single writer may write.
+ * The .log file of a segment. Opens on first use and again after {@link #close}. It stays open
+ * between uses, so that readers of older snapshots can finish after the segment is deleted.
+ * Thread-safe, but only the partition's single writer may write.
  *
  * <p>Invariant: after a failed fsync, no fsync succeeds until the file is truncated. The operating
- * system reports a lost write only once, so a later success would prove nothing.
+ * system reports a lost write only once, so a later successful fsync would not mean that the data
+ * is durable.
  */
 public final class SegmentFile {
   private static final int CRC_CHUNK_BYTES = 1 << 20;

@@ -37,7 +37,9 @@ import java.util.zip.CRC32C;
  * subdirectory until {@link FollowedLog#prepend} adds them to the replica.
  *
  * <p>Invariant: a complete backfill ends exactly at the replica's first offset, because recovery
- * treats a gap between segments as a lost file. Thread safety: one writer at a time.
+ * treats a gap between segments as a lost file. Only one thread may write at a time.
+ *
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
 public final class BackfillLog {
   private static final String DIRECTORY = "backfill";

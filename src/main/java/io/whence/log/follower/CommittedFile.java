@@ -18,13 +18,18 @@ import java.util.Optional;
 /**
  * Stores a sealed segment's read committed timeline as a {@link TimelineFile} named {@code <base
  * offset>.committed}. Invariant: the file is used only while the segment and its aborted
- * transactions are unchanged. Thread safety: stateless.
+ * transactions are unchanged. Stateless.
+ *
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
 final class CommittedFile {
 
   private CommittedFile() {}
 
-  /** Writes a read committed view, if its timeline is loaded and its block index is stored. */
+  /**
+   * Writes the timeline of a segment's read committed view. Does nothing unless the timeline is in
+   * memory and the segment's block index has been written to disk.
+   */
   static void write(LogSnapshot log, SegmentView committedView) throws IOException {
     Optional<BlocksSummary> blocks = blocks(committedView);
     Optional<SegmentTimeline> timeline = committedView.timeline();

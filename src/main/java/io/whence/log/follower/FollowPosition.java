@@ -1,7 +1,7 @@
 package io.whence.log.follower;
 
 /**
- * A replica's fetch position. Thread safety: immutable.
+ * A replica's fetch position. Immutable.
  *
  * @param lastEpoch the leader epoch of the last batch, or {@link #NO_EPOCH}
  */

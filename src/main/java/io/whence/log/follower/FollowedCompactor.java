@@ -22,7 +22,8 @@ import java.util.function.Supplier;
 
 /**
  * Removes from a replica the records that the leader's log cleaner has removed. It queries the
- * leader and writes files outside the log's lock. Thread safety: thread-safe; one pass at a time.
+ * leader and writes files outside the log's lock. Thread-safe, but only one compaction pass may run
+ * at a time.
  *
  * <p>Invariant: segment swaps and truncations never overlap. A truncating thread calls {@link
  * #interrupt} and then acquires {@code rewriteLock}.
@@ -111,7 +112,7 @@ final class FollowedCompactor {
 
   /**
    * Returns whether to keep a record. Records below the log start are always kept: readers cannot
-   * see them, but they show which transactions began there.
+   * see them, but recovery needs them to find the transactions that began below the log start.
    */
   private static boolean keeps(LogSnapshot log, LeaderRecords leader, RecordCursor record) {
     long offset = record.offset();

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The segments and transaction state of an open {@link FollowedLog}.
  *
- * <p>Invariant: no offset is stable until the leader reports that all transactions that began
- * before the first fetched offset have completed. Thread safety: single-writer; guarded by the
- * log's lock.
+ * <p>Invariant: no replicated offset is visible to READ_COMMITTED readers until the leader reports
+ * that all transactions that began before the first fetched offset have completed. Not thread-safe;
+ * callers hold the log's lock.
  */
 final class FollowedContents {
   private static final FollowedEnds NO_ENDS = new FollowedEnds(0, 0, 0);
@@ -166,9 +166,9 @@ final class FollowedContents {
 
   /**
    * Completes open transactions whose markers will never arrive, for example after compaction, and
-   * marks their outcome as unknown. This compares three Fetch responses, because one may come from
-   * a previous leader, and one may be inconsistent because the leader reads its last stable offset
-   * after its high watermark.
+   * marks their outcome as unknown. The last three Fetch responses must agree, because up to two
+   * can be misleading: one may come from a previous leader, and another may be inconsistent because
+   * the leader reads its last stable offset after its high watermark.
    */
   private boolean endTransactionsWithoutMarker(FollowedEnds ends) {
     long highWatermark = ends.highWatermark();
@@ -190,12 +190,12 @@ final class FollowedContents {
   }
 
   LogSnapshot snapshot() {
-    UnfollowedHead unfollowed = head.before(segments.logStartOffset());
+    UnfollowedHead unreplicated = head.before(segments.logStartOffset());
     AbortedTransactions abortedTransactions =
         earlierTransactionsComplete
             ? transactions.transactions()
-            : transactions.transactions(OptionalLong.of(firstUnstableOffset(unfollowed)));
-    LogSnapshot snapshot = segments.snapshot(abortedTransactions, null, unfollowed, epochs.all());
+            : transactions.transactions(OptionalLong.of(firstUnstableOffset(unreplicated)));
+    LogSnapshot snapshot = segments.snapshot(abortedTransactions, null, unreplicated, epochs.all());
     if (snapshot.hasTransactions()) {
       LogSnapshot previousSnapshot = lastSnapshot;
       if (previousSnapshot != null && !previousSnapshot.hasTransactions()) {
@@ -203,18 +203,21 @@ final class FollowedContents {
       }
       snapshot =
           segments.snapshot(
-              abortedTransactions, committed.advance(snapshot), unfollowed, epochs.all());
+              abortedTransactions, committed.advance(snapshot), unreplicated, epochs.all());
     }
     lastSnapshot = snapshot;
     return snapshot;
   }
 
   /**
-   * Returns the first unstable offset while no replicated offset is known to be stable. The
-   * leader's last stable offset applies to the offsets before the replica.
+   * Returns the last stable offset to use while transactions that began before the replica may
+   * still be open. Only offsets before the replica can then be stable, up to the leader's last
+   * stable offset.
    */
-  private long firstUnstableOffset(@Nullable UnfollowedHead unfollowed) {
-    return unfollowed == null ? 0 : Math.min(latestEnds.lastStableOffset(), unfollowed.endOffset());
+  private long firstUnstableOffset(@Nullable UnfollowedHead unreplicated) {
+    return unreplicated == null
+        ? 0
+        : Math.min(latestEnds.lastStableOffset(), unreplicated.endOffset());
   }
 
   /** Raises the log start offset, at most to the log end. */
@@ -340,8 +343,9 @@ final class FollowedContents {
   }
 
   /**
-   * Returns the state to store. Recovery cannot detect transactions that began below {@code
-   * firstBase}, so they are marked as unresolved if any is still open.
+   * Returns the state to store. Recovery cannot detect a transaction that began below {@code
+   * firstBase}, the base offset of the first segment. If such a transaction is still open, the
+   * state records that earlier transactions are unresolved.
    */
   private FollowedState state(long logStartOffset, long firstBase) {
     FollowedState state =

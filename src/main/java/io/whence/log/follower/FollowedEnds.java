@@ -1,8 +1,7 @@
 package io.whence.log.follower;
 
 /**
- * A partition's log offsets as reported by its leader in a Fetch response. Thread safety:
- * immutable.
+ * A partition's log offsets as reported by its leader in a Fetch response. Immutable.
  *
  * @param lastStableOffset may be outdated compared with the high watermark
  */

@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * A replica's leader epoch checkpoint. Invariant: an epoch is durable before its first batch is
- * written. Thread safety: single-writer.
+ * written. Not thread-safe.
  */
 final class FollowedEpochs {
   private final LeaderEpochCheckpoint file;

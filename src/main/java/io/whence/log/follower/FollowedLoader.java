@@ -27,8 +27,7 @@ import java.util.stream.Stream;
 
 /**
  * Recovers a {@link FollowedLog} after a shutdown or crash. It truncates the log at the first
- * corruption, because the data can be fetched again. Thread safety: single-writer; one per
- * directory.
+ * corruption, because the data can be fetched again. Not thread-safe; use one loader per directory.
  */
 final class FollowedLoader {
   /** Suffixes of temporary files that no reader has open. */
@@ -148,8 +147,8 @@ final class FollowedLoader {
   }
 
   /**
-   * Returns whether a segment continues the log. An overlap, or the gap left by a lost file,
-   * truncates the log here.
+   * Returns whether a segment continues the log. If it overlaps the previous segment or follows the
+   * gap left by a lost file, the log is truncated before it.
    */
   private boolean continuesLog(long baseOffset) {
     long lastEnd = segments.isEmpty() ? 0 : lastEnd();

@@ -23,11 +23,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A replica of a Kafka partition that stores only offsets, timestamps and transaction state. Writes
  * are published without fsync, because data lost in a crash can be fetched again. Readers use
- * {@link #snapshot} and never block. Thread safety: thread-safe; one writer at a time.
+ * {@link #snapshot} and never block. Thread-safe, but only one thread may write at a time.
  *
  * <p>Invariants: snapshots are unaffected by later truncation. The high watermark equals the fetch
  * position, and every replicated record below it is either present or covered by a {@link
  * io.whence.log.file.Damage}. The last stable offset decreases only on truncation or restart.
+ *
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
 public final class FollowedLog {
   private final Object lock = new Object();
@@ -135,16 +137,17 @@ public final class FollowedLog {
   }
 
   /**
-   * Records that all of the leader's records before this replica and below {@code endOffset} have
-   * timestamps below {@code belowMs}. Lookups of later timestamps can then use the replica alone.
-   * The bound is valid until {@link #restartAt} is called.
+   * Sets an exclusive upper bound, {@code timestampBoundMs}, on the timestamps of the leader's
+   * records that precede both this replica's first offset and {@code endOffset}. Lookups of later
+   * timestamps can then use the replica alone. The bound is valid until {@link #restartAt} is
+   * called.
    */
-  public void setHeadTimestampBound(long endOffset, long belowMs) {
+  public void setHeadTimestampBound(long endOffset, long timestampBoundMs) {
     synchronized (lock) {
       // A backfill may have lowered the first offset since the caller read it.
       if (closeReason == null
           && !needsReload
-          && head.prove(Math.min(endOffset, firstOffset()), belowMs)) {
+          && head.prove(Math.min(endOffset, firstOffset()), timestampBoundMs)) {
         publish();
       }
     }

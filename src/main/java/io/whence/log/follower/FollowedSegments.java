@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
  * The segments of a {@link FollowedLog} and its corrupt (unreadable) offset ranges.
  *
  * <p>Invariant: the log ends after the last segment, or after the corrupt ranges that directly
- * follow it. Thread safety: single-writer; guarded by the log's lock.
+ * follow it. Not thread-safe; callers hold the log's lock.
+ *
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
 final class FollowedSegments extends LogSegments {
   private final LogContext context;

@@ -15,13 +15,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state of a replica that cannot be derived from its segments. Thread safety: immutable.
+ * The state of a replica that cannot be derived from its segments. Immutable.
  *
  * <pre>
- *   start 40 12 90 1 -                      log start, followed from, end, the {@code earlierTransactionsComplete} flag
- *   poison 57 60 4 CRC-32C+0x1 CRC-32C+0x2  offsets [57, 60) are unreadable; the epoch, or - for none
+ *   start 40 12 90 1 -                      the first four record components, in order
+ *   poison 57 60 4 CRC-32C+0x1 CRC-32C+0x2  offsets [57, 60) are unreadable; then the leader epoch (- for none)
  *   unknown 61 70 - the+end none            offsets [61, 70) have an unknown transaction outcome
  * </pre>
+ *
+ * <p>The example shows the file format. The last two fields of a {@code poison} (corrupt range) or
+ * {@code unknown} line are URL-encoded descriptions of what was expected and what was found.
  *
  * @param logStartOffset the earliest offset that a client may read, inclusive
  * @param followedFrom the first offset that was ever fetched
@@ -102,8 +105,8 @@ record FollowedState(
   }
 
   /**
-   * Returns the state to use after part of the log was lost. A transaction that was complete may
-   * then be open again.
+   * Returns the state to use after part of the log was lost. The lost part may have held a
+   * transaction's marker, so a transaction that was complete may be open again.
    *
    * @param firstBase the first segment's base offset; recovery cannot detect transactions that
    *     began below it

@@ -4,9 +4,9 @@ import io.whence.log.UnfollowedHead;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the <i>head</i> of the leader's log: the offsets before the start of a partial replica. It
- * also holds a verified upper bound on their timestamps, so that lookups of later timestamps need
- * only the replica. Thread safety: single-writer; guarded by the log's lock.
+ * Tracks the unreplicated prefix of the leader's log: the offsets before the start of a partial
+ * replica. It also holds a verified upper bound on their timestamps, so that lookups of later
+ * timestamps need only the replica. Not thread-safe; callers hold the log's lock.
  */
 final class LeaderHead {
   private static final long UNKNOWN = -1;
@@ -33,18 +33,19 @@ final class LeaderHead {
   }
 
   /**
-   * Records that all records below {@code endOffset} have timestamps below {@code belowMs}. This
-   * replaces the current bound if it covers more offsets, or the same offsets with a lower
-   * timestamp.
+   * Sets {@code upperBoundMs} as an exclusive upper bound on the timestamps of all records below
+   * {@code endOffset}. This replaces the current bound if it covers more offsets, or the same
+   * offsets with a lower timestamp.
    *
    * @return whether the bound changed
    */
-  boolean prove(long endOffset, long belowMs) {
+  boolean prove(long endOffset, long upperBoundMs) {
     boolean changed =
-        endOffset > boundEndOffset || (endOffset == boundEndOffset && belowMs < timestampBoundMs);
+        endOffset > boundEndOffset
+            || (endOffset == boundEndOffset && upperBoundMs < timestampBoundMs);
     if (changed) {
       boundEndOffset = endOffset;
-      timestampBoundMs = belowMs;
+      timestampBoundMs = upperBoundMs;
     }
     return changed;
   }
@@ -76,7 +77,7 @@ final class LeaderHead {
     }
     // The bound stays valid until the replica restarts, because earlier records can only be
     // removed.
-    long belowMs = firstOffset <= boundEndOffset ? timestampBoundMs : Long.MAX_VALUE;
-    return new UnfollowedHead(source, startOffset, firstOffset, belowMs);
+    long upperBoundMs = firstOffset <= boundEndOffset ? timestampBoundMs : Long.MAX_VALUE;
+    return new UnfollowedHead(source, startOffset, firstOffset, upperBoundMs);
   }
 }

@@ -4,7 +4,7 @@ import java.io.IOException;
 
 /**
  * Reports which of a replica's records the leader still has. An exception from either method ends
- * the compaction pass. Thread safety: single-writer.
+ * the compaction pass. Not thread-safe.
  */
 public interface LeaderRecords {
   /**

@@ -24,8 +24,8 @@ import java.util.List;
  * Truncates a {@link FollowedLog}. The shortened segment is copied to a new file, so existing
  * snapshots are unaffected.
  *
- * <p>Invariant: after a crash, the files hold a prefix of the old log. Thread safety:
- * single-writer; guarded by the log's lock.
+ * <p>Invariant: after a crash, the files hold a prefix of the old log. Not thread-safe; callers
+ * hold the log's lock.
  */
 final class LogTruncator {
   private static final int COPY_BYTES = 1 << 20;

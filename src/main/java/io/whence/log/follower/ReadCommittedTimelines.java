@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Maintains the READ_COMMITTED timelines (time indexes) of a replica with transactions. They are
  * extended as the last stable offset advances, so only newly stable records are read. A segment
- * without aborted or unstable records uses its ordinary timeline. Thread safety: single-writer;
- * guarded by the log's lock.
+ * without aborted or unstable records uses its ordinary timeline. Not thread-safe; callers hold the
+ * log's lock.
  */
 final class ReadCommittedTimelines {
   /** The views of stable segments that contain aborted records, by base offset. */

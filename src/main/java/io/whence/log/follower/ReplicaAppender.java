@@ -31,13 +31,13 @@ import java.util.Optional;
  * in large writes.
  *
  * <p>Invariant: after a failure, the log holds exactly the batches written before the failure, with
- * their transactions and epochs. Thread safety: single-writer; guarded by the log's lock.
+ * their transactions and epochs. Not thread-safe; callers hold the log's lock.
  */
 final class ReplicaAppender {
   /** The approximate size of one write. */
   private static final int WRITE_BYTES = 1 << 20;
 
-  /** Limits the capacity allocated for a header's unverified record count. */
+  /** Caps preallocation, because the record count in a batch header may be corrupt. */
   private static final int MAX_PREALLOCATED_RECORDS = 1 << 16;
 
   private final LogContext context;

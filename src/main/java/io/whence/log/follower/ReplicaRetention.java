@@ -14,7 +14,7 @@ import java.nio.file.Files;
 final class ReplicaRetention {
   private ReplicaRetention() {}
 
-  /** Rolls the active segment if it has, or may have, an expired record. */
+  /** Rolls the active segment if its oldest timestamp has expired or it has no timestamps. */
   static void roll(FollowedContents contents, long cutoffMs) throws IOException {
     TimestampHealth timestamps = contents.segments().active().view().index().timestamps();
     if (timestamps.minTimestampMs().orElse(Long.MIN_VALUE) < cutoffMs) {
@@ -24,13 +24,13 @@ final class ReplicaRetention {
 
   /**
    * Deletes the leading expired segments below the last stable offset, and returns whether there
-   * were any. The last non-empty segment is always kept, because one record is needed to verify the
-   * timestamp bound of the earlier offsets after a restart.
+   * were any. The last non-empty segment is always kept, because after a restart one record is
+   * needed to verify the upper bound on the timestamps of the deleted records.
    */
   static boolean drop(FollowedContents contents, LeaderHead head, LogSnapshot log, long cutoffMs)
       throws IOException {
-    UnfollowedHead unfollowed = log.head();
-    long belowMs = unfollowed == null ? 0 : unfollowed.belowMs();
+    UnfollowedHead unreplicated = log.head();
+    long timestampBoundMs = unreplicated == null ? 0 : unreplicated.belowMs();
     long newFirstOffset = log.firstOffset();
     int lastNonEmpty = log.segmentCount() - 1;
     while (lastNonEmpty > 0 && log.segment(lastNonEmpty).index().timestamps().recordCount() == 0) {
@@ -42,7 +42,7 @@ final class ReplicaRetention {
         break;
       }
       long maxMs = log.segment(i).index().timestamps().maxMs();
-      belowMs = Math.max(belowMs, Math.min(maxMs, Long.MAX_VALUE - 1) + 1);
+      timestampBoundMs = Math.max(timestampBoundMs, Math.min(maxMs, Long.MAX_VALUE - 1) + 1);
       newFirstOffset = nextBase;
     }
     if (newFirstOffset <= log.firstOffset()) {
@@ -50,7 +50,7 @@ final class ReplicaRetention {
     }
     contents.raiseStart(newFirstOffset);
     if (log.damages().isEmpty()) { // Unreadable batches could have any timestamp.
-      head.prove(newFirstOffset, belowMs);
+      head.prove(newFirstOffset, timestampBoundMs);
     }
     return true;
   }

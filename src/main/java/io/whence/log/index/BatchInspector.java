@@ -4,7 +4,7 @@ import io.whence.record.ControlMarker;
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
 
-/** Extracts the indexed properties of batches. Thread safety: single-writer. */
+/** Extracts the indexed properties of batches. Not thread-safe. */
 public final class BatchInspector {
   private final RecordCursor records = new RecordCursor(RecordCursor.MAX_DECOMPRESSED_BYTES);
 

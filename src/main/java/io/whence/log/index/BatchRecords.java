@@ -5,8 +5,9 @@ import io.whence.timeline.SegmentTimelineBuilder;
 import java.util.Arrays;
 
 /**
- * Offsets and timestamps of the data records of one batch, for the timeline. Thread safety:
- * single-writer.
+ * Offsets and timestamps of the data records of one batch, for the timeline. Not thread-safe.
+ *
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
 final class BatchRecords {
   private static final int INITIAL_CAPACITY = 16;

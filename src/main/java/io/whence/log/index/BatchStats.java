@@ -4,8 +4,7 @@ import io.whence.model.TimestampType;
 
 /**
  * The properties of a batch that the indexes store. Only data records are counted, which excludes
- * the records of control batches. A negative timestamp means that a record has none. Thread safety:
- * immutable.
+ * the records of control batches. A negative timestamp means that a record has none. Immutable.
  *
  * @param baseOffset the smallest offset that the batch may hold
  * @param lastOffset the largest offset that the batch may hold, inclusive
@@ -33,7 +32,7 @@ public record BatchStats(
     long disorderMs,
     BatchRecords records) {
 
-  /** Accumulates the timestamps of a batch's records. Thread safety: single-writer. */
+  /** Accumulates the timestamps of a batch's records. Not thread-safe. */
   public static final class Timestamps {
     private final BatchRecords records;
     private int recordCount;

@@ -13,7 +13,7 @@ import java.util.zip.CRC32;
 
 /**
  * A sliding buffer over the batches of a .log file. It grows only for a batch whose checksum is
- * valid, so a corrupt length cannot exhaust the heap. Thread safety: single-writer.
+ * valid, so a corrupt length cannot exhaust the heap. Not thread-safe.
  */
 public final class BatchWindow {
   private static final int WINDOW_BYTES = 1 << 20;

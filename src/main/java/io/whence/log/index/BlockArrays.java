@@ -1,12 +1,18 @@
 package io.whence.log.index;
 
 /**
- * The columns of a block index, with one entry per block. Once a published {@link BlockIndex}
- * includes a closed block, that block's entries never change. When the arrays are full, they are
- * replaced by larger copies. Thread safety: single-writer.
+ * The columns of a block index, with one entry per block. A block is closed when the next one
+ * begins. Once a published {@link BlockIndex} includes a closed block, that block's entries never
+ * change. When the arrays are full, they are replaced by larger copies. Not thread-safe.
+ *
+ * <p>A <i>block</i> is a run of consecutive batches, about 4 KiB by default, that is indexed and
+ * read as a unit.
  */
 final class BlockArrays {
-  /** The number of blocks that share one entry in the group columns. */
+  /**
+   * The number of consecutive blocks in a group. Each group has a timestamp range, so that a search
+   * can skip all its blocks.
+   */
   static final int GROUP_SIZE = 64;
 
   /** The approximate overhead of the arrays. */

@@ -5,10 +5,10 @@ import io.whence.model.TimeWindow;
 /**
  * The blocks of a segment. A block is a run of whole batches that starts where Kafka would add an
  * index entry. Each has the exact timestamp range of its data records, so a search reads only
- * blocks that can hold the result. Thread safety: immutable.
+ * blocks that can hold the result. Immutable.
  *
- * <p>The last block is open. It may grow in a later index, so its summary is stored here and not in
- * the shared columns.
+ * <p>Successive versions of the index share their arrays ({@link BlockArrays}). The last block is
+ * still open for appends, so each version stores that block's summary separately.
  */
 public final class BlockIndex implements BlockSource {
   /** The index of an empty segment. */
@@ -17,7 +17,9 @@ public final class BlockIndex implements BlockSource {
   /** The result of a search that finds no block. It is never stored. */
   public static final int NO_BLOCK = -1;
 
-  /** The {@link #relativeFirstLastOffset} of a block of unreadable bytes. */
+  /**
+   * The value of {@link #relativeFirstLastOffset} for a block that consists of unreadable bytes.
+   */
   static final int NOT_A_BATCH = -1;
 
   private final BlockArrays columns;

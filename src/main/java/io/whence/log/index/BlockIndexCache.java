@@ -7,8 +7,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A process-wide LRU cache of block indexes. Invariant: its size never exceeds the limit, so an
- * index that is larger than the limit is read from its file on every use. Thread safety:
- * thread-safe; no file is read under its lock.
+ * index that is larger than the limit is read from its file on every use. Thread-safe; no file is
+ * read under its lock.
+ *
+ * <p>A <i>block</i> is a run of consecutive batches, about 4 KiB by default, that is indexed and
+ * read as a unit.
  */
 public final class BlockIndexCache {
   private final Object lock = new Object();

@@ -13,8 +13,10 @@ import java.util.Optional;
 
 /**
  * Stores a segment's index in {@code <base offset>.blockindex}. The file is derived from the log,
- * so one that is missing, stale, corrupt or of another version is ignored and rebuilt (I6). Thread
- * safety: thread-safe.
+ * so one that is missing, stale, corrupt or of another version is ignored and rebuilt. Thread-safe.
+ *
+ * <p>A <i>block</i> is a run of consecutive batches, about 4 KiB by default, that is indexed and
+ * read as a unit.
  *
  * <pre>
  * int32  magic "WHBI"

@@ -1,7 +1,10 @@
 package io.whence.log.index;
 
 /**
- * Provides a segment's immutable block index, from memory or a file. Thread safety: thread-safe.
+ * Provides a segment's immutable block index, from memory or a file. Thread-safe.
+ *
+ * <p>A <i>block</i> is a run of consecutive batches, about 4 KiB by default, that is indexed and
+ * read as a unit.
  */
 public sealed interface BlockSource permits BlockIndex, StoredBlocks {
   /**

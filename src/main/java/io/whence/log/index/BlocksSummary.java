@@ -4,7 +4,10 @@ import java.nio.ByteBuffer;
 
 /**
  * Identifies a segment's block index without loading it. The fields that describe the last block
- * are undefined if the index has no blocks. Thread safety: immutable.
+ * are undefined if the index has no blocks. Immutable.
+ *
+ * <p>A <i>block</i> is a run of consecutive batches, about 4 KiB by default, that is indexed and
+ * read as a unit.
  *
  * @param crc the checksum of the block index file
  * @param lastPosition the byte position of the last block

@@ -6,8 +6,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Encodes the sections that the .blockindex and .timeline files have in common. Thread safety:
- * thread-safe.
+ * Encodes the sections that the .blockindex and .timeline files have in common. Thread-safe.
  *
  * <pre>
  * Segment summary:

@@ -16,7 +16,9 @@ import java.util.OptionalLong;
 
 /**
  * The index files of a sealed segment. A missing or mismatched file is rebuilt from the log. If the
- * log no longer matches the segment's summary, the read fails (I6). Thread safety: thread-safe.
+ * log no longer matches the segment's summary, the read fails. Thread-safe.
+ *
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
 public final class IndexFiles {
   /**
@@ -128,7 +130,10 @@ public final class IndexFiles {
     return timelineMemoryBytes;
   }
 
-  /** Returns the size of {@link SegmentTimeline#forLookups}, or an estimate. */
+  /**
+   * Returns the memory size of the smaller, lookup-only timeline ({@link
+   * SegmentTimeline#forLookups}), or an estimate.
+   */
   public long lookupMemoryBytes() {
     return lookupMemoryBytes;
   }
@@ -141,8 +146,8 @@ public final class IndexFiles {
   }
 
   /**
-   * Returns whether corruption prevented building the complete timeline. The upgrade is then not
-   * retried.
+   * Returns whether corruption prevented upgrading an incomplete stored timeline (one that omits
+   * some records) to a complete one. The upgrade is then not retried.
    */
   public boolean hasUpgradeFailed() {
     return upgradeFailed;

@@ -13,7 +13,7 @@ import java.util.List;
 
 /**
  * Writes Kafka's two index files of a segment, for Kafka and its tools. Whence never uses them for
- * lookups, because they have no checksums. Thread safety: thread-safe.
+ * lookups, because they have no checksums. Thread-safe.
  *
  * <pre>
  * .index entry      int32 relative last offset of a batch, int32 byte position of the batch

@@ -1,6 +1,10 @@
 package io.whence.log.index;
 
-/** The block index cache and timeline budget that all logs share. Thread safety: immutable. */
+/**
+ * The block index cache and timeline budget that all logs share. Immutable.
+ *
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ */
 public record LogMemory(BlockIndexCache blocks, TimelineBudget timelines) {
   /** The default size of the block index cache. */
   public static final long DEFAULT_CACHE_BYTES = 64L << 20;

@@ -4,12 +4,16 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import java.nio.file.Path;
 
-/** Receives events about timelines and index files. Implementations are thread-safe. */
+/**
+ * Receives events about timelines and index files. Implementations are thread-safe.
+ *
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ */
 public interface PreloadEvents {
   PreloadEvents NOOP = new PreloadEvents() {};
 
   /**
-   * Reports the progress of the initial preload, about twenty times at most.
+   * Reports the progress of the initial preload, at intervals of about 5%.
    *
    * @param loaded the number of the source's segments that have been loaded
    * @param total the number of the source's segments that startup waits for
@@ -23,7 +27,7 @@ public interface PreloadEvents {
   /** A timeline was evicted. */
   default void dropped(TopicPartition partition, long baseOffset) {}
 
-  /** A timeline failed to load, so queries in its segment use the log. */
+  /** A timeline failed to load, so queries on its segment read the log file instead. */
   default void failed(TopicPartition partition, long baseOffset, WhenceException failure) {}
 
   /** Missing or corrupt index files were rebuilt from the log. */

@@ -4,7 +4,10 @@ import io.whence.model.OffsetRange;
 import java.util.List;
 
 /**
- * Summarizes and indexes a segment. Thread safety: immutable.
+ * Summarizes and indexes a segment. Immutable.
+ *
+ * <p>A <i>block</i> is a run of consecutive batches, about 4 KiB by default, that is indexed and
+ * read as a unit.
  *
  * @param nextOffset the offset after its last batch; the base offset if it is empty
  * @param sizeBytes the indexed length of the .log file

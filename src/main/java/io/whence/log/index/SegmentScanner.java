@@ -13,7 +13,11 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
-/** Scans a .log file and indexes every readable batch. Thread safety: single-writer. */
+/**
+ * Scans a .log file and indexes every readable batch. Not thread-safe.
+ *
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ */
 public final class SegmentScanner {
   /** How to handle bytes that are not a valid batch. */
   public enum OnFault {

@@ -3,8 +3,10 @@ package io.whence.log.index;
 import java.io.IOException;
 
 /**
- * The block index of a sealed segment, loaded from its file through the cache. Thread safety:
- * thread-safe.
+ * The block index of a sealed segment, loaded from its file through the cache. Thread-safe.
+ *
+ * <p>A <i>block</i> is a run of consecutive batches, about 4 KiB by default, that is indexed and
+ * read as a unit.
  */
 public final class StoredBlocks implements BlockSource {
   /** Held during a load, so that concurrent readers share it. */

@@ -3,7 +3,11 @@ package io.whence.log.index;
 import io.whence.timeline.SegmentTimeline;
 import java.util.Optional;
 
-/** Limits the memory used by the timelines of all logs. Implementations are thread-safe. */
+/**
+ * Limits the memory used by the timelines of all logs. Implementations are thread-safe.
+ *
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ */
 public interface TimelineBudget {
   /** Admits every timeline and reports no events. */
   TimelineBudget UNLIMITED = memoryBytes -> true;
@@ -14,7 +18,10 @@ public interface TimelineBudget {
    */
   boolean tryReserveAtStartup(long memoryBytes);
 
-  /** Tries to reserve memory for a timeline that no segment owns and that is never evicted. */
+  /**
+   * Tries to reserve memory for a timeline that is never evicted because it is kept outside any
+   * segment, such as an archive's read committed timeline.
+   */
   default boolean reserve(long memoryBytes) {
     return tryReserveAtStartup(memoryBytes);
   }

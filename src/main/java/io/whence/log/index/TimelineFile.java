@@ -15,14 +15,16 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /**
- * A segment's summary and timeline, in {@code <base offset>.timeline}. Each has its own checksum,
- * so that startup can read the summary alone. The file is derived from the log, so one that is
- * missing, stale, corrupt or of an unknown version is ignored and rebuilt (I6). Thread safety:
- * thread-safe.
+ * A segment's summary and timeline, in {@code <base offset>.timeline}. The summary and the timeline
+ * have separate checksums, so that startup can read the summary alone. The file is derived from the
+ * log, so one that is missing, stale, corrupt or of an unknown version is ignored and rebuilt.
+ * Thread-safe.
  *
  * <p>Version 1 does not store every record of a segment with out-of-order timestamps. {@link
- * #upgrade} writes the complete timeline to a second file, which leaves the first one usable by the
- * release that wrote it.
+ * #upgrade} writes the complete timeline to a second file, so that an older release can still use
+ * the version 1 file.
+ *
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  *
  * <pre>
  * int32  magic "WHTL"            int32  version 2

@@ -6,7 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds a segment's timeline while it is loaded. Eviction does not affect a reader that already has
- * the timeline. Thread safety: thread-safe.
+ * the timeline. Thread-safe.
+ *
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
 public final class TimelineSlot {
   private volatile @Nullable SegmentTimeline timeline;

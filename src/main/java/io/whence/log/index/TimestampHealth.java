@@ -3,8 +3,7 @@ package io.whence.log.index;
 import java.util.OptionalLong;
 
 /**
- * Statistics about the timestamps of the data records in a segment or log. Thread safety:
- * immutable.
+ * Statistics about the timestamps of the data records in a segment or log. Immutable.
  *
  * @param recordCount the number of data records
  * @param withoutTimestampCount the number of data records that have no timestamp

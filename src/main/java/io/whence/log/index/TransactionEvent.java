@@ -1,7 +1,7 @@
 package io.whence.log.index;
 
 /**
- * A batch's role in its producer's transaction. Thread safety: immutable.
+ * A batch's role in its producer's transaction. Immutable.
  *
  * @param producerId undefined for {@link Kind#NONE}
  * @param offset the batch's base offset; undefined for {@link Kind#NONE}

@@ -6,8 +6,7 @@ import java.util.Objects;
 import java.util.RandomAccess;
 
 /**
- * A segment's transaction events in offset order. Successive versions share one array. Thread
- * safety: immutable.
+ * A segment's transaction events in offset order. Successive versions share one array. Immutable.
  */
 final class TransactionEvents extends AbstractList<TransactionEvent> implements RandomAccess {
   static final TransactionEvents NONE = new TransactionEvents(new TransactionEvent[0], 0);

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Tracks appends that have been written but not yet fsynced, so that they can share the next flush.
  * An append succeeds only if a flush began after its write and no disk failure has occurred since
- * that write (I2). Guarded by the log's lock. The callbacks from {@link #takeCompletions} must run
+ * that write. Guarded by the log's lock. The callbacks from {@link #takeCompletions} must run
  * outside that lock.
  */
 final class GroupCommit {

@@ -15,14 +15,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The segments of a log that this server leads. Invariant: snapshots and the high watermark cover
- * only fsynced data (I1), so published records are never truncated. Thread safety: single-writer;
- * guarded by the log's lock.
+ * The segments of a log for which this server is the leader. Invariant: snapshots and the high
+ * watermark cover only fsynced data, so published records are never truncated. Not thread-safe;
+ * callers hold the log's lock.
+ *
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
 final class LeaderSegments extends LogSegments {
   /**
-   * The most offsets to reread when trimming the active segment's timeline under the log's lock,
-   * which blocks appends.
+   * The maximum number of offsets to reread when trimming the active segment's timeline under the
+   * log's lock, which blocks appends.
    */
   private static final long MAX_ACTIVE_TRIM_OFFSETS = 4096;
 
@@ -91,7 +93,7 @@ final class LeaderSegments extends LogSegments {
     flushFailed = true;
   }
 
-  /** Truncates the tail left by a failed flush (I2). */
+  /** Truncates the tail left by a failed flush. */
   void truncateFailedTail() throws IOException {
     if (flushFailed) {
       segments.set(segments.size() - 1, active().truncateTo(durable));
@@ -135,6 +137,7 @@ final class LeaderSegments extends LogSegments {
    * Trims the active segment's timeline to the log start offset.
    *
    * @param snapshotLogStartOffset the log start offset at the time when the records were reread
+   * @param knownFrom the offset from which the existing timeline can be reused
    * @param rereadRecords the records between the log start offset and {@code knownFrom}
    * @return false if the log start offset or the timeline changed concurrently; a later call
    *     retries

@@ -15,7 +15,7 @@ import java.util.List;
 
 /**
  * Compacts sealed segments, oldest first. Writes each replacement outside the log's lock and swaps
- * it in under the lock. Thread safety: thread-safe; one compaction at a time.
+ * it in under the lock. Thread-safe; compactions run one at a time.
  */
 final class LogCompactor {
   /** Held while a compaction runs. Acquire it before the log's lock, never after. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Appends batches under the log's lock and fsyncs outside it, once for all pending appends.
- * Maintains the invariants of {@link PartitionLog}. Thread safety: thread-safe.
+ * Maintains the invariants of {@link PartitionLog}. Thread-safe.
  */
 final class LogWriter {
   private static final long STOP_LIMIT_SECONDS = 60;

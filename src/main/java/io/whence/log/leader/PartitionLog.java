@@ -25,11 +25,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A partition log that this server leads. Concurrent appends share one fsync. Readers use {@link
- * #snapshot} and never block. Thread safety: thread-safe.
+ * A partition log for which this server is the leader. Concurrent appends share one fsync. Readers
+ * use {@link #snapshot} and never block. Thread-safe.
  *
- * <p>Invariants: everything below the published high watermark is durable (I1); a failed batch is
- * truncated before the next append (I2).
+ * <p>Invariants: everything below the published high watermark is durable; a failed batch is
+ * truncated before the next append.
+ *
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
 public final class PartitionLog {
   static final int LEADER_EPOCH = 0;

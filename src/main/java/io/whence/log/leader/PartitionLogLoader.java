@@ -28,9 +28,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recovers a log that this server leads, scanning only bytes after the last index checkpoint.
- * Truncates an unacknowledged torn tail. Corruption in acknowledged data is preserved, reported and
- * skipped. Thread safety: single-writer; one per partition.
+ * Recovers a log for which this server is the leader, scanning only bytes after the last index
+ * checkpoint. Truncates an unacknowledged torn tail. Corruption in acknowledged data is preserved,
+ * reported and skipped. Not thread-safe; use one loader per partition.
  */
 public final class PartitionLogLoader {
   /** Suffixes of files that recovery deletes. */

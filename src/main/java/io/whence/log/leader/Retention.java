@@ -14,8 +14,7 @@ import java.util.List;
 /**
  * Applies Kafka's time-based and size-based retention. Segments are deleted oldest first, stopping
  * at the first segment that must be retained. An empty last segment is never deleted. A segment's
- * age is based on its largest record timestamp, never on the file's modification time. Thread
- * safety: immutable.
+ * age is based on its largest record timestamp, never on the file's modification time. Immutable.
  */
 final class Retention {
   private final LogContext context;

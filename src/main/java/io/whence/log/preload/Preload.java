@@ -25,8 +25,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Keeps the newest timelines of all sources in memory, as a {@link PreloadPlan} directs. Periodic
  * passes evict and load timelines; appends and lookups never wait for them. Invariant: after each
- * pass, the timelines fit into the budget unless the active segments alone exceed it. Thread
- * safety: thread-safe.
+ * pass, the timelines fit into the budget unless the active segments alone exceed it. Thread-safe.
+ *
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
 public final class Preload implements TimelineBudget {
   /** The maximum number of progress reports during startup. */
@@ -51,8 +52,8 @@ public final class Preload implements TimelineBudget {
   private final AtomicLong readAtStartBytes = new AtomicLong();
 
   /**
-   * The total size of the timelines that no segment owns, such as the read committed timelines of
-   * archives.
+   * The total size of the timelines that are kept outside any segment, such as the read committed
+   * timelines of archives.
    */
   private final AtomicLong reservedBytes = new AtomicLong();
 

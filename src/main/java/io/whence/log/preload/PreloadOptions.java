@@ -1,9 +1,12 @@
 package io.whence.log.preload;
 
 /**
- * Configures the preload. Thread safety: immutable.
+ * Configures how timelines are preloaded into memory. Immutable.
  *
- * @param memoryBytes the budget, including the active segments, which are always loaded
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ *
+ * @param memoryBytes the memory limit for all timelines, including those of active segments, which
+ *     are always loaded
  * @param recentMs in mode {@code RECENT}, startup waits for segments whose largest timestamp is
  *     within this many milliseconds of the largest timestamp of any segment
  */

@@ -13,7 +13,9 @@ import java.util.List;
  * timelines that cannot be evicted are counted. Second, the other segments get their smaller
  * lookup-only timelines ({@link SegmentTimeline#forLookups}), ordered by largest timestamp with the
  * newest first, until one does not fit. Third, the remaining budget is used to replace lookup-only
- * timelines with complete ones, again newest first. Thread safety: immutable.
+ * timelines with complete ones, again newest first. Immutable.
+ *
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  *
  * @param fixedBytes the size of the timelines that cannot be evicted: those of active and corrupt
  *     segments, and the read committed timelines of archives
@@ -73,7 +75,7 @@ record PreloadPlan(
   /**
    * Creates a plan for all logs of all sources.
    *
-   * @param reservedBytes the size of the timelines that no segment owns
+   * @param reservedBytes the size of the timelines that are kept outside any segment
    */
   static PreloadPlan of(
       List<PreloadSource> sources, PreloadOptions options, long reservedBytes, long nowMs) {

@@ -4,7 +4,11 @@ import io.whence.log.LogSnapshot;
 import io.whence.model.TopicPartition;
 import java.util.List;
 
-/** A source whose timelines are preloaded. Implementations are thread-safe. */
+/**
+ * A source whose timelines are preloaded. Implementations are thread-safe.
+ *
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ */
 public interface PreloadSource {
   String name();
 

@@ -1,5 +1,5 @@
 /**
- * Loads timelines into memory within a budget.
+ * Loads timelines (the exact time indexes of segments) into memory, up to a memory limit.
  *
  * <p>Entry point: {@link io.whence.log.preload.Preload}.
  */

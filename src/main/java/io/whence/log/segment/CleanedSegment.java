@@ -15,8 +15,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The segment that replaces a compacted group. Recovery discards it while its name ends in {@code
- * .cleaned}; after {@link #commit} it supersedes the group, even across a crash. Not thread-safe.
+ * The output of compaction: one segment that replaces a group of consecutive segments. Recovery
+ * discards it while its name ends in {@code .cleaned}; after {@link #commit} it supersedes the
+ * group, even across a crash. Not thread-safe.
  */
 public final class CleanedSegment {
   private static final int WRITE_BYTES = 1 << 20;
@@ -107,9 +108,9 @@ public final class CleanedSegment {
   }
 
   /**
-   * Commits the swap by renaming the file to {@code .swap}. If this fails and the file can be
-   * discarded, the swap is not committed. If the file still {@link #exists}, the outcome is
-   * unknown.
+   * Commits the swap by renaming the file to {@code .swap}. If this fails, the caller must try to
+   * discard the file. If the file still {@link #exists} after that, it is unknown whether the swap
+   * was committed.
    */
   void commit() throws IOException {
     file.renameTo(path(SegmentNames.LOG + SegmentNames.SWAP));

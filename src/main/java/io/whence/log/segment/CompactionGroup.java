@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Consecutive segments that compaction merges into one. Their retained records fit in one segment
- * under the roll limits. Not thread-safe.
+ * Consecutive segments that compaction merges into one. Their retained records fit within the size
+ * and offset limits of a single segment. Not thread-safe.
  */
 public final class CompactionGroup {
   private final LogConfig config;

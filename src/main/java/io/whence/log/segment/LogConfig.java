@@ -8,7 +8,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The settings of a topic. Thread safety: immutable. */
+/** The settings of a topic. Immutable. */
 public final class LogConfig {
   private final Map<String, String> overrides;
   private final EnumMap<LogSetting, String> values = new EnumMap<>(LogSetting.class);

@@ -8,7 +8,7 @@ import io.whence.model.WhenceException;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The location, settings and environment of one writable log. Thread safety: immutable. */
+/** The location, settings and environment of one writable log. Immutable. */
 public record LogContext(
     Path directory, TopicPartition partition, LogConfig config, LogEnvironment environment) {
   public long nowMs() {

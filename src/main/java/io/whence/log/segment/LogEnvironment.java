@@ -12,8 +12,9 @@ import java.util.concurrent.Executor;
  *
  * @param flusher a small pool that runs fsyncs
  * @param deleter deletes the files of removed segments after a delay
- * @param checkpointBytes bytes appended to the active segment between index checkpoints, which
- *     bounds the rescan after a crash; a large segment uses an eighth of its size instead
+ * @param checkpointBytes the number of bytes appended to the active segment between index
+ *     checkpoints, which limits how much is rescanned after a crash. The interval is one eighth of
+ *     the segment's size if that is larger.
  * @param events the listener for log events
  * @param disk performs I/O on .log files
  * @param memory the caches and budgets shared by all logs

@@ -26,8 +26,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A segment of a log that this server writes. Only the last segment of a log is appended to. Thread
- * safety: single-writer; readers use the immutable {@link #view}.
+ * A segment of a log that this server writes. Only the last segment of a log is appended to. Only
+ * one thread may write at a time; readers use the immutable {@link #view}.
+ *
+ * <p>Each segment has two Whence indexes: the <i>block index</i>, with the position and timestamp
+ * range of each run of batches, and the <i>timeline</i>, an exact timestamp-to-offset index.
  */
 public final class LogSegment {
   /** The suffixes of the index files that are derived from the .log file. */
@@ -199,8 +202,8 @@ public final class LogSegment {
   }
 
   /**
-   * Marks the segment as closed for appends. Its timeline is packed into a single part and may be
-   * evicted from now on.
+   * Marks the segment as closed for appends. Its timeline is converted to a compact form and may be
+   * evicted from memory from now on.
    */
   public void settle() {
     settled = true;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The segments and start offset of a writable log. The last segment is active and all others are
- * sealed. Thread safety: single-writer; guarded by the log's lock.
+ * sealed. Not thread-safe; callers hold the log's lock.
  */
 public abstract class LogSegments {
   /** Ordered by base offset and never empty. */

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Cleans up a partition directory during recovery. Thread safety: single-writer. */
+/** Cleans up a partition directory during recovery. Not thread-safe. */
 public final class PartitionFiles {
   private final Path directory;
   private final List<String> leftoverSuffixes;

@@ -25,8 +25,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Loads the index files of a segment when its log is opened. A file is used only if it matches the
- * current contents of the .log file (I6). The only files that this class writes are upgraded
- * timelines. Thread safety: single-writer.
+ * current contents of the .log file. This class writes a file only to replace an incomplete
+ * timeline from an older release. Not thread-safe.
+ *
+ * <p>Each segment has two Whence indexes: the <i>block index</i>, with the position and timestamp
+ * range of each run of batches, and the <i>timeline</i>, an exact timestamp-to-offset index.
  */
 final class SegmentCheckpoint {
   private final SegmentFile log;
@@ -221,7 +224,7 @@ final class SegmentCheckpoint {
     SegmentIndex index = blockContents.index();
     Optional<TimelineFile.Contents> timelineContents =
         timelineFile.read(this::coversLogStart).filter(contents -> isPrefixOf(contents, index));
-    // The preload never replaces an active timeline, so an incomplete one is rebuilt here.
+    // Preloading never replaces the active segment's timeline, so rebuild it here if incomplete.
     Optional<TimelineFile.Contents> completeContents =
         timelineContents.filter(contents -> contents.timeline().orElseThrow().isComplete());
     SegmentIndexBuilder timelineBuilder =

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 
 /**
  * Rewrites groups of segments during compaction. Invariant: a retained record is always present in
- * the directory, even after a crash (I8). Thread safety: single-writer; one compaction at a time.
+ * the directory, even after a crash. Not thread-safe; only one compaction may run at a time.
  */
 public final class SegmentCleaner {
   private final LogContext context;
@@ -156,8 +156,8 @@ public final class SegmentCleaner {
   /** Deletes the replaced segments. The log stays correct if this fails and returns false. */
   private boolean finish(List<LogSegment> replaced, CleanedSegment cleaned) {
     try {
-      // Delete the oldest segment first. If recovery still finds that segment, the whole group must
-      // be intact.
+      // Delete the oldest segment first. Recovery can then assume that the whole group is intact if
+      // that segment still exists.
       for (LogSegment old : replaced) {
         context.deleteLater(old);
       }

@@ -55,7 +55,7 @@ class SegmentIndexBuilderTest {
   }
 
   @Test
-  void blockSearchesAroundGroupBoundaries_matchLinearScan() {
+  void blockSearch_nearMultiplesOf64Blocks_matchesLinearScan() {
     Random random = random();
     for (int count : COUNTS) {
       for (int round = 0; round < 20; round++) {

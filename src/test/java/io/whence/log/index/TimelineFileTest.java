@@ -149,7 +149,7 @@ class TimelineFileTest {
 
   @ParameterizedTest
   @CsvSource({"0:5 1:5 2:7, true", "0:5 1:5 4:7, true", "0:5 2:5 4:7, false"})
-  void timelineFromEarlierRelease_countsInMemoryUnlessEqualTimestampsSpanOffsetGap(
+  void oldFormatTimeline_countsRecordsInMemoryUnlessEqualTimestampsSpanAnOffsetGap(
       String records, boolean fromMemory) throws IOException {
     try (TestLogs.Loaded loaded = new WrittenLog(directory).write(records).load()) {
       SegmentView view = loaded.log().segment(0);
@@ -266,7 +266,7 @@ class TimelineFileTest {
   }
 
   @Test
-  void logStartOffsetLostInCrash_trimmedRecordsAreServedAgain() throws IOException {
+  void recovery_logStartOffsetLostInCrash_servesTrimmedRecordsAgain() throws IOException {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
       testLog.append(9, 1, 5);
       testLog.append(3, 7);

@@ -123,7 +123,7 @@ class PartitionLogDiskTest {
   }
 
   @Test
-  void failedAppendToSameIndexBlock_doesNotAffectEarlierSnapshot() {
+  void failedAppend_intoIndexBlockSharedWithEarlierSnapshot_leavesSnapshotUnchanged() {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
       testLog.append(100, 300);
       LogSnapshot before = testLog.snapshot();

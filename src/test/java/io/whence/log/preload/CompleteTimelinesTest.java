@@ -70,7 +70,7 @@ class CompleteTimelinesTest extends PreloadFixture {
   }
 
   @Test
-  void smallBudget_keepsLookupOnlyTimelinesForOldSegmentsAndCompleteOnesForNew()
+  void preload_smallMemoryBudget_keepsFullIndexesForNewSegmentsAndReducedOnesForOld()
       throws InterruptedException {
     LeaderLogFixture log = closedJitteredLog();
     open(loadAllOptions(1 << 20));
@@ -102,7 +102,7 @@ class CompleteTimelinesTest extends PreloadFixture {
   }
 
   @Test
-  void lookupOnlyTimelines_afterMemoryIsFreed_areReloadedInFullWithoutLogScan()
+  void preload_afterMemoryIsFreed_reloadsReducedIndexesInFullWithoutScanningTheLog()
       throws InterruptedException {
     LeaderLogFixture log = closedJitteredLog();
     open(loadAllOptions(1 << 20));
