@@ -2,7 +2,10 @@ package io.whence.ops;
 
 import java.util.List;
 
-/** The consumer lag metrics of a Kafka source. */
+/**
+ * The consumer lag metrics of a Kafka source. A background poll measures the lag periodically;
+ * metric names call one poll a "look".
+ */
 enum LagMetric implements Metric {
   MESSAGES(
       "whence.group.lag.messages",

@@ -2,7 +2,7 @@ package io.whence.ops;
 
 import java.util.List;
 
-/** The metrics of log storage. */
+/** The metrics of log storage. In metric names, a "damage" is a corrupt region of a segment. */
 enum LogMetric implements Metric {
   FLUSH("whence.log.flush", Kind.TIMER, "Time to flush appended batches to disk."),
   BATCHES("whence.log.batches", Kind.COUNTER, "Batches flushed to disk."),

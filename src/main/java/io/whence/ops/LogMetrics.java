@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.jboss.logging.Logger;
 
-/** Records and logs storage events. Thread safety: thread-safe. */
+/** Updates metrics and writes log messages for storage events. Thread-safe. */
 @Singleton
 public class LogMetrics implements LogEvents {
   private static final Logger LOG = Logger.getLogger("io.whence.log");

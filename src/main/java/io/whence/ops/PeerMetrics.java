@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Records the metrics of requests to other Whence nodes. Only the sources of a Whence cluster have
- * them. Thread safety: thread-safe.
+ * Records the metrics of requests to other Whence nodes. These metrics exist only for sources that
+ * run in cluster mode. Thread-safe.
  */
 @Singleton
 public class PeerMetrics implements PeerListener {

@@ -2,7 +2,7 @@ package io.whence.ops;
 
 import java.util.List;
 
-/** The metrics of the time indexes that are in memory. Thread safety: immutable. */
+/** The metrics of the time indexes that are in memory. Immutable. */
 enum PreloadMetric implements Metric {
   SEGMENTS_LOADED(
       "whence.preload.segments.loaded",

@@ -12,9 +12,7 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.jboss.logging.Logger;
 
-/**
- * Records and logs the loading and eviction of in-memory time indexes. Thread safety: thread-safe.
- */
+/** Records and logs the loading and eviction of in-memory time indexes. Thread-safe. */
 @Singleton
 public class PreloadMetrics implements PreloadEvents {
   private static final Logger LOG = Logger.getLogger("io.whence.preload");

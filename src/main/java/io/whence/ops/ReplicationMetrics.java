@@ -17,7 +17,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
-/** Records and logs the replication events of one Kafka source. Thread safety: thread-safe. */
+/**
+ * Updates metrics and writes log messages for the replication events of one Kafka source. Log
+ * messages and metric labels call a fetcher a "lane". Thread-safe.
+ */
 final class ReplicationMetrics implements KafkaEvents {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
   private static final long LARGE_DOWNLOAD_BYTES = 1L << 30;
@@ -30,7 +33,7 @@ final class ReplicationMetrics implements KafkaEvents {
   private final Counter taskFailures;
   private final Map<String, FetcherMeters> fetchers = new ConcurrentHashMap<>();
 
-  /** The last logged kind of replication failure per partition, to avoid repeating it. */
+  /** The last kind of failure logged for each partition, used to suppress repeated warnings. */
   private final Map<TopicPartition, String> loggedFailures = new ConcurrentHashMap<>();
 
   ReplicationMetrics(String source, MeterRegistry registry) {
@@ -175,14 +178,15 @@ final class ReplicationMetrics implements KafkaEvents {
   }
 
   @Override
-  public void progressed(String name, int partitionCount, int caughtUpCount, String failing) {
-    if (failing.isEmpty()) {
+  public void progressed(
+      String name, int partitionCount, int caughtUpCount, String failureSummary) {
+    if (failureSummary.isEmpty()) {
       LOG.infof(
           "following: source=%s partitions=%d caught_up=%d", name, partitionCount, caughtUpCount);
     } else {
       LOG.warnf(
           "following with errors: source=%s partitions=%d caught_up=%d: %s",
-          name, partitionCount, caughtUpCount, failing);
+          name, partitionCount, caughtUpCount, failureSummary);
     }
   }
 

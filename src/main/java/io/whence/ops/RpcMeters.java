@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The meters of one RPC. They are cached, so recording takes no lock and allocates nothing. Thread
- * safety: thread-safe.
+ * The meters of one RPC. They are cached, so recording takes no lock and allocates nothing.
+ * Thread-safe.
  */
 final class RpcMeters {
   private final MeterRegistry registry;
@@ -22,7 +22,7 @@ final class RpcMeters {
   private final Map<String, Timer> calls = new ConcurrentHashMap<>();
   private final Map<String, Counter> lookups = new ConcurrentHashMap<>();
 
-  /** By position, then by outcome. */
+  /** Result counters, keyed by position kind (such as {@code at_or_after}) and then by outcome. */
   private final Map<String, Map<String, Counter>> results = new ConcurrentHashMap<>();
 
   /** Registers meters with fixed labels eagerly, or alerts would miss their first event. */

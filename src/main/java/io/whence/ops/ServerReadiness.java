@@ -10,8 +10,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Decides readiness for both HTTP and gRPC health. The server first becomes ready when no source is
- * loading and at least one is serving. After that, one serving source is enough. Thread safety:
- * thread-safe.
+ * loading and at least one is serving. After that, one serving source is enough. Thread-safe.
  */
 @Singleton
 public class ServerReadiness {
@@ -27,8 +26,8 @@ public class ServerReadiness {
   }
 
   /**
-   * Keeps the server from first becoming ready until {@code isDone} returns true. It is polled only
-   * after the sources are ready.
+   * Keeps the server from first becoming ready until {@code isDone} returns true. The supplier is
+   * polled only after the sources are ready.
    */
   public void awaitWarmUp(BooleanSupplier isDone) {
     warmUp = isDone;

@@ -8,7 +8,7 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.eclipse.microprofile.health.Readiness;
 
-/** The HTTP readiness check, with the state of each source. Thread safety: thread-safe. */
+/** The HTTP readiness check, with the state of each source. Thread-safe. */
 @Readiness
 class SourcesReadiness implements HealthCheck {
   private final ServerReadiness readiness;

@@ -2,7 +2,7 @@ package io.whence.ops;
 
 import java.util.List;
 
-/** The metrics of the certificates of the gRPC server. Thread safety: immutable. */
+/** The metrics of the certificates of the gRPC server. Immutable. */
 enum TlsMetric implements Metric {
   CERTIFICATE_EXPIRES_SECONDS(
       "whence.tls.certificate.expires.seconds",

@@ -5,10 +5,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.inject.Singleton;
 import java.util.function.DoubleSupplier;
 
-/**
- * Metrics of the certificates of the gRPC server; docs/metrics.md lists them. Thread safety:
- * thread-safe.
- */
+/** Metrics of the certificates of the gRPC server; docs/metrics.md lists them. Thread-safe. */
 @Singleton
 public class TlsMetrics {
   private final MeterRegistry registry;

@@ -20,26 +20,27 @@ public final class BatchFilter {
   /**
    * Builds a batch from some of the records of another, with the same codec.
    *
-   * @param keeps selects records by their zero-based index in the batch; must select at least one
+   * @param shouldKeep selects records by their zero-based index in the batch; must select at least
+   *     one
    * @return a heap buffer from position 0 to its limit
    * @throws InvalidBatchException if the batch is malformed
    */
-  public ByteBuffer filter(RecordBatch batch, IntPredicate keeps) {
+  public ByteBuffer filter(RecordBatch batch, IntPredicate shouldKeep) {
     try {
       records.reset(batch);
-      return filterRecords(batch, keeps);
+      return filterRecords(batch, shouldKeep);
     } finally {
-      records.release(); // Hold the permit until here: the copy may also be large.
+      records.release(); // Releases the large-batch permit only now, as the copy may be large too.
     }
   }
 
-  private ByteBuffer filterRecords(RecordBatch batch, IntPredicate keeps) {
+  private ByteBuffer filterRecords(RecordBatch batch, IntPredicate shouldKeep) {
     byte[] keptRecords = new byte[BatchFormat.RECORDS + records.remainingBytes()];
     int size = BatchFormat.RECORDS;
     int count = 0;
     long maxMs = NO_TIMESTAMP;
     for (int i = 0; records.next(); i++) {
-      if (keeps.test(i)) {
+      if (shouldKeep.test(i)) {
         // The record's deltas stay valid because the base offset and timestamp do not change.
         records.copyTo(keptRecords, size);
         size += records.sizeInBytes();

@@ -2,7 +2,7 @@ package io.whence.record;
 
 /**
  * The layout of the header of a record batch, format version 2. Numbers are big-endian; the
- * positions count from the first byte of the batch.
+ * positions are relative to the first byte of the batch.
  *
  * <pre>
  *   0  int64  base offset
@@ -15,7 +15,7 @@ package io.whence.record;
  *             bit 3 timestamp type: 1 log append time
  *             bit 4 transactional, bit 5 control, bit 6 has a delete horizon
  *  23  int32  last offset delta: last offset minus base offset
- *  27  int64  base timestamp: deltas count from it; the delete horizon where bit 6 is set
+ *  27  int64  base timestamp for record deltas; holds the delete horizon if bit 6 is set
  *  35  int64  max timestamp; -1 none
  *  43  int64  producer id; -1 none
  *  51  int16  producer epoch; -1 none

@@ -210,7 +210,7 @@ public final class BatchStripper {
       int offsetDelta, long timestampDelta, byte @Nullable [] key, byte @Nullable [] value) {
     int fieldBytes = sizeOf(key) + sizeOf(value);
     reserve(2 * MAX_RECORD_BYTES + fieldBytes);
-    // Write the body after the longest possible length prefix, then close the unused gap.
+    // Reserve space for the longest length prefix; unused bytes are removed afterwards.
     int bodyStart = size + 5;
     int at = bodyStart;
     bytes[at++] = 0;

@@ -62,7 +62,7 @@ final class Decompressor {
    * Decompresses a batch's records. Call {@link #release} promptly, even after a failure.
    *
    * @param compressed the bytes from position to limit
-   * @param cancellation ends the wait for other threads' large batches
+   * @param cancellation cancels the wait for the large-batch permit
    * @return a buffer whose first {@link #size} bytes are valid until the next call of any method
    * @throws InvalidBatchException if the data is invalid for the codec or exceeds the size limit
    * @throws WhenceException {@code UNSUPPORTED} if the codec's library cannot be loaded or the

@@ -68,7 +68,7 @@ public final class RecordCursor {
    * Positions the cursor before the first record of a batch. The batch's bytes must not change
    * while the cursor is in use, but the {@code batch} view may be moved.
    *
-   * @param cancellation ends the wait to decompress a large batch
+   * @param cancellation cancels the wait for a permit to decompress a large batch
    * @throws InvalidBatchException if the header is malformed or the records do not decompress; the
    *     CRC is not verified
    * @throws io.whence.model.WhenceException if the server cannot decompress a possibly valid batch

@@ -17,8 +17,8 @@ import java.nio.ByteBuffer;
  * </pre>
  *
  * Some other clients write one bare snappy block. A block starts with its decompressed length as an
- * unsigned varint. Frames may be concatenated. The codec recurses at each header, so a header must
- * be followed by a chunk.
+ * unsigned varint. Frames may be concatenated. The codec recurses on each frame header, so
+ * consecutive headers could overflow the stack. A header must therefore be followed by a chunk.
  */
 final class SnappyFrames {
   private static final long FRAME_MAGIC = 0x82_53_4E_41_50_50_59_00L;

@@ -13,14 +13,15 @@ import org.jspecify.annotations.Nullable;
  */
 public record Bounded<T>(T value, @Nullable ScanRemainder remainder) {
   /**
-   * The part of a scan that was not run.
+   * Describes the work that remained when a scan stopped early.
    *
    * @param unsearched the offsets that were not searched for out-of-order records, which could
    *     change the result; null if only the counts are unknown
    * @param countsUnknown whether a window's record counts could not be determined
    * @param remainingOffsets how many offsets must still be scanned for an exact result
-   * @param remainingBytes an estimate of their size, or 0 if nothing was fetched
-   * @param maxLatenessReached whether the search covered the request's maximum lateness
+   * @param remainingBytes the estimated size of the remaining offsets, or 0 if nothing was fetched
+   * @param maxLatenessReached whether the search covered all records that are out of order by no
+   *     more than the request's maximum lateness
    * @param resumeToken lets a repeated request continue the scan where it stopped
    */
   public record ScanRemainder(

@@ -9,7 +9,7 @@ import java.util.concurrent.Semaphore;
 
 /**
  * Non-blocking reads from partition leaders. Futures fail with a {@link WhenceException};
- * cancelling one withdraws its request. Thread safety: thread-safe.
+ * cancelling one withdraws its request. Thread-safe.
  */
 public interface Brokers {
   /** The ListOffsets timestamp for the log end. */
@@ -18,7 +18,10 @@ public interface Brokers {
   /** The ListOffsets timestamp for the log start. */
   long EARLIEST = -2;
 
-  /** The ListOffsets timestamp for the largest timestamp. Brokers that lack it find nothing. */
+  /**
+   * The ListOffsets timestamp for the largest timestamp. Brokers that do not support it return no
+   * offset.
+   */
   long MAX_TIMESTAMP = -3;
 
   // The ListOffsets timestamps for the boundaries of tiered storage.
@@ -56,10 +59,10 @@ public interface Brokers {
   }
 
   /**
-   * The limits of a source.
+   * The limits on broker reads for one Kafka cluster.
    *
-   * @param scanBytes the default scan budget of a request
-   * @param memory the bytes that all requests may have in flight
+   * @param scanBytes the default number of bytes that one request may fetch for scans
+   * @param memory limits the fetch bytes in flight across all requests, with one permit per byte
    */
   record Limits(Duration requestTimeout, long scanBytes, Semaphore memory) {}
 }

@@ -22,7 +22,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** The complete, validated batches of one fetch. Thread safety: one thread at a time. */
+/**
+ * The complete, validated batches of one fetch. A batch is <i>visible</i> unless it is a control
+ * batch or belongs to an aborted transaction. Not thread-safe.
+ */
 final class Chunk {
   private final ByteBuffer bytes;
   private final RecordBatch batch = new RecordBatch();

@@ -4,13 +4,13 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * One partition of a Fetch response. Thread safety: immutable.
+ * One partition of a Fetch response. Immutable.
  *
  * @param fetchOffset the requested offset
  * @param bytes record batches; the first may start before the offset and the last may be truncated
  * @param aborted the aborted transactions that overlap them; empty for read uncommitted
- * @param batchBytesHint the size of the largest leading batch of any partition in the response; 0
- *     if it had no records
+ * @param batchBytesHint the largest size among the first batches of all partitions in the response;
+ *     0 if the response had no records
  */
 public record FetchedBatches(
     long fetchOffset,

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * Looks up ascending offsets among the data records of one fetch, decoding one batch at a time.
- * Thread safety: one thread at a time.
+ * Looks up ascending offsets among the data records of one fetch, decoding one batch at a time. Not
+ * thread-safe.
  */
 public final class FetchedRecords {
   private final Chunk chunk;

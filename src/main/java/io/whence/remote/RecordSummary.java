@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A constant-size summary of consecutive visible records and those that match a filter. Thread
- * safety: one thread at a time.
+ * Accumulates counts and timestamp bounds for a run of consecutive records, and tracks which of
+ * them match a filter. Uses constant memory. Not thread-safe.
  */
 public final class RecordSummary {
   private long count;

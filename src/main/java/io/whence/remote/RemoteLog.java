@@ -19,23 +19,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the ListOffsets results and scans that one request has obtained from a partition's leader.
- * A method that needs data that is not here yet queues a broker request for the next round and
- * throws {@link ResponsePending}. The log bounds do not change once they are known (invariant I4 in
- * docs/ARCHITECTURE.md). Thread safety: one thread at a time.
+ * A method that needs data that is not here yet queues a broker request for the next <i>round</i>
+ * (a set of broker requests that are sent together) and throws {@link ResponsePending}. The log
+ * bounds do not change once they are known (invariant I4 in docs/ARCHITECTURE.md). Not thread-safe.
  */
 public final class RemoteLog {
   /**
-   * Limits the ListOffsets timestamps per partition, because each needs its own round trip, which
-   * delays other requests.
+   * The maximum number of timestamps to look up per partition. Each needs its own ListOffsets round
+   * trip, which delays other requests.
    */
   static final int MAX_TIMESTAMPS = 256;
 
+  /**
+   * The maximum number of probes per partition. A probe is a small fetch that locates one record.
+   */
   static final int MAX_PROBES = 1024;
 
   /** The error metadata key that names the topic ACL that a fetch lacked. */
   static final String MISSING_ACL = "missing_acl";
 
-  /** Holds one batch of the Java producer's default size. */
+  /** Large enough for one batch of the Java producer's default size. */
   private static final int FIRST_FETCH_BYTES = 20 << 10;
 
   private static final Comparator<Scan> PRIORITY =
@@ -97,7 +100,7 @@ public final class RemoteLog {
     return request.limits();
   }
 
-  /** Returns the offsets that are read from the leader. */
+  /** Returns the offset range that this request may read from the leader. */
   LogBounds bounds() {
     if (bounds == null) {
       var unused = listOffset(Brokers.LATEST);
@@ -124,6 +127,9 @@ public final class RemoteLog {
     return scan(purpose, from, to, filter, Scan.Horizon.NONE);
   }
 
+  /**
+   * Like the method above, but stops at the first record whose timestamp exceeds {@code horizon}.
+   */
   Scan scan(Scan.Purpose purpose, long from, long to, TimeFilter filter, Scan.Horizon horizon) {
     Scan scan = scans.computeIfAbsent(spec(purpose, from, to, filter, horizon), this::start);
     passiveScans.remove(scan);
@@ -142,8 +148,8 @@ public final class RemoteLog {
   }
 
   /**
-   * Registers a count that the lookup will probably request later, so that it can consume the
-   * batches that are fetched for probes.
+   * Registers a counting scan that the lookup will probably request later, so that the scan can
+   * reuse the batches that are fetched for probes.
    */
   void anticipateCount(long from, long to, TimeFilter filter) {
     Scan.Spec spec = spec(Scan.Purpose.COUNT, from, to, filter, Scan.Horizon.NONE);
@@ -276,14 +282,14 @@ public final class RemoteLog {
     return minFetchBytes;
   }
 
-  /** Extrapolates the size of a number of offsets from the batches fetched so far. */
+  /** Estimates the bytes needed to fetch that many offsets, based on the batches fetched so far. */
   double estimateBytes(long offsets) {
     return (double) offsets * (double) sampledBytes / (double) Math.max(1, sampledOffsets);
   }
 
   /**
-   * Passes fetched records to every scan that can use them. Returns false if the leader sent none
-   * at all.
+   * Passes fetched records to every scan that can use them. Returns false if the response had no
+   * records for any partition.
    */
   boolean received(Scan scan, FetchedBatches fetched) {
     Chunk batches = new Chunk(fetched);
@@ -341,14 +347,14 @@ public final class RemoteLog {
             + " for one partition; split the request");
   }
 
-  WhenceException error(ErrorReason reason, String problem, Object... facts) {
+  WhenceException error(ErrorReason reason, String problem, Object... metadataPairs) {
     TopicPartition name = target.partition();
     return WhenceException.of(
         reason,
         "partition " + name.partition() + " of topic '" + name.topic() + "' " + problem,
         Stream.concat(
                 Stream.of("topic", name.topic(), "partition", name.partition()),
-                Arrays.stream(facts))
+                Arrays.stream(metadataPairs))
             .toArray());
   }
 }

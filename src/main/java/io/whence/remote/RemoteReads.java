@@ -15,12 +15,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the broker reads of one request in rounds, and enforces the request's scan budget.
+ * Plans the broker reads of one request in <i>rounds</i> (sets of broker requests that are sent
+ * together), and limits the bytes that the request may fetch to its <i>scan budget</i>.
  *
- * <p>Probes are fetched first, because they are small and determine the resulting offsets. Scans
- * that count records come next, and searches for late records come last. Counts and searches
- * continue only while their estimated size fits the remaining budget. Thread safety: one thread at
- * a time.
+ * <p><i>Probes</i>, the short scans that locate a single record, run first because they determine
+ * the resulting offsets. Scans that count records come next, and searches for late (out-of-order)
+ * records come last. Counts and searches continue only while their estimated size fits the
+ * remaining budget. Not thread-safe.
  */
 public final class RemoteReads {
   static final int MAX_ROUND_BYTES = 16 << 20;
@@ -31,14 +32,14 @@ public final class RemoteReads {
   private static final long SLOW_ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * A count may fetch this fraction of the budget before its estimated size can cause it to be
-   * abandoned.
+   * A counting scan may always fetch the budget divided by this value. After that, it is abandoned
+   * if its estimated size is too large.
    */
   private static final int SAMPLE_DIVISOR = 16;
 
   /**
-   * A search for late records may fetch this fraction of the budget even if it cannot finish,
-   * because most late records are close to their window.
+   * A search for late records may fetch the budget divided by this value even if it cannot finish,
+   * because most late records are stored shortly after their time window's offset range.
    */
   private static final int NEARBY_DIVISOR = 32;
 
@@ -165,19 +166,21 @@ public final class RemoteReads {
    * partitions with the largest lag first.
    */
   private List<PendingScan> probes(List<PendingScan> pendingScans) {
-    Stream<PendingScan> free = pendingScans.stream().filter(pending -> pending.scan().isFree());
+    Stream<PendingScan> budgetExempt =
+        pendingScans.stream().filter(pending -> pending.scan().isFree());
     if (!limits.polling()) {
-      return free.toList();
+      return budgetExempt.toList();
     }
     return probedBytes >= sourceLimits.scanBytes()
         ? List.of()
-        : free.sorted(Comparator.comparingLong(pending -> -pending.scan().remainingOffsets()))
+        : budgetExempt
+            .sorted(Comparator.comparingLong(pending -> -pending.scan().remainingOffsets()))
             .toList();
   }
 
   /**
-   * Returns how many more bytes the scans of a purpose may fetch regardless of their estimated
-   * size.
+   * Returns how many more bytes the scans with the given purpose may fetch regardless of their
+   * estimated size.
    */
   private long sampleBytesLeft(Scan.Purpose purpose) {
     return switch (purpose) {
@@ -246,14 +249,14 @@ public final class RemoteReads {
   }
 
   private void addFetch(Round round, RemoteLog log, Scan scan, int bytes) {
-    boolean free = scan.isFree();
+    boolean budgetExempt = scan.isFree();
     round.fetch(
         log,
         scan.position(),
         bytes,
         fetched -> {
-          probedBytes += free ? fetched.bytes().remaining() : 0;
-          spentBytes += free ? 0 : fetched.bytes().remaining();
+          probedBytes += budgetExempt ? fetched.bytes().remaining() : 0;
+          spentBytes += budgetExempt ? 0 : fetched.bytes().remaining();
           searchedBytes +=
               scan.spec().purpose() == Scan.Purpose.SEARCH ? fetched.bytes().remaining() : 0;
           stalled |= !log.received(scan, fetched);

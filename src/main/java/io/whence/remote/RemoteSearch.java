@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Searches the visible records of a {@link RemoteLog}. ListOffsets is used only to find where a
- * scan can start, and every returned record is verified by a fetch. Methods throw {@link
- * ResponsePending} if they need a broker response. Thread safety: one thread at a time.
+ * scan can start, and every returned record is verified by a fetch. A <i>late</i> record has an
+ * older timestamp than a record before it. Methods throw {@link ResponsePending} if they need a
+ * broker response. Not thread-safe.
  */
 public final class RemoteSearch {
   /** The error metadata key that marks an incomplete scan. */
@@ -71,7 +72,10 @@ public final class RemoteSearch {
     return log.bounds();
   }
 
-  /** Returns whether the request has a budget for optional results. */
+  /**
+   * Returns whether the request's byte budget allows scans for optional results, such as record
+   * counts.
+   */
   public boolean mayScan() {
     return log.limits().maxBytes().orElse(1) > 0;
   }
@@ -96,7 +100,10 @@ public final class RemoteSearch {
     return require(log.scan(Scan.Purpose.FIRST, offset, end(), TimeFilter.ANY)).firstMatch();
   }
 
-  /** Finds the first record from an offset that is at or after a non-negative timestamp. */
+  /**
+   * Starting at {@code offset}, finds the first record whose timestamp is at least {@code
+   * timestampMs}, which must not be negative.
+   */
   public Optional<RecordStamp> firstAtOrAfter(long offset, long timestampMs) {
     if (offset >= end()) {
       return Optional.empty();
@@ -108,7 +115,8 @@ public final class RemoteSearch {
   }
 
   /**
-   * Finds the last match below an offset. Fetch only reads forward, so this probes growing ranges.
+   * Finds the last match below an offset. Fetch only reads forward, so this method steps backward
+   * through increasingly large ranges.
    */
   public Optional<RecordStamp> lastBefore(long offset, TimeFilter filter) {
     return lastIn(bounds().logStartOffset(), Math.min(offset, end()), filter);
@@ -116,7 +124,7 @@ public final class RemoteSearch {
 
   private Optional<RecordStamp> lastIn(long start, long end, TimeFilter filter) {
     long to = end;
-    // Two offsets cover a record and its commit marker.
+    // Start with two offsets, which is enough for a record and its commit marker.
     for (long width = 2; to > start; width = Math.max(width, width * PROBE_GROWTH)) {
       long from = Math.max(start, to - width);
       Optional<RecordStamp> hit =
@@ -129,7 +137,7 @@ public final class RemoteSearch {
     return Optional.empty();
   }
 
-  /** Returns an offset below which no record is at or after a timestamp. */
+  /** Returns an offset below which no record has a timestamp of {@code timestampMs} or later. */
   private long lowerBound(long timestampMs) {
     long start = bounds().logStartOffset();
     if (timestampMs <= 0 || start == end()) {
@@ -161,7 +169,7 @@ public final class RemoteSearch {
         .orElse(end());
   }
 
-  /** Returns an offset below which no record is after a timestamp. */
+  /** Returns an offset below which no record has a timestamp later than {@code timestampMs}. */
   private long boundAfter(long timestampMs) {
     return timestampMs == Long.MAX_VALUE ? end() : lowerBound(timestampMs + 1);
   }
@@ -205,9 +213,9 @@ public final class RemoteSearch {
   /**
    * Scans for the records of a window with non-negative bounds.
    *
-   * @param continues whether the window also has records after this log's end
+   * @param continuesAfterEnd whether the window also has records after this log's end
    */
-  public Bounded<RemoteWindow> window(TimeWindow window, boolean continues) {
+  public Bounded<RemoteWindow> window(TimeWindow window, boolean continuesAfterEnd) {
     TimeFilter filter = new TimeFilter(window.fromMs(), window.toMs() - 1);
     boolean resumed = log.limits().resumed() != null;
     // Call ListOffsets before scanning. Fetched batches are kept only until the next round, so a
@@ -219,8 +227,8 @@ public final class RemoteSearch {
     if (!resumed && start < expectedSplit) {
       log.anticipateCount(start, expectedSplit, filter);
     }
-    // If a bounded result is allowed, scan the in-order part separately, because it is needed only
-    // for the counts.
+    // If the client accepts an inexact result, split the scan at the first record after the window.
+    // The offsets before the split are needed only for the record counts.
     long split = log.limits().allowBounded() ? offsetAtOrAfter(window.toMs()) : start;
     Optional<RecordStamp> last = lastIn(start, split, filter);
     Scan inOrder =
@@ -232,20 +240,20 @@ public final class RemoteSearch {
         new RemoteWindow(
             start < split ? first : after.firstMatch(),
             after.lastMatch().or(() -> last),
-            before.count(true, !continues && after.matchCount() == 0)
-                + after.count(start == split, !continues),
+            before.count(true, !continuesAfterEnd && after.matchCount() == 0)
+                + after.count(start == split, !continuesAfterEnd),
             before.matchCount() + after.matchCount(),
             start,
             after.times());
     boolean countsUnknown =
         !inOrder.isComplete()
-            || (continues && found.first().isPresent() && !lateSearch.isComplete());
+            || (continuesAfterEnd && found.first().isPresent() && !lateSearch.isComplete());
     return new Bounded<>(found, remainder(List.of(inOrder, lateSearch), lateSearch, countsUnknown));
   }
 
   /**
-   * Returns where the search for late records ends: at the first record whose timestamp is past the
-   * window's end by the maximum lateness.
+   * Returns where the search for late records ends: at the first record whose timestamp is at least
+   * the window's end plus the request's maximum lateness.
    */
   private Scan.Horizon horizon(TimeWindow window) {
     OptionalLong latenessMs = log.limits().maxLatenessMs();
@@ -257,7 +265,8 @@ public final class RemoteSearch {
   }
 
   /**
-   * Finds the offset with a fetch, because ListOffsets can match a much earlier transaction marker.
+   * Returns the offset of the first record at or after a timestamp. This needs a fetch, because
+   * ListOffsets can match a much earlier transaction marker.
    */
   private long offsetAtOrAfter(long timestampMs) {
     return firstAtOrAfter(0, timestampMs).map(RecordStamp::offset).orElse(end());

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param recordCount the number of records in the window's offset range
  * @param insideCount the number of records in that range whose timestamps are in the window
  * @param scanStart the offset below which all timestamps precede the window
- * @param lateTimes the timestamps seen while searching for late records
+ * @param lateTimes the timestamps seen while searching for out-of-order records
  */
 public record RemoteWindow(
     Optional<RecordStamp> first,

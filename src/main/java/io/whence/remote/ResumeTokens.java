@@ -11,7 +11,7 @@ import java.util.zip.CRC32C;
 
 /**
  * Encodes the progress of scans in tokens that the client sends with its next request, so that the
- * server keeps no state. Thread safety: one thread at a time.
+ * server keeps no state. Not thread-safe.
  */
 public final class ResumeTokens {
   private static final byte VERSION = 1;

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Broker requests that are sent together. Thread safety: one thread at a time. */
+/** A set of ListOffsets and Fetch requests that are sent and awaited together. Not thread-safe. */
 public final class Round {
   private final Duration timeout;
   private final List<Exchange<?>> exchanges = new ArrayList<>();
@@ -76,9 +76,12 @@ public final class Round {
     return responses;
   }
 
-  /** Delivers the responses. Requests without one fail with {@code missing}. */
-  public void complete(WhenceException missing) {
-    exchanges.forEach(exchange -> exchange.complete(missing));
+  /**
+   * Passes each response to its callback. A request that has no response yet fails with {@code
+   * timeoutFailure}.
+   */
+  public void complete(WhenceException timeoutFailure) {
+    exchanges.forEach(exchange -> exchange.complete(timeoutFailure));
   }
 
   void cancel() {
@@ -105,15 +108,15 @@ public final class Round {
       return response;
     }
 
-    void complete(WhenceException missing) {
-      response.completeExceptionally(missing);
+    void complete(WhenceException timeoutFailure) {
+      response.completeExceptionally(timeoutFailure);
       try {
         onResponse.accept(response.join());
       } catch (CompletionException e) {
-        if (!(e.getCause() instanceof WhenceException known)) {
+        if (!(e.getCause() instanceof WhenceException whenceError)) {
           throw e;
         }
-        onFailure.accept(known);
+        onFailure.accept(whenceError);
       } catch (WhenceException e) {
         onFailure.accept(e);
       }

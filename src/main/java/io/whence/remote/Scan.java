@@ -4,13 +4,13 @@ import io.whence.model.RecordStamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A forward pass over an offset range that can span many fetches. Thread safety: one thread at a
- * time.
+ * A forward pass over an offset range that can span many fetches. A <i>probe</i> is a short scan
+ * that locates a single record. Not thread-safe.
  */
 final class Scan {
   /**
-   * The number of a probe's fetches that are not charged to the scan budget. A probe usually needs
-   * one, and needs more only to skip a long run of aborted records or markers.
+   * How many fetches a probe may send before they count against the request's byte budget. A probe
+   * usually needs one, and needs more only to skip a long run of aborted records or markers.
    */
   private static final int FREE_PROBE_FETCHES = 3;
 
@@ -29,11 +29,13 @@ final class Scan {
     PROBE,
     /** A count of records, whose result is usable only if the scan completes. */
     COUNT,
-    /** A search for late records, whose partial result is usable. */
+    /** A search for out-of-order records. Its result is usable even if the scan stops early. */
     SEARCH
   }
 
-  /** Identifies a scan of {@code [from, to)}, which stops early at its horizon. */
+  /**
+   * Identifies a scan of {@code [from, to)}, which stops early if it reaches its {@link Horizon}.
+   */
   record Spec(Purpose purpose, long from, long to, TimeFilter filter, Horizon horizon) {}
 
   /**

@@ -9,9 +9,10 @@ import org.jspecify.annotations.Nullable;
  * @param maxBytes the byte budget; empty for the source's default
  * @param allowBounded whether a lookup may return a {@link Bounded} result that is inexact
  * @param resumed the progress of earlier requests, if the client continues them
- * @param polling whether the request is a background lag poll, whose probes also count against the
- *     source's budget
- * @param maxLatenessMs how far past a window's end to search for late records; empty for no limit
+ * @param polling whether the request is a background lag poll, in which even single-record fetches
+ *     count against the source's byte budget
+ * @param maxLatenessMs how far past a window's end to search for out-of-order records; empty for no
+ *     limit
  */
 public record ScanLimits(
     OptionalLong maxBytes,
@@ -30,7 +31,7 @@ public record ScanLimits(
     this(maxBytes, allowBounded, resumed, false, OptionalLong.empty());
   }
 
-  /** Returns these limits with a bound on lateness, which implies a bounded result. */
+  /** Returns a copy with the given maximum lateness. The copy also allows inexact results. */
   public ScanLimits withMaxLatenessMs(long latenessMs) {
     return new ScanLimits(maxBytes, true, resumed, polling, OptionalLong.of(latenessMs));
   }

@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * The offsets and timestamps of all visible records in {@code [startOffset, endOffset)}, copied
- * from one fetch. Thread safety: immutable.
+ * from one fetch. Immutable.
  */
 final class TimestampBlock {
   /** Bounds the decoding time and size of a block for a batch of many small records. */
@@ -45,9 +45,11 @@ final class TimestampBlock {
   }
 
   /**
-   * Copies the records of a fetch around an offset that it covers, mostly those that follow.
+   * Copies the fetched records around {@code offset}, which must be within the chunk. Most of the
+   * copied range is after that offset.
    *
-   * @param logEnd excludes records whose transaction may still be aborted
+   * @param logEnd the offset at which copying stops, to exclude records whose transaction may still
+   *     be aborted
    */
   static TimestampBlock of(
       Chunk chunk, long offset, long logEnd, RecordCursor cursor, Cancellation cancellation) {
@@ -70,7 +72,9 @@ final class TimestampBlock {
     return FIXED_BYTES + RECORD_BYTES * offsetDeltas.length;
   }
 
-  /** Extends a prefix that ends within this block to the block's end. */
+  /**
+   * Extends a summary of unread records, which must end within this block, to the end of the block.
+   */
   UnreadPrefix appendTo(UnreadPrefix prefix) {
     int found = Arrays.binarySearch(offsetDeltas, (short) (prefix.endOffset() - startOffset));
     int from = found < 0 ? -found - 1 : found;

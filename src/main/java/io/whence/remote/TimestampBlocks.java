@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Caches the timestamps of recently fetched batches, so that a lag lookup needs no fetch if a
- * group's committed offset advances within them. The oldest blocks are evicted first. Thread
- * safety: thread-safe.
+ * group's committed offset advances within them. The oldest blocks are evicted first. Thread-safe.
  */
 final class TimestampBlocks {
   private final long maxBytes;
@@ -27,7 +26,10 @@ final class TimestampBlocks {
   @GuardedBy("this")
   private long bytes;
 
-  /** A partition during one leader epoch, in which its visible records cannot be truncated. */
+  /**
+   * Identifies a partition and a leader epoch. Visible records cannot be truncated within one
+   * epoch.
+   */
   record Log(Brokers.Target target, int leaderEpoch) {}
 
   private record Added(Log log, TimestampBlock block) {}

@@ -7,9 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Caches what lag lookups have fetched at each committed offset of one source, for all groups.
- * {@link UnreadSearch} validates an entry before it uses it. When the cache is full, it evicts the
- * least recently used entry. Thread safety: thread-safe.
+ * Caches a summary of the unread records at each committed offset, so that lag lookups need not
+ * fetch them again. One cache serves all groups of a source. {@link UnreadSearch} validates an
+ * entry before it uses it. When the cache is full, it evicts the least recently used entry.
+ * Thread-safe.
  */
 public final class UnreadCache {
   /** An estimate of the heap that one entry needs. */
@@ -33,7 +34,8 @@ public final class UnreadCache {
   /**
    * Pairs the cache with the cleanup policy of the topic that a request reads.
    *
-   * @param mayCompact false only if the topic's {@code cleanup.policy} is known to lack compaction
+   * @param mayCompact false only if the topic's {@code cleanup.policy} is known not to include
+   *     {@code compact}
    */
   public record View(UnreadCache cache, boolean mayCompact) {}
 
@@ -55,7 +57,7 @@ public final class UnreadCache {
   /**
    * Creates a cache.
    *
-   * @param capacity the number of committed offsets
+   * @param capacity the maximum number of committed offsets to cache
    * @param blockBytes the memory for the timestamps of the other records in the fetched batches
    */
   public UnreadCache(int capacity, long blockBytes) {

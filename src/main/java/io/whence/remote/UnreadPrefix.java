@@ -4,8 +4,7 @@ import io.whence.model.RecordStamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Summarizes the visible records from a committed offset up to {@code endOffset}. Thread safety:
- * immutable.
+ * Summarizes the visible records from a committed offset up to {@code endOffset}. Immutable.
  *
  * @param first null if the range has no visible record
  * @param maxTimestampMs negative if no record has a timestamp

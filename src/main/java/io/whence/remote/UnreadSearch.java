@@ -10,18 +10,18 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Summarizes the unread records of one partition on its leader, continuing from what earlier
- * requests left in the {@link UnreadCache}. A cached record is still in the log if:
+ * Summarizes the unread records of one partition on its leader, continuing from the summaries that
+ * earlier requests stored in the {@link UnreadCache}. A cached record is still in the log if:
  *
  * <ul>
  *   <li>the topic ID is the same, which the cache key ensures;
- *   <li>it is not below the log start, because lookups start there at the earliest;
+ *   <li>it is not below the log start, which holds because lookups never start below it;
  *   <li>the leader epoch is the same, because only an election can truncate visible records;
  *   <li>the topic is not compacted, or ListOffsets still finds the record by its timestamp.
  * </ul>
  *
  * <p>If the brokers report no topic ID or leader epoch, ListOffsets must always confirm the record.
- * Methods throw {@link ResponsePending}. Thread safety: one thread at a time.
+ * Methods throw {@link ResponsePending} if they need a broker response. Not thread-safe.
  */
 public final class UnreadSearch {
   private final RemoteSearch search;
@@ -146,14 +146,17 @@ public final class UnreadSearch {
     return confirmed;
   }
 
-  /** Returns whether recreating the topic changes its ID, and truncating it changes the epoch. */
+  /**
+   * Returns whether the brokers report a topic ID and a leader epoch, which are needed to detect a
+   * recreated topic and a truncated log.
+   */
   private boolean detectsReplacedRecords() {
     return !log.target().topicId().isPlaceholder() && leaderEpoch() >= 0;
   }
 
   /**
-   * Returns whether ListOffsets finds the record by its timestamp. It does not if an earlier record
-   * has the same or a later timestamp.
+   * Returns whether ListOffsets finds the record by its timestamp. Returns false if an earlier
+   * record has the same or a later timestamp.
    */
   private boolean isListed(RecordStamp record) {
     if (!record.hasTimestamp()) {

@@ -15,9 +15,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches a partition in two parts: the <i>head</i> (the older offsets that are not indexed
- * locally) on the partition's leader, and the remaining offsets in the local replica, if there is
- * one. Thread safety: one thread at a time.
+ * Searches a partition in two parts: the older offsets that are not indexed locally (the
+ * <i>unindexed prefix</i>) are read from the partition's leader, and the remaining offsets from the
+ * local replica, if there is one. Not thread-safe.
  */
 final class CombinedSearch implements RecordSearch {
   private final RemoteSearch head;
@@ -59,7 +59,8 @@ final class CombinedSearch implements RecordSearch {
 
   @Override
   public void requireReadable(long startOffset, long endOffset, long fromMs) {
-    // An open transaction can keep the last stable offset within the head. No record in the replica
+    // An open transaction can keep the last stable offset within the unindexed prefix. No record in
+    // the replica
     // is visible in that case.
     if (replica != null && Math.min(endOffset, bounds().endOffset()) > headEnd()) {
       replica.requireReadable(Math.max(startOffset, headEnd()), endOffset, fromMs);
@@ -129,22 +130,22 @@ final class CombinedSearch implements RecordSearch {
 
   @Override
   public WindowCounter count(OffsetRange range, TimeWindow window) {
-    RemoteWindow headWindow = inHead(window);
+    RemoteWindow prefixWindow = inHead(window);
     if (remainder != null && remainder.countsUnknown()) {
       return new WindowCounter(window);
     }
     WindowCounter counts =
         replica == null ? new WindowCounter(window) : replica.count(range, window);
-    counts.add(headWindow.recordCount(), headWindow.recordCount() - headWindow.insideCount());
+    counts.add(prefixWindow.recordCount(), prefixWindow.recordCount() - prefixWindow.insideCount());
     return counts;
   }
 
   @Override
   public boolean hasRecordBefore(TimeWindow window) {
-    RemoteWindow headWindow = inHead(window);
-    RecordTimes lateRecords = headWindow.lateTimes();
+    RemoteWindow prefixWindow = inHead(window);
+    RecordTimes lateRecords = prefixWindow.lateTimes();
     return (replica != null && replica.hasRecordBefore(window))
         || (lateRecords.timedCount() > 0 && lateRecords.minTimestampMs() < window.toMs())
-        || head.lastBefore(headWindow.scanStart(), TimeFilter.TIMED).isPresent();
+        || head.lastBefore(prefixWindow.scanStart(), TimeFilter.TIMED).isPresent();
   }
 }

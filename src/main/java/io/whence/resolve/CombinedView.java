@@ -32,8 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A log view that uses the local index if it covers the lookup, and otherwise fetches the unindexed
  * offsets from the partition leader. Methods may read files, and throw {@link
- * io.whence.remote.ResponsePending} while a broker request is in flight. Thread safety: one thread
- * at a time.
+ * io.whence.remote.ResponsePending} while a broker request is in flight. Not thread-safe.
  */
 public final class CombinedView implements LogView {
   private static final LogResolver RESOLVER = new LogResolver();

@@ -13,8 +13,8 @@ import io.whence.model.TimeWindow;
 import java.util.Optional;
 
 /**
- * Searches one snapshot, reading only the blocks that its block index selects. Thread safety: one
- * thread at a time.
+ * Searches one log snapshot. The log is read in <i>blocks</i> of about 4 KiB, and an index with a
+ * summary of each block is used to skip those that cannot match. Not thread-safe.
  */
 final class IndexSearch implements RecordSearch {
   private final LogSnapshot log;

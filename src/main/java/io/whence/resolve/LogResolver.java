@@ -21,12 +21,14 @@ import io.whence.timeline.RecordTally;
 
 /**
  * Resolves lookups against one log snapshot. Every result equals that of a brute-force scan of the
- * visible records (invariant I5 in docs/ARCHITECTURE.md). Otherwise the lookup fails with {@code
- * DAMAGED_LOG}, {@code STORAGE_ERROR} or, on cancellation, {@code DEADLINE_EXCEEDED}.
+ * visible records (invariant I5 in docs/ARCHITECTURE.md). If such a result cannot be produced, the
+ * lookup fails with {@code DAMAGED_LOG}, {@code STORAGE_ERROR} or, on cancellation, {@code
+ * DEADLINE_EXCEEDED}.
  *
  * <p>All methods except {@link #resolveFromMemory} may read files and must not run on an event
  * loop. Apart from {@link #resolveFromLog} and {@link #surveyTimestamps}, they read only the
- * segments whose complete timeline is not in memory. Thread safety: thread-safe.
+ * segments whose <i>timeline</i> (the segment's exact time index) is not fully in memory.
+ * Thread-safe.
  */
 public final class LogResolver implements PartitionResolver {
   /** Resolves from memory if possible, and otherwise from the log. */
@@ -128,16 +130,16 @@ public final class LogResolver implements PartitionResolver {
         new RecordTally(buckets.fromMs(), buckets.toMs(), buckets.widthMs(), counts);
     Origin origin = countBuckets(log, buckets, isolation, cancellation, new TallyCounter(tally));
     LogBounds bounds = log.bounds(isolation);
-    UnfollowedHead head = log.head();
-    if (head == null
-        || head.startOffset() >= bounds.endOffset()
-        || !head.mayHave(Math.max(0, buckets.fromMs()))) {
+    UnfollowedHead prefix = log.head();
+    if (prefix == null
+        || prefix.startOffset() >= bounds.endOffset()
+        || !prefix.mayHave(Math.max(0, buckets.fromMs()))) {
       return new Histogram(counts, 0, null, bounds, origin);
     }
     return new Histogram(
         counts,
-        buckets.indexOf(Math.min(head.belowMs(), buckets.toMs()) - 1) + 1,
-        new OffsetRange(head.startOffset(), Math.min(head.endOffset(), bounds.endOffset())),
+        buckets.indexOf(Math.min(prefix.belowMs(), buckets.toMs()) - 1) + 1,
+        new OffsetRange(prefix.startOffset(), Math.min(prefix.endOffset(), bounds.endOffset())),
         bounds,
         origin);
   }

@@ -20,13 +20,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * One request's view of a partition at one isolation level. A method throws {@link
  * io.whence.remote.ResponsePending} if it must wait for a broker or another Whence node. Methods
- * may read files. Thread safety: one thread at a time.
+ * may read files. Not thread-safe.
  */
 public interface LogView {
   /** Returns the local snapshot, if the view uses one. */
   Optional<LogSnapshot> snapshot();
 
-  /** Returns the staleness of a view without a local snapshot. */
+  /**
+   * For a view without a local snapshot, returns how long ago its data was last known to be up to
+   * date with the partition leader.
+   */
   default long remoteStalenessMs() {
     return 0;
   }

@@ -11,8 +11,9 @@ import io.whence.model.WhenceException;
 import io.whence.timeline.TimelineHit;
 
 /**
- * Resolves positions from timelines without allocating, with the same results as {@link
- * PositionResolver}. Thread safety: single-writer.
+ * Resolves a {@link Position} to an offset using only <i>timelines</i>, the in-memory time indexes
+ * of segments. It allocates nothing and returns the same results as {@link PositionResolver}. Not
+ * thread-safe.
  */
 final class MemoryResolver {
   private final TimelineHit hit = new TimelineHit();
@@ -71,8 +72,9 @@ final class MemoryResolver {
   }
 
   /**
-   * Sets the start-cut flag if the result is the first remaining record, because a deleted record
-   * might have matched too. Returns false if a required timeline is not loaded.
+   * Sets the {@code startCut} flag if the match is the first remaining record. The flag tells the
+   * client that a deleted record might have matched too. Returns false if a required timeline is
+   * not loaded.
    */
   private boolean setStartCutIfFirst(TimelineSearch search, PositionResult result) {
     Result first = search.first(scratch);
@@ -101,6 +103,7 @@ final class MemoryResolver {
     return true;
   }
 
+  /** Finds the <i>boundary</i>: the lowest offset from which no record is older than the target. */
   private boolean allAfter(
       LogSnapshot log,
       TimelineSearch search,

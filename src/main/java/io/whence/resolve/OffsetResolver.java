@@ -14,6 +14,7 @@ final class OffsetResolver {
   }
 
   OffsetResolution resolve(long offset) {
+    // startCut tells the client that the requested offset has already been deleted.
     boolean startCut = offset < search.bounds().logStartOffset();
     Optional<RecordStamp> hit = search.firstFrom(offset);
     search.requireReadable(

@@ -9,7 +9,7 @@ import io.whence.model.Resolution;
 import io.whence.model.TimeWindow;
 import io.whence.model.WindowResolution;
 
-/** The lookups that the service layer uses. Thread safety: implementations are thread-safe. */
+/** The lookups that the service layer uses. Implementations are thread-safe. */
 public interface PartitionResolver {
   /**
    * Resolves a position without blocking, so it may be called on an event loop.
@@ -22,7 +22,8 @@ public interface PartitionResolver {
 
   /**
    * Resolves a {@linkplain SearchBatch#supports supported} position for the first {@code count}
-   * logs of a batch, without blocking. Only simple matches are resolved.
+   * logs of a batch, without blocking. Only the common case is handled: a match that is found in
+   * memory and that no deleted, corrupt or unindexed record could change.
    *
    * @return a bit mask of the resolved indexes; the other logs need {@link #resolveFromMemory}
    */

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves a {@link Position} to an offset with a {@link RecordSearch}. Each instance serves one
- * lookup.
+ * lookup. A result's {@code startCut} flag means that records deleted from the start of the log
+ * could have changed it.
  */
 final class PositionResolver {
   private final RecordSearch search;
@@ -59,6 +60,7 @@ final class PositionResolver {
         .orElseGet(() -> noMatch(Outcome.BEFORE_START, hasDeletedRecords()));
   }
 
+  /** Finds the <i>boundary</i>: the lowest offset from which no record is older than the target. */
   private Resolution allAfter(long targetMs) {
     // No timestamp is below Long.MIN_VALUE, and subtracting one would overflow.
     Optional<RecordStamp> lastBefore =

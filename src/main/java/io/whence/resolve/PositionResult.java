@@ -9,10 +9,7 @@ import io.whence.model.RecordStamp;
 import io.whence.model.Resolution;
 import io.whence.model.TimestampType;
 
-/**
- * A reusable lookup result, so that in-memory lookups allocate nothing. Thread safety:
- * single-writer.
- */
+/** A reusable lookup result, so that in-memory lookups allocate nothing. Not thread-safe. */
 public final class PositionResult {
   /** Stored here because, like this result, it is reused and confined to one thread. */
   private final MemoryResolver resolver = new MemoryResolver();
@@ -111,7 +108,8 @@ public final class PositionResult {
   }
 
   /**
-   * Returns the boundary offset of a {@link Position.AllAfter} lookup, or 0 for other positions.
+   * For a {@link Position.AllAfter} lookup, returns the lowest offset from which no record is older
+   * than the target. Returns 0 for other positions.
    */
   public long boundaryOffset() {
     return boundaryOffset;

@@ -4,8 +4,8 @@ import io.whence.log.BlockCursor;
 import io.whence.timeline.SegmentTimeline;
 
 /**
- * A {@link RangeVisitor} that can also process whole segments and complete timelines, without a
- * block index.
+ * A {@link RangeVisitor} that can also process a whole segment without reading its blocks, from
+ * either the segment's summary or its <i>timeline</i> (its exact in-memory time index).
  */
 interface RangeCounter extends RangeVisitor {
   /**
@@ -18,7 +18,10 @@ interface RangeCounter extends RangeVisitor {
    */
   boolean visitSummary(long records, long timed, long minMs, long maxMs);
 
-  /** Visits the records in {@code [startOffset, endOffset)} of a complete timeline. */
+  /**
+   * Visits the records in {@code [startOffset, endOffset)} of a timeline that covers its whole
+   * segment.
+   */
   void visitTimeline(SegmentTimeline timeline, long startOffset, long endOffset);
 
   @Override

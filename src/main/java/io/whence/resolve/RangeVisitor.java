@@ -5,8 +5,8 @@ import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
 
 /**
- * Visits the visible records of an offset range. A whole block can be visited through its summary,
- * without reading its records.
+ * Visits the visible records of an offset range. A whole block (about 4 KiB of the log) can be
+ * visited through its index summary, without reading its records.
  */
 interface RangeVisitor {
   /**

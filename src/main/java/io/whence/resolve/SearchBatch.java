@@ -8,10 +8,10 @@ import io.whence.timeline.TimelineHit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves one position in several logs together, so that their CPU cache misses overlap. It covers
- * only the common case: the outcome is FOUND, the result comes from memory, and no deleted, corrupt
- * or unindexed record could change it. {@link MemoryResolver} handles all other cases. Thread
- * safety: single-writer.
+ * Resolves the same {@link Position} in several logs at once. Interleaving the searches lets their
+ * CPU cache misses overlap. It covers only the common case: the outcome is FOUND, the result comes
+ * from memory, and no deleted, corrupt or unindexed record could change it. {@link MemoryResolver}
+ * handles all other cases. Not thread-safe.
  */
 public final class SearchBatch {
   public static final int CAPACITY = TimelineBatch.CAPACITY;
@@ -75,8 +75,8 @@ public final class SearchBatch {
     }
     long found = records.firstAtOrAfter(count, targetMs);
     for (int i = 0; i < count; i++) {
-      // Leave a match on the first remaining record unresolved, because it may need the start_cut
-      // flag.
+      // Leave a match on the first remaining record unresolved, because its result may have to
+      // report that a deleted record could have matched too (start_cut).
       if (logStartOffsets[i] > 0 && !records.hasPredecessor(i)) {
         found &= ~(1L << i);
       }

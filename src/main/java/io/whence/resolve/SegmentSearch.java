@@ -17,9 +17,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches a snapshot segment by segment. It uses in-memory segment summaries and complete
- * timelines where possible, which needs no file access and no lock. The other segments are searched
- * with an {@link IndexSearch}. Thread safety: one thread at a time.
+ * Searches a snapshot segment by segment. Where possible, it uses a segment's summary or its
+ * <i>timeline</i> (its exact time index). Both are in memory, so they need no file access and no
+ * lock. The other segments are searched with an {@link IndexSearch}. Not thread-safe.
  */
 final class SegmentSearch implements RangeSearch {
   private final LogSnapshot log;

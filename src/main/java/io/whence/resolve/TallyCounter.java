@@ -5,7 +5,7 @@ import io.whence.record.RecordCursor;
 import io.whence.timeline.RecordTally;
 import io.whence.timeline.SegmentTimeline;
 
-/** Adds the visible records of a range to a tally. Thread safety: one thread at a time. */
+/** Adds the visible records of a range to a tally. Not thread-safe. */
 record TallyCounter(RecordTally tally) implements RangeCounter {
   @Override
   public boolean visitSummary(long records, long timed, long minMs, long maxMs) {

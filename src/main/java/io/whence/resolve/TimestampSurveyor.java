@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds future, missing and out-of-order timestamps. Skips blocks whose summaries rule them out.
- * Thread safety: single-writer.
+ * Not thread-safe.
  */
 final class TimestampSurveyor implements RangeVisitor {
   private final long nowMs;

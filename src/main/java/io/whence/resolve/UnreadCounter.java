@@ -11,9 +11,9 @@ import io.whence.timeline.TimelineHit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Summarizes the visible records from an offset to the log end. It uses block summaries, and reads
- * a fully visible block only if that block contains the first record. Thread safety: one thread at
- * a time.
+ * Summarizes the visible records from an offset to the log end. A log block whose records are all
+ * visible is counted from its index summary, and is read only if it contains the first unread
+ * record. Not thread-safe.
  */
 final class UnreadCounter implements RangeCounter {
   private long recordCount;

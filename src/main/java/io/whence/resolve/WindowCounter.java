@@ -7,8 +7,8 @@ import io.whence.timeline.RecordTally;
 import io.whence.timeline.SegmentTimeline;
 
 /**
- * Counts all visited records, and separately those whose timestamp is outside a window. Thread
- * safety: one thread at a time.
+ * Counts all visited records, and separately those whose timestamp is outside a window. Not
+ * thread-safe.
  */
 final class WindowCounter implements RangeCounter {
   private final TimeWindow window;

@@ -7,7 +7,10 @@ import io.whence.model.TimeWindow;
 import io.whence.model.WindowResolution;
 import java.util.Optional;
 
-/** Resolves a time window to an offset range. Each instance serves one lookup. */
+/**
+ * Resolves a time window to an offset range. Each instance serves one lookup. A result's {@code
+ * startCut} flag means that records deleted from the start of the log could have changed it.
+ */
 final class WindowResolver {
   private final RangeSearch search;
   private final TimeWindow window;

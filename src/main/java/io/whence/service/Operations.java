@@ -100,7 +100,7 @@ import java.util.stream.Stream;
 
 /**
  * Declares every RPC with its permission, worker pool and handler. The gRPC and HTTP transports
- * pass these operations to the dispatcher. Thread safety: thread-safe.
+ * pass these operations to the dispatcher. Thread-safe.
  */
 public final class Operations {
   public final Operation<ResolveTimestampRequest, EncodedMessage> resolveTimestamp;
@@ -221,8 +221,8 @@ public final class Operations {
 
   private static <Q, R> Operation<Q, R> lookup(
       String name, Permission permission, BiFunction<Q, CallScope, Uni<R>> handler) {
-    // A lookup already completes on a worker thread, so a result count of 0 avoids dispatching its
-    // response to a worker again.
+    // The dispatcher moves responses with many results to a worker for serialization. A lookup
+    // already completes on a worker, so report a result count of 0 to avoid that handoff.
     return new Operation.Pooled<>(name, permission, WorkerPool.LOOKUPS, handler, response -> 0);
   }
 

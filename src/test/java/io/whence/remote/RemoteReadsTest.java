@@ -72,13 +72,13 @@ class RemoteReadsTest {
   }
 
   @Test
-  void lagWithinTheScanBudget_hasAnExactRecordCount() {
+  void lagLookupWithinScanBudget_returnsExactRecordCount() {
     assertThat(ALL.stream().map(run(20_000_000, false, log -> log.unread(1000).recordCount())))
         .containsOnly(1000L);
   }
 
   @Test
-  void lagBeyondTheScanBudget_stopsEarlyWithTimestampsButNoCount() {
+  void lagLookupExceedsScanBudget_returnsTimestampsButNoRecordCount() {
     assertThat(ALL.stream().map(run(4_000_000, false, log -> log.unread(5))))
         .allSatisfy(
             unread -> {
@@ -90,7 +90,7 @@ class RemoteReadsTest {
   }
 
   @Test
-  void windowBeyondTheBudget_failsUnlessBoundedResultsAreAllowed() {
+  void windowLookupExceedsScanBudget_failsUnlessInexactResultsAreAllowed() {
     Function<LogView, Bounded<WindowResolution>> window =
         log -> log.window(new LogResolver(), new TimeWindow(T + 100, T + 200));
     assertFails(() -> run(8_000_000, false, window).apply(ALL.get(0)), ErrorReason.NOT_FOLLOWED);
@@ -112,7 +112,7 @@ class RemoteReadsTest {
   }
 
   @Test
-  void windowThatAllowsBoundedResults_isExactIfTheScanFitsTheBudget() {
+  void windowLookupAllowingInexactResults_scanFitsBudget_returnsExactResult() {
     var windows =
         run(40_000_000, true, log -> log.window(new LogResolver(), new TimeWindow(T, T + 100)));
 

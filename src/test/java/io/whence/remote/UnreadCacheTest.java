@@ -56,7 +56,7 @@ class UnreadCacheTest {
   }
 
   @Test
-  void sameOffsetInGrowingLog_isFetchedOnce() {
+  void repeatedLagLookupAtSameOffsetInGrowingLog_fetchesOnlyOnce() {
     UnreadRecords first = poll(FakeBrokers.ordered(T, 100), 400, retained);
     FakeBrokers grown = FakeBrokers.ordered(T, 120);
 
@@ -95,7 +95,7 @@ class UnreadCacheTest {
   }
 
   @Test
-  void trailingMarkerInCompactedTopic_isFetchedOnce() {
+  void trailingTransactionMarkerInCompactedTopic_isFetchedOnce() {
     FakeBrokers broker = brokerOf(batch(0, T), BatchBuilder.commit(1, 7, 0, T));
     var unused = poll(broker, 1, compacted);
     broker.fetchedBytes = 0;
@@ -146,7 +146,7 @@ class UnreadCacheTest {
   }
 
   @Test
-  void topicWithoutIdIsRecreated_cachedMarkerDoesNotHideANewRecord() {
+  void topicWithoutIdIsRecreated_cachedTransactionMarkerDoesNotHideNewRecord() {
     var unused = pollWithoutTopicId(brokerOf(batch(0, T), BatchBuilder.commit(1, 7, 0, T)), 1);
 
     assertThat(pollWithoutTopicId(brokerOf(batch(0, T + 7), batch(1, T + 8)), 1).recordCount())

@@ -41,7 +41,7 @@ class FollowedLogOracleTest {
   }
 
   @Test
-  void replicaReopenedAboveStoredStartThenTruncatedToEmpty_queriesEqualBruteForce() {
+  void replicaReopenedWithHigherLogStartThenTruncatedToEmpty_queriesEqualBruteForce() {
     baseSeed = 8_219_515_365_240L;
     follow(1420);
 

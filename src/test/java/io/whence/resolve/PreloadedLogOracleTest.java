@@ -95,8 +95,8 @@ class PreloadedLogOracleTest {
   @ParameterizedTest
   @EnumSource
   @Tag(Tags.SLOW)
-  void everyTimestampPatternAndRestartKind_lookupsEqualBruteForceWithoutFiles(
-      TimestampPattern pattern) throws IOException {
+  void anyTimestampPatternAndRestartType_inMemoryLookupsEqualBruteForce(TimestampPattern pattern)
+      throws IOException {
     checkVariants(pattern, Restart.values());
   }
 
@@ -299,7 +299,7 @@ class PreloadedLogOracleTest {
   }
 
   @Test
-  void segmentWithoutLoadedTimeline_isReadOnlyWhenWindowEndsInsideIt() throws IOException {
+  void windowLookup_timeIndexNotLoaded_readsSegmentOnlyIfWindowEndsInsideIt() throws IOException {
     try (TestLogs.Loaded loaded =
         new WrittenLog(directory).write("0:10 1:20 || 2:50 3:30 4:40 || 5:60 6:70").load()) {
       Files.delete(directory.resolve("%020d.log".formatted(0)));

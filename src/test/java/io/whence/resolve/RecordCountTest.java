@@ -62,7 +62,7 @@ class RecordCountTest {
   }
 
   @Test
-  void unreadSummary_readsOnlyBlockOfFirstRecord() throws IOException {
+  void summarizeUnreadRecords_readsOnlyTheBlockWithTheFirstRecord() throws IOException {
     delete(4);
 
     UnreadRecords unread = resolver.unread(log.log(), 1, READ_COMMITTED, Cancellation.NONE);
@@ -73,7 +73,7 @@ class RecordCountTest {
   }
 
   @Test
-  void unreadSummaryAtLogEnd_readsNoFile() throws IOException {
+  void summarizeUnreadRecords_offsetAtLogEnd_readsNoFile() throws IOException {
     delete(0);
     delete(4);
 

@@ -34,7 +34,7 @@ class ReportedLargeLogProblemsTest extends WrittenLogFixture {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
 
   @Test
-  void atOrAfterTargetAfterFiveThousandSegments_readsNoFile() throws IOException {
+  void timestampLookup_targetNewerThanAll5000Segments_readsNoFile() throws IOException {
     WrittenLog written = empty();
     for (int i = 0; i < 5000; i++) {
       written.segment(i, BatchBuilder.batch(i).record(1000 + i).build());

@@ -71,7 +71,7 @@ class ReportedLookupProblemsTest extends WrittenLogFixture {
   }
 
   @Test
-  void atOrAfterTargetAfterAllRecords_returnsAfterEndWithEndOffset() {
+  void atOrAfterLookup_targetNewerThanAllRecords_returnsAfterEndAndLogEndOffset() {
     assertNoMatch(resolve(load(log("0:10")), new AtOrAfter(11)), Outcome.AFTER_END, 1);
 
     LogSnapshot tenRecords = load(log("0:0 1:1 2:2 3:3 4:4 5:5 6:6 7:7 8:8 9:9"));
@@ -102,7 +102,8 @@ class ReportedLookupProblemsTest extends WrittenLogFixture {
 
   @ParameterizedTest
   @EnumSource(CompressionCodec.class)
-  void atOrAfterMatchDeletedWithinBatch_returnsLogStartAndSetsStartCut(CompressionCodec codec) {
+  void atOrAfterLookup_matchDeletedMidBatch_returnsLogStartAndFlagsDeletedRecords(
+      CompressionCodec codec) {
     WrittenLog written = empty().codec(codec).startingAt(5);
     LogSnapshot log =
         load(written.write("0:100 1:101 2:102 3:103 4:104 5:105 6:106 7:107 8:108 9:109"));
@@ -212,7 +213,8 @@ class ReportedLookupProblemsTest extends WrittenLogFixture {
   }
 
   @Test
-  void noMatch_distinguishesAfterEndNoTimestampAndEmpty() throws IOException {
+  void lookupWithoutMatch_reportsWhetherTargetIsTooNewTimestampsMissingOrLogEmpty()
+      throws IOException {
     assertNoMatch(resolve(load(log("0:10")), new AtOrAfter(11)), Outcome.AFTER_END, 1);
     assertNoMatch(resolve(load(log("0:-1")), new AtOrAfter(11)), Outcome.NO_TIMESTAMP, 1);
     deleteFiles();

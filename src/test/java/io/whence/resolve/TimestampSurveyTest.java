@@ -23,7 +23,7 @@ class TimestampSurveyTest {
   @TempDir private Path directory;
 
   @Test
-  void randomLogs_timestampSurveyEqualsBruteForce() {
+  void timestampAnomalyCheck_randomLogs_equalsBruteForce() {
     AtomicIntegerArray unusual = new AtomicIntegerArray(3);
     RandomLogs.check(
         "TimestampSurveyTest",
@@ -81,7 +81,7 @@ class TimestampSurveyTest {
   }
 
   @Test
-  void orderedTimestamps_surveyReadsNoBlock() {
+  void timestampAnomalyCheck_orderedTimestamps_readsNoLogBlock() {
     try (var loaded = new WrittenLog(directory).write("0:10 1:20 | 2:20 || 3:40 | 4:90").load()) {
       TimestampSurvey survey =
           resolver.surveyTimestamps(

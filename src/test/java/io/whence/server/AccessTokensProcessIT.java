@@ -127,8 +127,8 @@ class AccessTokensProcessIT {
     "Connect-Protocol-Version, 2, invalid_argument",
     "Connect-Content-Encoding, gzip, unimplemented"
   })
-  void streamWithABadHeader_failsInAnEndOfStreamMessage(String header, String value, String code)
-      throws Exception {
+  void streamWithInvalidHeader_reportsErrorInEndOfStreamMessage(
+      String header, String value, String code) throws Exception {
     HttpResponse<byte[]> response =
         HttpClient.newHttpClient()
             .send(

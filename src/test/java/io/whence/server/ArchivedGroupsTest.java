@@ -76,7 +76,7 @@ class ArchivedGroupsTest {
   }
 
   @Test
-  void commitAndDelete_areRejectedAsReadOnly() {
+  void commitAndDeleteOnArchive_areRejectedAsReadOnly() {
     CommitOffsetRequest commit =
         CommitOffsetRequest.newBuilder()
             .setSource(SOURCE)

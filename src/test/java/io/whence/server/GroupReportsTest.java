@@ -98,7 +98,7 @@ class GroupReportsTest {
 
   /** Reported bug: committing a lower offset silently rewound the group. */
   @Test
-  void lowerCommit_requiresAllowRewind() {
+  void commitBelowCurrentOffset_requiresAllowRewind() {
     group.commit(entry(topic, 0, 500));
     CommitResult lower = group.commit(entry(topic, 0, 10));
     assertFailed(lower, "REGRESSION");

@@ -226,7 +226,7 @@ class GrpcReportsProcessIT {
   }
 
   @Test
-  void excessivePings_getGoAway() throws Exception {
+  void excessiveKeepalivePings_serverSendsGoAway() throws Exception {
     try (ServerProcess server = ServerProcess.start(data);
         RawHttp2 idle = new RawHttp2(server.grpcPort())) {
       for (int ping = 1; ping <= 10 && !idle.goAway().isDone(); ping++) {

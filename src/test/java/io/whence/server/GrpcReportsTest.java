@@ -75,7 +75,7 @@ class GrpcReportsTest {
   }
 
   @Test
-  void resetStream_isCountedAsCancelled() throws Exception {
+  void http2StreamReset_callIsCountedAsCancelled() throws Exception {
     double before = cancelled();
     try (RawHttp2 connection = new RawHttp2(server.port())) {
       RawHttp2.Call call =

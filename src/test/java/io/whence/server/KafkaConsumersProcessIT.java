@@ -117,7 +117,7 @@ class KafkaConsumersProcessIT {
   }
 
   @Test
-  void groupResetToAWindow_consumesExactlyItsRecords() throws Exception {
+  void groupResetToTimeWindow_consumerReadsExactlyTheRecordsInThatWindow() throws Exception {
     try (ServerProcess server =
             ServerProcess.start(
                 data.resolve("own"),

@@ -158,7 +158,7 @@ class KafkaFiltersProcessIT {
   }
 
   @Test
-  void groupsWithLineBreaks_haveLagMetrics() throws Exception {
+  void groupNamesWithLineBreaks_haveLagMetrics() throws Exception {
     commit("lf\n", "orders", 30);
     commit("cr\r", "orders", 30);
 

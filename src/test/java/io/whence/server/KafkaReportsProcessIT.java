@@ -235,7 +235,7 @@ class KafkaReportsProcessIT {
    * An offset copied from another cluster needs allow_out_of_range, and never yields negative lag.
    */
   @Test
-  void offsetBeyondLogEnd_isRejectedOrReportedAsAhead() throws Exception {
+  void commitBeyondLogEnd_isRejectedOrReportedAsAheadOfLogEnd() throws Exception {
     create("mirrored");
     assertThat(commit("mirrored", entry("mirrored", 0, 100)).getError().getReason())
         .isEqualTo(ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE);

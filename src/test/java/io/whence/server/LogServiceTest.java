@@ -295,7 +295,7 @@ class LogServiceTest {
   }
 
   @Test
-  void trim_raisesLogStart() {
+  void trimLog_advancesLogStartOffset() {
     TrimLogResponse response =
         client.log.trimLog(
             TrimLogRequest.newBuilder()

@@ -81,7 +81,7 @@ class ResetServiceTest {
   }
 
   @Test
-  void commitAfterThePlan_isNotOverwritten() {
+  void applyReset_offsetCommittedAfterPlanning_isNotOverwritten() {
     PlanResetResponse plan = plan(T + 1);
     group.commit(entry(topic, 0, 2).setAllowRewind(true));
 

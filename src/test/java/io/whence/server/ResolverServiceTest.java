@@ -87,14 +87,14 @@ class ResolverServiceTest {
   }
 
   @Test
-  void allAfter_returnsOffsetAndBoundaryOffset() {
+  void allAfterLookup_returnsMatchingOffsetAndBoundaryOffset() {
     TimestampAnswer answer = answer(Position.newBuilder().setAllAfter(epochMs(T + 6)).build());
     assertThat(answer.getOffset()).isEqualTo(3);
     assertThat(answer.getBoundaryOffset()).isEqualTo(3);
   }
 
   @Test
-  void allAfterBeyondEnd_hasBoundaryAndNoOffset() {
+  void allAfterLookup_targetNewerThanAllRecords_returnsOnlyBoundaryOffset() {
     TimestampAnswer answer = answer(Position.newBuilder().setAllAfter(epochMs(T + 60_001)).build());
     assertThat(answer.getOutcome()).isEqualTo(Outcome.OUTCOME_AFTER_END);
     assertThat(answer.hasOffset()).isFalse();
@@ -102,7 +102,7 @@ class ResolverServiceTest {
   }
 
   @Test
-  void earliestAndLatest_returnOffsetsWithoutTimeDistance() {
+  void earliestAndLatestLookups_returnOffsetsWithoutDistanceToTargetTime() {
     TimestampAnswer earliest =
         answer(Position.newBuilder().setEarliest(EarliestPosition.getDefaultInstance()).build());
     TimestampAnswer latest =

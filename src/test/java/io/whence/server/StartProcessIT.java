@@ -28,7 +28,7 @@ class StartProcessIT {
   }
 
   @Test
-  void dataDirectoryBelowAFile_failsStartup() throws IOException {
+  void dataDirectoryPathUnderRegularFile_failsStartup() throws IOException {
     Path file = Files.createFile(home.resolve("file"));
     assertThat(ServerProcess.startupFailure(data, "whence.data=" + file.resolve("data")))
         .containsPattern(
@@ -37,7 +37,7 @@ class StartProcessIT {
   }
 
   @Test
-  void brokerLogDirectoryAsData_failsStartup() throws IOException {
+  void brokerLogDirectoryUsedAsDataDirectory_failsStartup() throws IOException {
     Files.createDirectories(data);
     Files.writeString(data.resolve("meta.properties"), "version=1\n");
     assertStartupFails(

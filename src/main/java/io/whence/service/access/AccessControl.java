@@ -14,10 +14,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Authenticates and authorizes each call before it starts. Thread safety: thread-safe; never
- * blocks.
- */
+/** Authenticates and authorizes each call before it starts. Thread-safe; never blocks. */
 public final class AccessControl {
   /**
    * Allows everything and audits nothing, for a service layer that runs in the client's own
@@ -31,8 +28,8 @@ public final class AccessControl {
   private final LongSupplier nanoClock;
 
   /**
-   * {@code policy} supplies the authenticator of the current policy, or is null if the server has
-   * no policy.
+   * Creates an access control. {@code policy} supplies the authenticator of the current policy, or
+   * is null if the server has no policy.
    */
   public AccessControl(
       @Nullable Supplier<Authenticator> policy,

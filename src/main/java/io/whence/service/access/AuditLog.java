@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 /**
  * Writes each audit event as one line of JSON. Because any client can cause denials, they are
  * rate-limited per principal and written asynchronously. All other events are written synchronously
- * and are never dropped. Thread safety: thread-safe.
+ * and are never dropped. Thread-safe.
  */
 public final class AuditLog {
   /** Discards all events. */
@@ -62,7 +62,7 @@ public final class AuditLog {
     }
   }
 
-  /** One line of the log. Thread safety: one thread at a time. */
+  /** One line of the log. Not thread-safe. */
   public final class Event {
     private final Map<String, Object> fields = new LinkedHashMap<>();
 

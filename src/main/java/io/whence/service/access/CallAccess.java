@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks and audits the permissions of one call. Checks use only names, so a denial is the same
- * whether or not the resource exists. Thread safety: thread-safe.
+ * whether or not the resource exists. Thread-safe.
  */
 public final class CallAccess {
   /** Bounds client-supplied text in errors and audit events. */
@@ -126,8 +126,8 @@ public final class CallAccess {
   }
 
   /**
-   * Repeats the checks that a running stream has passed, using this instance's grants from a newer
-   * policy or credential.
+   * Repeats every check that a running stream has passed so far. The checks use this instance's
+   * grants, which reflect the current policy and credential.
    */
   public void requireAllOf(CallAccess stream) {
     if (!Objects.equals(entitlements, stream.entitlements)) {
@@ -189,7 +189,9 @@ public final class CallAccess {
     partlyHiddenGroups.add(Resource.group(source, group));
   }
 
-  /** Returns the audited denial, or null if the permission is granted. */
+  /**
+   * Returns null if the permission is granted. Otherwise audits the denial and returns its error.
+   */
   @Nullable WhenceException check(Permission permission, Resource resource) {
     if (!allows(permission, resource)) {
       return denials.computeIfAbsent(

@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * Reports which permissions a caller has, so that the console can disable controls that would be
  * denied. These queries are not audited, and every actual call is still authorized separately.
- * Thread safety: thread-safe.
+ * Thread-safe.
  */
 public final class CallerRights {
   private final CallAccess access;

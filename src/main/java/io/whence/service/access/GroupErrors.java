@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Removes the names of groups and topics that the caller may not see from group errors. Thread
- * safety: thread-safe.
+ * Redacts consumer group errors, so that they do not name groups or topics that the caller may not
+ * see. Thread-safe.
  */
 record GroupErrors(String source, CallAccess access) {
   /**

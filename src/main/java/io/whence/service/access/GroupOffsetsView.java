@@ -38,8 +38,8 @@ import java.util.stream.Stream;
 
 /**
  * Restricts group offsets to the groups and topics that one call may access, and audits changes. It
- * must override every method, including default ones, so that none bypasses the checks. Thread
- * safety: thread-safe.
+ * must override every method, including default ones, so that none bypasses the checks.
+ * Thread-safe.
  */
 final class GroupOffsetsView implements GroupOffsets {
   private final String source;
@@ -73,8 +73,8 @@ final class GroupOffsetsView implements GroupOffsets {
   }
 
   /**
-   * Needs no check here, because handlers authorize each entry that they read from the shared
-   * state.
+   * Needs no check here, because handlers authorize each entry that they read from the state that
+   * Whence nodes share.
    */
   @Override
   public Optional<SharedState> sharedState() {

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Authorizes access to on-demand indexes, and audits their changes. Thread safety: thread-safe. */
+/**
+ * Authorizes access to on-demand indexes (topic indexes that are built when queries need them), and
+ * audits their changes. Thread-safe.
+ */
 record IndexView(String source, OnDemandIndex index, CallAccess access) implements OnDemandIndex {
   @Override
   public State state(String topic) {
@@ -56,7 +59,10 @@ record IndexView(String source, OnDemandIndex index, CallAccess access) implemen
     return fields;
   }
 
-  /** Returns no notices, because they can name any topic and are not meant for clients. */
+  /**
+   * Returns an empty list, because index notices are internal, and can name topics that the caller
+   * may not see.
+   */
   @Override
   public List<Notice> takeNotices() {
     return List.of();

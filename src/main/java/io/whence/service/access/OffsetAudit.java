@@ -23,9 +23,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Audits resets, rewinds, commits without a range check and deletions. An event is written when the
- * change completes, so it is logged before the response is sent, and even if the call was
- * cancelled. Thread safety: thread-safe.
+ * Writes audit events for offset resets, rewinds, deletions, and commits that skip the offset range
+ * check. An event is written when the change completes, which is before the response is sent. It is
+ * written even if the call was cancelled. Thread-safe.
  */
 record OffsetAudit(String source, CallAccess access) {
   CommitReply commit(CommitRequest request, CommitReply reply) {

@@ -41,7 +41,7 @@ import java.util.function.Predicate;
 /**
  * Restricts a source to the topics that one call may access. It must override every method,
  * including default ones, so that none bypasses the checks. Partition logs are not wrapped, so a
- * lookup needs only one check per topic. Thread safety: thread-safe.
+ * lookup needs only one check per topic. Thread-safe.
  */
 final class SourceView implements LogSource {
   private final LogSource source;
@@ -292,7 +292,7 @@ final class SourceView implements LogSource {
 
   /**
    * Requires {@code lookup} on a topic. An operation that returns records requires {@code
-   * read-records} instead, because a snapshot gives direct access to them.
+   * read-records} instead, because a log snapshot gives direct access to the records.
    */
   private void require(String topic) {
     if (access.permission() == Permission.READ_RECORDS) {

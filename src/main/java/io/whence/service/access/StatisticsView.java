@@ -13,7 +13,10 @@ import java.util.Map;
 /** Restricts a source's statistics to the topics that the caller may see. Thread-safe. */
 record StatisticsView(String source, KafkaStatistics statistics, CallAccess access)
     implements KafkaStatistics {
-  /** The totals would reveal the traffic of hidden topics. */
+  /**
+   * Returns an empty map unless the caller may see all topics, because the totals would reveal the
+   * traffic of hidden topics.
+   */
   @Override
   public Map<DownloadPurpose, Long> lastDayBytes() {
     return access.showsAll(Resource.Type.TOPIC, source) ? statistics.lastDayBytes() : Map.of();

@@ -24,10 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Authorizes writes, and audits topic changes that were or may have been applied. Thread safety:
- * thread-safe.
- */
+/** Authorizes writes, and audits topic changes that were or may have been applied. Thread-safe. */
 final class WriterView implements SourceWriter {
   private final LogSource source;
   private final SourceWriter writer;

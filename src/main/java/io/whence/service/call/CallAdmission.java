@@ -4,8 +4,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Limits calls in flight per server, worker pool and connection. Neither pool may use the whole
- * limit, which would starve the other. Thread safety: thread-safe.
+ * Limits calls in flight per server, worker pool and connection. Neither the lookup pool nor the
+ * write pool may use the whole server limit, so that one cannot starve the other. Thread-safe.
  */
 final class CallAdmission {
 

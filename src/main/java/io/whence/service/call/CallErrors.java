@@ -16,8 +16,8 @@ public final class CallErrors {
   public static final int MAX_MESSAGE_BYTES = 1000;
 
   /**
-   * The category differs from the package name because operators' logging configurations refer to
-   * it.
+   * The logger name differs from the package name because operators' logging configurations refer
+   * to it.
    */
   private static final Logger LOG = Logger.getLogger("io.whence.grpc.Reply");
 
@@ -39,11 +39,11 @@ public final class CallErrors {
   static WhenceException report(String rpc, Throwable failure, CallListener listener) {
     Throwable cause =
         failure instanceof TimeoutException ? deadlineExceeded() : Failures.unwrap(failure);
-    if (cause instanceof WhenceException known) {
-      if (known.reason() == ErrorReason.DEADLINE_EXCEEDED) {
+    if (cause instanceof WhenceException whenceError) {
+      if (whenceError.reason() == ErrorReason.DEADLINE_EXCEEDED) {
         listener.onAbandoned(rpc);
       }
-      return known;
+      return whenceError;
     }
     listener.onFault(rpc);
     LOG.errorf(cause, "call failed: rpc=%s", rpc);
@@ -104,8 +104,8 @@ public final class CallErrors {
   public static void onLateFailure(Consumer<Throwable> handler) {
     Infrastructure.setDroppedExceptionHandler(
         failure -> {
-          if (!(failure instanceof WhenceException known)
-              || known.reason() != ErrorReason.DEADLINE_EXCEEDED) {
+          if (!(failure instanceof WhenceException whenceError)
+              || whenceError.reason() != ErrorReason.DEADLINE_EXCEEDED) {
             handler.accept(failure);
           }
         });

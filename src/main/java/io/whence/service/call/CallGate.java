@@ -18,7 +18,7 @@ import java.util.function.Function;
 
 /**
  * Runs the dispatcher's access checks: once before each request, and periodically while a stream is
- * open. Thread safety: thread-safe; never blocks.
+ * open. Thread-safe; never blocks.
  */
 final class CallGate {
   private static final Duration RECHECK = Duration.ofSeconds(1);

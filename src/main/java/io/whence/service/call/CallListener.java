@@ -1,6 +1,6 @@
 package io.whence.service.call;
 
-/** Receives service events for metrics. Thread safety: implementations are thread-safe. */
+/** Receives service events for metrics. Implementations are thread-safe. */
 public interface CallListener {
   CallListener NOOP = new CallListener() {};
 

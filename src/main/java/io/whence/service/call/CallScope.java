@@ -44,8 +44,8 @@ public record CallScope(
   }
 
   /**
-   * Counts a unit of work and returns whether the time slice has elapsed. Throws if the call was
-   * cancelled.
+   * Counts a unit of work and returns whether the task has used up its time slice on the event
+   * loop. Throws if the call was cancelled.
    */
   public boolean shouldYield(TimeSlice slice) {
     if (!slice.isCheckDue()) {
@@ -102,7 +102,7 @@ public record CallScope(
 
   private <S extends LogSource> S requireReady(S source) {
     caller().trace().source(source.name());
-    // A Kafka source reports readiness per partition.
+    // A follower (a source that replicates a Kafka cluster) reports readiness per partition.
     if (!source.isFollower() && !source.isReady()) {
       throw WhenceException.of(
           ErrorReason.NOT_READY,

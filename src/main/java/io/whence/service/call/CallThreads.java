@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The threads that run calls. Thread safety: immutable.
+ * The threads that run calls. Immutable.
  *
  * @param currentLoop returns the calling thread's event loop, or any loop if it has none
  * @param nanoClock a monotonic clock that measures time slices

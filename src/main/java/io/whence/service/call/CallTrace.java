@@ -1,6 +1,6 @@
 package io.whence.service.call;
 
-/** Records one call for tracing. Thread safety: implementations are thread-safe. */
+/** Records one call for tracing. Implementations are thread-safe. */
 public interface CallTrace {
   CallTrace NONE = new CallTrace() {};
 

@@ -10,7 +10,7 @@ import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client of a call. Thread safety: immutable.
+ * The client of a call. Immutable.
  *
  * @param address the remote address, or null if unknown
  * @param connection holds the client's quotas
@@ -43,8 +43,8 @@ public record Caller(
   }
 
   /**
-   * Marks the caller as another Whence node. Such a connection carries the calls of many clients,
-   * so each call gets its own quotas.
+   * Marks the caller as another Whence node. A connection from another node carries the calls of
+   * many clients, so each call gets its own quotas.
    */
   Caller asPeer(PeerIdentity identity) {
     return new Caller(address, connection.sibling(), trace, credentials, requestId, identity);

@@ -3,7 +3,10 @@ package io.whence.service.call;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Quota usage for the lifetime of one client connection. Thread safety: thread-safe. */
+/**
+ * Tracks one client connection's quota usage: memory, calls in flight and watch streams.
+ * Thread-safe.
+ */
 public final class Connection {
 
   private final AtomicLong serverUnreadBytes;
@@ -14,7 +17,7 @@ public final class Connection {
   private final AtomicInteger watches = new AtomicInteger();
   private final AtomicInteger watchedPartitions = new AtomicInteger();
 
-  /** Creates a connection with its own server-wide counters. */
+  /** Creates a standalone connection, which shares no counters with other connections. */
   public Connection() {
     this(new AtomicLong(), new AtomicLong());
   }

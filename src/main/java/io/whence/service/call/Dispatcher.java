@@ -21,12 +21,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry to the service layer for every unary call, stream message and watch. It admits and
- * authorizes a request, applies the default deadline, runs the operation on the right thread, and
- * turns every failure into a {@link WhenceException}. Its methods never block.
+ * The entry point of the service layer for every unary call, client stream message and server
+ * stream. It admits and authorizes a request, applies the default deadline, runs the operation on
+ * the right thread, and turns every failure into a {@link WhenceException}. Its methods never
+ * block.
  *
  * <p>Clients cancel through the {@link RequestContext}. Neither cancellation nor a deadline aborts
- * a write that has started. Thread safety: thread-safe.
+ * a write that has started. Thread-safe.
  */
 public final class Dispatcher {
   /**
@@ -286,7 +287,8 @@ public final class Dispatcher {
   }
 
   /**
-   * A request in flight. Either subscribe to {@link #run} or call {@link #release}, exactly once.
+   * A request that counts against the in-flight limits. The caller must either subscribe to {@link
+   * #run} or call {@link #release}, exactly once.
    */
   public final class Ticket<Q, R> {
     private final Operation<Q, R> operation;

@@ -3,7 +3,7 @@ package io.whence.service.call;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
-/** An event loop. Tasks must not block. Thread safety: implementations are thread-safe. */
+/** An event loop. Tasks must not block. Implementations are thread-safe. */
 public interface EventLoop extends Executor {
   /** Returns whether the current thread is this loop's. */
   boolean isCurrent();

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 
 /**
  * A queue that is round-robin across connections and FIFO within each. It skips tasks that have
- * ended. Thread safety: single-writer.
+ * ended. Not thread-safe.
  */
 final class FairQueue {
   /**
@@ -27,7 +27,7 @@ final class FairQueue {
     Optional<Connection> owner = first(isEligible);
     while (owner.isPresent()) {
       PendingTask work = removeFirst(owner.get());
-      // claim() ends a cancelled task, and that task's subscriber may call add().
+      // claim() fails a cancelled task, whose subscriber may call add() reentrantly.
       if (work.claim()) {
         return Optional.of(work);
       }

@@ -9,10 +9,10 @@ import java.util.Optional;
  * round-robin by connection, and the event loop does other work between slices.
  *
  * <p>A task that waits for a broker keeps its buffers, up to a total of {@link #MAX_WAITING_BYTES},
- * and is queued again when the broker responds. Any other task that needs I/O moves to a worker: at
- * most {@value #MAX_AT_WORKERS} tasks in total and {@value #MAX_AT_WORKERS_PER_CONNECTION} per
- * connection. Beyond those limits, a task releases its buffers and is queued to restart on a
- * worker.
+ * and is queued again when the broker responds. A task that needs other I/O moves to a worker
+ * thread. Workers run at most {@value #MAX_AT_WORKERS} tasks in total and {@value
+ * #MAX_AT_WORKERS_PER_CONNECTION} per connection. Beyond those limits, a task releases its buffers
+ * and is queued to restart on a worker.
  *
  * <p>As a result, buffer memory is bounded and in-memory lookups never wait for I/O. A queued task
  * retains only its request, which {@link RequestMemoryQuota} counts, and at most a small partial
@@ -57,7 +57,8 @@ public final class LoopQueue {
 
   private void beginNext() {
     if (!taskRunning) {
-      // take() may end cancelled tasks, whose subscribers may call add().
+      // Set the flag first: take() may fail cancelled tasks, whose subscribers may call add()
+      // reentrantly.
       taskRunning = true;
       Optional<PendingTask> next = loopTasks.take(owner -> true);
       taskRunning = next.isPresent();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The server's open sources. Thread safety: immutable.
+ * The server's open sources. Immutable.
  *
  * @param groupOffsets by source name, for sources that store group offsets
  * @param decoders by source name, for sources that have a Schema Registry

@@ -11,10 +11,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A task that did not finish in its first time slice. It is either queued or claimed by one thread,
- * and its request counts against the connection's memory quota until it ends. When a queued task is
- * cancelled, it ends immediately and releases its payload, because a queue may still reference this
- * object. Thread-safe.
+ * A task that did not finish in its first time slice on the event loop. It is either queued or
+ * claimed by one thread, and its request counts against the connection's memory quota until it
+ * ends. When a queued task is cancelled, it ends immediately. It also drops its payload, so that a
+ * queue that still references this object does not retain that memory. Thread-safe.
  */
 final class PendingTask {
   private enum State {
@@ -107,8 +107,8 @@ final class PendingTask {
   }
 
   /**
-   * Unclaims a task that is waiting for a broker, and runs {@code resume} on the event loop when
-   * the wait completes.
+   * Gives up ownership of a task that is waiting for a broker, and runs {@code resume} on the event
+   * loop when the wait completes.
    */
   void park(EventLoop loop, Runnable resume) {
     CompletableFuture<?> awaited = task().awaited();

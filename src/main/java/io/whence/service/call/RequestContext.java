@@ -8,8 +8,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Everything a transport passes to the dispatcher besides the request message. Thread safety:
- * thread-safe.
+ * Everything a transport passes to the dispatcher besides the request message. Thread-safe.
  *
  * @param deadlineNanos the deadline on the {@link System#nanoTime} clock, if there is one
  */

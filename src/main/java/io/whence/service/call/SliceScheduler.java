@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Runs {@link SlicedTask}s. The first slice runs immediately on the calling event loop, so a small
- * in-memory lookup never queues. Thread safety: thread-safe.
+ * Runs {@link SlicedTask}s. A task's first time slice runs immediately on the calling event loop,
+ * so a small in-memory lookup never queues. Thread-safe.
  */
 final class SliceScheduler {
   private final CallThreads threads;

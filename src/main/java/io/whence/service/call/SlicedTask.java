@@ -4,8 +4,8 @@ import io.smallrye.mutiny.Uni;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Resumable work that runs on an event loop until it needs I/O. Thread safety: one thread at a
- * time.
+ * Resumable work that runs on an event loop in short time slices, until it completes or needs I/O.
+ * Not thread-safe.
  */
 public interface SlicedTask<R> {
   /** The reason that {@link SlicedTask#advance} returned. */

@@ -3,8 +3,8 @@ package io.whence.service.call;
 import java.util.function.LongSupplier;
 
 /**
- * Limits how long a task holds an event loop. Reading the clock costs as much as a lookup, so it is
- * read every {@value #UNITS_PER_CHECK} units of work. Thread safety: single-writer.
+ * Limits how long a task holds an event loop. Reading the clock costs as much as a lookup, so the
+ * clock is read only every {@value #UNITS_PER_CHECK} units of work. Not thread-safe.
  */
 public final class TimeSlice {
   private static final long LENGTH_NANOS = 250_000;
@@ -50,8 +50,8 @@ public final class TimeSlice {
   }
 
   /**
-   * Returns whether the task may send a request and return {@link SlicedTask.Step#WAITING} instead
-   * of moving to a worker.
+   * Returns whether the task may send a broker request and return {@link SlicedTask.Step#WAITING}
+   * instead of moving to a worker.
    */
   public boolean allowsWait() {
     return allowsWait;

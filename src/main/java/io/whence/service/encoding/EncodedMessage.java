@@ -2,7 +2,7 @@ package io.whence.service.encoding;
 
 import java.nio.ByteBuffer;
 
-/** A serialized protobuf message, possibly pooled. Thread safety: one thread at a time. */
+/** A serialized protobuf message, possibly pooled. Not thread-safe. */
 public final class EncodedMessage implements AutoCloseable {
   private final byte[] bytes;
   private final int offset;

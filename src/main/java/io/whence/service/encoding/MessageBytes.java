@@ -13,7 +13,7 @@ import java.util.Arrays;
 
 /**
  * Writes protobuf fields to a reusable, growing buffer. Numeric writes do not check the capacity,
- * so call {@link #ensure} first. Thread safety: single-writer.
+ * so call {@link #ensure} first. Not thread-safe.
  */
 public final class MessageBytes {
   /** The maximum size of a tag and a varint, for field numbers below 16. */
@@ -82,7 +82,10 @@ public final class MessageBytes {
     return value == 0 ? index : number(target, index, field, value);
   }
 
-  /** Like {@link #numberUnlessZero}, but preserves the bytes after the field. */
+  /**
+   * Like {@link #numberUnlessZero}, but never overwrites the bytes after the field, as the faster
+   * varint encoding can.
+   */
   public void insertNumberUnlessZero(int field, long value) {
     if (value != 0) {
       bytes[position++] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_VARINT);

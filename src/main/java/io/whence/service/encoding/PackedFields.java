@@ -4,7 +4,7 @@ import com.google.protobuf.CodedOutputStream;
 
 /**
  * Writes the elements {@code [from, to)} of arrays as packed repeated protobuf fields. The range
- * must not be empty. Thread safety: single-writer.
+ * must not be empty. Not thread-safe.
  */
 public record PackedFields(MessageBytes out, int from, int to) {
   /** Writes enums or booleans, whose values must be below 128. */

@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Handles ApplyReset. Thread safety: thread-safe. */
+/** Handles ApplyReset. Thread-safe. */
 public final class ApplyResetHandler {
   private final ResetPlans plans;
   private final ResetApplier applier;

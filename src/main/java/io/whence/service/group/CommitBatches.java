@@ -19,10 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates CommitOffset entries and batches them by group in one pass. Batches preserve request
- * order, so that results can be merged back. Thread safety: single-writer.
+ * order, so that results can be merged back. Not thread-safe.
  */
 final class CommitBatches {
-  /** At three UTF-8 bytes per character, this fits Kafka's limit of 32,767 bytes. */
+  /**
+   * The maximum length of a group ID. Even at three UTF-8 bytes per character, it is within Kafka's
+   * limit of 32,767 bytes.
+   */
   static final int MAX_GROUP_CHARS = 1024;
 
   private static final int MAX_REQUEST_ID_CHARS = 128;
@@ -245,7 +248,7 @@ final class CommitBatches {
     return FieldPath.of("entries", index).child(name);
   }
 
-  /** The entries of one group. Thread safety: single-writer. */
+  /** The entries of one group. Not thread-safe. */
   static final class Batch {
     private final int number;
     private final String group;

@@ -21,9 +21,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * Encodes per-group commit results in the order of the request's entries. Thread safety: immutable.
- */
+/** Encodes per-group commit results in the order of the request's entries. Immutable. */
 final class CommitEncoder {
   private static final int TYPICAL_RESULT_BYTES = 48;
   private static final List<io.whence.commit.CommitOutcome> OUTCOMES =

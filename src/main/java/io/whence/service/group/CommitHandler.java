@@ -23,9 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jboss.logging.Logger;
 
 /**
- * Handles one CommitOffset call, with one commit per group. Groups fail independently, on
- * validation or on write. If all fail, nothing was committed and the call fails. Thread safety:
- * immutable.
+ * Handles one CommitOffset call, with one commit per group. Each group can fail on its own, during
+ * validation or while being written. If all groups fail, nothing was committed and the call fails.
+ * Immutable.
  */
 public final class CommitHandler {
   /**
@@ -89,7 +89,8 @@ public final class CommitHandler {
       return allOf(durable).map(done -> actualResponse(durable));
     }
     failIfAllRejected(predicted);
-    // Build the response during the fsync, because the prediction usually holds.
+    // Encode the expected results while the fsync is in progress. The response needs to be rebuilt
+    // only if a write fails.
     EncodedMessage response = encoder.response(predicted);
     return allOf(durable).map(done -> confirmedResponse(response, predicted, durable));
   }
@@ -99,7 +100,7 @@ public final class CommitHandler {
         .completionStage(CompletableFuture.allOf(durable.toArray(CompletableFuture<?>[]::new)));
   }
 
-  /** Builds the response when the results could not be predicted. */
+  /** Builds the response for commits whose results are known only after they complete. */
   private EncodedMessage actualResponse(List<CompletableFuture<GroupCommitResult>> durable) {
     List<GroupCommitResult> actual = durable.stream().map(CompletableFuture::join).toList();
     failIfAllRejected(actual);
@@ -152,8 +153,9 @@ public final class CommitHandler {
   }
 
   /**
-   * Reads a rejected group's offsets. The same fault may break this read; the rejection already
-   * reports it, and other groups must still get their results.
+   * Reads the current offsets of a group whose commit was rejected. A failure of this read is
+   * ignored: it probably has the same cause as the rejection, and other groups must still get their
+   * results.
    */
   private Optional<Group> readBack(String group) {
     try {
@@ -166,8 +168,8 @@ public final class CommitHandler {
 
   private WhenceException known(CommitBatches.Batch batch, Throwable failure) {
     Throwable cause = Failures.unwrap(failure);
-    if (cause instanceof WhenceException known) {
-      return known;
+    if (cause instanceof WhenceException whenceError) {
+      return whenceError;
     }
     scope.listener().onFault(scope.rpc());
     LOG.errorf(cause, "commit failed: rpc=%s group=%s", scope.rpc(), batch.group());

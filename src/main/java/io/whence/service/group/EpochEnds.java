@@ -31,8 +31,8 @@ interface EpochEnds {
   }
 
   /**
-   * Prepares the lookups. In cluster mode, this requests the epochs of all the groups' offsets from
-   * the peers in one round trip.
+   * Prepares the lookups. In cluster mode, this collects the leader epochs of the groups' committed
+   * offsets, and requests their end offsets from the other Whence nodes in one round trip.
    */
   static Uni<EpochEnds> load(
       CallScope scope, LogSource source, List<GroupQuery> queries, FetchedGroups groups) {

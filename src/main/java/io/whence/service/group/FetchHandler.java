@@ -19,7 +19,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** Handles one FetchOffset call. Groups fail independently. Thread safety: single-writer. */
+/**
+ * Handles one FetchOffset call. A failure in one group does not affect the others. Not thread-safe.
+ */
 public final class FetchHandler {
   private static final int MAX_HISTORY = 100;
 

@@ -38,7 +38,10 @@ final class GroupChecks {
     }
   }
 
-  /** Validates a group to read or delete. Brokers store offsets for the empty group ID too. */
+  /**
+   * Validates a group to read or delete. An empty group ID is allowed except in the embedded
+   * source, because Kafka brokers can store offsets for it.
+   */
   static void requireStoredGroup(String group, FieldPath field, String source, CallScope scope) {
     if (!group.isEmpty() || scope.source(source).kind() == SourceKind.EMBEDDED) {
       requireGroup(group, field);
@@ -63,11 +66,11 @@ final class GroupChecks {
     }
   }
 
-  /** Rejects a missing topic, negative partitions and too many of them. */
+  /** Rejects a missing topic name, a negative partition number or too many partitions. */
   static void requireTopic(TopicPartitions topic, FieldPath field, PartitionBudget budget) {
     QueryChecks.requireTopic(topic.getTopic(), field);
     QueryChecks.requirePartitions(topic.getPartitionsList(), field);
-    // A whole topic yields at least one result, even if it does not exist.
+    // A topic without a partition list yields at least one result, even if it does not exist.
     budget.take(Math.max(1, topic.getPartitionsCount()), field);
   }
 

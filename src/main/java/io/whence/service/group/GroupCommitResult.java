@@ -13,10 +13,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commit results of one group. Thread safety: immutable.
+ * The commit results of one group. Immutable.
  *
  * @param results one per entry, in order
- * @param replayed whether these are the results of an earlier request
+ * @param replayed whether the request was a retry that received the stored results of the first
+ *     attempt
  * @param rejection why the whole group was rejected, or null
  */
 record GroupCommitResult(

@@ -98,7 +98,9 @@ public final class GroupListing {
     return response.build();
   }
 
-  /** Returns the first groups by name, without sorting those that are on later pages. */
+  /**
+   * Returns the next {@code size} groups in name order, without sorting the groups of later pages.
+   */
   private static List<Group> page(Collection<Group> groups, @Nullable PageToken after, int size) {
     PriorityQueue<Group> first = new PriorityQueue<>(BY_NAME.reversed());
     for (Group group : groups) {

@@ -51,7 +51,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Handles GetGroupLag. Groups fail independently. Thread safety: thread-safe. */
+/** Handles GetGroupLag. A failure in one group does not affect the others. Thread-safe. */
 public final class LagHandler {
   private final LagMonitors monitors;
 
@@ -174,8 +174,9 @@ public final class LagHandler {
     }
 
     /**
-     * Reads all groups before any log: logs only grow, so later snapshots cover the committed
-     * offsets. Enforces the partition limit before any lookup.
+     * Selects the partitions of each query, and enforces the partition limit before any lookup. All
+     * groups are read before any log. Because logs only grow, a log snapshot that is taken later
+     * includes the committed offsets.
      */
     List<Selection> select(List<GroupQuery> queries, Groups groups) {
       LagPartitions partitions = new LagPartitions(logs, budget);
@@ -201,8 +202,8 @@ public final class LagHandler {
     }
 
     /**
-     * Builds the response. Log ends are confirmed with the leader first, because a local replica
-     * may not have reached the committed offset.
+     * Builds the response. Each local replica first catches up to its leader's log end, because it
+     * may not have reached the committed offset yet.
      */
     Uni<GetGroupLagResponse> respond(List<Selection> selected) {
       List<Lookup> keys = selected.stream().flatMap(query -> query.lookups().stream()).toList();
@@ -278,8 +279,9 @@ public final class LagHandler {
     }
 
     /**
-     * Records a topic's totals and adds its history if requested. History is returned only for
-     * topics in the group's snapshot, which excludes the topics that the caller may not access.
+     * Records a topic's total lag in the lag history, and adds that history to the result if
+     * requested. History is returned only for topics in the group's snapshot, which excludes the
+     * topics that the caller may not access.
      */
     private void addHistory(Selection selected, String topic, LagSum sum, GroupLag.Builder result) {
       if (selected.coversWhole(topic)) {

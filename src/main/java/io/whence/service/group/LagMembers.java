@@ -12,10 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Adds a group's members, or the error from describing it, to a lag response. Thread safety:
- * immutable.
- */
+/** Adds a group's members, or the error from describing it, to a lag response. Immutable. */
 final class LagMembers {
   private final @Nullable Membership membership;
   private final @Nullable WhenceException failure;

@@ -20,8 +20,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Expands lag queries to partitions. A whole topic includes every partition with a committed
- * offset, even if it no longer exists. Thread safety: single-writer.
+ * Expands lag queries to partitions. A topic without a partition list expands to all its current
+ * partitions, plus any deleted partition that still has a committed offset. Not thread-safe.
  */
 final class LagPartitions {
   private final PartitionReads logs;

@@ -75,8 +75,9 @@ final class LagProtos {
   }
 
   /**
-   * Converts a sum. Without {@code allowBounded}, uncounted partitions also count as failed,
-   * because older clients detect an incomplete sum only through that field.
+   * Converts a group's total lag. Unless the client accepts inexact results ({@code allowBounded}),
+   * partitions whose records were not counted are also reported in {@code partitions_failed},
+   * because older clients check only that field to detect an incomplete total.
    */
   static LagSum sum(io.whence.commit.lag.LagSum sum, boolean allowBounded) {
     LagSum.Builder result =

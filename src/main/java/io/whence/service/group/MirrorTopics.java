@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Maps a group's topics to the names that their mirrors have in the source being reset. */
+/**
+ * Maps topic names for a reset that copies a group's position from another source, such as another
+ * Kafka cluster. Each original topic is mapped to its mirrored copy in the source being reset.
+ */
 final class MirrorTopics {
   private static final FieldPath TARGET = FieldPath.of("target").child("source_group");
   private static final FieldPath NAMES = TARGET.child("topic_names");

@@ -27,7 +27,7 @@ import java.util.function.Function;
 
 /**
  * Converts committed offsets to results with status, expiry and history. Looks up each topic once
- * per call. Thread safety: single-writer.
+ * per call. Not thread-safe.
  */
 final class OffsetProtos {
   private static final String STATUS_PREFIX = "OFFSET_STATUS_";
@@ -147,7 +147,8 @@ final class OffsetProtos {
   private OffsetStatus status(String name, int partition, Optional<CommittedOffset> committed) {
     Optional<TopicInfo> topic = topic(name);
     if (topic.isEmpty()) {
-      // Kafka deletes offsets with their topic, so an offset in an excluded topic is current.
+      // Kafka deletes offsets with their topic, so if a topic that this source's filter excludes
+      // still has an offset, that offset is current.
       return committed.isPresent() && ExcludedTopic.find(source, name).isPresent()
           ? OffsetStatus.OFFSET_STATUS_CURRENT
           : OffsetStatus.OFFSET_STATUS_UNKNOWN_TOPIC;

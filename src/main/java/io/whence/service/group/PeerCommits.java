@@ -14,8 +14,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Sends forwarded commits over the peer service, and serves those of other nodes. Thread safety:
- * immutable.
+ * Forwards offset commits to other Whence nodes, and handles the commits that they forward to this
+ * node. Immutable.
  */
 public record PeerCommits(Peers peers, LogSource source) implements CommitTransport {
   public static final PeerMethod<BytesValue, BytesValue> METHOD =

@@ -25,8 +25,8 @@ final class PlanAccess {
         access.requireNoHiddenOffsets(source, origin.group().name());
       }
     }
-    // A topic that the caller may not see in the origin source must fail the plan. Otherwise it
-    // would be skipped as if the group had no offsets there.
+    // When copying from another source, fail the plan if the caller may not see one of the group's
+    // topics there. Otherwise that topic would be skipped as if the group had no offsets for it.
     if (reset.target() instanceof ResetTarget.OfSourceGroup origin
         && (!reset.named() || !Set.copyOf(origin.group().topics()).containsAll(topics))) {
       access.requireNoHiddenOffsets(origin.source().name(), origin.group().name());

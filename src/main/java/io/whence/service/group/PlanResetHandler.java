@@ -36,7 +36,7 @@ import java.util.Set;
 
 /**
  * Handles PlanReset. It reads the committed offsets before the logs, so that a valid offset cannot
- * appear to be beyond the log end. Thread safety: thread-safe.
+ * appear to be beyond the log end. Thread-safe.
  */
 public final class PlanResetHandler {
   private final ResetPlanner planner;

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Warns of active members, early expiry, a misspelled group and partitions that a plan omits. */
+/**
+ * Produces the warnings of a reset plan: the group has active members, its offsets may expire
+ * early, it does not exist (its name may be misspelled), or the plan omits some partitions.
+ */
 final class ResetRisks {
   private ResetRisks() {}
 
@@ -39,7 +42,10 @@ final class ResetRisks {
                     .build());
   }
 
-  /** Describes what a plan without named topics leaves out. */
+  /**
+   * Returns warnings about the topics and partitions that are skipped if the request names no
+   * topics.
+   */
   private static List<String> omissions(ResetRequest reset, LogSource source) {
     if (reset.named()) {
       return List.of();
@@ -72,7 +78,10 @@ final class ResetRisks {
     return warnings;
   }
 
-  /** Returns false for targets that skip a partition without an offset even if it is named. */
+  /**
+   * Returns whether the target can reset a partition that has no committed offset. Other targets
+   * skip such a partition even if the request names it.
+   */
   private static boolean resolvesWithoutOffset(ResetTarget target) {
     return !(target instanceof ResetTarget.ShiftBy
         || target instanceof ResetTarget.Current

@@ -68,7 +68,10 @@ final class ResetTargets {
         .map(fetched -> fetched.group(name).orElseGet(() -> Group.empty(name)));
   }
 
-  /** Rejects a group to copy from if it has no offsets, because its name is probably misspelled. */
+  /**
+   * Requires that the group being copied has offsets. If it has none, its name is probably
+   * misspelled.
+   */
   private static Group requireOffsets(Group group, String field) {
     if (group.isEmpty()) {
       String name = BadRequests.shown(group.name());

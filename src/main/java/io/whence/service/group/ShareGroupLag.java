@@ -28,9 +28,9 @@ import java.util.stream.Collectors;
 
 /**
  * Adds the lag of share groups to a GetGroupLag response. OffsetFetch returns no offsets for a
- * share group, so only the groups without committed offsets are described. A share group
- * acknowledges records in any order, so its lag comes from the broker and not from the log. Thread
- * safety: immutable.
+ * share group, so any group without committed offsets is described to find out whether it is a
+ * share group. A share group acknowledges records in any order, so its lag comes from the broker
+ * and not from the log. Immutable.
  */
 public final class ShareGroupLag {
   private final GetGroupLagRequest request;
@@ -162,8 +162,8 @@ public final class ShareGroupLag {
   }
 
   /**
-   * Sums the rows. A partition that is behind is marked as uncounted, because its record_lag is
-   * unknown.
+   * Sums the rows. A partition that is behind is counted in {@code partitions_uncounted}, because
+   * its record_lag is unknown.
    */
   private LagSum sum(List<PartitionLag> requested) {
     List<PartitionLag> rows = requested.stream().distinct().toList();
