@@ -17,11 +17,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Lets one request wait for broker responses without holding a thread. Thread safety: thread-safe.
+ * Lets one request wait for broker responses without holding a thread. Thread-safe.
  *
  * @param cancellation ends the wait early when the request is cancelled
  * @param executor runs the request's work that may block
- * @param permits bounds the outstanding waits of all requests that share it
+ * @param permits limits the number of concurrent waits across requests
  * @param resumer runs the continuation of a wait, so that it does not run on a Kafka client's
  *     network thread
  */
@@ -39,12 +39,14 @@ public record BrokerWait(
   }
 
   /**
-   * Sends requests, and emits on the resumer once all have completed or the timeout has passed. The
-   * caller inspects each response, so that one slow broker fails only its own partitions.
+   * Sends requests. The returned {@code Uni} completes on the {@code resumer} executor once all
+   * have completed or the timeout has passed. The caller inspects each response, so that one slow
+   * broker fails only its own partitions.
    *
    * @param send sends the requests; not called if no permit is available
    * @param responses lists the pending responses in the result of {@code send}
-   * @return the result of {@code send}, or {@code OVERLOADED}, or the cancellation's failure
+   * @return the result of {@code send}; fails with {@code OVERLOADED} if no permit is available, or
+   *     with the cancellation error if the request is cancelled
    */
   public <T> Uni<T> await(
       Duration timeout,
@@ -76,7 +78,7 @@ public record BrokerWait(
             });
   }
 
-  /** Emits on the resumer after a retry backoff. */
+  /** Completes on the {@code resumer} executor after a retry backoff. */
   public Uni<Void> pause(Duration delay) {
     return after(new CompletableFuture<>().orTimeout(delay.toNanos(), TimeUnit.NANOSECONDS));
   }
@@ -92,7 +94,10 @@ public record BrokerWait(
         .invoke(cancellation::check);
   }
 
-  /** Emits on the resumer once a future has completed. The future must enforce its own timeout. */
+  /**
+   * Completes on the {@code resumer} executor once a future has completed. The future must enforce
+   * its own timeout.
+   */
   public Uni<Void> after(CompletableFuture<?> event) {
     return resumeAfter(event, () -> {});
   }

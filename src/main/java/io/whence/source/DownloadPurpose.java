@@ -5,7 +5,7 @@ public enum DownloadPurpose {
   /** The initial catch-up and the new records of indexed partitions. */
   FOLLOW,
   BACKFILL,
-  /** Rereads of compacted topics. */
+  /** Refetching compacted topics to detect records that the log cleaner removed. */
   COMPACTION,
   /** Lookups and lag calculations on offsets that are not indexed. */
   LOOKUP,

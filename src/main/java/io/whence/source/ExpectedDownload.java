@@ -3,12 +3,14 @@ package io.whence.source;
 import io.whence.model.OffsetRange;
 
 /**
- * An estimate of what catch-up and backfill will fetch.
+ * An estimate of the data that replicas must fetch from Kafka to catch up and to backfill older
+ * offsets.
  *
- * @param offsets the offsets that the replicas lack
- * @param remoteOffsets the missing offsets that exist only in tiered storage
+ * @param offsets the number of offsets that are missing from the replicas
+ * @param remoteOffsets the number of missing offsets that exist only in tiered storage
  * @param bytes the size of the missing records, extrapolated from the leaders' local logs
- * @param unsizedPartitions the partitions that {@code bytes} omits because their size is unknown
+ * @param unsizedPartitions the number of partitions that {@code bytes} omits because their size is
+ *     unknown
  */
 public record ExpectedDownload(
     long offsets, long remoteOffsets, long bytes, int unsizedPartitions) {

@@ -5,8 +5,8 @@ import java.util.OptionalLong;
 /**
  * The state of a Kafka partition's index and of its running download, if any.
  *
- * @param fetchedOffsets the offsets that the download has covered
- * @param remainingOffsets the offsets that remain to be downloaded
+ * @param fetchedOffsets the number of offsets downloaded so far
+ * @param remainingOffsets the number of offsets that remain to be downloaded
  * @param remainingMs the remaining time at the average rate so far; empty until a rate is known
  */
 public record IndexProgress(

@@ -7,7 +7,7 @@ import io.whence.model.OffsetRange;
 import java.io.IOException;
 import java.util.concurrent.CompletionStage;
 
-/** A topic that only the server itself writes. Thread safety: thread-safe. */
+/** A topic that only the server itself writes. Thread-safe. */
 public interface InternalTopic {
   int partitionCount();
 
@@ -19,8 +19,8 @@ public interface InternalTopic {
    * the stage completes with the batch's offsets once the batch is durable.
    *
    * @param expectedBaseOffset the offset after the caller's previous append, whether or not that
-   *     append is durable yet. If that append fails on disk, the log end moves back and no longer
-   *     matches.
+   *     append is durable yet. If the previous append fails on disk, the log end offset moves back,
+   *     so this append fails too.
    * @return a stage that fails with a {@link io.whence.model.WhenceException} if the batch is not
    *     in the log; the reason is {@code CONFLICT} if the log ends at another offset
    */

@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 
 /**
  * Statistics that a Kafka source can report without downloading records. A result omits any value
- * that the brokers did not return in time. Thread safety: thread-safe.
+ * that the brokers did not return in time. Thread-safe.
  */
 public interface KafkaStatistics {
   /** The earliest timestamp among the partitions' first records, and the largest timestamp. */
@@ -18,7 +18,7 @@ public interface KafkaStatistics {
   /** Returns the record bytes that this node downloaded in the last 24 hours. */
   Map<DownloadPurpose, Long> lastDayBytes();
 
-  /** Returns whether a topic is indexed or queued for indexing, here or on another node. */
+  /** Returns whether a topic is indexed or queued for indexing, on this or another Whence node. */
   boolean isIndexed(String topic);
 
   /** Emits the activity of all topics, by name. It may be up to 30 seconds old. */

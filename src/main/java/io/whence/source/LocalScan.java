@@ -8,8 +8,7 @@ import java.util.List;
 
 /**
  * Scans ranges of local logs, one after another. Each chunk uses a new snapshot, because the files
- * of an old snapshot may be deleted while a slow client is reading. Thread safety: one thread at a
- * time.
+ * of an old snapshot may be deleted while a slow client is reading. Not thread-safe.
  */
 final class LocalScan implements RecordScan {
   private static final int CHUNK_RECORDS = 10_000;

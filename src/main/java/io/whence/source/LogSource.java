@@ -21,11 +21,11 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A named set of topics and their logs. Thread safety: thread-safe.
+ * A named set of topics and their logs. Thread-safe.
  *
- * <p>Topics that don't exist fail with {@code UNKNOWN_TOPIC}, partitions with {@code
- * UNKNOWN_PARTITION}, and everything before {@link #isReady()} with {@code NOT_READY}; all are
- * {@link WhenceException}s.
+ * <p>Accessing an unknown topic fails with {@code UNKNOWN_TOPIC}, an unknown partition with {@code
+ * UNKNOWN_PARTITION}, and any access before {@link #isReady()} returns true with {@code NOT_READY}.
+ * All of these are {@link WhenceException}s.
  */
 public interface LogSource {
   String name();
@@ -33,8 +33,9 @@ public interface LogSource {
   SourceKind kind();
 
   /**
-   * Returns the event-time setting if the index stores event times instead of record timestamps.
-   * Records from {@link #read} and {@link #scan} keep their record timestamp.
+   * Returns the event-time setting if the index stores times taken from a record's key, value or
+   * header instead of record timestamps. Records from {@link #read} and {@link #scan} keep their
+   * record timestamp.
    */
   default Optional<EventTimeSetting> eventTime() {
     return Optional.empty();
@@ -64,7 +65,7 @@ public interface LogSource {
   TopicInfo topic(String topic);
 
   /**
-   * Refreshes the metadata behind {@link #topic} and {@link #logs} if it is older than the check
+   * Refreshes the metadata used by {@link #topic} and {@link #logs} if it is older than the check
    * allows, and emits when that is done. Use it through {@code PartitionLookups}. It does not
    * block.
    *
@@ -122,7 +123,10 @@ public interface LogSource {
         range.offset(), range.maxRecords(), range.maxBytes(), range.isolation(), cancellation);
   }
 
-  /** Returns a snapshot for {@link #read}, even without an index. This may wait for brokers. */
+  /**
+   * Returns a snapshot for {@link #read}, even if the partition is not indexed. This may wait for
+   * brokers.
+   */
   default LogSnapshot snapshotForRead(TopicPartition partition, Cancellation cancellation) {
     return snapshot(partition);
   }
@@ -143,8 +147,8 @@ public interface LogSource {
   }
 
   /**
-   * Makes an on-demand source start or extend a topic's index. It is cheap, idempotent and never
-   * blocks.
+   * Starts or extends a topic's index, if this source indexes topics only when they are queried (on
+   * demand). It is cheap, idempotent and never blocks.
    *
    * @param fromMs the earliest time queried, or {@link Long#MAX_VALUE} to index only new records
    */
@@ -192,7 +196,7 @@ public interface LogSource {
   }
 
   /**
-   * Returns the state of a partition's index; empty if the source has no replica to build for it.
+   * Returns the state of a partition's index; empty if this node does not replicate the partition.
    */
   default Optional<IndexProgress> indexProgress(TopicPartition partition) {
     return Optional.empty();
@@ -252,8 +256,9 @@ public interface LogSource {
   }
 
   /**
-   * Returns how outdated the logs may be: 0 for logs that this server writes, and the time since
-   * opening for an archive. See {@link PartitionLogs#stalenessMs} for per-partition values.
+   * Returns an upper bound on the staleness of the logs: 0 for logs that this server writes, and
+   * the time since opening for an archive. See {@link PartitionLogs#stalenessMs} for per-partition
+   * values.
    */
   long stalenessMs();
 

@@ -1,10 +1,9 @@
 package io.whence.source;
 
 /**
- * How recent a request needs the ID and partition count of a Kafka topic to be.
+ * A request's freshness requirement for cached topic metadata (the topic ID and partition count).
  *
- * @param maxAgeMs metadata older than this is first checked with Kafka; with 0, it is always
- *     checked
+ * @param maxAgeMs older metadata is refreshed from Kafka before use; 0 always refreshes it
  * @param required whether a failed check is an error, instead of falling back to the cache
  */
 public record MetadataCheck(long maxAgeMs, boolean required) {

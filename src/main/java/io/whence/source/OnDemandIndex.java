@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Inspects and controls which topics an on-demand source indexes on this node. Thread safety:
- * thread-safe.
+ * Inspects and controls the indexes on this node for a source that indexes topics only when they
+ * are queried. Thread-safe.
  */
 public interface OnDemandIndex {
   /**

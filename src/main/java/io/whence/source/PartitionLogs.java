@@ -6,16 +6,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The logs of one topic, read by partition number without locking or allocating. They stay readable
- * after the topic is deleted. Thread safety: implementations are thread-safe.
+ * after the topic is deleted. Implementations are thread-safe.
  */
 public interface PartitionLogs {
-  /** A replica that is staler than this is unhealthy, and requests prefer a peer's replica. */
+  /**
+   * A replica whose staleness exceeds this is unhealthy, and requests prefer a replica on another
+   * Whence node.
+   */
   long HEALTHY_STALENESS_MS = 10_000;
 
-  /** The value of an age that is not applicable to the source or partition. */
+  /** Returned by the age methods if the age does not apply to the source or partition. */
   long NO_AGE = -1;
 
-  /** The compaction check age of a replica that has not been checked since startup. */
+  /**
+   * Returned by {@link #compactionCheckAgeMs} if the replica has not been checked since startup.
+   */
   long UNCHECKED = Long.MAX_VALUE;
 
   /** Returns the partition count. It never changes: a topic that grows gets a new instance. */
@@ -29,7 +34,8 @@ public interface PartitionLogs {
   /**
    * Returns the time since a partition's replica was last checked for records that Kafka's log
    * cleaner removed. Returns {@link #NO_AGE} if there is no replica or the topic is not compacted.
-   * On the result of {@link #asOfNow}, the age applies to every snapshot.
+   * For an instance returned by {@link #asOfNow}, the age is valid for every snapshot taken from
+   * that instance.
    */
   default long compactionCheckAgeMs(int partition) {
     return NO_AGE;
@@ -41,8 +47,9 @@ public interface PartitionLogs {
   }
 
   /**
-   * Returns these logs with staleness measured at the time of this call, for one request. Reading
-   * the clock for each partition would cost as much as the lookup.
+   * Returns a view of these logs for one request, which measures all staleness at the time of this
+   * call. This avoids reading the clock for each partition, which would cost as much as the lookup
+   * itself.
    */
   default PartitionLogs asOfNow() {
     return this;
@@ -58,8 +65,9 @@ public interface PartitionLogs {
   LogSnapshot snapshot(int partition);
 
   /**
-   * Returns a recent snapshot for predicting whether a lookup needs a confirmation, without the
-   * checks of {@link #snapshot}. Returns null if there is no usable log.
+   * Returns a recent snapshot without the checks of {@link #snapshot}. It is used only to predict
+   * whether a lookup must wait for the replica to catch up with its leader. Returns null if there
+   * is no usable log.
    */
   default @Nullable LogSnapshot peek(int partition) {
     try {
@@ -73,11 +81,11 @@ public interface PartitionLogs {
    * Returns the time since a partition's log was last known to be complete.
    *
    * @param partition a partition that has a snapshot
-   * @param ofSource {@link LogSource#stalenessMs()}, which is the result unless the source tracks
-   *     staleness per partition
+   * @param sourceStalenessMs {@link LogSource#stalenessMs()}, which is the result unless the source
+   *     tracks staleness per partition
    */
-  default long stalenessMs(int partition, long ofSource) {
-    return ofSource;
+  default long stalenessMs(int partition, long sourceStalenessMs) {
+    return sourceStalenessMs;
   }
 
   /** Returns whether this node has a caught-up replica of a partition. Never throws. */

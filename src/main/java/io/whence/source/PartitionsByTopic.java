@@ -10,8 +10,8 @@ import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
 /**
- * Distinct partitions, stored as one sorted array per topic instead of an object per partition.
- * Thread safety: single-writer.
+ * Distinct partitions, stored as one sorted array per topic instead of an object per partition. Not
+ * thread-safe.
  */
 public final class PartitionsByTopic extends AbstractCollection<TopicPartition> {
   private final Map<String, int[]> topics = new HashMap<>();

@@ -6,11 +6,14 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import java.util.List;
 
-/** Reads the visible records of offset ranges without gaps. Thread safety: one thread at a time. */
+/**
+ * Reads all records in a list of offset ranges that are visible at the scan's isolation level. Not
+ * thread-safe.
+ */
 public interface RecordScan extends AutoCloseable {
   /** The nonempty range {@code [startOffset, endOffset)} of a partition. */
   record Range(TopicPartition partition, long startOffset, long endOffset) {
-    /** Returns the error for unread offsets that the log does not have. */
+    /** Returns the error for an offset of this range that is outside the log. */
     public WhenceException missing(long offset) {
       return WhenceException.of(
           ErrorReason.OFFSET_OUT_OF_RANGE,

@@ -7,14 +7,15 @@ import java.util.OptionalLong;
  * The state of one local replica of a Kafka partition.
  *
  * @param lagOffsets the distance to the leader's last known high watermark, if there is one
- * @param stalenessMs the time since the replica was in sync with the leader; empty until it has
- *     caught up
+ * @param stalenessMs the time since the replica was last in sync with the leader; empty until it
+ *     has caught up
  */
 public record ReplicaProgress(
     TopicPartition partition,
     IndexProgress index,
     OptionalLong lagOffsets,
     OptionalLong stalenessMs) {
+  /** Returns whether the replica is not indexed yet, or is still catching up or backfilling. */
   public boolean isWarming() {
     return index.state() != IndexProgress.State.FOLLOWING;
   }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The sources of a server, by name. Thread safety: immutable. */
+/** The sources of a server, by name. Immutable. */
 public final class SourceCatalog {
   private final Map<String, LogSource> byName = new TreeMap<>();
 

@@ -3,7 +3,7 @@ package io.whence.source;
 import java.util.OptionalLong;
 
 /**
- * A snapshot of a source's health. Thread safety: immutable.
+ * A snapshot of a source's health. Immutable.
  *
  * @param partitions replica statistics; the counts are 0 if the source does not track them
  * @param reason a description of the first problem; empty if there is none
@@ -31,10 +31,11 @@ public record SourceHealth(State state, Partitions partitions, String reason) {
    * @param serving the replicas that serve lookups, because they have caught up and are not too
    *     stale
    * @param failing the replicas whose fetches currently fail for a known reason
-   * @param oldestMs the longest time since a leader confirmed a replica; negative if none has been
-   *     confirmed yet
-   * @param compactionCheckAgeMs the age of the oldest compaction check, which bounds how long
-   *     removed records may have stayed in a replica; negative if no partition has been checked
+   * @param oldestMs the longest time since any replica was last known to be in sync with its
+   *     leader; negative if none has been in sync yet
+   * @param compactionCheckAgeMs the longest time since any replica was checked for records that
+   *     Kafka's log cleaner removed, which bounds how long such records may have remained in a
+   *     replica; negative if no partition has been checked
    */
   public record Partitions(
       int followed,
@@ -43,13 +44,13 @@ public record SourceHealth(State state, Partitions partitions, String reason) {
       int failing,
       long oldestMs,
       long compactionCheckAgeMs) {
-    /** Returns {@link #oldestMs}, or empty if no replica has been confirmed yet. */
+    /** Returns {@link #oldestMs}, or empty if no replica has been in sync yet. */
     public OptionalLong oldestStalenessMs() {
       return oldestMs < 0 ? OptionalLong.empty() : OptionalLong.of(oldestMs);
     }
   }
 
-  /** Returns a health without replica statistics. */
+  /** Returns a health status without replica statistics. */
   public static SourceHealth of(State state, String reason) {
     return new SourceHealth(state, UNCOUNTED, reason);
   }

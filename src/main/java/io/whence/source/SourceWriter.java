@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Changes a source's topics. A change is durable once it is acknowledged. A failure means that
- * nothing changed, unless {@link io.whence.model.WhenceException#isOutcomeUnknown} is true. Thread
- * safety: thread-safe.
+ * nothing changed, unless {@link io.whence.model.WhenceException#isOutcomeUnknown} is true.
+ * Thread-safe.
  */
 public interface SourceWriter {
   /** A request to advance a log start offset. */

@@ -8,8 +8,9 @@ import java.util.OptionalLong;
  *
  * @param asOfMs the time of the measurement
  * @param maxTimestampMs the largest record timestamp, if it is known
- * @param recentOffsets the offsets from the first record of the last {@link #RECENT} to the log end
- * @param empty whether no offset is retained
+ * @param recentOffsets the number of offsets from the first record within the {@link #RECENT}
+ *     period to the log end
+ * @param empty whether the log is empty
  */
 public record TopicActivity(
     long asOfMs, OptionalLong maxTimestampMs, long recentOffsets, boolean empty) {

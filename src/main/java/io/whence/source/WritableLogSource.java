@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A source that owns and writes its logs. Thread safety: thread-safe.
+ * A source that owns and writes its logs. Thread-safe.
  *
  * <p>Internal topics are written through {@link InternalTopic} only; {@link #createTopic}, {@link
  * #deleteTopic}, {@link #append} and {@link #trim} reject their names with {@code INTERNAL_TOPIC}.

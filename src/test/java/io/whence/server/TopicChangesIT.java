@@ -213,7 +213,7 @@ class TopicChangesIT {
   }
 
   @Test
-  void resultsForCompactedTopic_reportCompactionAndOtherResultsDoNot() {
+  void lookupResults_includeCompactionCheckAgeOnlyForCompactedTopics() {
     KafkaTopics.create(
         admin,
         new NewTopic("compacted", 1, (short) 1).configs(Map.of("cleanup.policy", "compact")),

@@ -19,7 +19,7 @@ class WarmUpProcessIT {
   @TempDir private Path home;
 
   @Test
-  void largeTopic_isLookedUpAtStartup_withoutAppearingInMetrics() throws InterruptedException {
+  void startupWarmUp_queriesALargeTopicWithoutAffectingMetrics() throws InterruptedException {
     Path data = home.resolve("data");
     try (ServerProcess server = ServerProcess.start(data);
         Client client = new Client(server.grpcPort())) {

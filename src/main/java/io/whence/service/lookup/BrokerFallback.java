@@ -20,9 +20,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the timestamp lookups that replicas cannot serve, in one batch. It resolves every lookup
- * of an affected partition, so that they share one view of the log (I4). Thread safety: one thread
- * at a time.
+ * Resolves the timestamp lookups that Whence's replicas cannot serve, by querying the Kafka brokers
+ * in one batch. If one lookup of a partition needs the brokers, all of that partition's lookups are
+ * resolved here, so that their results come from the same view of the log. Not thread-safe.
  */
 final class BrokerFallback {
   private final PartitionLookups lookups;
@@ -30,7 +30,7 @@ final class BrokerFallback {
   private final Set<TopicPartition> partitions = new HashSet<>();
   private @Nullable LookupResults<Lookup, TimestampAnswer> results;
 
-  /** One position in one partition. */
+  /** A request for one target, such as a timestamp, in one partition. */
   record Lookup(TopicPartition partition, Target target) {}
 
   BrokerFallback(PartitionLookups lookups, long serverTimeMs) {
@@ -81,7 +81,8 @@ final class BrokerFallback {
   }
 
   /**
-   * Returns a resolved lookup's result or throws its failure. Returns null for any other lookup.
+   * Returns the result of a lookup that {@link #resolveAll} ran, or throws the lookup's error.
+   * Returns null if it did not run the lookup.
    */
   @Nullable TimestampAnswer result(Lookup lookup) {
     return results != null && partitions.contains(lookup.partition()) ? results.of(lookup) : null;

@@ -9,8 +9,8 @@ import io.whence.v1.LogBounds;
 import io.whence.v1.RecordInfo;
 
 /**
- * Encodes the nested messages that timestamp and window results share. Each method takes a position
- * in the buffer and returns the next one.
+ * Encodes the nested protobuf messages that occur in both timestamp and window results. Each method
+ * writes at {@code start} and returns the buffer position after the written bytes.
  */
 final class CommonFields {
   private CommonFields() {}

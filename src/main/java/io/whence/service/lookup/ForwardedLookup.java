@@ -15,7 +15,10 @@ import io.whence.v1.peer.TopicRef;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Runs a peer's timestamp request, provided that both nodes have the same IDs for its topics. */
+/**
+ * Runs a timestamp request that another Whence node forwarded. Fails if the two nodes have
+ * different IDs for one of the requested topics.
+ */
 public final class ForwardedLookup implements SlicedTask<BytesValue> {
   private final LogSource source;
   private final List<TopicRef> topics;

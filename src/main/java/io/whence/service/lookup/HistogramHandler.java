@@ -32,7 +32,7 @@ import io.whence.v1.PositionKind;
 import java.util.List;
 import java.util.function.Function;
 
-/** Handles one GetHistogram call. Thread safety: one thread at a time. */
+/** Handles one GetHistogram call. Not thread-safe. */
 public final class HistogramHandler {
   private final CallScope scope;
   private final PartitionLookups lookups;
@@ -58,7 +58,8 @@ public final class HistogramHandler {
     LookupOptions options =
         PeerReplicas.options(scope, isolation, ScanLimits.DEFAULT)
             .withLocalOnly(request.getLocalOnly());
-    // This postpones the expiry of an on-demand index, but never starts one.
+    // A local-only request keeps an existing on-demand index from expiring, but never starts a new
+    // index.
     if (request.getLocalOnly()) {
       options = options.withoutIndexRequests();
       scope.source(request.getSource()).recordQuery(request.getTopic(), false);
@@ -89,7 +90,8 @@ public final class HistogramHandler {
     List<TopicPartition> partitions = topic.select(request.getPartitionsList());
     TimeBuckets buckets = HistogramRequests.buckets(request, window, partitions.size());
     HistogramHandler call = new HistogramHandler(request, scope, lookups, buckets);
-    // Every partition is confirmed, because the next record appended could fall into any bucket.
+    // Wait for every replica to reach its leader's log end, because a record that has not been
+    // replicated yet could fall into any bucket.
     return lookups
         .run(partitions, FreshnessRule.always(), call::count)
         .map(results -> call.response(partitions, results::of))
@@ -105,16 +107,17 @@ public final class HistogramHandler {
   private PartitionHistogram count(TopicPartition partition, PartitionAccess log) {
     TopicReads topic = lookups.topic(partition.topic());
     int number = partition.partition();
-    // Read before the snapshot, or a replica that recovers in between would make it look current.
+    // Read the staleness before the snapshot. Otherwise, if the replica catches up between the two
+    // reads, an outdated snapshot would be reported as current.
     long stalenessMs = allowsStale ? topic.currentStalenessMs(number) : 0;
-    LogSnapshot expired = allowsStale ? topic.expiredSnapshot(number) : null;
-    if (expired == null) {
+    LogSnapshot staleSnapshot = allowsStale ? topic.expiredSnapshot(number) : null;
+    if (staleSnapshot == null) {
       return result(
           number, log.view().histogram(buckets), log.stalenessMs(), log.compactionCheckAgeMs());
     }
     return result(
         number,
-        new CombinedView(expired, null, isolation, scope.cancellation()).histogram(buckets),
+        new CombinedView(staleSnapshot, null, isolation, scope.cancellation()).histogram(buckets),
         stalenessMs,
         topic.compactionCheckAgeMs(number));
   }
@@ -150,14 +153,15 @@ public final class HistogramHandler {
             .setBucketMs(buckets.widthMs());
     ResultTally tally = new ResultTally();
     long[] totals = new long[buckets.count()];
-    int incomplete = 0;
+    int incompleteBuckets = 0;
     for (TopicPartition partition : partitions) {
       PartitionHistogram result = resultOrError(partition, results);
       for (int bucket = 0; bucket < result.getCountsCount(); bucket++) {
         totals[bucket] += result.getCounts(bucket);
       }
-      incomplete =
-          Math.max(incomplete, result.hasError() ? totals.length : result.getUnindexedBuckets());
+      incompleteBuckets =
+          Math.max(
+              incompleteBuckets, result.hasError() ? totals.length : result.getUnindexedBuckets());
       tally.count(
           PositionKind.POSITION_KIND_UNSPECIFIED,
           result.hasError() ? Outcome.OUTCOME_FAILED : Outcome.OUTCOME_FOUND,
@@ -168,7 +172,7 @@ public final class HistogramHandler {
       response.addTotals(total);
     }
     tally.report(scope, partitions.size());
-    return response.setIncompleteBuckets(incomplete);
+    return response.setIncompleteBuckets(incompleteBuckets);
   }
 
   private PartitionHistogram resultOrError(

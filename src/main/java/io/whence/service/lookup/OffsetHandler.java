@@ -35,7 +35,7 @@ import io.whence.v1.ResolveOffsetRequest;
 import io.whence.v1.ResolveOffsetResponse;
 import java.util.List;
 
-/** Handles ResolveOffset. Thread safety: thread-safe. */
+/** Handles ResolveOffset. Thread-safe. */
 public final class OffsetHandler {
   private final PartitionResolver resolver;
 
@@ -101,7 +101,8 @@ public final class OffsetHandler {
                       query.getOffsetsList().stream()
                           .map(offset -> new Lookup(partition(query), offset)))
               .toList();
-      // Resolve the offsets first, because a peer's response also contains the log bounds.
+      // Resolve the offsets first, because a response from another Whence node also contains the
+      // log bounds, which saves a second request.
       return lookups
           .run(keys, Lookup::partition, freshness(), this::resolve)
           .chain(
@@ -129,8 +130,9 @@ public final class OffsetHandler {
     }
 
     /**
-     * Confirms the log end if no record was found, because the leader may have one. A peer confirms
-     * its own log end.
+     * Requires the replica to catch up with its leader if no record was found, because the leader
+     * may already have the record. Results from another Whence node are exempt, because that node
+     * does the same check.
      */
     private FreshnessRule<Lookup, OffsetAnswer> freshness() {
       return FreshnessRule.when(

@@ -10,7 +10,8 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One query and its rows in {@link TimestampResults}. Thread safety: immutable.
+ * One query and its range of rows in {@link TimestampResults}. A row holds the query's result for
+ * one partition. Immutable.
  *
  * @param partitionCount the topic's partition count, if known
  * @param error set if the whole query failed, in which case it has no rows

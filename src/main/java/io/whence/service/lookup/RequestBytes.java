@@ -4,7 +4,7 @@ import com.google.protobuf.CodedOutputStream;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.TimestampQuery;
 
-/** Estimates a request's heap size from its wire size. Thread safety: immutable. */
+/** Estimates a request's heap size from its wire size. Immutable. */
 public final class RequestBytes {
   /**
    * Heap bytes per wire byte. Measurements gave 12 for queries with one partition and a timestamp,
@@ -17,7 +17,7 @@ public final class RequestBytes {
 
   private RequestBytes() {}
 
-  /** Returns the estimate in bytes, which tends to be too high. */
+  /** Returns the estimated heap size in bytes. It usually overestimates. */
   public static long of(ResolveTimestampRequest request) {
     long partitions = 0;
     long partitionBytes = 0;

@@ -10,9 +10,15 @@ import io.whence.resolve.SearchBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves consecutive rows of a query through a {@link SearchBatch}, before the request's
- * confirmation has been applied. {@link RowResolver} handles the rows that remain, on the snapshots
- * taken here. Thread safety: one thread at a time.
+ * Resolves consecutive rows of a query together in a {@link SearchBatch}. A row is the query's
+ * result for one partition. {@link RowResolver} handles the rows that the batch cannot resolve,
+ * using the log snapshots taken here.
+ *
+ * <p>Batches run before the request's confirmation completes. A confirmation fetches the log end
+ * offsets from the leaders and waits for the replicas to reach them. The result of a partition that
+ * is deferred until the confirmation is provisional.
+ *
+ * <p>Not thread-safe.
  */
 final class RowBatch {
   private final PartitionResolver resolver;
@@ -27,29 +33,31 @@ final class RowBatch {
 
   private int end;
 
-  /** A bit for each row of the batch that has its result. */
+  /** A bit mask of the batch's rows that have been resolved. */
   private long resolved;
 
   private boolean hasSnapshots;
 
-  /** {@code distinct} must be true only if no partition has two rows. */
+  /**
+   * Creates a batch. {@code distinct} may be true only if no partition occurs twice in the request.
+   */
   RowBatch(
       PartitionResolver resolver,
       PartitionReads reads,
-      Workspace space,
+      Workspace workspace,
       IsolationLevel isolation,
       boolean distinct) {
     this.resolver = resolver;
     this.reads = reads;
-    this.space = space;
-    this.results = space.results();
+    this.space = workspace;
+    this.results = workspace.results();
     this.isolation = isolation;
     this.distinct = distinct;
   }
 
   /**
-   * Returns how many consecutive rows from an index have their results. Starts the next batch if
-   * necessary, so indexes must ascend.
+   * Returns the number of consecutive resolved rows, starting at {@code index}. Runs the next batch
+   * if the row is beyond the current one, so calls must use ascending indexes.
    */
   int resolveFrom(QueryRows query, int index, @Nullable TimestampRouter router) {
     int row = query.firstRow() + index;
@@ -79,12 +87,12 @@ final class RowBatch {
         if (router != null && router.forwards(query, partition)) {
           batch.set(i, null);
         } else if (topic.isDeferred(partition)) {
-          // A provisional result has the staleness that a successful confirmation will give it.
+          // Store a staleness of 0, which will be correct once the confirmation succeeds.
           results.stalenessMs[start + i] = 0;
           batch.set(i, topic.isOutdated(partition) ? null : topic.snapshot(partition));
           fresh |= 1L << i;
         } else {
-          // A snapshot is stored only if the request may need it again.
+          // Cache the snapshot for the request only if the partition may occur again.
           long ageMs =
               distinct ? topic.currentStalenessMs(partition) : topic.stalenessMs(partition);
           results.stalenessMs[start + i] = ageMs;
@@ -100,7 +108,10 @@ final class RowBatch {
     results.set(start, count, batch, position);
   }
 
-  /** Returns a row's snapshot if the batch took one. Its staleness is in the results. */
+  /**
+   * Returns a row's snapshot if the batch took one. The snapshot's staleness is already stored in
+   * {@link TimestampResults}.
+   */
   @Nullable LogSnapshot snapshot(int row) {
     return hasSnapshots && row >= start && row < end ? space.batch().log(row - start) : null;
   }

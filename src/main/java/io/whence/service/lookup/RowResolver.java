@@ -20,10 +20,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves single rows of a timestamp request: from memory, from the log, or through the brokers.
+ * Resolves one row (a query's result for one partition) of a timestamp request at a time: from
+ * memory, from the log files, or from the Kafka brokers.
  *
- * <p>Its scratch objects belong to the request instead of the pooled workspace, because G1 adds a
- * memory fence to reference stores into old objects. Thread safety: one thread at a time.
+ * <p>A partition is deferred if it needs a confirmation, which fetches the log end offset from the
+ * leader and waits for the replica to reach it. Its results are provisional until then.
+ *
+ * <p>The scratch objects are allocated per request instead of being pooled, because G1's write
+ * barrier adds a memory fence when a reference is stored in an old-generation object. Not
+ * thread-safe.
  */
 final class RowResolver {
   private final PartitionResolver resolver;
@@ -53,8 +58,8 @@ final class RowResolver {
   }
 
   /**
-   * Stores a row's result, which is provisional if the partition is deferred. Returns false if it
-   * needs a file and {@code mayBlock} is false.
+   * Stores a row's result, which is provisional if the partition is deferred. Returns false if the
+   * lookup needs file I/O and {@code mayBlock} is false.
    */
   boolean resolve(QueryRows query, int index, boolean mayBlock, TimeSlice slice) {
     TopicReads topic = query.topic();
@@ -99,13 +104,14 @@ final class RowResolver {
         && !topic.defer(partition)) {
       throw new IllegalStateException("a snapshot of a partition that does not exist");
     }
-    // A provisional result has the staleness that a successful confirmation will give it.
+    // A provisional result gets a staleness of 0, which will be correct once the confirmation
+    // succeeds.
     results.set(row, partition, answer, isProvisional(topic, partition) ? 0 : stalenessMs);
   }
 
   /**
-   * Postpones a deferred partition until after the confirmation, instead of reading a file or
-   * reporting a failure for a provisional result.
+   * Postpones a deferred partition's lookup until after the confirmation, and returns whether it
+   * did. This avoids file I/O or an error for a result that would only be provisional.
    */
   private boolean postpone(TopicReads topic, int partition) {
     return isProvisional(topic, partition) && topic.deferWithoutResult(partition);
@@ -115,7 +121,7 @@ final class RowResolver {
     return topic.isDeferred(partition) && !reads.hasConfirmed();
   }
 
-  /** Returns whether rows wait for {@link #resolveOnBrokers}. */
+  /** Returns whether any row is waiting for {@link #resolveOnBrokers}. */
   boolean needsBrokers() {
     return brokerFallback != null && !brokerFallback.isResolved();
   }
@@ -127,7 +133,8 @@ final class RowResolver {
   /** Returns false if the brokers cannot serve the partition. */
   private boolean deferToBroker(QueryRows query, int partition) {
     if (scope.caller().isPeer()) {
-      return false; // The entry node tries other replicas first, and holds the scan budget.
+      // The node that received the client's request decides whether to query the brokers.
+      return false;
     }
     if (!reads.hasConfirmed()) {
       return query.topic().deferWithoutResult(partition);

@@ -24,23 +24,27 @@ import java.util.Map;
 
 /**
  * Encodes a {@link ResolveTimestampResponse} into a reusable buffer without allocating per
- * partition. The bytes equal those of the generated classes, so fields are in number order.
+ * partition. Fields are written in field-number order, so that the output is identical to that of
+ * the generated protobuf classes.
  *
- * <p>Length prefixes are written after their content. A message under 128 bytes has one reserved
- * byte for its length. A query result has a gap of the maximum prefix size, which is closed
- * afterwards. A stream message's header goes into space reserved at the start of the buffer. Thread
- * safety: single-writer.
+ * <p>Length prefixes are written after their content. A message that is always under 128 bytes
+ * reserves one byte for its length. Each query result reserves space for the longest prefix; unused
+ * bytes are removed afterwards. A stream message's header goes into space reserved at the start of
+ * the buffer. Not thread-safe.
  */
 public final class TimestampEncoder {
   /**
-   * The header of a stream message: two field tags, the request's tag and the response's length.
+   * The header of a stream message: two protobuf field keys, the client's correlation tag and the
+   * response length.
    */
   private static final int STREAM_HEADER_BYTES = 1 + 10 + 1 + 5;
 
   /** The space reserved for a query result's tag and length. */
   private static final int RESULT_PREFIX_BYTES = 1 + 5;
 
-  /** An answer without an error takes less than 128 bytes, its tag and length included. */
+  /**
+   * A partition's result without an error takes less than 128 bytes, its tag and length included.
+   */
   private static final int MAX_ANSWER_BYTES = 128;
 
   /** The maximum size of a result's fields, excluding topic, answers and error. */
@@ -87,7 +91,7 @@ public final class TimestampEncoder {
     }
   }
 
-  /** Writes one row as a nested message. */
+  /** Writes one partition's result as a nested {@link TimestampAnswer}. */
   void answer(TimestampResults rows, int row, Target target) {
     TimestampAnswer message = rows.message(row);
     if (message != null) {
@@ -207,23 +211,26 @@ public final class TimestampEncoder {
     out.message(TimestampQueryResult.ERROR_FIELD_NUMBER, error);
   }
 
-  /** Ends a result, and closes the gap before it by moving the shorter side. */
+  /**
+   * Writes a query result's length prefix. Removes the unused reserved bytes by moving either the
+   * preceding data or the result, whichever is shorter.
+   */
   void endResult() {
     int end = out.position();
     int length = end - resultStart;
     int header = resultStart - 1 - MessageBytes.varintBytes(length);
-    int gap = resultStart - RESULT_PREFIX_BYTES;
-    int slack = header - gap;
+    int reservedStart = resultStart - RESULT_PREFIX_BYTES;
+    int unusedBytes = header - reservedStart;
     out.moveTo(header);
     out.lengthDelimited(ResolveTimestampResponse.RESULTS_FIELD_NUMBER, length);
     byte[] bytes = out.array();
-    if (gap - start < end - header) {
-      System.arraycopy(bytes, start, bytes, start + slack, gap - start);
-      start += slack;
+    if (reservedStart - start < end - header) {
+      System.arraycopy(bytes, start, bytes, start + unusedBytes, reservedStart - start);
+      start += unusedBytes;
       out.moveTo(end);
     } else {
-      System.arraycopy(bytes, header, bytes, gap, end - header);
-      out.moveTo(end - slack);
+      System.arraycopy(bytes, header, bytes, reservedStart, end - header);
+      out.moveTo(end - unusedBytes);
     }
   }
 

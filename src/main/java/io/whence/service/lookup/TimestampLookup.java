@@ -32,16 +32,23 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One ResolveTimestamp request. It walks the rows in request order, once per {@link Pass}, and
- * stores each result without allocating. It can pause before any row and resume on another thread.
- * {@link RowResolver} resolves local rows, {@link TimestampRouter} those on other nodes, and {@link
- * BrokerFallback} passes the rest to {@link PartitionLookups}, which explains the sequence. Thread
- * safety: one thread at a time.
+ * Executes one ResolveTimestamp request. Each partition of each query is a row. The lookup visits
+ * the rows in request order, once per {@link Pass}, and stores each result without allocating. It
+ * can pause before any row and resume on another thread. {@link RowResolver} resolves rows from
+ * local replicas, {@link TimestampRouter} forwards rows to other Whence nodes, and {@link
+ * BrokerFallback} resolves the remaining rows on the Kafka brokers.
+ *
+ * <p>If a result may depend on records that are not replicated yet, the request runs a
+ * confirmation: it fetches the log end offsets from the leaders and waits for the replicas to reach
+ * them. Such results are provisional until then. {@link PartitionLookups} describes the full
+ * sequence.
+ *
+ * <p>Not thread-safe.
  */
 public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   /**
-   * A request with more rows than this needs tens of KiB of buffers. It yields before taking them,
-   * so that the scheduler can limit how many run at once.
+   * A request with more rows than this needs tens of KiB of buffers. It yields before acquiring the
+   * buffers, so that the scheduler can limit the number of concurrent large requests.
    */
   static final int LARGE = 256;
 
@@ -52,12 +59,15 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
 
   private enum Pass {
     /**
-     * Defers the partitions that need a confirmation, so that the confirmation runs during the next
+     * Predicts which partitions need a confirmation, so that it can run concurrently with the next
      * pass.
      */
     ANTICIPATE,
     RESOLVE,
-    /** Repeats every lookup of a partition that changed meanwhile, on one new snapshot (I4). */
+    /**
+     * Repeats every lookup of a partition that changed during the confirmation, so that all of the
+     * partition's results come from the same new snapshot.
+     */
     REPEAT
   }
 
@@ -134,7 +144,8 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
         step = pass == Pass.ANTICIPATE ? endAnticipation(slice) : endResolution(slice);
       }
     } while (step == Step.DONE && writer == null);
-    // The scheduler may reset a task that needs a worker, which would abandon its confirmation.
+    // Wait for a running confirmation before requesting a worker. The scheduler may reset a task
+    // that is waiting for a worker, which would discard the confirmation.
     return step == Step.NEEDS_IO && !onWorker && reads().isConfirming() ? Step.WAITING : step;
   }
 
@@ -160,8 +171,9 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   }
 
   /**
-   * Returns whether this thread may run the confirmation. Starting and applying it cannot yield, so
-   * a very large one needs a worker.
+   * Returns whether this thread may run the confirmation. A confirmation cannot yield while it is
+   * being started or applied, so one with very many partitions must run on a worker instead of the
+   * event loop.
    */
   private boolean mayConfirm(TimeSlice slice) {
     return onWorker
@@ -192,7 +204,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     return write(slice) ? Step.DONE : Step.YIELD;
   }
 
-  /** Returns false if the slice ended before the response was complete. */
+  /** Returns false if the time slice ended before the response was complete. */
   private boolean write(TimeSlice slice) {
     if (writer == null) {
       space().tally().clear();
@@ -214,7 +226,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     scope.cancellation().check();
     onWorker = true;
     mayUseLargeBuffers = true;
-    // A worker reads files itself, so it stops only for a round trip.
+    // A worker may block on file I/O, so advance() returns early only for a network request.
     Step step = advance(TimeSlice.unlimited());
     if (step == Step.DONE) {
       return Uni.createFrom().voidItem();
@@ -285,7 +297,10 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     return workspace == null ? 0 : workspace.capacity() * BYTES_PER_ROW;
   }
 
-  /** Validates the request and takes a workspace, unless it has to yield or check its topics. */
+  /**
+   * Validates the request and acquires a workspace. Returns early if the task must yield or the
+   * topic metadata must be refreshed first.
+   */
   private Step prepare(TimeSlice slice) {
     if (mustQueue(request.getQueriesCount())
         || !queries.validate(slice)

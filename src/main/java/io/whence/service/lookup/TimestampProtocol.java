@@ -29,13 +29,19 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends rows of a timestamp request to a peer as a columnar request with absolute times. */
+/**
+ * Forwards part of a timestamp request to another Whence node (a peer). The forwarded request uses
+ * absolute times and requests a columnar response.
+ */
 record TimestampProtocol(ResolveTimestampRequest original)
     implements HedgedRequests.Protocol<TimestampProtocol.Partition, List<TimestampProtocol.Cell>> {
-  /** A position in the entry node's results. */
+  /** One query's result for one partition. {@code number} is its index in this node's results. */
   record Row(QueryRows query, int number) {}
 
-  /** All rows of a partition. They go to one peer together, so that they share a snapshot (I4). */
+  /**
+   * All rows of a partition. They are sent to the same peer, so that their results come from the
+   * same log snapshot.
+   */
   record Partition(TopicInfo topic, int number, List<Member> replicas, List<Row> rows) {}
 
   /** A row's position in the peer's response. */

@@ -10,7 +10,7 @@ import io.whence.v1.PartitionError;
 import io.whence.v1.TimestampAnswer;
 
 /**
- * Converts resolutions to protobuf. Thread safety: immutable.
+ * Converts the results of timestamp lookups to protobuf messages. Immutable.
  *
  * @param serverTimeMs the server's clock, in epoch milliseconds
  * @param stalenessMs the staleness of the replica that served the lookup

@@ -20,11 +20,14 @@ import java.util.stream.Stream;
 
 /**
  * Validates the queries of a ResolveTimestamp request and counts their partitions before any
- * lookup, so that a rejected request costs little. Both passes can yield and resume. Thread safety:
- * one thread at a time.
+ * lookup, so that rejecting a request is cheap. Both steps can pause when their time slice ends,
+ * and resume later. Not thread-safe.
  */
 final class TimestampQueries {
-  /** After validating a query with more partitions than this, the time slice checks the clock. */
+  /**
+   * Validating a query with more partitions than this is slow enough to warrant checking whether
+   * the time slice has ended.
+   */
   private static final int MANY_PARTITIONS = 64;
 
   private final List<TimestampQuery> queries;
@@ -90,7 +93,10 @@ final class TimestampQueries {
     return query.getPartitionsCount() == 0 || query.hasExpectPartitionCount();
   }
 
-  /** Returns whether a partition list is too old. Call it after {@link #countPartitions}. */
+  /**
+   * Returns whether a topic's cached partition list is too old and must be refreshed. Call it after
+   * {@link #countPartitions}.
+   */
   boolean needsListCheck() {
     return needsListCheck;
   }
@@ -112,7 +118,10 @@ final class TimestampQueries {
     return ascending && reads.topicCount() == queries.size();
   }
 
-  /** Returns a query's rows. The first call for each query must be in request order. */
+  /**
+   * Returns a query's result rows, one per partition. The first call for each query must be in
+   * request order.
+   */
   QueryRows rows(int index, PartitionReads reads) {
     if (index == planned.size()) {
       TimestampQuery query = queries.get(index);
@@ -140,7 +149,10 @@ final class TimestampQueries {
                     .map(partition -> new BrokerFallback.Lookup(partition, targets[i])));
   }
 
-  /** Reads by index, because the list accessor boxes every number. */
+  /**
+   * Validates a query's partition numbers. Reads them by index, because the list accessor would box
+   * each number.
+   */
   private void requirePartitions(TimestampQuery query, FieldPath field) {
     for (int i = 0; i < query.getPartitionsCount(); i++) {
       ascending &= i == 0 || query.getPartitions(i - 1) < query.getPartitions(i);

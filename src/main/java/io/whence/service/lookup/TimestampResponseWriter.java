@@ -7,11 +7,11 @@ import io.whence.v1.PartitionError;
 import java.util.List;
 
 /**
- * Encodes and counts a request's completed results in time slices. Thread safety: one thread at a
- * time.
+ * Encodes a request's results and counts them for metrics. It can pause when its time slice ends,
+ * and resume later. Not thread-safe.
  */
 final class TimestampResponseWriter {
-  /** The number of rows that are encoded as one unit of work in a time slice. */
+  /** The number of partition results to encode between checks of the time slice. */
   private static final int ROWS_PER_UNIT = 8;
 
   private final Workspace space;
@@ -20,13 +20,15 @@ final class TimestampResponseWriter {
   private int nextQuery;
   private int nextIndex;
 
-  TimestampResponseWriter(Workspace space, List<QueryRows> queries, boolean columnar) {
-    this.space = space;
+  TimestampResponseWriter(Workspace workspace, List<QueryRows> queries, boolean columnar) {
+    this.space = workspace;
     this.queries = queries;
     this.columnar = columnar;
   }
 
-  /** Returns false if the slice ended first. */
+  /**
+   * Writes the remaining results. Returns false if the time slice ended before all were written.
+   */
   boolean write(CallScope scope, TimeSlice slice) {
     while (nextQuery < queries.size()) {
       if (scope.shouldYield(slice)) {

@@ -19,9 +19,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The results of one request by request position, so that they can be filled in any order. The
- * arrays are the columns of {@code TimestampColumns}, with enums as their protobuf numbers. Reused
- * between requests. Thread safety: one thread at a time.
+ * The results of one request, with one row per queried partition. Rows are indexed in request
+ * order, but can be filled in any order. The arrays are the columns of {@code TimestampColumns},
+ * with enums as their protobuf numbers. Reused between requests. Not thread-safe.
  */
 final class TimestampResults {
   private static final byte NO_RECORD = 0;
@@ -130,7 +130,10 @@ final class TimestampResults {
     }
   }
 
-  /** Stores an error or a broker's result, and keeps the message. */
+  /**
+   * Stores an error or a result from a Kafka broker. The protobuf message is retained for {@link
+   * #message}.
+   */
   void set(int row, TimestampAnswer answer) {
     messages.put(row, answer);
     RecordInfo record = answer.getRecord();
@@ -152,7 +155,7 @@ final class TimestampResults {
         answer.hasCompactionCheckAgeMs() ? answer.getCompactionCheckAgeMs() : UNSET;
   }
 
-  /** Copies a peer's successful result. */
+  /** Copies a successful result from another Whence node. */
   void setFromPeer(int row, TimestampColumns from, int index) {
     content[row] = from.getRecordOffset(index) == UNSET ? NO_RECORD : HAS_RECORD;
     partition[row] = from.getPartition(index);
@@ -174,8 +177,8 @@ final class TimestampResults {
   }
 
   /**
-   * Sets the compaction check age of the local rows in {@code [first, end)}, and returns whether
-   * any row has one.
+   * Sets the time since the last compaction check for the locally resolved rows in {@code [first,
+   * end)}, and returns whether any row has one.
    */
   boolean setCompactionCheckAges(TopicReads topic, int first, int end) {
     boolean any = false;

@@ -26,8 +26,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fills the rows of a timestamp request whose partitions are on other nodes. Thread safety: one
- * thread at a time.
+ * Forwards the lookups of a timestamp request to other Whence nodes (peers) if they host the
+ * partition. Each lookup fills one row of the request's results. Not thread-safe.
  */
 final class TimestampRouter {
   private final Cluster cluster;
@@ -36,7 +36,8 @@ final class TimestampRouter {
   private final List<Partition> pending = new ArrayList<>();
 
   /**
-   * A partition keeps its first route, even if a replica opens or closes during the request (I4).
+   * Records where each partition of a topic is resolved. The choice is kept even if a replica opens
+   * or closes during the request, so that a partition's results come from one snapshot.
    */
   private record Routes(BitSet local, Map<Integer, Partition> forwarded) {}
 
@@ -100,7 +101,10 @@ final class TimestampRouter {
     return !pending.isEmpty();
   }
 
-  /** Stores the peers' results, and defers the partitions that need the brokers. */
+  /**
+   * Stores the peers' results, and marks the partitions that no peer could serve for a later lookup
+   * on the Kafka brokers.
+   */
   Uni<Void> resolve(ResolveTimestampRequest request, CallScope scope, TimestampResults results) {
     TimestampProtocol protocol = new TimestampProtocol(request);
     return HedgedRequests.run(scope.peers(), reads.source(), pending, protocol, scope.brokerWait())

@@ -25,11 +25,11 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes a {@link ResolveWindowResponse} without building five messages per partition. Thread
- * safety: single-writer.
+ * Encodes a {@link ResolveWindowResponse} directly into a buffer. The generated protobuf builders
+ * would allocate five messages per partition. Not thread-safe.
  */
 final class WindowEncoder {
-  /** An answer has 19 numbers and four nested messages. */
+  /** A {@link WindowAnswer} has 19 numeric fields and four nested messages. */
   private static final int MAX_ANSWER_BYTES = 24 * MessageBytes.MAX_NUMBER_BYTES;
 
   private static final int TYPICAL_ANSWER_BYTES = 80;
@@ -65,14 +65,17 @@ final class WindowEncoder {
             .build());
   }
 
-  /** Writes one partition's answer, with the same bytes as the generated classes. */
+  /** Writes one partition's result. The output is identical to that of the generated classes. */
   void answer(
-      int partition, Bounded<WindowResolution> result, long stalenessMs, long compactionMs) {
+      int partition,
+      Bounded<WindowResolution> result,
+      long stalenessMs,
+      long compactionCheckAgeMs) {
     int bodyStart = out.beginMessage(WindowQueryResult.ANSWERS_FIELD_NUMBER, MAX_ANSWER_BYTES);
     fields(partition, result.value(), stalenessMs, bodyStart);
     ScanProtos.bounded(result)
         .ifPresent(bounded -> out.message(WindowAnswer.BOUNDED_FIELD_NUMBER, bounded));
-    age(WindowAnswer.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER, compactionMs);
+    age(WindowAnswer.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER, compactionCheckAgeMs);
     out.endMessage(bodyStart);
   }
 

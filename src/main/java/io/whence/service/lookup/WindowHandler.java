@@ -24,7 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Validates ResolveWindow requests for {@link WindowLookup}. Thread safety: thread-safe. */
+/** Validates ResolveWindow requests for {@link WindowLookup}. Thread-safe. */
 public final class WindowHandler {
   private final PartitionResolver resolver;
 
@@ -45,8 +45,9 @@ public final class WindowHandler {
     if (request.hasMaxStalenessMs()) {
       long limitMs = QueryChecks.requireStaleness(request.getMaxStalenessMs());
       check = new MetadataCheck(limitMs, true);
-      // The replica's staleness matters only with local_only. Otherwise the log end is confirmed,
-      // or the source is an archive.
+      // The replica's staleness matters only with local_only. Without it, the lookup waits for the
+      // replica to reach the leader's log end, or the source is a read-only archive that has no
+      // leader.
       options = request.getLocalOnly() ? options.withMaxStalenessMs(limitMs) : options;
     }
     List<String> wholeTopics =

@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
-/** One ResolveWindow request. Thread safety: one thread at a time. */
+/** Executes one ResolveWindow request. Not thread-safe. */
 final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResolution>> {
   private final PartitionResolver resolver;
   private final CallScope scope;
@@ -45,7 +45,7 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
   record Key(TopicPartition partition, TimeWindow window) {}
 
   /**
-   * A query. Its entries in {@code keys} end before {@code endKey}.
+   * A validated query. {@code endKey} is the exclusive end index of its entries in {@code keys}.
    *
    * @param error set if the whole query failed, in which case it has no keys
    */
@@ -67,7 +67,10 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
     this.isolation = isolation;
   }
 
-  /** Confirms every partition, because the next record appended could fall within the window. */
+  /**
+   * Resolves the windows. Waits for every replica to reach its leader's log end, because a record
+   * that has not been replicated yet could fall within a window.
+   */
   Uni<EncodedMessage> run(List<WindowQuery> requests, List<TimeWindow> windows) {
     PartitionBudget budget = new PartitionBudget(scope.limits().partitions(), "partitions");
     for (int i = 0; i < requests.size(); i++) {

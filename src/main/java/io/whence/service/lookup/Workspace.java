@@ -4,7 +4,7 @@ import io.whence.lookup.SnapshotTable;
 import io.whence.resolve.SearchBatch;
 import io.whence.service.request.ResultTally;
 
-/** Reusable buffers for timestamp lookups. Thread safety: one thread at a time. */
+/** Reusable buffers for timestamp lookups. Not thread-safe. */
 public final class Workspace {
   private static final int MAX_POOLED_BYTES = 1 << 20;
   private static final int MAX_POOLED_ROWS = 1 << 14;
@@ -43,7 +43,7 @@ public final class Workspace {
     return batch;
   }
 
-  /** Returns scratch space for a run of partition numbers. */
+  /** Returns scratch space for a batch of partition numbers. */
   int[] partitions() {
     return partitions;
   }

@@ -2,7 +2,7 @@ package io.whence.service.lookup;
 
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
-/** A small lock-free pool of workspaces. Thread safety: thread-safe. */
+/** A small lock-free pool of reusable lookup buffers. Thread-safe. */
 public final class Workspaces {
   private static final int POOL_SIZE = 16;
 

@@ -39,8 +39,8 @@ public final class Peers implements AutoCloseable {
   private final Map<String, Map<Member, Peer>> bySource = new ConcurrentHashMap<>();
 
   /**
-   * The earliest start time of the index requests recently sent to peers, by source and topic.
-   * Entries expire so that a lost request is sent again.
+   * The earliest timestamp from which the peers were recently requested to index a topic, keyed by
+   * source and topic. Entries expire so that a lost request is sent again.
    */
   private final Cache<List<String>, Long> recentIndexRequests =
       CacheBuilder.newBuilder().expireAfterWrite(Duration.ofSeconds(2)).maximumSize(10_000).build();

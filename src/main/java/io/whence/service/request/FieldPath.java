@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request field's path, such as {@code queries[3].position}. It is formatted only for errors, so
- * valid requests build no strings. Thread safety: immutable.
+ * valid requests build no strings. Immutable.
  *
  * @param parent null for a top-level field
  * @param index the index in a repeated field, or negative for a singular field

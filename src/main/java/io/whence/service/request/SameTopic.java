@@ -7,7 +7,7 @@ import io.whence.source.LogSource;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Detects a topic that was recreated under the same name. Thread safety: thread-safe. */
+/** Detects a topic that was recreated under the same name. Thread-safe. */
 public final class SameTopic {
   private SameTopic() {}
 

@@ -9,7 +9,10 @@ import io.whence.v1.ScanOptions;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Converts scan options from protobuf, and bounded results to protobuf. */
+/**
+ * Converts scan options from protobuf, and bounded results to protobuf. A bounded result comes from
+ * a scan that stopped at a limit, and lists the offsets that were not searched.
+ */
 public final class ScanProtos {
   private ScanProtos() {}
 

@@ -19,13 +19,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The searches that one request makes in a partition hosted on another Whence node. A method whose
- * result has not arrived yet throws {@link ResponsePending}, and the caller repeats it after the
- * next round of peer requests.
+ * Tracks one request's searches in a partition that is hosted on another Whence node (a peer). A
+ * method whose result has not arrived yet throws {@link ResponsePending}, and the caller repeats it
+ * after the next round of peer requests.
  *
  * <p>All results come from one snapshot (invariant I4 in docs/ARCHITECTURE.md). The first round may
- * use any replica, and later rounds use only the snapshot that the first round pinned. Thread
- * safety: one thread at a time.
+ * use any replica, and later rounds use only the snapshot that the first round pinned. Not
+ * thread-safe.
  */
 final class PeerLog {
   private final TopicInfo topic;

@@ -25,8 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Batches the searches that one request makes in partitions hosted on other Whence nodes. Thread
- * safety: one thread at a time.
+ * Batches the searches that one request makes in partitions hosted on other Whence nodes. Not
+ * thread-safe.
  */
 public final class PeerReplicas implements PeerViews {
   private final Peers peers;
@@ -50,8 +50,8 @@ public final class PeerReplicas implements PeerViews {
   }
 
   /**
-   * Returns views for a single {@link io.whence.lookup.PartitionLookups#run}. Each lookup may make
-   * one search, and then read the log bounds.
+   * Returns remote log views for a single {@link io.whence.lookup.PartitionLookups#run}. Each
+   * lookup may make one search, and then read the log bounds.
    */
   public static PeerViews oneRound(Peers peers) {
     return new PeerReplicas(peers, Mode.ONE_ROUND);
@@ -74,7 +74,8 @@ public final class PeerReplicas implements PeerViews {
   }
 
   /**
-   * Returns views that only forward index requests, for lookups that have already tried the peers.
+   * Returns an instance that forwards no searches, only requests to start indexing a topic. It is
+   * for lookups that have already tried the other nodes.
    */
   public static PeerViews indexRequestsOnly(Peers peers) {
     return new PeerViews() {

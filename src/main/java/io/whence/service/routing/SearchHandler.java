@@ -42,9 +42,10 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Runs searches from another Whence node on this node's replicas, after confirming their log end
- * offsets with Kafka. It fetches no records from the brokers, because only the node that received
- * the client's request tracks the scan budget. Thread-safe.
+ * Runs searches from another Whence node on this node's replicas, after waiting for them to reach
+ * their leaders' log end offsets where necessary. It fetches no records from the brokers, because
+ * only the node that received the client's request tracks that request's download limit.
+ * Thread-safe.
  */
 public final class SearchHandler {
   private final PartitionResolver resolver;

@@ -21,9 +21,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays the response to a topic change until every reachable node serves it. The change is already
- * durable, so a node that does not respond cannot fail the call; that node finds the change in its
- * next metadata refresh.
+ * Delays the response to a topic change until every reachable Whence node has applied the change.
+ * The change is already durable, so a node that does not respond cannot fail the call; that node
+ * finds the change in its next metadata refresh.
  *
  * @param <Q> the message that describes the change
  */
@@ -82,8 +82,8 @@ public record ChangeBarrier<Q extends Message>(
     try {
       return KafkaWait.begin();
     } catch (WhenceException overloaded) {
-      // Wait without releasing the worker pool slot, because a completed write must not be reported
-      // as rejected.
+      // Too many workers are already waiting for Kafka. Wait anyway, holding the worker pool slot,
+      // because a completed write must not be reported as rejected.
       return null;
     }
   }

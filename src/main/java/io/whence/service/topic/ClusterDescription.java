@@ -21,7 +21,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Combines the descriptions from all replicas of a topic's partitions. Used by one call. */
+/**
+ * Builds one DescribeTopic response from the descriptions of all Whence nodes that host replicas of
+ * the topic's partitions.
+ */
 final class ClusterDescription {
   private final CallScope scope;
   private final LogSource source;
@@ -39,7 +42,10 @@ final class ClusterDescription {
     this.partitions = partitions;
   }
 
-  /** {@code local} describes partitions from this node's replicas, or else from the brokers. */
+  /**
+   * Queries the other nodes and merges their responses. {@code local} describes partitions on this
+   * node, using the Kafka brokers for those that have no local replica.
+   */
   Uni<DescribeTopicResponse> describe(
       DescribeTopicRequest request, Function<List<Integer>, DescribeTopicResponse> local) {
     Cluster cluster = source.cluster().orElseThrow();

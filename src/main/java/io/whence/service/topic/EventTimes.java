@@ -14,8 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads the event times of one request's records, using the request's event-time spec, or else the
- * source's. Extraction can block on the Schema Registry. Thread safety: thread-safe.
+ * Extracts event times, which are timestamps in a record's key, value or header, for one request.
+ * The field to read is specified by the request or, by default, by the source. Extraction can block
+ * on the Schema Registry. Thread-safe.
  */
 final class EventTimes {
   private final Map<String, EventTimeExtractor> extractors = new HashMap<>();

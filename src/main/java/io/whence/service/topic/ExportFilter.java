@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Selects an export's records. It decodes a key or value only after the cheaper filters have
- * matched. Thread safety: one thread at a time.
+ * matched. Not thread-safe.
  */
 final class ExportFilter {
   private static final int MAX_SUBSTRING_BYTES = 1024;
@@ -79,7 +79,10 @@ final class ExportFilter {
     return mapper.decodes() || eventTimes.isEnabled();
   }
 
-  /** Adds the applied options, and the counters since the previous response. */
+  /**
+   * Sets the response fields that report which filter options were applied, and the counts of
+   * undecodable records and records without an event time since the previous response.
+   */
   void report(ExportRecordsResponse.Builder response) {
     response
         .setDecoded(mapper.decodes())

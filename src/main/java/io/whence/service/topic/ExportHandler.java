@@ -33,8 +33,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Handles ExportRecords. Each response is read by a separate worker task when the client has
- * capacity for it, so a slow client holds no thread. Thread safety: thread-safe.
+ * Handles ExportRecords. A separate worker task reads the records for each response once the client
+ * is ready to receive it, so a slow client holds no thread. Thread-safe.
  */
 public final class ExportHandler {
   /**
@@ -155,7 +155,7 @@ public final class ExportHandler {
     private final ExportResponses responses;
     private final Executor workers;
 
-    /** Counts the open stream and the read in progress. */
+    /** A reference count: one for the open stream, plus one while a read is in progress. */
     private final AtomicInteger references = new AtomicInteger(1);
 
     RunningExport(ExportResponses responses, Executor workers) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Packs the matching records of a scan into responses. Thread safety: one thread at a time. */
+/** Packs the matching records of a scan into responses. Not thread-safe. */
 final class ExportResponses implements AutoCloseable {
   private static final int RESPONSE_BYTES = 256 << 10;
 

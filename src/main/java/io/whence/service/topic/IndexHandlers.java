@@ -27,7 +27,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Starts and drops on-demand indexes, on this node and then on its peers. Both are idempotent. */
+/**
+ * Handles StartIndex and DropIndex, which control a topic's on-demand index. Each is applied on
+ * this node and then on the other Whence nodes, and is idempotent.
+ */
 public final class IndexHandlers {
   public static final PeerMethod<StartIndexRequest, Empty> PEER_START =
       new PeerMethod<>(

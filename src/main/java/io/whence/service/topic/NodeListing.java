@@ -126,7 +126,10 @@ public final class NodeListing {
     return node;
   }
 
-  /** Totals and problems can reveal topics that the caller may not see. */
+  /**
+   * Removes the totals and error text unless the caller is authorized for all topics, because they
+   * can reveal information about other topics.
+   */
   private static NodeDescription.Builder redact(NodeDescription.Builder node, CallScope scope) {
     return scope.access().showsAll(Resource.Type.TOPIC, node.getSource())
         ? node

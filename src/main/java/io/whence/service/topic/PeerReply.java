@@ -16,12 +16,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * A peer's response, or the default message and a {@code problem} that explains why the call
- * failed.
+ * The result of a call to another Whence node. If the call failed, {@code response} is the default
+ * instance and {@code problem} gives the reason.
  */
 record PeerReply<R extends Message>(R response, String problem) {
   /**
-   * Sends the requests concurrently, and keeps half of the call's remaining time for local work.
+   * Sends the requests concurrently, with half of the call's remaining time as their timeout. The
+   * other half is reserved for local work.
    */
   static <Q extends Message, R extends Message> Uni<Map<Member, PeerReply<R>>> gather(
       CallScope scope, LogSource source, PeerMethod<Q, R> method, Map<Member, Q> requests) {

@@ -16,7 +16,7 @@ import java.util.List;
 
 /**
  * Makes acknowledged appends visible to Read and DescribeTopic, which otherwise use a replica's log
- * bounds without confirming them with the leader.
+ * bounds without checking whether the leader has newer records.
  */
 final class ReadYourWrites {
   private ReadYourWrites() {}
@@ -24,7 +24,7 @@ final class ReadYourWrites {
   /** The outcome of {@link #confirm}. */
   @FunctionalInterface
   interface Confirmed {
-    /** Throws the cause if a partition has not caught up. */
+    /** Throws the replication error if the partition's replica did not catch up with its leader. */
     void requireConfirmed(TopicPartition partition);
   }
 

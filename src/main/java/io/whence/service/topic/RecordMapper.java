@@ -21,8 +21,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts stored records to messages, decoded if the request sets {@code decode}. Decoding can
- * wait for the registry, so use it on a worker. Thread safety: thread-safe.
+ * Converts stored records to protobuf messages, and decodes their keys and values if the request
+ * sets {@code decode}. Decoding can block on the Schema Registry, so call it on a worker thread.
+ * Thread-safe.
  */
 final class RecordMapper {
   private final @Nullable RecordDecoder decoder;
@@ -72,7 +73,10 @@ final class RecordMapper {
     return decoder == null ? Optional.empty() : decoder.value(record.value(), record.headers());
   }
 
-  /** Wraps the arrays without copying, because they are never modified. */
+  /**
+   * Builds a record's message. Its byte arrays are wrapped without copying, because they are never
+   * modified.
+   */
   static ReadRecord message(
       StoredRecord stored,
       Optional<Decoded> decodedKey,

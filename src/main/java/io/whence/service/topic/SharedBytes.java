@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Obtains the array behind a {@link ByteString}, so that an append need not copy every payload.
- * Thread safety: an instance serves one call.
+ * Obtains the backing array of a {@link ByteString}, so that an append need not copy every payload.
+ * Each instance is used once, by one thread.
  */
 final class SharedBytes extends ByteOutput {
   private final int size;
@@ -41,7 +41,7 @@ final class SharedBytes extends ByteOutput {
     }
   }
 
-  // Bytes that arrive in any other way are copied afterwards.
+  // The other write methods do nothing, so of() falls back to copying the bytes.
 
   @Override
   public void writeLazy(ByteBuffer value) {}

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/** Reports a partition's unusual timestamps. Thread safety: immutable. */
+/** Reports a partition's future, missing and out-of-order timestamps. Immutable. */
 final class TimestampReports {
   private final LogResolver resolver = new LogResolver();
   private final CallScope scope;
@@ -44,7 +44,9 @@ final class TimestampReports {
   }
 
   private TimestampReport buildReport(LogSnapshot log) {
-    if (log.segmentCount() == 0) { // An unindexed partition must not look free of problems.
+    if (log.segmentCount() == 0) {
+      // Fail for a partition that is not indexed, because an empty report would suggest that it has
+      // no problems.
       log.requireReadable(
           log.logStartOffset(), log.highWatermark(), IsolationLevel.READ_UNCOMMITTED);
     }

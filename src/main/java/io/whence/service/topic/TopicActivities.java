@@ -16,7 +16,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/** Finds the recent traffic of a source's topics for ListTopics. Call it on a worker. */
+/** Measures the recent traffic of a source's topics for ListTopics. Must run on a worker thread. */
 final class TopicActivities {
   private static final LogResolver RESOLVER = new LogResolver();
 
@@ -41,7 +41,7 @@ final class TopicActivities {
         }
         topics.put(topic.name(), total);
       } catch (WhenceException e) {
-        scope.cancellation().check(); // A missing or corrupt partition leaves the topic unknown.
+        scope.cancellation().check(); // Omit a topic with a missing or corrupt partition.
       }
     }
     return topics;

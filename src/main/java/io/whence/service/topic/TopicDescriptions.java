@@ -56,7 +56,7 @@ public final class TopicDescriptions {
     if (request.getCheckWritable()) {
       Map<String, String> settings =
           scope.writer(request.getSource()).appendSettings(request.getTopic());
-      // A writer that partitions by key must know the current count.
+      // A producer that partitions by key needs the current partition count.
       return PartitionLookups.checkTopics(
               scope.source(request.getSource()),
               MetadataCheck.CURRENT,
@@ -106,14 +106,16 @@ public final class TopicDescriptions {
         DescribeTopicResponse.newBuilder()
             .setTopic(TopicHandlers.summary(source, topic))
             .putAllConfig(topic.config());
-    // Best effort: a description is most useful while brokers are failing.
+    // Ignore replicas that fail to catch up, because DescribeTopic must also work during a broker
+    // outage.
     ReadYourWrites.confirm(source, topic.name(), partitions, scope.cancellation());
     PartitionLogs logs = source.logsOrBounds(topic.name(), partitions, scope.cancellation());
     Map<Integer, PartitionDescription> described = new HashMap<>();
     TimestampReports reports = new TimestampReports(scope, source, topic);
     for (int number : partitions) {
       TopicPartition partition = new TopicPartition(topic.name(), number);
-      // Read first, so that a finished backfill is never reported with the coverage before it.
+      // Read the progress before the snapshot. Otherwise, a backfill could be reported as finished
+      // together with the offset range from before it finished.
       Optional<IndexProgress> progress = source.indexProgress(partition);
       PartitionDescription.Builder description =
           described
@@ -174,11 +176,11 @@ public final class TopicDescriptions {
             .setSegmentCount(segments.size())
             .setTimestamps(health(health, serverTimeMs))
             .setPreload(preload(segments));
-    UnfollowedHead head = log.head();
-    if (head != null && !segments.isEmpty()) {
+    UnfollowedHead unreplicatedPrefix = log.head();
+    if (unreplicatedPrefix != null && !segments.isEmpty()) {
       description.setFollowedFrom(log.firstOffset());
-      if (head.belowMs() < Long.MAX_VALUE) {
-        description.getIndexBuilder().setCompleteFromMs(head.belowMs());
+      if (unreplicatedPrefix.belowMs() < Long.MAX_VALUE) {
+        description.getIndexBuilder().setCompleteFromMs(unreplicatedPrefix.belowMs());
       }
     }
     log.damages().forEach(damage -> description.addDamages(damage(damage)));

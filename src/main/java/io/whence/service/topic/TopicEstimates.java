@@ -16,8 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Adds the topic-wide parts of DescribeTopic: the on-demand index, its estimated download and the
- * time range. Only the node that received the call computes them.
+ * Adds the topic-level fields to a DescribeTopic response: the state of the on-demand index, the
+ * estimated download size to build it, and the topic's time range. Only the node that received the
+ * call computes them.
  */
 public final class TopicEstimates {
   private TopicEstimates() {}
@@ -76,7 +77,8 @@ public final class TopicEstimates {
       DescribeTopicRequest request, DescribeTopicResponse.Builder response, CallScope scope) {
     LogSource source = scope.source(request.getSource());
     Optional<KafkaStatistics> statistics = source.statistics();
-    // ListOffsets returns record timestamps, which a client must not mix with event times.
+    // ListOffsets returns record timestamps, which are not comparable with the times of a source
+    // that indexes an event-time field instead.
     if (statistics.isEmpty() || !request.getIncludeTimeRange() || source.eventTime().isPresent()) {
       return Uni.createFrom().voidItem();
     }

@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Runs a task serially on an executor. Requests during a run coalesce into one more run, and none
- * is lost. Thread safety: thread-safe.
+ * is lost. Thread-safe.
  */
 final class CoalescingTask implements Runnable {
   private final Executor executor;

@@ -3,7 +3,7 @@ package io.whence.service.watch;
 import java.time.Duration;
 
 /**
- * Server-wide limits on concurrent watches and their partitions. Thread safety: immutable.
+ * Server-wide limits on concurrent watches and their partitions. Immutable.
  *
  * @param stall how long a client may leave events unread before its watch fails
  */

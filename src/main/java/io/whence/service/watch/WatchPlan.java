@@ -32,11 +32,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A validated watch request. Thread safety: immutable.
+ * A validated watch request. Immutable.
  *
  * @param timesMs each query's timestamp, in epoch milliseconds
  * @param targets the partitions, in query order
- * @param wholeTopics the topics of the queries that name no partitions
+ * @param wholeTopics the topics of the queries that list no partitions and therefore watch all of
+ *     them
  * @param progressNanos the progress interval, or 0 for none
  */
 record WatchPlan(

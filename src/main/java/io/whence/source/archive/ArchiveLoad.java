@@ -15,7 +15,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Loads all partitions of an archive, one task per partition. Thread-safe. */
+/**
+ * Loads all partitions of an archive (a broker's log directories, opened read-only), with one task
+ * per partition. Thread-safe.
+ */
 final class ArchiveLoad {
   private final String source;
   private final List<LogDirectory> directories;

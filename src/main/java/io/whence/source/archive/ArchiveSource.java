@@ -21,8 +21,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read-only source over a Kafka broker's log directories, which it never modifies (I7). An
- * unreadable partition does not affect the others. Thread-safe.
+ * A read-only source over a Kafka broker's log directories, which it never modifies. An unreadable
+ * partition does not affect the others. Thread-safe.
  */
 public final class ArchiveSource implements LogSource, PreloadSource {
   private final String name;

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** The topics of an archive with all their partitions. Thread safety: immutable. */
+/**
+ * The topics and partitions of an archive, which is a broker's log directories opened read-only.
+ * Immutable.
+ */
 final class ArchivedTopics {
   private final String source;
   private final PartitionCounts counts;

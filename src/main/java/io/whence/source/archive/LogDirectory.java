@@ -71,7 +71,8 @@ final class LogDirectory {
     cleanedOffsets =
         read(OffsetCheckpoint.CLEANER, "compaction may be reported as missing segments");
     embedded = Files.exists(path.resolve(TopicsFile.FILE_NAME));
-    // The embedded source writes the high watermark checkpoint only at shutdown, so it may describe
+    // In a directory written by Whence itself (the embedded source), the high watermark checkpoint
+    // is updated only at shutdown, so it may describe
     // a topic that has since been deleted.
     highWatermarks =
         embedded

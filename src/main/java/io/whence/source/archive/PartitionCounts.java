@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Derives each topic's partition count from an archive's directories, checkpoints and KRaft
- * metadata log. Without a metadata log, the counts are lower bounds. Thread safety: immutable.
+ * metadata log. Without a metadata log, the counts are lower bounds. Immutable.
  */
 final class PartitionCounts {
   private final Map<String, Integer> localCounts = new HashMap<>();

@@ -31,8 +31,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * The source for topics that this server stores itself and that clients write over gRPC. Thread
- * safety: thread-safe.
+ * The source for topics that this server stores itself and that clients write over gRPC.
+ * Thread-safe.
  */
 public final class EmbeddedSource implements WritableLogSource, PreloadSource, AutoCloseable {
   /** The number of bytes between index checkpoints, which bounds the rescan after a crash. */

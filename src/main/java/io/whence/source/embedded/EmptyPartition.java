@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * Recognizes partition directories that never held a record, such as those left by an interrupted
- * topic creation. Read-only.
+ * topic creation. It never modifies them.
  */
 final class EmptyPartition {
   private static final Pattern DIRECTORY = Pattern.compile("([a-zA-Z0-9._-]+)-([0-9]{1,9})");

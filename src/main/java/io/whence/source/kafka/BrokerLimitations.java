@@ -9,10 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
-/**
- * Reports the features that a Kafka cluster lacks, with one warning each. Thread safety:
- * thread-safe.
- */
+/** Reports the features that a Kafka cluster lacks, with one warning each. Thread-safe. */
 final class BrokerLimitations {
   private static final Logger LOG = Logger.getLogger("io.whence");
 

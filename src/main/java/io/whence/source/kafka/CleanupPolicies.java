@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 
 /**
  * Polls the {@code cleanup.policy} of replicated topics and records it in each replica's compaction
- * status. A topic keeps its last known policy while DescribeConfigs fails. Thread safety: one
- * thread polls; any thread may read.
+ * status. A topic keeps its last known policy while DescribeConfigs fails. Only one thread may
+ * poll; any thread may read.
  */
 final class CleanupPolicies {
   private final PartitionAdminQueries queries;
@@ -70,7 +70,8 @@ final class CleanupPolicies {
     if (current != null) {
       compacts.put(replica.topicId(), current);
     } else if (!policies.failures().containsKey(topic)) {
-      // The topic was deleted, or that broker does not have its metadata yet. The next poll
+      // The topic was deleted, or the responding broker does not have its metadata yet. The next
+      // poll
       // retries.
       return;
     }

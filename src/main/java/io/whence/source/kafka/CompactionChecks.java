@@ -29,12 +29,17 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks compacted replicas in rounds. A round measures all due partitions together, and rereads
- * those whose size does not rule out a removal. Thread safety: one thread runs the rounds; any
- * thread may read the warnings.
+ * Periodically checks the replicas of compacted topics for records that Kafka's log cleaner has
+ * removed. Each round requests the leaders' log sizes for all partitions that are due. It then
+ * rereads a partition from its leader unless the size shows that no records were removed.
+ *
+ * <p>Only one thread may run the rounds; any thread may read the warnings.
  */
 final class CompactionChecks {
-  /** The time allowed for fetching the records that were written during a measurement. */
+  /**
+   * How long to wait for the replicas to fetch the records that were produced while the log sizes
+   * were being measured.
+   */
   private static final long IN_FLIGHT_MS = 200;
 
   private static final Duration FIRST_RETRY = Duration.ofSeconds(10);
@@ -64,13 +69,13 @@ final class CompactionChecks {
     /** Whether compaction was already disabled at the last successful check. */
     private boolean disabled;
 
-    /** The measurement before the last successful check. */
+    /** The log size measured at the start of the last successful check. */
     private @Nullable SizeMeasurement before;
 
     private volatile @Nullable String failure;
   }
 
-  /** One partition in one round. */
+  /** The check of one partition in the current round. */
   private record Check(State state, SizeMeasurement measure, long inFlightBytes, long roundNanos) {
     long expectedBytes() {
       return measure.size().map(LeaderSize::sizeBytes).orElse(UNKNOWN_SIZE_FETCH_BYTES);
@@ -81,13 +86,13 @@ final class CompactionChecks {
       Leaders leaders,
       PartitionAdminQueries queries,
       CleanupPolicies policies,
-      CompactionFetcher reads,
+      CompactionFetcher fetcher,
       Duration interval,
       ObjLongConsumer<TopicPartition> onRemoved) {
     this.leaders = leaders;
     this.queries = queries;
     this.policies = policies;
-    this.reads = reads;
+    this.reads = fetcher;
     this.interval = interval;
     this.onRemoved = onRemoved;
   }
@@ -133,7 +138,8 @@ final class CompactionChecks {
     List<FollowedPartition> due = new ArrayList<>();
     for (FollowedPartition replica : compacted) {
       State state = states.computeIfAbsent(replica, unused -> new State());
-      // A partition without a leader would hold up the requests for all others.
+      // Skip failing replicas, because a partition without a leader would delay the batched
+      // requests for all other partitions.
       if (replica.isCaughtUp()
           && replica.fault().isEmpty()
           && System.nanoTime() - state.dueNanos >= 0) {
@@ -176,7 +182,10 @@ final class CompactionChecks {
     return checks;
   }
 
-  /** Rounds fall on multiples of the interval, so that all partitions share their requests. */
+  /**
+   * Returns the start of the next round. Rounds are aligned to multiples of the interval, so that
+   * all partitions are due together and can be batched.
+   */
   private long nextRound(long afterNanos) {
     long step = interval.toNanos();
     return originNanos + ((afterNanos - originNanos) / step + 1) * step;
@@ -195,7 +204,8 @@ final class CompactionChecks {
     State state = check.state();
     long firstOffset = replica.log().firstOffset();
     if (firstOffset < state.firstOffset) {
-      // Backfilled records may have been fetched before the compaction that the last pass detected.
+      // The replica has been extended to older offsets that the last reread did not cover, and
+      // those records may have been compacted since they were fetched.
       state.before = null;
     }
     state.firstOffset = firstOffset;
@@ -241,7 +251,10 @@ final class CompactionChecks {
     recordSuccess(replica, check, pass.startNanos(), pass.firstOffset());
   }
 
-  /** Retries early only once, because a failure near the end of a pass wastes its download. */
+  /**
+   * Schedules a retry. Only the first retry runs before the next regular round, because a reread
+   * that fails near its end wastes the whole download.
+   */
   private static void retry(State state) {
     long earlyNanos = System.nanoTime() + FIRST_RETRY.toNanos();
     if (!state.retrying && earlyNanos - state.dueNanos < 0) {
@@ -258,7 +271,8 @@ final class CompactionChecks {
     state.deferrals = 0;
     state.retrying = false;
     state.failure = null;
-    // The leader may still have been cleaning at the first check after the policy changed.
+    // Stop checking only after two checks with compaction disabled, because the log cleaner may
+    // still have been running during the first one.
     boolean wasDisabled = state.disabled;
     state.disabled = policies.excludesCompaction(replica);
     try {

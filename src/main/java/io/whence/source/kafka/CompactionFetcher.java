@@ -25,20 +25,24 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.ToLongFunction;
 
 /**
- * Sends the Fetch requests of compaction checks, over one connection per leader and within the
- * source's bandwidth. Thread safety: one thread at a time, except for {@link #stop}.
+ * Sends the Fetch requests that reread compacted partitions to detect removed records. It uses one
+ * connection per leader and respects the source's bandwidth limit. Not thread-safe, except for
+ * {@link #stop}.
  */
 final class CompactionFetcher {
   private static final int PARTITION_FETCH_BYTES = 1 << 20;
   private static final int BATCH_FETCH_BYTES = 16 << 20;
 
   /**
-   * Limits the partitions that are prefetched together, because the wait for a partition's pass
-   * adds to its reported compaction check age.
+   * Limits the partitions that are prefetched together, because they are then processed one at a
+   * time, and the wait increases the reported age of each partition's check.
    */
   private static final int BATCH_PARTITIONS = 256;
 
-  /** Checks get at least half of the bandwidth, however much the backfills have queued. */
+  /**
+   * Compaction checks get at least half of the bandwidth limit, even while backfills of older
+   * records compete for it.
+   */
   private static final int BANDWIDTH_DIVISOR = 2;
 
   private final Brokers leaders;
@@ -80,7 +84,8 @@ final class CompactionFetcher {
       try {
         bytes += await(response).bytes().remaining();
       } catch (WhenceException e) {
-        response.completeExceptionally(e); // Its pass reports the failure, without waiting again.
+        // The CompactionPass then fails without waiting again.
+        response.completeExceptionally(e);
       }
     }
     received(bytes);
@@ -126,9 +131,9 @@ final class CompactionFetcher {
   }
 
   /**
-   * Counts a download against the shared bandwidth, and returns the milliseconds to pause. A check
-   * pauses at most for its own share. The other users of the bandwidth wait for the rest, so the
-   * total rate stays within the limit.
+   * Counts a download against the shared bandwidth, and returns the milliseconds to pause. The
+   * pause is capped at the time that the download would take at half of the bandwidth limit. Other
+   * downloads absorb any remaining delay, so the total rate stays within the limit.
    */
   static long charge(Bandwidth bandwidth, long bytes) {
     long ownShareMs = TimeUnit.SECONDS.toMillis(BANDWIDTH_DIVISOR * bytes);

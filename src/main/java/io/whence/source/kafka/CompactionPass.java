@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rereads one partition from its leader, front to back, to determine which of the replica's records
- * still exist. Thread safety: one thread at a time.
+ * Rereads one partition from its leader in offset order, to determine which of the replica's
+ * records have survived compaction. Not thread-safe.
  */
 final class CompactionPass implements LeaderRecords {
   private static final long EMPTY_FETCH_BACKOFF_MS = 50;
@@ -31,9 +31,9 @@ final class CompactionPass implements LeaderRecords {
   private @Nullable CompletableFuture<FetchedBatches> prefetched;
   private @Nullable FetchedRecords records;
 
-  CompactionPass(FollowedPartition replica, CompactionFetcher reads) {
+  CompactionPass(FollowedPartition replica, CompactionFetcher fetcher) {
     this.replica = replica;
-    this.reads = reads;
+    this.reads = fetcher;
     this.truncations = replica.truncations();
     this.firstOffset = replica.log().firstOffset();
   }

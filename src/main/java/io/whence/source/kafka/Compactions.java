@@ -15,10 +15,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Removes compacted records from the replicas. Kafka does not notify clients of compaction, so one
- * thread polls the topics' policies and another checks the partitions. The threads are separate
- * because a reread can take minutes, and a change of {@code cleanup.policy} must still be detected
- * meanwhile. Thread-safe.
+ * Removes records from the local replicas after Kafka's log cleaner has removed them from the
+ * leader. Kafka does not notify clients of compaction, so one thread polls the topics' policies and
+ * another checks the partitions. The threads are separate because a check can take minutes to
+ * reread a partition, and a change of {@code cleanup.policy} must still be detected meanwhile.
+ * Thread-safe.
  */
 final class Compactions implements AutoCloseable {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);

@@ -3,7 +3,7 @@ package io.whence.source.kafka;
 import java.util.function.LongConsumer;
 import org.apache.kafka.clients.consumer.Consumer;
 
-/** Reports the bytes that one consumer has received. Thread safety: one thread at a time. */
+/** Reports the bytes that one consumer has received. Not thread-safe. */
 final class ConsumerBytes {
   private final LongConsumer onBytes;
   private long reported;

@@ -34,9 +34,9 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans ranges with one consumer that has no group. The consumer never resets an offset, so the
- * scan fails if retention or truncation removes unread records. Thread safety: one thread at a
- * time.
+ * Reads offset ranges with one KafkaConsumer that does not join a consumer group. The consumer
+ * never resets an offset, so the scan fails if retention or truncation removes unread records. Not
+ * thread-safe.
  */
 final class ConsumerScan implements RecordScan {
   /** Bounds the fetch buffers, however many partitions and brokers there are. */
@@ -154,7 +154,8 @@ final class ConsumerScan implements RecordScan {
   private void poll(KafkaConsumer<byte[], byte[]> open) {
     ConsumerRecords<byte[], byte[]> polled = open.poll(POLL);
     int before = assigned.size();
-    // The next offsets also advance past markers, aborted transactions and compacted batches.
+    // The next offsets also advance past transaction markers, aborted transactions and compacted
+    // batches.
     polled
         .nextOffsets()
         .forEach((partition, next) -> advance(partition, polled.records(partition), next.offset()));

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * thread-safe.
  */
 final class CorruptionRepair {
-  /** A leader that confirmed the replica this recently counts as reachable. */
+  /** A leader counts as reachable if the replica was in sync with it within this time. */
   private static final long RECENT_MS = Duration.ofSeconds(5).toMillis();
 
   private final String source;

@@ -32,7 +32,10 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * may be connected to a different cluster.
  */
 final class DeletedTopicCleaner {
-  /** A single response may come from a broker with stale metadata. */
+  /**
+   * The number of consecutive responses that must report a topic as missing. A single response may
+   * come from a broker with stale metadata.
+   */
   private static final int ABSENCES_UNTIL_DELETED = 2;
 
   private final Path directory;
@@ -60,14 +63,15 @@ final class DeletedTopicCleaner {
   /**
    * Deletes the replicas of topics that are confirmed as deleted.
    *
-   * @param followed the topics in the latest listing and those that are followed
+   * @param liveTopics the topics that are in Kafka's latest topic listing or are currently
+   *     replicated
    * @throws IOException if a deletion failed; the next call retries it
    */
-  void check(Set<TopicId> followed) throws IOException, InterruptedException {
-    isSameCluster |= fromEarlierRuns.stream().anyMatch(followed::contains);
+  void check(Set<TopicId> liveTopics) throws IOException, InterruptedException {
+    isSameCluster |= fromEarlierRuns.stream().anyMatch(liveTopics::contains);
     Map<TopicId, String> names = new HashMap<>();
     for (TopicId id : onDisk()) {
-      if (!followed.contains(id) && (isSameCluster || !fromEarlierRuns.contains(id))) {
+      if (!liveTopics.contains(id) && (isSameCluster || !fromEarlierRuns.contains(id))) {
         name(id).ifPresent(name -> names.put(id, name));
       }
     }

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Counts a source's downloaded bytes of the last 24 hours by purpose. Thread-safe. */
+/**
+ * Counts the bytes that a source downloaded from Kafka in the last 24 hours, by purpose.
+ * Thread-safe.
+ */
 final class DownloadLedger {
   private static final long BUCKET_NANOS = TimeUnit.MINUTES.toNanos(15);
   private static final int BUCKETS = 96;
@@ -60,7 +63,9 @@ final class DownloadLedger {
     }
   }
 
-  /** Returns a listener that counts a fetcher's bytes, and passes all events on. */
+  /**
+   * Returns a listener that counts a fetcher's bytes, and forwards all events to {@code events}.
+   */
   FetchEvents counting(DownloadPurpose purpose, FetchEvents events) {
     return new Counting(this, purpose, events);
   }

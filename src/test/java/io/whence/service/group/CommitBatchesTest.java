@@ -122,7 +122,7 @@ class CommitBatchesTest {
   }
 
   @Test
-  void unsetFields_addNoGuards() {
+  void unsetOptionalFields_addNoCommitPreconditions() {
     assertThat(only(GOOD))
         .isEqualTo(
             new io.whence.commit.CommitEntry(

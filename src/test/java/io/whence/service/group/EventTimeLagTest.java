@@ -56,7 +56,7 @@ class EventTimeLagTest {
   }
 
   @Test
-  void offsetsInExcludedAndDeletedTopics_eventTimesListOnlyTheServedTopic() {
+  void lagResponse_omitsEventTimeSettingsOfExcludedAndDeletedTopics() {
     FilteredSource source = new FilteredSource();
     KnownGroups groups = new KnownGroups();
     List.of("served", "excluded", "deleted")

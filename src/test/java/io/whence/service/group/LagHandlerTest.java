@@ -151,7 +151,7 @@ class LagHandlerTest {
   }
 
   @Test
-  void offsetsOutsideLogBounds_reportLostOffsetsAndDistanceAhead() {
+  void committedOffsetsOutsideLog_lagReportsDistanceBeforeStartOrPastEnd() {
     source.append("orders", 0, 100, 200, 300);
     source.trim("orders", 0, 2);
     groups.commit("g", "orders", 0, Commits.offset(1));

@@ -72,7 +72,7 @@ class MembershipReportsTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNKNOWN")
-  void eachKafkaGroupState_isReportedWithUnsubscribedTopicsOnlyIfStable(
+  void groupMembership_reportsEveryStateAndListsUnsubscribedTopicsOnlyIfStable(
       org.apache.kafka.common.GroupState kafka) {
     Membership membership =
         new Membership(GroupKind.CLASSIC, State.valueOf(kafka.name()), List.of(MEMBER));

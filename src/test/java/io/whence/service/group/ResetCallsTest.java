@@ -164,7 +164,7 @@ class ResetCallsTest {
   }
 
   @Test
-  void acceptedFallbackOutsideThePlan_isRejected() {
+  void applyReset_acceptingAFallbackOffsetThatIsNotInThePlan_isRejected() {
     PlanResetResponse plan = calls.plan(LATEST, topic("orders", 0));
 
     WhenceException partition =
@@ -181,7 +181,7 @@ class ResetCallsTest {
   }
 
   @Test
-  void failedPartition_makesThePlanIncomplete() {
+  void resetPlan_withAFailedPartition_isMarkedIncomplete() {
     PlanResetResponse plan = calls.plan(LATEST, topic("orders", 0, 9));
 
     assertThat(plan.getReady()).isFalse();
@@ -193,7 +193,7 @@ class ResetCallsTest {
   }
 
   @Test
-  void recreatedTopic_skipsShiftsAndOutdatesOlderPlans() {
+  void recreatedTopic_shiftResetSkipsItAndEarlierResetPlansAreRejected() {
     calls.commit("g", 0, 4);
     PlanResetResponse old = calls.plan(atMs(FIRST_MS));
     calls.source.deleteTopic("orders", java.util.Optional.empty());

@@ -102,7 +102,7 @@ class UnindexedGroupsTest {
   }
 
   @Test
-  void lagBeyondScanBudget_countsAsFailedUnlessAllowBounded() {
+  void lagQueryExceedsScanBudget_countsAsFailedUnlessPartialResultsAreAllowed() {
     for (boolean optIn : List.of(false, true)) {
       GroupLag lag = lag(ScanOptions.newBuilder().setMaxBytes(1).setAllowBounded(optIn));
 
@@ -127,7 +127,7 @@ class UnindexedGroupsTest {
   }
 
   @Test
-  void resetPlan_resolvesTargetAlwaysAndCountsRecordsOnlyWithBudget() {
+  void resetPlan_alwaysResolvesTargetOffsetButCountsRecordsOnlyWithinScanBudget() {
     ResetTarget target = new ResetTarget.AtOrAfter(T + 100);
     var uncounted = plan(target, ScanLimits.POLL);
 

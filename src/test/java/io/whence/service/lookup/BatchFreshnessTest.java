@@ -70,20 +70,20 @@ class BatchFreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void allReplicasWithinMaxStaleness_areResolvedInOneBatchWithoutConfirmation() {
+  void allReplicasWithinMaxStaleness_lookupRunsInOneBatchWithoutQueryingLeaders() {
     assertThat(stalenessMs(500, false)).containsExactly(10L, 500L, 20L);
     assertThat(confirmed).isEmpty();
     assertThat(resolverCalls).containsExactly("resolveBatch");
   }
 
   @Test
-  void oneReplicaBeyondMaxStaleness_isTheOnlyOneConfirmed() {
+  void oneReplicaExceedsMaxStaleness_lookupQueriesOnlyThatPartitionsLeader() {
     assertThat(stalenessMs(499, false)).containsExactly(10L, 0L, 20L);
     assertThat(confirmed).containsExactly(1);
   }
 
   @Test
-  void replicaThatExceedsMaxStalenessDuringTheRequest_isConfirmed() {
+  void replicaExceedsMaxStalenessDuringLookup_logEndIsCheckedWithLeader() {
     agingMs = 1;
 
     assertThat(stalenessMs(500, false)).containsExactly(10L, 0L, 20L);

@@ -79,7 +79,7 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void onePartitionWithoutAMatch_isTheOnlyOneConfirmed() {
+  void lookupFindsNoRecordInOnePartition_checksOnlyThatLogEndWithLeader() {
     leader.append("real", 1, 1_690_000_000_001L);
     send(false);
     leader.append("real", 1, 1_690_000_000_002L);
@@ -92,7 +92,7 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void partitionThatGrowsDuringConfirmation_resolvesAllItsQueriesOnTheNewSnapshot() {
+  void partitionGrowsDuringLogEndCheck_allItsQueriesUseTheNewSnapshot() {
     leader.append("real", 0, 1_690_000_000_001L);
     TimestampQuery latest =
         query("followed", 0).toBuilder()
@@ -108,7 +108,7 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void zeroMaxStaleness_confirmsAReplicaThatIsLessThanAMillisecondOld() {
+  void zeroMaxStaleness_checksLogEndEvenIfReplicaSyncedUnderAMillisecondAgo() {
     leader.append("real", 0, 1_690_000_000_001L);
     logs.stalenessMs(0);
     send(request(query("followed", 0, Integer.MAX_VALUE)).toBuilder().setMaxStalenessMs(0).build());
@@ -153,7 +153,7 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void recordFoundWithinMaxStaleness_needsNoConfirmation() {
+  void recordFoundInReplicaWithinMaxStaleness_leaderIsNotQueried() {
     leader.append("real", 0, 1_690_000_000_001L);
     logs.stalenessMs(500);
 
@@ -164,7 +164,7 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void recordFoundBeyondMaxStaleness_confirmsWithLeader() {
+  void recordFoundInReplicaExceedingMaxStaleness_logEndIsCheckedWithLeader() {
     leader.append("real", 0, 1_690_000_000_001L);
     logs.stalenessMs(500);
 
@@ -218,7 +218,7 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void scanBeyondTheBudgetWithAllowBounded_returnsABoundedResult() {
+  void scanExceedsBudgetWithAllowBounded_returnsAPartialResult() {
     sendWithoutBudget(true);
 
     assertThat(results().get(0).hasBounded()).isFalse();
@@ -260,7 +260,7 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void localOnly_usesTheReplicaWithoutConfirmation() {
+  void localOnlyLookup_usesTheReplicaWithoutQueryingTheLeader() {
     send(true, 0, 1);
 
     assertThat(loop.work).isEmpty();

@@ -88,7 +88,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void replicasUnchangedDuringConfirmation_areResolvedOnceOnTheEventLoop() {
+  void replicasUnchangedDuringLogEndCheck_lookupsRunOnceOnTheEventLoop() {
     GrpcCalls.sliced(many, answers, scope -> call(request(atOrBefore("wide")), scope));
     loop.runLoop();
     assertThat(resolver.fromMemory).isEqualTo(1_000);
@@ -102,7 +102,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void replicaThatChangesDuringConfirmation_hasAllItsLookupsRepeated() {
+  void replicaChangesDuringLogEndCheck_allItsLookupsAreRepeated() {
     send(answers, query("followed", 1, 0), atOrBefore("followed", 1, 2));
 
     replicate(0, T + 2);
@@ -120,7 +120,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void failedConfirmation_failsOnlyResultsThatDependOnTheLogEnd() {
+  void failedLogEndCheck_failsOnlyResultsThatDependOnTheLogEnd() {
     send(answers, query("followed", 1), atOrBefore("followed"));
 
     failConfirmation(1);
@@ -139,7 +139,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void confirmedResult_reportsTheStalenessOfItsReplica() {
+  void lookupAfterLogEndCheck_reportsTheReplicasStaleness() {
     logs.stalenessMs(7);
     send(answers, atOrBefore("followed"));
 
@@ -152,7 +152,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void partitionTruncatedAfterThePrediction_isStillConfirmed() {
+  void partitionTruncatedDuringLookup_logEndIsStillCheckedWithLeader() {
     // The snapshot used to predict confirmations has a record, but the lookup's snapshot is empty.
     List<LogSnapshot> truncated = new ArrayList<>(List.of(replicas[0], inMemory));
     logs.put("truncated", 1, partition -> truncated.size() > 1 ? truncated.remove(0) : inMemory);
@@ -188,7 +188,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void cancellationDuringConfirmation_endsTheCallWithoutWaitingForTheLeader() {
+  void cancellationDuringLogEndCheck_endsTheCallWithoutWaitingForTheLeader() {
     try (Context.CancellableContext client = Context.current().withCancellation()) {
       client.run(() -> send(answers, atOrBefore("wide")));
       client.cancel(null);
@@ -224,7 +224,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void lookupThatNeedsAFile_movesToAWorkerWithoutRepeatingTheConfirmation() {
+  void lookupThatNeedsFileIo_movesToAWorkerWithoutRepeatingTheLogEndCheck() {
     logs.put("files", 1, partition -> onDisk);
     TimestampQuery earliest =
         query("files").toBuilder()
@@ -243,7 +243,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void veryLargeConfirmation_startsOnAWorker() {
+  void logEndCheckOfVeryManyPartitions_startsOnAWorker() {
     logs.put("huge", 5_000, partition -> replicas[0]);
     send(answers, atOrBefore("huge"));
     assertThat(logs.confirmations).isZero();
@@ -255,7 +255,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void windowLookup_reflectsAppendsAndFailuresDuringTheConfirmation() throws IOException {
+  void windowLookup_reflectsAppendsAndFailuresDuringTheLogEndCheck() throws IOException {
     WindowQuery query =
         WindowQuery.newBuilder()
             .setTopic("followed")

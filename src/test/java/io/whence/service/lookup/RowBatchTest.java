@@ -45,7 +45,7 @@ class RowBatchTest extends TimestampLookupFixture {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void randomLogs_batchedRowsEqualSingleLookups(boolean confirmed) throws IOException {
+  void randomLogs_batchedLookupsMatchIndividualLookups(boolean confirmed) throws IOException {
     long seed = System.nanoTime();
     System.out.println("RowBatchTest seed " + seed);
     Random random = new Random(seed);

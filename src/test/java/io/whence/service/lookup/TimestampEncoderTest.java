@@ -114,7 +114,8 @@ class TimestampEncoderTest {
   }
 
   @Test
-  void largestAnswer_hasAOneByteLengthPrefix() throws InvalidProtocolBufferException, IOException {
+  void largestPartitionResult_fitsAOneByteLengthPrefix()
+      throws InvalidProtocolBufferException, IOException {
     Target target =
         new Target(
             PositionKind.POSITION_KIND_ALL_AFTER,

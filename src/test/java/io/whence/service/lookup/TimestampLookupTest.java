@@ -32,7 +32,7 @@ class TimestampLookupTest extends TimestampLookupFixture {
   }
 
   @Test
-  void partitionNeedsAFile_continuesOnAWorkerWithoutRepeatingLookups() {
+  void lookupNeedsFileIo_continuesOnAWorkerWithoutRepeatingFinishedPartitions() {
     send(query("mixed"));
 
     assertThat(loop.work).hasSize(1);
@@ -48,7 +48,7 @@ class TimestampLookupTest extends TimestampLookupFixture {
   }
 
   @Test
-  void fileNeededWhileWorkersAreFull_failsAsOverloaded() {
+  void lookupNeedsFileIoWhileWorkerPoolIsFull_failsAsOverloaded() {
     loop.workersAreFull = true;
 
     send(query("mixed"));

@@ -151,7 +151,7 @@ class WatchesTest {
   }
 
   @Test
-  void recreatedTopicWithMatchingRecord_failsAsStale() {
+  void recreatedTopicWithMatchingRecord_watchFailsWithStaleTopic() {
     harness.begin(query(NOW, 0));
 
     harness.source.deleteTopic("t");
