@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A calendar date at the start of a text. Immutable.
+ * A calendar date parsed from the start of a string. Immutable.
  *
  * @param rest the text after the date
  */

@@ -3,9 +3,10 @@ package io.whence.timeline;
 /**
  * Decodes one frame of {@link RecordFrames}, which starts at index {@code frameStart} of {@code
  * words}. A row is a run of records with consecutive offsets and one timestamp, usually a single
- * record. Each timestamp and offset is stored as its distance above a fitted line. The timestamps
- * thus fall within a band above that line, and a search decodes only the rows where the band
- * contains the requested time. Thread safety: stateless.
+ * record. Each timestamp and offset is stored as its distance above a straight line fitted to its
+ * column. The timestamps thus fall within a band, which extends from that line up to the largest
+ * distance, and a search decodes only the rows where the band contains the requested time.
+ * Stateless.
  *
  * <pre>
  * word 0  header fields, from the lowest bit:
@@ -33,8 +34,8 @@ final class Frame {
   static final int LENGTH = 2;
 
   /**
-   * Exceeds the rise of any fitted line within a frame. A smaller rise can be shifted into the
-   * fixed-point scale without overflow.
+   * An upper bound on how much a fitted line rises within one frame. Any smaller rise can be
+   * shifted into the fixed-point scale without overflow.
    */
   private static final long MAX_RISE = 1L << 40;
 
@@ -198,8 +199,8 @@ final class Frame {
   }
 
   /**
-   * Counts the leading rows that must be earlier than a non-negative time, because the top of their
-   * band is.
+   * Counts the leading rows that must be earlier than a non-negative time, because the top of the
+   * band at those rows is below that time.
    */
   static int rowsBefore(long[] words, int frameStart, long timestampMs) {
     int band = band(words, frameStart);
@@ -208,7 +209,7 @@ final class Frame {
 
   /**
    * Returns the first row from which all rows must be later than a non-negative time, because the
-   * bottom of their band is.
+   * bottom of the band at those rows is above that time.
    */
   static int rowsUpTo(long[] words, int frameStart, long lastMs) {
     return (lastMs == Long.MAX_VALUE || band(words, frameStart) == NO_BAND)

@@ -4,7 +4,12 @@ import io.whence.timeline.Timeline.PartSummary;
 import java.nio.LongBuffer;
 import java.util.Arrays;
 
-/** Packs records, in offset order, into {@link RecordFrames}. Thread safety: single-writer. */
+/**
+ * Packs records, in offset order, into {@link RecordFrames}. Not thread-safe.
+ *
+ * <p>A run is a sequence of records with consecutive offsets and one timestamp. See {@link Frame}
+ * for the encoding.
+ */
 final class FramesWriter {
   /**
    * The maximum number of runs per frame. It is half of the row limit, because {@link #expandRuns}
@@ -145,8 +150,9 @@ final class FramesWriter {
   }
 
   /**
-   * Returns the height of the frame's timestamp band. Returns {@link Frame#NO_BAND} if a timestamp
-   * is missing, or if adding the height to the line could overflow.
+   * Returns the height of the frame's timestamp band, that is, the largest distance of a timestamp
+   * above the fitted line. Returns {@link Frame#NO_BAND} if a timestamp is missing, or if adding
+   * the height to the line could overflow.
    */
   private long band(long startMs) {
     long height = 0;

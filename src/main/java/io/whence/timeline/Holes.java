@@ -4,10 +4,11 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ranges of unused offsets (holes) inside runs of records with equal timestamps. An ordered
- * timeline stores only the bounds of each run, so it needs this list to count records exactly.
- * Holes result from compaction, transaction markers and aborted records. Each row stores the
- * exclusive end of a hole and the total size of all holes up to that end. Thread safety: immutable.
+ * The ranges of unused offsets (holes) inside runs of records with equal timestamps. The time index
+ * of a log with ordered timestamps stores only the first and last offset of each run, so it needs
+ * this list to count records exactly. Holes result from compaction, transaction markers and aborted
+ * records. Each row stores the exclusive end of a hole and the total size of all holes up to that
+ * end. Immutable.
  */
 final class Holes {
   private static final int END = 0;
@@ -80,7 +81,7 @@ final class Holes {
     return rows.rowCount() == 0 ? NONE : new Holes(rows);
   }
 
-  /** Collects holes in offset order. Thread safety: single-writer. */
+  /** Collects holes in offset order. Not thread-safe. */
   static final class Writer {
     private @Nullable StepsWriter rows;
     private long total;

@@ -39,7 +39,8 @@ sealed interface Part permits Timeline, RecordFrames {
   int rowCount();
 
   /**
-   * Implements {@link SegmentTimeline#knownFrom} for a start offset that falls within this part.
+   * Returns the lowest offset from which this part remains exact if the log start moves to {@code
+   * startOffset}, which must fall within this part. See {@link SegmentTimeline#knownFrom}.
    */
   long knownFrom(long startOffset);
 

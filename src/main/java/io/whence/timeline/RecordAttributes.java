@@ -4,10 +4,7 @@ import io.whence.model.TimestampType;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/**
- * The timestamp type and leader epoch of records, run-length encoded by offset. Thread safety:
- * immutable.
- */
+/** The timestamp type and leader epoch of records, run-length encoded by offset. Immutable. */
 final class RecordAttributes {
   static final RecordAttributes NONE =
       new RecordAttributes(new long[0], new int[0], new boolean[0]);
@@ -23,7 +20,9 @@ final class RecordAttributes {
 
   private final int runCount;
 
-  /** The values of the only run, if there is just one. They avoid reading the arrays. */
+  /**
+   * The values of the only run, if there is just one. Caching them here avoids reading the arrays.
+   */
   private final int onlyLeaderEpoch;
 
   private final TimestampType onlyType;

@@ -6,14 +6,15 @@ import java.nio.LongBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The offset and timestamp of every record of a part whose timestamps are out of order, packed in
- * {@link Frame frames}. A tree summarizes the frames, with 16 children per node. A query decodes
- * only the frames that contain one of its boundaries, and an outlier affects only its own frame.
- * Thread safety: immutable.
+ * Stores the offset and timestamp of every record in a {@link Part} (a range of a segment's
+ * records) whose timestamps are out of order. The records are packed in {@link Frame frames}, which
+ * are bit-packed blocks of a few hundred rows. A tree summarizes the frames, with 16 children per
+ * node. A query decodes only the frames that contain the start or end of the queried range, and an
+ * outlier timestamp affects only its own frame. Immutable.
  *
- * <p>Heavy disorder makes the scan within a frame slow, but it also leaves few running maxima and
- * minima (the staircases of {@link Timeline}). In that case the staircases are stored as well and
- * serve timestamp lookups.
+ * <p>If the timestamps are widely shuffled, the scan within a frame is slow, but there are few
+ * running maxima and minima (the staircases of {@link Timeline}). In that case the staircases are
+ * stored as well and serve timestamp lookups.
  *
  * <pre>
  * File layout:
@@ -39,7 +40,10 @@ final class RecordFrames implements Part {
   private static final int FAN_OUT_LOG2 = 4;
   private static final int OVERHEAD_BYTES = 128;
 
-  /** The staircases are stored only if the frames have at least this many times as many rows. */
+  /**
+   * The staircases are stored only if the ratio of frame rows to staircase rows is at least this
+   * value.
+   */
   private static final int SPARSE_RATIO = 10;
 
   private final PartSummary summary;

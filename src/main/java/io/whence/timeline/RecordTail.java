@@ -4,9 +4,9 @@ import io.whence.timeline.Timeline.PartSummary;
 import java.util.Arrays;
 
 /**
- * The newest records of an active segment, kept in plain arrays until there are enough to pack. A
- * later instance may share the arrays and append beyond {@code count}. Searches return an index
- * into the arrays. Thread safety: immutable.
+ * The newest records of an active segment, kept in plain arrays until there are enough to pack. The
+ * arrays may be shared with a newer instance, which also uses the elements beyond {@code count}.
+ * Searches return an index into the arrays. Immutable.
  *
  * @param timestampMs negative for a record without a timestamp
  * @param attributes the timestamp types and leader epochs, which may also cover earlier records

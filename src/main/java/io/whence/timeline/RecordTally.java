@@ -2,7 +2,7 @@ package io.whence.timeline;
 
 /**
  * Counts records, and either distributes them over time buckets or tracks their timestamp range.
- * Thread safety: one thread at a time.
+ * Not thread-safe.
  */
 public final class RecordTally {
   private static final long[] NO_BUCKETS = {};
@@ -55,7 +55,7 @@ public final class RecordTally {
   /**
    * Returns the largest timestamp, or -1 if there is none. The result is undefined for a tally with
    * buckets. It is only an upper bound if a tallied offset range ended before the last record of
-   * its timeline.
+   * the time index that it was counted from.
    */
   public long maxMs() {
     return maxMs;

@@ -2,7 +2,10 @@ package io.whence.timeline;
 
 import io.whence.timeline.Timeline.Columns;
 
-/** Packs ordered records into runs of equal timestamps. Thread safety: single-writer. */
+/**
+ * Packs records with non-decreasing timestamps into runs, each of which covers the records that
+ * share a timestamp. Not thread-safe.
+ */
 final class RunsWriter {
   private final StepsWriter steps = new StepsWriter(Columns.RUNS);
   private final Holes.Writer holes = new Holes.Writer();

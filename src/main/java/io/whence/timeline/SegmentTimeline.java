@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * The exact in-memory time index of a segment's data records. Its results equal those of a full
  * scan, and a search takes no lock, reads no file and allocates nothing.
  *
- * <p>The timeline of an active segment has several packed {@link Part parts} and a tail of unpacked
- * records. That of a sealed segment has a single part. Each part is searched either through its
- * staircases (the running timestamp maxima and minima, see {@link Timeline}) or through its {@link
- * RecordFrames frames}. Thread safety: immutable.
+ * <p>The timeline of an active segment has several {@link Part parts} (bit-packed ranges of
+ * records) and a tail of unpacked records. The timeline of a sealed segment has a single part. Each
+ * part is searched either through its staircases (the running timestamp maxima and minima, see
+ * {@link Timeline}) or through its {@link RecordFrames frames}. Immutable.
  */
 public final class SegmentTimeline {
   /** An empty timeline. */
@@ -26,8 +26,8 @@ public final class SegmentTimeline {
   private static final int OVERHEAD_BYTES = 80;
 
   /**
-   * The most frames that a cheap window query may decode. That takes about as long as a few
-   * lookups.
+   * The maximum number of frames that a time window query may decode and still count as cheap.
+   * Decoding them takes about as long as a few lookups.
    */
   private static final int CHEAP_FRAMES = 32;
 
@@ -209,9 +209,9 @@ public final class SegmentTimeline {
   }
 
   /**
-   * Returns whether a non-negative window can be resolved by decoding a few frames. If timestamps
-   * are shuffled widely, a window can require decoding every frame, which is too slow for an event
-   * loop.
+   * Returns whether a non-negative time window can be resolved by decoding a few frames. If
+   * timestamps are shuffled widely, a window can require decoding every frame, which is too slow
+   * for an event loop.
    */
   public boolean isCheapWindow(long fromMs, long toMs) {
     int remaining = CHEAP_FRAMES + 1;
@@ -234,9 +234,9 @@ public final class SegmentTimeline {
   }
 
   /**
-   * Completes a timeline from an older file that does not list unused offsets, by assuming that
-   * records with equal timestamps have consecutive offsets. The result overcounts the records if
-   * and only if that assumption is false.
+   * Completes a timeline from an older file that does not list holes (unused offsets), by assuming
+   * that records with equal timestamps have consecutive offsets. The result overcounts the records
+   * if and only if that assumption is false.
    */
   public SegmentTimeline assumingNoHoles() {
     return withParts(
@@ -454,17 +454,17 @@ public final class SegmentTimeline {
   /**
    * Trims the timeline to a new log start.
    *
-   * @param knownFrom the result of {@link #knownFrom} for that offset
-   * @param head a timeline of the records in {@code [startOffset, knownFrom)}
+   * @param exactFromOffset the result of {@link #knownFrom} for that offset
+   * @param head a timeline of the records in {@code [startOffset, exactFromOffset)}
    */
-  public SegmentTimeline startingAt(long startOffset, long knownFrom, SegmentTimeline head) {
+  public SegmentTimeline startingAt(long startOffset, long exactFromOffset, SegmentTimeline head) {
     List<Part> remainingParts = new ArrayList<>();
     List<Part> partsToMerge = new ArrayList<>(new SegmentTimelineBuilder(head).packedParts());
     for (Part part : parts) {
-      if (part.summary().firstOffset() >= knownFrom) {
+      if (part.summary().firstOffset() >= exactFromOffset) {
         remainingParts.add(part);
-      } else if (part.summary().lastOffset() >= knownFrom) {
-        partsToMerge.add(part.from(knownFrom));
+      } else if (part.summary().lastOffset() >= exactFromOffset) {
+        partsToMerge.add(part.from(exactFromOffset));
       }
     }
     // Merge the reread records with the rest of the trimmed part, so that repeated trims do not

@@ -6,10 +6,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Builds a segment's timeline incrementally. New records collect in plain arrays, the tail. A full
- * tail is packed into a compact, immutable {@link Part} of level 0. The builder merges parts of
- * similar size, so that parts stay few and each record is repacked only a few times. Thread safety:
- * single-writer; built timelines are immutable.
+ * Builds a segment's timeline (its in-memory time index) incrementally. New records are collected
+ * in plain arrays, called the tail. A full tail is packed into a compact, immutable {@link Part} of
+ * level 0. The builder merges parts of similar size, so that the number of parts stays small and
+ * each record is repacked only a few times. The builder is not thread-safe, but the timelines that
+ * it builds are immutable.
  */
 public final class SegmentTimelineBuilder {
   /** The maximum number of unpacked records. It is small because a search may scan all of them. */

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Extracts the running timestamp maxima and minima (the staircases of a {@link Timeline}) from
- * record frames. Thread safety: stateless.
+ * record frames. Stateless.
  */
 final class StaircaseExtractor {
   private StaircaseExtractor() {}

@@ -6,12 +6,12 @@ import java.nio.LongBuffer;
 /**
  * A bit-packed table whose first two columns, timestamps and offsets, are strictly increasing. The
  * rows are grouped into frames. For each column, a frame stores a fitted line and each row's
- * distance above it, using as many bits as the largest distance needs. Thread safety: immutable.
+ * distance above it, using as many bits as the largest distance needs. Immutable.
  *
  * <pre>
  * Frame layout:
  *   word 0               one int8 per column: the bit width of its distances
- *   word 1               int32 slopes of the timestamp and offset lines; other lines are flat
+ *   word 1               int32 slopes of the timestamp and offset lines; other columns have slope 0
  *   one word per column  the value of its line at the frame's first row
  *   remaining words      the distances, column by column
  * </pre>
@@ -33,7 +33,10 @@ final class Steps {
   private static final int FRAME_ROWS_LOG2 = Integer.numberOfTrailingZeros(FRAME_ROWS);
   private static final int MAX_COLUMNS = 4;
 
-  /** The largest rise for which {@link #candidates} can use the fitted line without overflow. */
+  /**
+   * The largest rise (a time minus the start of the frame's line) for which {@link #candidates} can
+   * use the fitted line without overflow.
+   */
   private static final long MAX_ESTIMATED_RISE = 1L << 50;
 
   private static final int MAX_ESTIMATED_WIDTH = 50;

@@ -4,7 +4,10 @@ import java.nio.LongBuffer;
 import java.util.Arrays;
 
 /**
- * Packs rows into {@link Steps} in the order in which they are added. Thread safety: single-writer.
+ * Packs rows into {@link Steps} in the order in which they are added. Not thread-safe.
+ *
+ * <p>Each value is stored as its distance above a straight line that is fitted to its column within
+ * a frame of rows.
  */
 final class StepsWriter {
   private static final int INITIAL_WORDS = 64;

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Indexes a range of consecutive data records by storing only the records that a timestamp lookup
- * can return. Thread safety: immutable.
+ * can return. Immutable.
  *
  * <p>The first record at or after any time has a larger timestamp than all records before it. These
  * running maxima form a sorted sequence, called the <em>ascending staircase</em>. Likewise, the
@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * running minima form the <em>descending staircase</em>, which is also stored in offset order.
  *
  * <p>If no timestamp decreases or is missing, one staircase suffices, and each of its rows is a run
- * of equal timestamps. Together with the {@link Holes}, the runs describe every record, so the part
- * is complete.
+ * of equal timestamps. Together with the {@link Holes} (the unused offsets inside runs), the runs
+ * describe every record, so the timeline can also count records and look up offsets.
  */
 final class Timeline implements Part, OrderedRecords {
   /** An empty timeline. */

@@ -5,10 +5,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches many timelines for the same time. A single search is a chain of dependent memory reads,
- * each of which may miss the CPU cache. Each loop in this class performs one step of that chain for
- * all timelines, so that the processor can overlap the cache misses. Sets of timeline indexes are
- * represented as bit masks. Thread safety: single-writer.
+ * Searches many segment timelines (in-memory time indexes) for the same timestamp. A single search
+ * is a chain of dependent memory reads, each of which may miss the CPU cache. Each loop in this
+ * class performs one step of that chain for all timelines, so that the processor can overlap the
+ * cache misses. Sets of timeline indexes are represented as bit masks. Not thread-safe.
+ *
+ * <p>A timeline consists of {@link Part parts}. Each part is searched either through its staircases
+ * (its running timestamp maxima and minima) or through its bit-packed frames of records.
  */
 public final class TimelineBatch {
   public static final int CAPACITY = Long.SIZE;

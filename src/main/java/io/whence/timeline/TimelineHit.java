@@ -2,7 +2,7 @@ package io.whence.timeline;
 
 import io.whence.model.TimestampType;
 
-/** A reusable search result. Thread safety: single-writer. */
+/** A reusable holder for the record that a time index search found. Not thread-safe. */
 public final class TimelineHit {
   private boolean found;
   private long offset;
@@ -32,7 +32,10 @@ public final class TimelineHit {
     return true;
   }
 
-  /** Marks the result as not found. Always returns false, so that a search can return this call. */
+  /**
+   * Marks the result as not found. Always returns false, so that a search can end with {@code
+   * return hit.clear()}.
+   */
   boolean clear() {
     found = false;
     return false;

@@ -4,7 +4,7 @@ import io.whence.timeline.Timeline.Columns;
 import io.whence.timeline.Timeline.PartSummary;
 import java.util.List;
 
-/** Merges consecutive parts into one. Thread safety: single-writer. */
+/** Merges consecutive {@link Part parts} of a segment's time index into one. Not thread-safe. */
 final class TimelineMerger {
   private final List<Timeline> parts;
 
@@ -13,8 +13,8 @@ final class TimelineMerger {
   }
 
   /**
-   * Merges the parts. The result is {@linkplain Part#isComplete complete} if all parts are
-   * complete.
+   * Merges the parts. The result is {@linkplain Part#isComplete complete} (describes every record)
+   * if all parts are complete.
    */
   static Part merge(List<Part> inputParts) {
     List<Part> parts = inputParts.stream().filter(part -> !part.isEmpty()).toList();

@@ -77,7 +77,7 @@ class BruteForceTest {
   }
 
   @Test
-  void atOrAfterInTrimmedRange_returnsLogStartAndSetsStartCut() {
+  void atOrAfterLookup_timeInTrimmedRange_returnsLogStartAndFlagsDeletedRecords() {
     BruteForce log = log("0:100 1:101 2:102 3:103 4:104 5:105 6:106 7:107 8:108 9:109", 5, 10, 10);
 
     Resolution result = log.resolve(new AtOrAfter(102), READ_UNCOMMITTED);
@@ -134,7 +134,7 @@ class BruteForceTest {
   }
 
   @Test
-  void atOrBeforeEarlierThanTrimmedLog_returnsBeforeStartAndSetsStartCut() {
+  void atOrBeforeLookup_timeBeforeTrimmedLog_returnsBeforeStartAndFlagsDeletedRecords() {
     BruteForce log = log("4:10 5:20", 4, 6, 6);
 
     Resolution result = log.resolve(new AtOrBefore(9), READ_UNCOMMITTED);
@@ -145,7 +145,7 @@ class BruteForceTest {
   }
 
   @Test
-  void allAfterWithOutOfOrderTimestamps_startsAfterLastEarlierRecord() {
+  void allAfterLookup_outOfOrderTimestamps_returnsOffsetAfterLastRecordBeforeTargetTime() {
     Resolution result = log("0:500 1:100 2:600").resolve(new AllAfter(300), READ_UNCOMMITTED);
 
     assertThat(result.outcome()).isEqualTo(Outcome.FOUND);
@@ -154,7 +154,7 @@ class BruteForceTest {
   }
 
   @Test
-  void allAfter_gapAfterBoundary_returnsBoundaryAndNextRecord() {
+  void allAfterLookup_offsetGapAtBoundary_returnsBoundaryOffsetAndFirstRecordAfterGap() {
     Resolution result = log("0:1 1:2 9:-1 10:7").resolve(new AllAfter(3), READ_UNCOMMITTED);
 
     assertThat(result.offset()).isEqualTo(2);
@@ -162,7 +162,7 @@ class BruteForceTest {
   }
 
   @Test
-  void allAfter_noTimestampsAfterBoundary_isAfterEndWithBoundary() {
+  void allAfterLookup_remainingRecordsLackTimestamps_returnsAfterEndWithBoundaryOffset() {
     Resolution result = log("0:1 1:2 2:-1").resolve(new AllAfter(3), READ_UNCOMMITTED);
 
     assertThat(result.outcome()).isEqualTo(Outcome.AFTER_END);
@@ -171,7 +171,7 @@ class BruteForceTest {
   }
 
   @Test
-  void allAfterWithNoEarlierRecord_returnsLogStartAndSetsStartCut() {
+  void allAfterLookup_noEarlierRecord_returnsLogStartAndFlagsDeletedRecords() {
     Resolution result = log("6:10 7:20", 5, 8, 8).resolve(new AllAfter(10), READ_UNCOMMITTED);
 
     assertThat(result.offset()).isEqualTo(5);
@@ -241,7 +241,7 @@ class BruteForceTest {
     "0, 11, FOUND, true",
     "15, 21, FOUND, false",
   })
-  void window_beforeBetweenOrAfterRecords_hasMatchingOutcome(
+  void timeWindowBeforeBetweenOrAfterRecords_returnsCorrespondingOutcome(
       long from, long to, Outcome outcome, boolean startCut) {
     WindowResolution result =
         log("3:10 4:20", 3, 5, 5).resolveWindow(new TimeWindow(from, to), READ_UNCOMMITTED);

@@ -384,7 +384,7 @@ class SegmentTimelineTest {
   }
 
   @Test
-  void isCheapWindow_trueForSmallJitterAndFalseForShuffledTimestamps() {
+  void timeWindowQuery_isCheapWithSmallJitterButNotWithShuffledTimestamps() {
     Random random = new Random(SEED);
     long fromMs = START_MS + 400_000;
     assertThat(timeline(i -> i + random.nextInt(1000), i -> i).isCheapWindow(fromMs, fromMs + 9999))

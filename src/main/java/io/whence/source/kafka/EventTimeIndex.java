@@ -24,11 +24,11 @@ import java.util.stream.Stream;
 
 /**
  * Holds the extraction rules of a Kafka source that indexes event time. A rule is a topic's
- * event-time spec, plus whether a Schema Registry is used. Thread safety: immutable.
+ * event-time spec, plus whether a Schema Registry is used. Immutable.
  *
  * <p>Invariant: all timestamps in a replica were extracted by the same rule. The file {@code
- * event-time.properties} holds each topic's rule, and changes only after the replicas of other
- * rules are deleted.
+ * event-time.properties} holds each topic's rule, and is updated only after the replicas built with
+ * a previous rule are deleted.
  */
 public final class EventTimeIndex {
   private static final String RULES_FILE = "event-time.properties";
@@ -47,8 +47,8 @@ public final class EventTimeIndex {
   }
 
   /**
-   * Returns where an event-time source keeps its replicas. A source without the setting, of any
-   * release, does not read that directory.
+   * Returns where an event-time source keeps its replicas. A source that indexes record timestamps
+   * never reads that directory, whichever release it runs.
    */
   public static Path directory(Path configured) {
     return configured.resolve("event-time");
@@ -105,7 +105,7 @@ public final class EventTimeIndex {
 
   /**
    * Adding a registry makes more keys and values readable, so the rule for a key or value includes
-   * whether there is one.
+   * whether a registry is configured.
    */
   private String rule(EventTimeSpec spec) {
     boolean decodes = decoder.isPresent() && spec.part() != EventTimeSpec.Part.HEADER;

@@ -35,7 +35,7 @@ final class FollowingHealth {
    *
    * @param hasMetadata whether the topics were listed since startup
    * @param listed whether the replicas of those topics have been opened
-   * @param problem why some topic is not followed, or null
+   * @param problem why a topic is not being replicated, or null
    */
   SourceHealth evaluate(
       boolean hasMetadata,
@@ -60,7 +60,7 @@ final class FollowingHealth {
 
   /**
    * Returns the health of a source that has listed its topics and serves unindexed partitions from
-   * the brokers. A replica that is still catching up does not affect it.
+   * the brokers. A replica that is still catching up does not affect the health.
    */
   SourceHealth withOptionalIndex(
       boolean reachable, @Nullable String problem, List<FollowedPartition> partitions) {

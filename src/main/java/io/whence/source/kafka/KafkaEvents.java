@@ -12,7 +12,7 @@ public interface KafkaEvents extends FetchEvents, MembershipEvents {
   /** Listing the topics or opening their replicas failed. */
   default void refreshFailed(String source, String problem) {}
 
-  /** A topic refresh has ended. {@code complete} is true if every topic is now followed. */
+  /** A topic refresh has ended. {@code complete} is true if every topic is now being replicated. */
   default void refreshed(String source, boolean complete) {}
 
   /**
@@ -21,10 +21,13 @@ public interface KafkaEvents extends FetchEvents, MembershipEvents {
    */
   default void progressed(String source, int partitionCount, int caughtUpCount, String failing) {}
 
-  /** A background task threw, and will run again. */
+  /** A background task threw an exception. The task will run again. */
   default void taskFailed(String source, RuntimeException failure) {}
 
-  /** A compaction check removed records that Kafka's log cleaner had removed. */
+  /**
+   * A compaction check removed records from a replica, because Kafka's log cleaner had removed them
+   * from the leader.
+   */
   default void removed(String source, TopicPartition partition, long recordCount) {}
 
   /**
@@ -35,9 +38,9 @@ public interface KafkaEvents extends FetchEvents, MembershipEvents {
   /** Reports the estimated download of catch-up and backfill, once after startup. */
   default void expectsDownload(String source, ExpectedDownload download) {}
 
-  /** A compaction check has downloaded more bytes. */
+  /** A compaction check downloaded {@code bytes} while rereading a partition. */
   default void reread(String source, long bytes) {}
 
-  /** Lookups outside the index have downloaded more bytes. */
+  /** Lookups of unindexed offsets downloaded {@code bytes} from the brokers. */
   default void fetchedForLookups(long bytes) {}
 }

@@ -40,7 +40,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
-/** A source's admin client requests, each with a timeout. Thread-safe. */
+/** Sends the admin client requests of a Kafka source, each with a timeout. Thread-safe. */
 final class KafkaMetadataClient implements Leaders, AutoCloseable {
   private final ClientFactory clients;
   private final ReconnectingAdmin admin;

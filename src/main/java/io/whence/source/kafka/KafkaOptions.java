@@ -59,7 +59,8 @@ public record KafkaOptions(
    *
    * @param refresh the interval between topic listings, or zero to list them once
    * @param request the timeout of one Kafka request
-   * @param maxStaleness how long a replica may serve without confirmation from its leader
+   * @param maxStaleness how long a replica may serve lookups after it was last known to be in sync
+   *     with its leader
    * @param compactionCheck the interval between checks for records removed by compaction
    */
   public record Timing(

@@ -31,8 +31,8 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * Reads a few records from the brokers, because replicas have no keys or values. Each read uses a
- * new consumer without a group. Thread-safe.
+ * Reads a few records from the brokers, because Whence's local replicas store no keys or values.
+ * Each read uses a new consumer without a group. Thread-safe.
  */
 final class KafkaRecordReader {
   /** Bounds memory: a consumer decompresses a whole batch, whose size only the producer limits. */
@@ -60,7 +60,7 @@ final class KafkaRecordReader {
    *
    * @throws WhenceException {@code LEADER_UNAVAILABLE}, {@code NOT_AUTHORIZED} or {@code
    *     OVERLOADED}; {@code OFFSET_OUT_OF_RANGE} if the records were deleted, {@code UNSUPPORTED}
-   *     if the first is too large, or {@code DRAINING} during shutdown
+   *     if the first record is too large, or {@code DRAINING} during shutdown
    */
   List<StoredRecord> read(ReadRange range, long endOffset, Cancellation cancellation) {
     await(cancellation);

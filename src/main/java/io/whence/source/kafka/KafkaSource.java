@@ -74,8 +74,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the topics of a Kafka cluster from local replicas without keys or values. Invariant: it
- * never holds the only copy of any data. Thread-safe.
+ * Serves the topics of a Kafka cluster from local replicas, which store offsets and timestamps but
+ * no keys or values. Invariant: the source never holds the only copy of any data. Thread-safe.
  */
 public final class KafkaSource implements LogSource, PreloadSource, AutoCloseable {
   private static final int CHECKPOINT_BYTES = 16 << 20;
@@ -325,7 +325,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         options.resources().memory());
   }
 
-  /** A partition created after the first listing is always replicated from its start. */
+  /** A partition created after the first topic listing is always replicated from its start. */
   private FollowedPartition partition(TopicId id, FollowedLog log) {
     boolean usesConfiguredStart =
         !options.start().isEager() || topics.wasInFirstListing(id, log.partition().partition());
@@ -365,7 +365,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   /**
    * Opens a source. With {@code eventIndex}, it indexes event times, and its start point must be
-   * {@code earliestStart}.
+   * {@link StartPoint.Earliest}.
    */
   public static KafkaSource open(
       String name,
@@ -690,7 +690,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   private void add(CatchUp catchUp, String topic, int[] partitions) {
-    // A replica enters the released set before it leaves its topic, so read the topic first.
+    // Read the topic first: a replica that moves to another node is marked as released before it is
+    // removed from its topic.
     Optional<FollowedTopic> found = topics.find(topic);
     IntStream.Builder hosted = topics.hasReleased() ? IntStream.builder() : null;
     for (int i = 0; hosted != null && i < partitions.length; i++) {

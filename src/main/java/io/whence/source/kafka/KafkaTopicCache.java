@@ -41,9 +41,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The followed topics and their replicas, kept consistent with Kafka's metadata. Directories are
- * named by topic ID, so a recreated topic never mixes with its predecessor. Changes are
- * synchronized, and readers take no lock.
+ * The topics that a source serves and their local replicas, kept consistent with Kafka's metadata.
+ * Directories are named by topic ID, so a recreated topic never mixes with its predecessor. Changes
+ * are synchronized, and readers take no lock.
+ *
+ * <p>A listing is the periodic result of listing all of Kafka's topics. A replica is released when
+ * it moves to another Whence node or its index is dropped; it stays open briefly for running
+ * requests.
  */
 final class KafkaTopicCache implements Indexer.Topics {
   /** A single listing may come from a broker with stale metadata. */
@@ -54,8 +58,8 @@ final class KafkaTopicCache implements Indexer.Topics {
   private static final int CLOSING_THREADS = 8;
 
   /**
-   * How long the ID of a deleted or recreated topic is ignored. This outlasts stale metadata, but
-   * ends in case the ID was retired by mistake.
+   * How long the ID of a deleted or recreated topic is ignored. The period is longer than stale
+   * metadata lasts, but is finite in case a topic was wrongly considered deleted.
    */
   private static final Duration RETIREMENT = Duration.ofMinutes(2);
 
@@ -149,7 +153,10 @@ final class KafkaTopicCache implements Indexer.Topics {
     return roles.of(topic, partition) == Role.OWNER;
   }
 
-  /** Opens and releases replicas for a new placement. The next {@link #update} retries failures. */
+  /**
+   * Opens and releases replicas for a new assignment of partitions to nodes. The next {@link
+   * #update} retries failures.
+   */
   synchronized void assign(Roles assigned, BooleanSupplier closed) {
     roles = assigned;
     Map<String, WhenceException> failed = new TreeMap<>(failures);
@@ -176,7 +183,7 @@ final class KafkaTopicCache implements Indexer.Topics {
 
   /**
    * Deletes the files of closed replicas that this node no longer needs because their new owners
-   * are warm. This includes files from earlier runs.
+   * have caught up. This includes files from earlier runs.
    */
   synchronized void deleteUnassigned(BooleanSupplier closed) throws IOException {
     FirstFailure failed = new FirstFailure();
@@ -241,7 +248,10 @@ final class KafkaTopicCache implements Indexer.Topics {
     }
   }
 
-  /** Follows a new, recreated or repartitioned topic without waiting for the next listing. */
+  /**
+   * Starts replicating a new, recreated or repartitioned topic without waiting for the next
+   * listing.
+   */
   synchronized void update(String name, KafkaMetadataClient.Topic topic, BooleanSupplier closed) {
     Map<String, WhenceException> failed = new TreeMap<>(failures);
     failed.remove(name);
@@ -410,8 +420,8 @@ final class KafkaTopicCache implements Indexer.Topics {
   }
 
   /**
-   * Closes an unlisted topic but keeps its files, because it may only be unauthorized. {@link
-   * DeletedTopicCleaner} decides whether to delete them.
+   * Closes a topic that the listing omits. Its files are kept, because the topic may still exist
+   * with its DESCRIBE ACL revoked. {@link DeletedTopicCleaner} decides whether to delete them.
    */
   private void end(FollowedTopic topic) throws IOException {
     FirstFailure failures = new FirstFailure();
@@ -433,9 +443,9 @@ final class KafkaTopicCache implements Indexer.Topics {
     failures.throwIfAny();
   }
 
-  private void end(FollowedPartition partition, LogEnd end) throws IOException {
+  private void end(FollowedPartition partition, LogEnd closer) throws IOException {
     follower.unfollow(partition);
-    end.of(partition.log());
+    closer.of(partition.log());
   }
 
   /** Closes or abandons a log. */

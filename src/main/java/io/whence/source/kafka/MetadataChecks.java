@@ -35,16 +35,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps the metadata of queried topics current between the periodic listings of {@link
  * TopicRefresh}. One thread sends DescribeTopics for all topics that requests have queued, so
- * concurrent requests share a round trip. A request never joins a round trip that has already been
- * sent, because its response could predate the request.
+ * concurrent requests share a round trip. A client request never reuses a DescribeTopics request
+ * that is already in flight, because the response could be older than the client request.
  *
  * <p>A second thread applies changes, because opening a large topic's replicas must not delay the
  * checks of other topics.
  *
- * <p>Thread safety: thread-safe. Queueing a check never blocks.
+ * <p>Thread-safe. Queueing a check never blocks.
  */
 final class MetadataChecks implements AutoCloseable {
-  /** A queried topic is checked this often. It is below the age of {@link MetadataCheck#RECENT}. */
+  /**
+   * A queried topic is checked this often. The interval is shorter than the maximum age that {@link
+   * MetadataCheck#RECENT} accepts.
+   */
   private static final long INTERVAL_MS = 2_000;
 
   /** The minimum interval between DescribeTopics requests that no client request is waiting for. */
@@ -56,7 +59,9 @@ final class MetadataChecks implements AutoCloseable {
   /** How long a request waits for a check that is not required. */
   private static final Duration OPTIONAL_WAIT = Duration.ofSeconds(1);
 
-  /** Requests can name any number of missing topics, so only this many a second are checked. */
+  /**
+   * Requests can name any number of missing topics, so at most this many are checked per second.
+   */
   private static final int MAX_UNKNOWN_TOPICS = 256;
 
   private final KafkaTopicCache topics;
@@ -72,10 +77,12 @@ final class MetadataChecks implements AutoCloseable {
 
   private final Semaphore waiters = new Semaphore(0);
 
-  /** When the running round trip was sent, or {@link #IDLE}. */
+  /** When the in-flight DescribeTopics request was sent, or {@link #IDLE}. */
   private volatile long sentNanos = IDLE;
 
-  /** A topic that differs from the cache, and the checks that complete once it is applied. */
+  /**
+   * A topic that differs from the cache, and the checks that complete once the cache is updated.
+   */
   private record Change(KafkaMetadataClient.Topic topic, List<CompletableFuture<Void>> checks) {
     Change then(Change newer) {
       return new Change(

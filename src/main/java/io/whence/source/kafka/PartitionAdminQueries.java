@@ -37,8 +37,8 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The admin requests of compaction checks and the download forecast. Each has a timeout, and a
- * result omits the topics or partitions that failed. Thread safety: thread-safe.
+ * Sends the admin requests that compaction checks and download estimates need. Each request has a
+ * timeout, and a result omits the topics or partitions that failed. Thread-safe.
  */
 final class PartitionAdminQueries {
   private final ReconnectingAdmin admin;

@@ -30,9 +30,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a source's membership in a Whence cluster, and applies each partition placement to its
- * replicas. These two tasks have separate threads, because opening logs can outlast the group's
- * rebalance timeout. Thread-safe.
+ * Runs a source's membership in a Whence cluster, and opens and releases replicas whenever the
+ * placement (the assignment of partitions to nodes) changes. These two tasks have separate threads,
+ * because opening logs can outlast the group's rebalance timeout. Thread-safe.
+ *
+ * <p>The roster is the member list from the last rebalance. A node is warm once all its replicas
+ * have caught up.
  */
 final class Rebalancer {
   private static final Duration INTERVAL = Duration.ofMillis(200);
@@ -67,7 +70,8 @@ final class Rebalancer {
       Parts parts) {
     this.source = source;
     this.options = options;
-    // With the default settings, this covers a request deadline and a pinned snapshot.
+    // With the default settings, this is long enough for running requests and pinned snapshots to
+    // expire.
     this.drainTime = membership.sessionTimeout().multipliedBy(3);
     this.parts = parts;
     KafkaOptions.Resources resources = options.resources();
@@ -106,7 +110,7 @@ final class Rebalancer {
     return cluster.failure();
   }
 
-  /** Returns whether this node is admitted and has opened its replicas. */
+  /** Returns whether this node has been admitted to the cluster and has opened its replicas. */
   boolean isPlaced() {
     Placement placement = appliedPlacement;
     return placement != null && !placement.members().isEmpty();
@@ -185,7 +189,7 @@ final class Rebalancer {
     if (file.isPresent() && isPlaced() && nextCleanup != null && nextCleanup.isOver()) {
       nextCleanup = Deadline.in(RETRY_DELAY);
       topics.deleteUnassigned(
-          placementTask::isStopped); // First, because it frees space on a full disk.
+          placementTask::isStopped); // Delete before writing, in case the disk is full.
       file.get().write(placement.nodes());
       nextCleanup = null;
     }
@@ -195,8 +199,8 @@ final class Rebalancer {
   }
 
   /**
-   * Merges the index demand of each roster only once, because the roster may list an index that has
-   * been dropped since.
+   * Adds the on-demand indexes that other nodes reported in the roster. Each roster is merged only
+   * once, because merging it again could restore an index that has since been dropped.
    */
   @SuppressWarnings("ReferenceEquality")
   private void mergeDemand() {
@@ -220,8 +224,8 @@ final class Rebalancer {
   }
 
   /**
-   * Returns whether no node can fetch the partition. It then fails on its previous owner too, so it
-   * must not block the handover.
+   * Returns whether the partition has a fault that affects every node. Its previous owner cannot
+   * fetch it either, so the partition must not block the handover.
    */
   private static boolean isUnreadable(FollowedPartition replica) {
     return replica

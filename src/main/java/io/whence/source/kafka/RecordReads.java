@@ -25,7 +25,7 @@ import java.util.function.LongConsumer;
 
 /**
  * Serves a Kafka source's reads and scans from the brokers. A consumer addresses topics by name, so
- * this class checks that they were not recreated meanwhile. Thread-safe.
+ * this class checks that a topic was not recreated during the read. Thread-safe.
  */
 final class RecordReads {
   private final ServedTopics served;

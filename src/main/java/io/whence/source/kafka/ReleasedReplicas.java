@@ -13,8 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * Replicas that moved to other nodes, or whose index was dropped. They keep fetching for a while,
- * so that requests holding their snapshots can finish. Thread safety: single-writer.
+ * Holds the replicas that moved to other Whence nodes, or whose index was dropped. They keep
+ * fetching for a while, so that requests holding their snapshots can finish. One thread at a time
+ * may write; any thread may read.
  */
 final class ReleasedReplicas {
   private final Follower follower;

@@ -12,9 +12,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Runs the blocking admin requests behind estimates and statistics, each on its own thread. These
- * are optional parts of a response, so a report that fails or finds no free thread returns an empty
- * result instead of an error. Closing the admin client ends the threads. Thread-safe.
+ * Runs the blocking admin requests that compute reports (download estimates and statistics), with
+ * one thread per report. Reports are optional parts of a response, so a report that fails or finds
+ * no free thread returns an empty result instead of an error. Closing the admin client ends the
+ * threads. Thread-safe.
  */
 final class ReportThreads implements AutoCloseable {
   private static final int MAX_RUNNING = 8;

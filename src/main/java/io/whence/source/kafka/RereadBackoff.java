@@ -1,14 +1,21 @@
 package io.whence.source.kafka;
 
 /**
- * Increases the delay between rereads of a compacted partition while they find no removed records.
- * Delays are multiples of the compaction check interval. Not thread-safe.
+ * Computes the delay between rereads of a compacted partition. A reread fetches the partition again
+ * to find the records that compaction removed, and the delay grows while rereads find none. Delays
+ * are multiples of the compaction check interval. Not thread-safe.
  */
 final class RereadBackoff {
-  /** With the default interval, this allows nine rereads on the first day and five afterwards. */
+  /**
+   * With the default interval, this allows nine rereads on the first day and five per day
+   * afterwards.
+   */
   static final int MAX_INTERVALS = 64;
 
-  /** The initial delay for a busy partition whose size suggests that nothing was removed. */
+  /**
+   * The initial delay for a busy partition (one that is being written to) whose size suggests that
+   * nothing was removed.
+   */
   private static final int BUSY_INTERVALS = 12;
 
   private int factor = 1;

@@ -10,8 +10,8 @@ import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Combines the followed topics with the reasons why others are not served. Thread safety:
- * thread-safe.
+ * Looks up the topics that a Kafka source serves, and provides the error for a topic that it does
+ * not serve. Thread-safe.
  */
 record ServedTopics(
     KafkaTopicCache topics,

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A partition's size on its leader and the bytes fetched from it. Two measurements show whether the
- * leader removed anything between them. Thread safety: immutable.
+ * leader removed anything between them. Immutable.
  *
  * @param size empty if the leader did not report it
  * @param fetched the replica's fetch progress before the size was requested
@@ -41,7 +41,8 @@ record SizeMeasurement(Optional<LeaderSize> size, Fetched fetched, long endOffse
    * Returns whether concurrent writes can explain the size without any removal. Such writes can
    * also hide a removal of up to their own size, so this is not a proof.
    *
-   * @param inFlightBytes the bytes that {@code before} may count in its size but not as fetched
+   * @param inFlightBytes the bytes that may be included in the size of {@code before} but had not
+   *     been fetched at that time
    */
   boolean suggestsNothingRemovedSince(@Nullable SizeMeasurement before, long inFlightBytes) {
     if (before == null || size.isEmpty() || before.size.isEmpty()) {

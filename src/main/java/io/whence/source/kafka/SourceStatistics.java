@@ -19,7 +19,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The statistics of one Kafka source. Concurrent callers share one activity survey. Thread-safe.
+ * The statistics of one Kafka source. Concurrent callers share one run of the {@link TopicSurvey}
+ * that measures topic activity. Thread-safe.
  */
 final class SourceStatistics implements KafkaStatistics {
   private static final Duration ACTIVITY_AGE = Duration.ofSeconds(30);

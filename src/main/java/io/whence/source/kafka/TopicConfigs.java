@@ -17,7 +17,9 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** Implements {@link io.whence.source.LogSource#topicConfigs} with DescribeConfigs. */
 final class TopicConfigs {
-  /** The settings are optional for callers, so the wait for an unresponsive broker is short. */
+  /**
+   * Callers can proceed without the topic configs, so the wait for an unresponsive broker is short.
+   */
   private static final long MAX_WAIT_MS = 2_000;
 
   private static final int TIMEOUT_DIVISOR = 4;

@@ -14,7 +14,7 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.Uuid;
 
-/** Selects the topics to follow and records why the others are excluded. Thread-safe. */
+/** Selects the topics to replicate and records why the others are excluded. Thread-safe. */
 final class TopicFilter {
   /** Tiered storage metadata, which brokers do not flag as internal. */
   private static final String REMOTE_LOG_METADATA = "__remote_log_metadata";
@@ -30,7 +30,7 @@ final class TopicFilter {
     this.patterns = patterns;
   }
 
-  /** Returns the names to follow, given all topics of the cluster. */
+  /** Returns the names of the topics to replicate, given all topics of the cluster. */
   Set<String> select(Collection<TopicListing> topics) {
     Set<String> selected = new HashSet<>();
     Map<String, String> excluded = new HashMap<>();
@@ -43,7 +43,9 @@ final class TopicFilter {
     return selected;
   }
 
-  /** Returns whether a topic of this name would be followed, unless Kafka marks it as internal. */
+  /**
+   * Returns whether a topic of this name would be replicated, unless Kafka marks it as internal.
+   */
   boolean accepts(String name) {
     try {
       TopicName.requireValid(name);

@@ -45,7 +45,10 @@ final class TopicRefresh implements AutoCloseable {
   /** Whether the topics of the first listing can be queried. */
   private volatile boolean listed;
 
-  /** Whether the replicas of earlier runs were recorded. Confined to the task. */
+  /**
+   * Whether the data directory was scanned for replicas from earlier runs. Accessed only by the
+   * background task.
+   */
   private boolean scannedDirectory;
 
   /** Whether the last failure was an authentication or authorization error. */
@@ -79,7 +82,7 @@ final class TopicRefresh implements AutoCloseable {
         throws InterruptedException, ExecutionException, TimeoutException;
   }
 
-  /** Starts its own thread, because opening the replicas can take minutes. */
+  /** Starts the refresh on a dedicated thread, because opening the replicas can take minutes. */
   void start() {
     task.start();
   }
@@ -91,8 +94,8 @@ final class TopicRefresh implements AutoCloseable {
   }
 
   /**
-   * Returns whether this is a serverless command, which lists the topics only once. Its errors must
-   * not mention server settings.
+   * Returns whether the source belongs to a CLI command that runs without a server, which lists the
+   * topics only once. Its errors must not mention server settings.
    */
   private boolean listsOnce() {
     return options.timing().refresh().isZero();
@@ -194,7 +197,7 @@ final class TopicRefresh implements AutoCloseable {
     return listed;
   }
 
-  /** Returns why some topic is not followed, or null. */
+  /** Returns why a topic is not being replicated, or null. */
   @Nullable String problem() {
     return problem;
   }
@@ -245,7 +248,7 @@ final class TopicRefresh implements AutoCloseable {
   }
 
   /**
-   * Requires {@link #isListed}.
+   * Throws unless {@link #isListed} is true.
    *
    * @throws WhenceException {@code NOT_READY}, or {@code NOT_AUTHORIZED} if Kafka denied the
    *     listing

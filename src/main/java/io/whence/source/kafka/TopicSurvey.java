@@ -69,8 +69,8 @@ record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
   }
 
   /**
-   * Returns a topic's time range. Each end is present only if ListOffsets returned it for every
-   * nonempty partition.
+   * Returns a topic's time range. Each of its two timestamps is present only if ListOffsets
+   * returned it for every nonempty partition.
    */
   TimeRange timeRange(FollowedTopic topic) throws InterruptedException {
     Listing listing = list(List.of(topic), 0);
@@ -124,8 +124,8 @@ record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
   }
 
   /**
-   * Lists one position for each partition, omitting failures such as MAX_TIMESTAMP before Kafka
-   * 3.0.
+   * Lists the offset of one position in each partition. Failed partitions are omitted; for example,
+   * MAX_TIMESTAMP fails before Kafka 3.0.
    */
   private Map<TopicPartition, LeaderOffset> offsets(
       Collection<TopicPartition> partitions, Position position) {

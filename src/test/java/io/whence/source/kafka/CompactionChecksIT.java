@@ -98,7 +98,7 @@ class CompactionChecksIT {
   }
 
   @Test
-  void rereadOfManySmallPartitions_batchesThemIntoFewFetchRequests() throws Exception {
+  void compactionCheckOfManySmallPartitions_usesFewFetchRequests() throws Exception {
     int partitions = Integer.getInteger("whence.compaction.partitions", 200);
     create("compact", partitions);
     IntStream.range(0, partitions).forEach(partition -> send(partition, 5));
@@ -137,8 +137,7 @@ class CompactionChecksIT {
   }
 
   @Test
-  void topicCompactedAndThenSetToDeleteDuringDowntime_hasItsRemovedRecordsDropped()
-      throws Exception {
+  void compactionRanAndWasDisabledDuringDowntime_replicaDropsCompactedRecords() throws Exception {
     create("compact", 1);
     send(0, 1_000);
     open();
@@ -156,7 +155,7 @@ class CompactionChecksIT {
   }
 
   @Test
-  void withoutDescribeLogDirs_rereadsBackOffWithOneWarning() throws Exception {
+  void describeLogDirsUnavailable_compactionChecksBackOffAndWarnOnce() throws Exception {
     deny(AclOperation.DESCRIBE, ResourceType.CLUSTER, "kafka-cluster");
     create("compact", 2);
     send(0, 1_000);
@@ -177,7 +176,7 @@ class CompactionChecksIT {
   }
 
   @Test
-  void describeConfigsDenied_reportsACheckAgeAndAWarningWithoutRereading() throws Exception {
+  void describeConfigsDenied_warnsAndReportsCompactionCheckAgeWithoutRefetching() throws Exception {
     create("compact", 1);
     deny(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic);
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);

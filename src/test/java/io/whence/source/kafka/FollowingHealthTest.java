@@ -89,7 +89,7 @@ class FollowingHealthTest {
   }
 
   @Test
-  void noMetadataYet_isLoadingAndBecomesNotServingIfTheRequestFails() {
+  void noMetadataYet_healthIsLoadingAndBecomesNotServingIfTheRequestFails() {
     assertThat(health.evaluate(false, false, null, List.of()).state()).isEqualTo(State.LOADING);
 
     SourceHealth unreachable = health.evaluate(false, false, "request timed out", List.of());
@@ -99,7 +99,7 @@ class FollowingHealthTest {
   }
 
   @Test
-  void openingReplicas_isLoading() {
+  void whileOpeningReplicas_healthIsLoading() {
     SourceHealth opening = health.evaluate(true, false, null, partitions.subList(0, 1));
 
     assertThat(opening.state()).isEqualTo(State.LOADING);
@@ -110,7 +110,7 @@ class FollowingHealthTest {
   }
 
   @Test
-  void allPartitionsCaughtUp_isReady() {
+  void allPartitionsCaughtUp_healthIsReady() {
     confirm(0, 0);
     assertThat(currentHealth().state()).isEqualTo(State.LOADING);
     assertThat(currentHealth().reason())
@@ -129,12 +129,12 @@ class FollowingHealthTest {
   }
 
   @Test
-  void emptyCluster_isReady() {
+  void emptyCluster_healthIsReady() {
     assertThat(health.evaluate(true, true, null, List.of()).state()).isEqualTo(State.READY);
   }
 
   @Test
-  void onePartitionFails_isStaleAndReportsThatPartitionsFault() {
+  void onePartitionFails_healthIsStaleAndReportsThePartitionError() {
     confirm(0, 0);
     confirm(1, 0);
     partitions.get(1).failed(UNREACHABLE);
@@ -146,7 +146,7 @@ class FollowingHealthTest {
   }
 
   @Test
-  void maxStalenessExceeded_isStaleForOnePartitionAndNotServingForAll() {
+  void maxStalenessExceeded_healthIsStaleIfOnePartitionAndNotServingIfAllPartitions() {
     confirm(0, MAX.toMillis() + 9_000);
     confirm(1, MAX.toMillis() + 5_000);
     assertThat(currentHealth().state()).isEqualTo(State.NOT_SERVING);
@@ -164,7 +164,7 @@ class FollowingHealthTest {
   }
 
   @Test
-  void partitionAddedAfterReady_isStaleAndNotLoading() {
+  void partitionAddedAfterStartup_healthIsStaleRatherThanLoading() {
     confirm(0, 0);
     assertThat(health.evaluate(true, true, null, partitions.subList(0, 1)).state())
         .isEqualTo(State.READY);
@@ -174,7 +174,7 @@ class FollowingHealthTest {
   }
 
   @Test
-  void firstTopicOfAnEmptyCluster_isStaleUntilCaughtUpAndNotServingIfAllPartitionsFail() {
+  void firstTopicInEmptyCluster_healthIsStaleUntilCaughtUpAndNotServingIfAllPartitionsFail() {
     assertThat(health.evaluate(true, true, null, List.of()).state()).isEqualTo(State.READY);
     assertThat(currentHealth().state()).isEqualTo(State.STALE);
     assertThat(currentHealth().partitions().serving()).isZero();
@@ -190,7 +190,7 @@ class FollowingHealthTest {
   }
 
   @Test
-  void allPartitionsFailAtStartup_isNotServingAndThenLoadingUntilCaughtUp() {
+  void allPartitionsFailAtStartup_healthIsNotServingThenLoadingUntilCaughtUp() {
     partitions.get(0).failed(UNREACHABLE);
     partitions.get(1).failed(UNREACHABLE);
     assertThat(currentHealth().state()).isEqualTo(State.NOT_SERVING);
@@ -208,7 +208,7 @@ class FollowingHealthTest {
   }
 
   @Test
-  void partitionFailingAtStartup_keepsLoadingForMaxStaleness() {
+  void partitionFailingAtStartup_healthStaysLoadingUntilMaxStalenessElapses() {
     FollowingHealth hourly =
         new FollowingHealth(Duration.ofHours(1), () -> System.nanoTime() + nanos);
     confirm(0, 0);
@@ -241,7 +241,7 @@ class FollowingHealthTest {
   }
 
   @Test
-  void topicRefreshFails_isStale() {
+  void topicRefreshFails_healthIsStale() {
     confirm(0, 0);
     confirm(1, 0);
 
@@ -252,7 +252,7 @@ class FollowingHealthTest {
   }
 
   @Test
-  void severalCompactedPartitions_reportsTheAgeOfTheOldestCheck() throws IOException {
+  void severalCompactedPartitions_healthReportsAgeOfOldestCompactionCheck() throws IOException {
     assertThat(currentHealth().partitions().compactionCheckAgeMs()).isNegative();
 
     partitions.get(0).compaction().policyCompacts();

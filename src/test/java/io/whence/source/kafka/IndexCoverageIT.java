@@ -225,7 +225,7 @@ class IndexCoverageIT {
   }
 
   @Test
-  void startNever_ignoresIndexRequestsAndCreatesNoFiles() throws IOException {
+  void indexingDisabled_ignoresIndexRequestsAndCreatesNoFiles() throws IOException {
     create("delete");
     restart(new StartPoint.Never(), IndexLimits.DEFAULT);
     source.requestIndex(topic, 0);
@@ -235,7 +235,7 @@ class IndexCoverageIT {
   }
 
   @Test
-  void histogramOnAnOnDemandSource_isExactFromTheIndexedTime() throws IOException {
+  void histogramWithOnDemandIndex_isExactFromTheIndexStartTime() throws IOException {
     create("delete");
     restart(new StartPoint.OnDemand(), IndexLimits.DEFAULT);
     TimeBuckets buckets = new TimeBuckets(timeOf(0), nowMs, 100 * HOUR_MS);
@@ -360,7 +360,7 @@ class IndexCoverageIT {
   }
 
   @Test
-  void watchOnAnIdlePartition_indexesItsLastRecordsAndIsNotifiedOfANewOne() throws IOException {
+  void watchOnIdlePartition_indexesLastRecordsAndIsNotifiedOfNewRecord() throws IOException {
     create("delete");
     IntStream.range(0, 100).forEach(i -> send(0, timeOf(RECORDS - 1), 1));
     producer.flush();

@@ -170,7 +170,7 @@ class KafkaSourceIT {
    * worker pool slot.
    */
   @Test
-  void readBelowTheLogStart_releasesTheWorkerSlotWhileCheckingTheTopicId() throws Exception {
+  void readBelowLogStart_releasesWorkerSlotWhileVerifyingTopicId() throws Exception {
     TopicPartition partition = new TopicPartition("orders", 0);
     try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       traffic.burst();

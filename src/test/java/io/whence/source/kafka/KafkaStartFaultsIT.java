@@ -178,7 +178,7 @@ class KafkaStartFaultsIT {
   }
 
   @Test
-  void topicMissingFromTheListing_keepsItsReplicasIfHiddenByAclsButNotIfDeleted() throws Exception {
+  void topicMissingFromMetadata_keepsItsReplicasIfHiddenByAclsButNotIfDeleted() throws Exception {
     KafkaSecurity security = KafkaSecurity.create(directory);
     Path followed = directory.resolve("followed");
     try (KafkaBroker broker = KafkaBroker.start(security.brokerSettings());

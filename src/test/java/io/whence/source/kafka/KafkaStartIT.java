@@ -168,7 +168,7 @@ class KafkaStartIT {
   }
 
   @Test
-  void startLatest_findsTheExactUpperBoundOfSkippedTimestampsBeforeAndAfterARestart()
+  void startAtLatest_findsExactTimestampBoundOfUnindexedRecordsBeforeAndAfterRestart()
       throws Exception {
     burst("orders", nowMs - 60 * MINUTE_MS, 0, 1, 2, 3);
     burst("orders", nowMs - 50 * MINUTE_MS, 0, 1, 2);
@@ -263,7 +263,7 @@ class KafkaStartIT {
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void lookupsOutsideTheIndex_equalBruteForce() throws Exception {
+  void lookupsOfUnindexedOffsets_matchBruteForceScan() throws Exception {
     Map<String, Integer> topics = Map.of("orders", PARTITIONS);
     int checked = 0;
     try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {

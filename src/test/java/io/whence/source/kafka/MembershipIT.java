@@ -341,7 +341,8 @@ class MembershipIT {
   @ParameterizedTest
   @MethodSource("partialStarts")
   @Tag(Tags.ENDURANCE)
-  void startLatestOrAge_eachNodeHostsOnlyItsAssignedPartitions(StartPoint point) throws Exception {
+  void startAtLatestOrRelativeTime_eachNodeHostsOnlyItsAssignedPartitions(StartPoint point)
+      throws Exception {
     KafkaTopics.create(admin, topic, 8);
     replicationFactor = 1;
     start = point;

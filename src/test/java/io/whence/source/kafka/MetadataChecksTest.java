@@ -79,7 +79,7 @@ class MetadataChecksTest {
   }
 
   @Test
-  void newTopicId_invalidatesTheOldTopicImmediatelyAndStaleMetadataCannotRestoreIt()
+  void recreatedTopic_invalidatesOldTopicImmediatelyAndStaleMetadataCannotRestoreIt()
       throws Exception {
     FollowedTopic old = topic();
     checks.observed("t", NEW, 1);
@@ -101,7 +101,7 @@ class MetadataChecksTest {
   }
 
   @Test
-  void checkDuringAnInFlightRequest_waitsForTheNextRequest() throws Exception {
+  void metadataCheckWhileRequestIsInFlight_waitsForTheNextRequest() throws Exception {
     var early = check(MetadataCheck.CURRENT, "t");
     var first = request();
     var late = check(MetadataCheck.CURRENT, "t");
@@ -148,7 +148,7 @@ class MetadataChecksTest {
   }
 
   @Test
-  void slowChangeOfOneTopic_doesNotDelayChecksOfOthers() throws Exception {
+  void slowUpdateOfOneTopic_doesNotDelayMetadataChecksOfOtherTopics() throws Exception {
     CompletableFuture<Map<String, WhenceException>> large;
     synchronized (topics) {
       large = check(MetadataCheck.CURRENT, "large");

@@ -22,7 +22,7 @@ class RereadBackoffTest {
   }
 
   @Test
-  void unchangedPartitionWithoutSize_isRereadNineTimesOnTheFirstDayAndThenFive() {
+  void unchangedPartitionOfUnknownSize_isRereadNineTimesOnFirstDayThenFiveTimesDaily() {
     assertThat(rereadsInOneDay(RereadBackoff::intervals)).isEqualTo(9);
     assertThat(rereadsInOneDay(RereadBackoff::intervals)).isEqualTo(5);
   }

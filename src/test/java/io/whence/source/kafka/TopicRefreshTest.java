@@ -244,7 +244,7 @@ class TopicRefreshTest {
   }
 
   @Test
-  void closeWhileAReplicaIsOpening_doesNotReportTheRefreshAsEnded() {
+  void closeWhileReplicaIsOpening_reportsRefreshThreadAsStillRunning() {
     unreachable.set(false);
     disk.acquireUninterruptibly();
     refresh.start();

@@ -33,7 +33,8 @@ final class Backfill implements PartitionFeed {
   private final long fetchedSinceNanos;
 
   /**
-   * Set only by a Fetch response, so that the leader has checked a resumed range for divergence.
+   * Set only after a Fetch response. This ensures that the leader has checked the chunk for
+   * divergence, even if it was fully downloaded before a restart.
    */
   private volatile boolean complete;
 
@@ -78,7 +79,10 @@ final class Backfill implements PartitionFeed {
     return capped;
   }
 
-  /** Returns whether a truncation or deletion has made the staged records unusable. */
+  /**
+   * Returns whether a truncation or deletion has made the chunk's downloaded (staged) records
+   * unusable.
+   */
   boolean isObsolete() {
     return rejected
         || truncations != replica.truncations()

@@ -25,9 +25,11 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the offsets from which replicas need a backfill. A partition is checked again when its
- * demand grows, its log is truncated or its first offset moves. Thread safety: the indexer thread
- * writes; any thread may read.
+ * Finds the offsets from which replicas need a backfill, which extends a replica to older offsets.
+ * A partition is checked again when queries request an earlier time, its log is truncated or its
+ * first offset moves. Thread safety: the indexer thread writes; any thread may read.
+ *
+ * <p>The head of a partition is the range of leader offsets before the replica's first offset.
  */
 public final class BackfillPlanner {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
@@ -167,9 +169,10 @@ public final class BackfillPlanner {
   }
 
   /**
-   * Plans the backfill of partitions for which ListOffsets found no record at the requested time.
-   * That result does not bound the timestamps of the unindexed records. Such a partition therefore
-   * indexes its last records, back to the first one that has their largest timestamp.
+   * Plans the backfill of partitions for which ListOffsets found no record at or after the
+   * requested time. That result does not bound the timestamps of the unindexed records. The planner
+   * therefore backfills the last records of such a partition, back to the first record that has the
+   * largest timestamp among them.
    */
   private void planTails(List<Lookup> idle, Map<FollowedPartition, OptionalLong> plan) {
     List<Lookup> lookups = new ArrayList<>();

@@ -3,7 +3,8 @@ package io.whence.source.kafka.index;
 import io.whence.source.IndexProgress;
 
 /**
- * The whole range that a partition backfills, newest chunk first. The meter counts fetched offsets.
+ * The range of older offsets to add to a partition's replica. It is fetched in chunks, newest
+ * first. The meter counts fetched offsets.
  */
 record BackfillRange(long startOffset, long endOffset, DownloadMeter meter) {
   private static final long MIN_CHUNK = 1 << 12;
@@ -17,7 +18,10 @@ record BackfillRange(long startOffset, long endOffset, DownloadMeter meter) {
     return new BackfillRange(offset, endOffset, meter);
   }
 
-  /** Restarts the rate measurement, so that it excludes the offsets staged before a restart. */
+  /**
+   * Restarts the rate measurement, so that it excludes the offsets that were downloaded (staged)
+   * before a restart.
+   */
   BackfillRange resumed(long staged) {
     return new BackfillRange(startOffset, endOffset, new DownloadMeter(staged, System.nanoTime()));
   }

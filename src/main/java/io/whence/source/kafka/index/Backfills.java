@@ -23,11 +23,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs backfills on a fetcher of their own, so that they never delay new records. Thread safety:
- * the indexer thread writes; progress and warnings are thread-safe.
+ * Runs backfills, which extend replicas to older offsets. They use a dedicated fetcher, so that
+ * they never delay new records. Each chunk is downloaded into a staging log and then prepended to
+ * its replica. Thread safety: the indexer thread writes; progress and warnings are thread-safe.
  */
 public final class Backfills {
-  /** Bounds the open staging logs. */
+  /** Limits the number of open staging logs. */
   private static final int MAX_RUNNING = 256;
 
   private final BackfillPlanner planner;

@@ -14,13 +14,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Stores the state of on-demand indexing as {@link CheckpointLines}. An unreadable file counts as
- * empty, which costs at most a repeated download. Callers serialize their writes.
+ * Stores the state of on-demand indexing as {@link CheckpointLines}. An unreadable file is treated
+ * as empty, which costs at most a repeated download. Callers serialize their writes.
  *
  * <pre>
  * TOPIC_ID/index-from    fromMs
  * TOPIC_ID/index-usage   pinned(0|1) usedMs backfilledBytes; absent in directories of older releases
- * index-primed           topicId fromMs, for each topic with a lookup outside the index
+ * index-primed           topicId fromMs, for each topic that had a lookup of unindexed offsets
  * index-pinned           topicName fromMs, for each index that an operator started
  * </pre>
  */
@@ -31,7 +31,8 @@ record DemandFiles(Path directory) {
   private static final String PINNED = "index-pinned";
 
   /**
-   * Reads a topic's stored demand. If it has no time of last use, {@code nowMs} is used instead.
+   * Reads the stored start time and usage of a topic's index. If no last-use time is stored, {@code
+   * nowMs} is used instead.
    */
   Optional<Stored> read(TopicId topic, long nowMs) {
     if (!Files.exists(directory.resolve(topic.toString()).resolve(FROM))) {
@@ -99,7 +100,7 @@ record DemandFiles(Path directory) {
         pinned.put(line.text(0), line.number(1, IndexDemand.LOG_END));
       }
     } catch (IOException | CorruptFileException e) {
-      // The indexer rewrites the file from the pins of the existing topics.
+      // The indexer rewrites the file from the indexes that are currently pinned.
     }
     return pinned;
   }

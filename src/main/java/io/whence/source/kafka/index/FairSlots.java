@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Divides the backfill slots evenly between topics. */
+/** Divides a limited number of concurrent backfills (slots) evenly between topics. */
 final class FairSlots {
   private FairSlots() {}
 

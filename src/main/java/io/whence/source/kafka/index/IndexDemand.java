@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The topics and times that should be indexed, according to the settings and past queries.
  * Thread-safe; only {@link #partitionCount} does I/O.
+ *
+ * <p>A topic's demand is the time from which it should be indexed. An index is pinned if an
+ * operator started it; a pinned index never expires.
  */
 public final class IndexDemand {
   /** The start time of an index that covers only new records. */
@@ -125,8 +128,8 @@ public final class IndexDemand {
   }
 
   /**
-   * Returns an ID that belongs to no topic, so that nodes of older releases forward the entry and
-   * otherwise ignore it.
+   * Returns the key that marks a topic as pinned in {@link #export}. The key is not a real topic
+   * ID, so nodes of older releases forward the entry and otherwise ignore it.
    */
   private static TopicId pinKey(TopicId topic) {
     UUID id = topic.uuid();
@@ -143,7 +146,8 @@ public final class IndexDemand {
         if (exported.containsKey(pinKey(topic.id()))) {
           demand.pinned = true;
         }
-        demand.admitted = ALL_PARTITIONS; // A new owner is warm only once it has all its replicas.
+        demand.admitted =
+            ALL_PARTITIONS; // A node that takes over partitions needs all their replicas.
       }
     }
   }
@@ -173,7 +177,7 @@ public final class IndexDemand {
     topics.putIfAbsent(topic, demand);
   }
 
-  /** Returns when a topic's index is dropped unless it is queried. */
+  /** Returns when a topic's index will be dropped if no further query arrives. */
   OptionalLong expiresMs(TopicDemand demand) {
     Duration idle = limits.onDemand().idle();
     return demand.pinned || idle.isZero()
@@ -217,7 +221,7 @@ public final class IndexDemand {
     return Math.max(cutoffMs(), start instanceof StartPoint.Earliest ? 0 : requestedMs(topic));
   }
 
-  /** Returns whether a query for this time makes the index cover it. */
+  /** Returns whether a query for this time would extend the index back to that time. */
   public boolean extendsTo(long fromMs) {
     return isOnDemand() && Math.max(0, fromMs) >= cutoffMs();
   }

@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * @param retention the age beyond which records are not indexed
  * @param bytesPerSecond the rate shared by catch-up, backfill and compaction checks
- * @param scanBytes the default budget of a request for scans outside the index
+ * @param scanBytes the default number of bytes that one request may fetch to scan unindexed offsets
  * @param onDemand applies only to {@code start=on-demand}
  */
 public record IndexLimits(
@@ -19,9 +19,10 @@ public record IndexLimits(
     long scanBytes,
     OnDemand onDemand) {
   /**
-   * The limits for indexes that queries start.
+   * The limits for indexes that are created on demand by queries.
    *
-   * @param afterLookups the requests per hour that the brokers serve before a topic is indexed
+   * @param afterLookups the number of lookups per hour, served by the brokers, at which a topic
+   *     gets indexed
    * @param maxBackfillBytes the maximum number of bytes that queries may cause to be backfilled per
    *     topic
    * @param idle how long an index is kept after its last query; zero for no limit

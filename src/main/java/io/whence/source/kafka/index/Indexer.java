@@ -26,8 +26,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Keeps the replicas in line with the {@link IndexDemand}: it opens queried topics, backfills them
- * and applies index retention. Thread-safe; one background thread does all I/O.
+ * Keeps the replicas consistent with the {@link IndexDemand}. It opens replicas for queried topics,
+ * extends them to older offsets (backfill) and applies index retention. Thread-safe; one background
+ * thread does all I/O.
  */
 public final class Indexer {
   private static final Duration INTERVAL = Duration.ofMillis(500);
@@ -60,7 +61,7 @@ public final class Indexer {
     /** Returns the partitions that have replicas. */
     List<FollowedPartition> partitions();
 
-    /** Returns whether the placement assigns a partition to this node. */
+    /** Returns whether a partition is assigned to this Whence node. */
     boolean owns(TopicId topic, int partition);
 
     /** Opens and releases a topic's replicas to match the demand. */
@@ -104,7 +105,7 @@ public final class Indexer {
     return onDemand;
   }
 
-  /** Registers a watch, which needs the index from its target time. */
+  /** Registers a watch, and requests that the topic be indexed from the watch's target time. */
   public LogWatch watch(FollowedTopic topic, int partition, long targetMs, Runnable listener) {
     topic.identify(partition);
     onDemand.queries().request(topic, targetMs);

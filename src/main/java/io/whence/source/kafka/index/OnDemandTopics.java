@@ -20,9 +20,12 @@ import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
 
 /**
- * Manages the life cycle of on-demand indexes. It opens requested topics at a limited rate, stores
- * their demand, and drops them when they are idle or an operator requests it. Thread-safe; methods
- * that change an index block on file I/O.
+ * Manages the life cycle of on-demand indexes. It opens the replicas of requested topics at a
+ * limited rate, stores each index's start time and usage, and drops indexes when they are idle or
+ * an operator requests it. Thread-safe; methods that change an index block on file I/O.
+ *
+ * <p>An index is pinned if an operator started it. A topic is primed if a queried time has been
+ * recorded for it, from which a later {@code local_only} lookup starts the index.
  */
 public final class OnDemandTopics {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
@@ -50,7 +53,10 @@ public final class OnDemandTopics {
   @GuardedBy("this")
   private Map<TopicId, Long> savedPrimes = Map.of();
 
-  /** The start times of the pinned indexes. They are keyed by name to outlast a topic's ID. */
+  /**
+   * The start times of the pinned indexes. They are keyed by topic name, so that a pin survives the
+   * recreation of its topic.
+   */
   @GuardedBy("this")
   private Map<String, Long> savedPins = Map.of();
 

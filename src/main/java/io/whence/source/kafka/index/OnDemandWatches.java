@@ -12,9 +12,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open watches of an on-demand source. Each watch keeps its topic indexed, and is registered
- * with its partition's replica while that replica exists. Thread-safe; only the indexer calls
- * {@link #update}.
+ * The open watches (subscriptions to new records) of a source that indexes topics on demand. Each
+ * watch keeps its topic indexed, and is registered with its partition's replica while that replica
+ * exists. Thread-safe; only the indexer calls {@link #update}.
  */
 final class OnDemandWatches {
   private static final LogWatch DETACHED = () -> {};

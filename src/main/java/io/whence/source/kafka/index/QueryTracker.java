@@ -10,8 +10,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Turns the queries of an on-demand source into {@link IndexDemand}, and into notices for the other
- * Whence nodes. Thread-safe; no method does I/O, and only the indexer calls {@link #update}.
+ * Tracks the queries of a source that indexes topics on demand. It updates the {@link IndexDemand},
+ * and queues notices that inform the other Whence nodes of those queries. Thread-safe; no method
+ * does I/O, and only the indexer calls {@link #update}.
  */
 public final class QueryTracker {
   private static final int MAX_NOTICES = 100;
@@ -21,8 +22,8 @@ public final class QueryTracker {
   private final LookupHistory history;
   private final Runnable onDemandGrown;
 
-  // The unsent notices, by topic name. There is at most one of each kind per topic, so they need
-  // not be drained on a server without peers.
+  // The unsent notices, by topic name. There is at most one of each kind per topic, so the maps
+  // stay bounded on a standalone server, which never drains them.
   private final Map<String, Notice> usageNotices = new ConcurrentHashMap<>();
   private final Map<String, Notice> primeNotices = new ConcurrentHashMap<>();
 

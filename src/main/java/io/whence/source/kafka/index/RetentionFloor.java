@@ -9,8 +9,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Stores the offset below which index retention deleted a replica's records. Without it, one future
- * timestamp would make backfill download the dropped range again.
+ * Stores the offset below which index retention deleted a replica's records. Without this offset, a
+ * single future-dated record would make the deleted range appear to be within retention, so
+ * backfill would fetch it again.
  */
 final class RetentionFloor {
   private RetentionFloor() {}
@@ -28,7 +29,7 @@ final class RetentionFloor {
                   line.number(0, Long.MAX_VALUE) == log.firstOffset()
                       && line.number(1, Long.MAX_VALUE) >= retention.toMillis());
     } catch (IOException | CorruptFileException e) {
-      return false; // Costs one backfill, after which retention rewrites the file.
+      return false; // At worst, the range is fetched once more and the file is rewritten.
     }
   }
 

@@ -1,8 +1,9 @@
 package io.whence.source.kafka.index;
 
 /**
- * A token bucket for the partitions that start indexing. Each partition needs files and fetcher
- * time, so opening thousands together would make the existing replicas stale. Not thread-safe.
+ * A token bucket that limits the rate at which partitions start being indexed. Each partition needs
+ * files and fetcher time, so opening thousands together would make the existing replicas stale. Not
+ * thread-safe.
  */
 final class StartPacer {
   static final int BURST = 256;

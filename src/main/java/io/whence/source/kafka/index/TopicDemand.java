@@ -3,7 +3,7 @@ package io.whence.source.kafka.index;
 import io.whence.model.TopicId;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The requested coverage and the usage of one on-demand topic's index. Thread-safe. */
+/** The requested start time and the usage of a topic's on-demand index. Thread-safe. */
 final class TopicDemand {
   final String name;
   final TopicId id;
@@ -23,7 +23,7 @@ final class TopicDemand {
    */
   volatile boolean queried;
 
-  /** The partitions below this number may be opened. */
+  /** The number of partitions, counted from partition 0, whose replicas may be opened. */
   volatile int admitted;
 
   /** The fields that are stored on disk. A {@code usedMs} of 0 marks a dropped index. */

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 /**
  * Selects the candidates that are admitted to the Whence cluster. It runs on the leader of the
  * membership consumer group. In a conflict, a current member takes precedence over a new node, and
- * otherwise the older process does. Not thread-safe.
+ * otherwise the node that started earlier takes precedence. Not thread-safe.
  */
 final class Admission {
   private static final Comparator<Candidate> SENIORITY =

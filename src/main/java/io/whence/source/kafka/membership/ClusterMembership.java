@@ -21,6 +21,9 @@ import java.util.function.Supplier;
  * The Whence cluster's membership, maintained through a Kafka consumer group. The last assignment
  * stays in effect while the group coordinator is unreachable. A node that is rejected because of a
  * conflict stays in the group, and is admitted once the conflict is resolved. Thread-safe.
+ *
+ * <p>The placement is the assignment of partitions to Whence nodes. A node is warm once all its
+ * replicas have caught up.
  */
 public final class ClusterMembership implements Cluster {
 
@@ -113,8 +116,9 @@ public final class ClusterMembership implements Cluster {
 
   /**
    * Announces that this node has caught up with a placement, so that previous owners release their
-   * replicas. It has no effect if the placement is outdated or unconfirmed, because the other
-   * members may then expect this node to host additional partitions.
+   * replicas. It has no effect if the placement is outdated, or still includes nodes that were
+   * restored from disk and have not rejoined, because the other members may then expect this node
+   * to host additional partitions.
    */
   public void markWarm(Placement applied) {
     if (confirmed && applied.equals(placement)) {

@@ -23,8 +23,10 @@ import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the group's user data as a zlib stream of {@link DataOutputStream} fields. Readers ignore
- * trailing bytes, so a release can append fields without changing the version.
+ * Encodes the user data of the membership consumer group, that is, each node's JoinGroup metadata
+ * (candidate) and the SyncGroup assignment (roster), as a zlib stream of {@link DataOutputStream}
+ * fields. Readers ignore trailing bytes, so a release can append fields without changing the
+ * version.
  *
  * <pre>
  * candidate: version:i8 nodes demand admitted:bool startedMs:i64 count:i32 (key:utf value:utf)*

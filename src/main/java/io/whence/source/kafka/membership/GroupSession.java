@@ -22,9 +22,9 @@ import org.apache.kafka.common.errors.InvalidSessionTimeoutException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * Runs this node's consumer in the membership group. It does not use static membership, because a
- * new node with the same {@code group.instance.id} would fence the running one. Thread-safe; a
- * single thread runs the session and calls the listener.
+ * Runs this node's consumer in the consumer group that tracks the nodes of a Whence cluster. It
+ * does not use static membership, because a new node with the same {@code group.instance.id} would
+ * fence the running one. Thread-safe; a single thread runs the session and calls the listener.
  */
 final class GroupSession {
   private static final Pattern NO_TOPICS = Pattern.compile("(?!)");

@@ -12,7 +12,8 @@ import java.util.TreeMap;
 
 /**
  * The Whence nodes in the latest roster (the member list of the last rebalance), plus the nodes
- * that left less than the reassign delay ago. Not thread-safe.
+ * that left recently. An absent node keeps its partitions until the reassign delay has elapsed. Not
+ * thread-safe.
  */
 final class KnownNodes {
   private final long delayNanos;

@@ -12,7 +12,8 @@ import java.util.stream.Collectors;
  * @param rejection why the receiving node was not admitted; empty if it was admitted
  * @param nodes the admitted nodes
  * @param demand for each topic that is indexed on demand, the earliest timestamp that any node
- *     indexes. A node that takes over a partition must index from there before it counts as warm.
+ *     indexes. A node that takes over a partition must index from that timestamp before it is
+ *     considered caught up.
  */
 record Roster(String rejection, List<Node> nodes, Map<TopicId, Long> demand) {
   /**

@@ -16,9 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Uses the admin client to list the log end offsets that {@code LogEndClient} declined for one
- * call. It runs on a worker, because recreating the admin client can block. Thread safety:
- * thread-safe.
+ * Lists log end offsets with the admin client, as a fallback for the partitions that {@code
+ * LogEndClient} cannot handle. Each instance serves one client call. Requests are sent from a
+ * worker thread, because recreating the admin client can block. Thread-safe.
  */
 final class AdminLogEnds {
   private static final Position END = new Position.Latest();

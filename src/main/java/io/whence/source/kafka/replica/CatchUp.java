@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Confirms that replicas have reached their leaders' high watermarks. It sends one ListOffsets
  * request per leader, shared with concurrent calls, then waits for the running fetchers to reach
- * those offsets. It never blocks. Thread safety: one thread at a time.
+ * those offsets. It never blocks. Not thread-safe.
  */
 public final class CatchUp {
   static final String FETCH_FAILING = "cannot be fetched: ";
@@ -56,7 +56,7 @@ public final class CatchUp {
     }
   }
 
-  /** {@code leaders} lists the log ends that {@code logEnds} declines. */
+  /** {@code leaders} is the fallback for the partitions that {@code logEnds} cannot handle. */
   public CatchUp(
       Consumer<List<LogEndBatch>> logEnds, Leaders leaders, Duration timeout, BrokerWait wait) {
     this.logEnds = logEnds;
@@ -65,7 +65,7 @@ public final class CatchUp {
     this.adminLogEnds = new AdminLogEnds(leaders, deadline, wait.executor());
   }
 
-  /** Adds a replica that was released but is still open for running requests. */
+  /** Adds a replica that this node no longer hosts, but that is still open for running requests. */
   public void add(FollowedPartition replica) {
     PendingTopic pending =
         pending(replica.partition().topic(), replica.topicId(), 1, number -> replica);
@@ -122,7 +122,10 @@ public final class CatchUp {
     }
   }
 
-  /** Emits the partitions that could not be confirmed. */
+  /**
+   * Runs the check, and emits an error for each partition whose replica could not be confirmed as
+   * up to date.
+   */
   public Uni<Map<TopicPartition, WhenceException>> confirm() {
     if (topics.isEmpty()) {
       return Uni.createFrom().item(failures);
@@ -161,8 +164,8 @@ public final class CatchUp {
     for (int entry = 0; entry < pending.batch.size(); entry++) {
       reached.set(entry, hasReached(pending, entry));
     }
-    // These loops are separate, because atomic writes and clock reads in the first loop would keep
-    // its cache misses from overlapping.
+    // These loops are separate, because atomic writes and clock reads in the first loop would
+    // prevent the CPU from overlapping that loop's cache misses.
     long oldestNanos = startNanos;
     for (int entry = reached.nextSetBit(0); entry >= 0; entry = reached.nextSetBit(entry + 1)) {
       long replaced = pending.states[entry].confirm(startNanos);
@@ -211,7 +214,7 @@ public final class CatchUp {
     // Wake the fetchers afterwards, so that one Fetch request covers all lagging partitions.
     laggingEnds.keySet().forEach(FollowedPartition::wakeFetcher);
     return wait.await(deadline.remaining(), () -> fetches, futures -> futures)
-        // Without a permit, only the partitions that are still behind fail.
+        // If too many requests are waiting, fail only the partitions that still lag.
         .onFailure(BrokerWait::isOverloaded)
         .recoverWithNull()
         .eventually(() -> fetches.forEach(future -> future.complete(null)));

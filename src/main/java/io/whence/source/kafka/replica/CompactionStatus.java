@@ -14,16 +14,22 @@ import java.util.concurrent.TimeUnit;
  * Tracks when a replica was last checked for records that its leader's log cleaner removed.
  *
  * <p>Invariant: the replica holds no record that the leader had already removed at the check time.
- * Thread safety: thread-safe; {@link #ageMs} takes no lock and allocates nothing.
+ * Thread-safe; {@link #ageMs} takes no lock and allocates nothing.
  */
 public final class CompactionStatus {
-  /** The age of a replica that compaction does not affect. */
+  /** The check age reported for a replica whose topic is not compacted. */
   public static final long NOT_COMPACTED = PartitionLogs.NO_AGE;
 
-  /** The age of a replica with records from an earlier run that have not been checked since. */
+  /**
+   * The check age reported for a replica with records from an earlier run that have not been
+   * checked since.
+   */
   public static final long UNCHECKED = PartitionLogs.UNCHECKED;
 
-  /** Replaces the {@link System#nanoTime} of an event that happened before this process started. */
+  /**
+   * A placeholder for the {@link System#nanoTime} of an event that happened before this process
+   * started.
+   */
   public static final long BEFORE_STARTUP = Long.MIN_VALUE;
 
   /**
@@ -37,8 +43,8 @@ public final class CompactionStatus {
   private volatile long checkedNanos;
 
   /**
-   * When the last check ended. A snapshot that may be older than this gets the previous check's
-   * time.
+   * When the last check ended. For a snapshot that may have been taken earlier, the time of the
+   * previous check applies.
    */
   private volatile long completedNanos = System.nanoTime();
 
@@ -61,8 +67,8 @@ public final class CompactionStatus {
   }
 
   /**
-   * Returns the milliseconds since the check time, {@link #NOT_COMPACTED} or {@link #UNCHECKED}. It
-   * holds for every snapshot taken at or after {@code nowNanos}.
+   * Returns the milliseconds since the check time, {@link #NOT_COMPACTED} or {@link #UNCHECKED}.
+   * The result is valid for every snapshot taken at or after {@code nowNanos}.
    */
   public long ageMs(long nowNanos) {
     if (!state.mayBeCompacted) {
@@ -84,7 +90,9 @@ public final class CompactionStatus {
     state.mayBeCompacted = hasMarker;
   }
 
-  /** Returns whether the topic is compacted, or was and the final check is outstanding. */
+  /**
+   * Returns whether the topic is compacted, or was compacted earlier and still needs a final check.
+   */
   public synchronized boolean needsChecks() {
     return state.mayBeCompacted && wasCompacted;
   }
@@ -100,8 +108,8 @@ public final class CompactionStatus {
   }
 
   /**
-   * Records that {@code cleanup.policy} did not include {@code compact} at the given time. If it
-   * did earlier, a final check is still needed.
+   * Records that {@code cleanup.policy} did not include {@code compact} at the given time. If the
+   * policy included it earlier, a final check is still needed.
    */
   public synchronized void policyRetains(long nanos) {
     if (!needsChecks()) {
@@ -143,7 +151,7 @@ public final class CompactionStatus {
 
   /**
    * Calls {@link FollowedLog#prepend}, after moving the check time back to the start of the
-   * backfill. The leader may have removed staged records since they were fetched.
+   * backfill. The leader may have removed some of the backfilled records since they were fetched.
    *
    * @param fetchedSinceNanos when the backfill began, or {@link #BEFORE_STARTUP}
    */

@@ -11,8 +11,9 @@ import io.whence.record.RecordCursor;
 import java.nio.ByteBuffer;
 
 /**
- * Replaces the timestamps of fetched records with their event times, before a replica stores them.
- * It runs outside the log's lock, because it can wait for the Schema Registry. Thread-safe.
+ * Replaces the timestamps of fetched records with their event times (times extracted from the key,
+ * value or a header), before a replica stores them. It runs outside the log's lock, because it can
+ * wait for the Schema Registry. Thread-safe.
  *
  * <p>Invariant: a batch keeps its record timestamps only if it is a transaction marker, or if the
  * log will reject it as corrupt.

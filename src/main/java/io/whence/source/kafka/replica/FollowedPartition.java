@@ -27,8 +27,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local replica of a Kafka partition. It serves lookups only if the leader recently confirmed
- * that it is complete. Reads are thread-safe, and only its fetcher writes.
+ * The local replica of a Kafka partition. It serves lookups only if a recent response from the
+ * leader confirmed that the replica had reached the log end. Reads are thread-safe, and only its
+ * fetcher writes.
  */
 public final class FollowedPartition implements PartitionFeed {
 
@@ -76,8 +77,8 @@ public final class FollowedPartition implements PartitionFeed {
   /**
    * Creates a partition whose fetches are limited until it has caught up.
    *
-   * @param backlogOnly exempts records written since startup, so that the replica catches up at any
-   *     produce rate
+   * @param backlogOnly whether records written since startup are exempt from the limit, so that the
+   *     replica catches up at any produce rate
    */
   public FollowedPartition(
       String source,
@@ -149,7 +150,8 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   /**
-   * Returns the {@link System#nanoTime} at which the current fault began. Undefined without one.
+   * Returns the {@link System#nanoTime} at which the current fault began. The result is undefined
+   * if there is no fault.
    */
   public long failingSinceNanos() {
     return failingSinceNanos;
@@ -168,7 +170,7 @@ public final class FollowedPartition implements PartitionFeed {
     return fetchedSoFar;
   }
 
-  /** Returns the time since the replica was last known to be complete. */
+  /** Returns the time since the replica was last known to be in sync with the leader. */
   public long stalenessMs() {
     return state.stalenessMs(System.nanoTime());
   }
@@ -180,8 +182,9 @@ public final class FollowedPartition implements PartitionFeed {
   /**
    * Returns the current snapshot.
    *
-   * @throws WhenceException if the replica has not caught up or is too stale. The reason is that of
-   *     its fault, except that a retriable fault before catching up becomes {@code NOT_READY}
+   * @throws WhenceException if the replica has not caught up or is too stale. The error reason
+   *     comes from the current replication failure, except that a retriable failure during the
+   *     initial catch-up is reported as {@code NOT_READY}
    */
   LogSnapshot snapshot() {
     return snapshot(System.nanoTime());
@@ -219,7 +222,7 @@ public final class FollowedPartition implements PartitionFeed {
     }
   }
 
-  /** Counts the truncations and restarts of the log, including one that is about to happen. */
+  /** Counts the truncations and resets of the log, including one that is about to happen. */
   public int truncations() {
     return state.truncations();
   }
@@ -260,7 +263,10 @@ public final class FollowedPartition implements PartitionFeed {
             : problem + "; the brokers cannot search by event time, so wait for the index to load");
   }
 
-  /** Returns whether the replica is empty and does not start at the leader's log start. */
+  /**
+   * Returns whether the start offset must be looked up, because the replica is empty and is not
+   * configured to start at the earliest offset.
+   */
   boolean needsStartOffset() {
     return !start.rule().isEarliest() && log.firstOffset() == 0 && log.position().nextOffset() == 0;
   }
@@ -289,7 +295,8 @@ public final class FollowedPartition implements PartitionFeed {
   public FetchPosition position() {
     LogChange change = pendingChange.getAndSet(null);
     if (change != null) {
-      // Confirmations since the change was scheduled do not apply to the truncated log.
+      // The replica may have been marked as caught up since the change was scheduled, but that does
+      // not apply to the truncated log.
       state.lost();
       state.countTruncation();
       run(change);
@@ -324,10 +331,11 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   /**
-   * On a busy broker, every Fetch response confirms the bounds of all idle partitions. Applying
-   * them to each log would cost more than storing the records, so that happens only a few times a
-   * second. The bounds must still be applied periodically, because the log counts responses to
-   * decide when to stop waiting for a missing transaction marker.
+   * Returns whether the same bounds were applied recently and can be skipped. On a busy broker,
+   * every Fetch response confirms the bounds of all idle partitions. Applying them to each log
+   * would cost more than storing the records, so that happens only a few times a second. The bounds
+   * must still be applied periodically, because the log counts responses to decide when to stop
+   * waiting for a missing transaction marker.
    */
   private boolean isRecentlyApplied(FetchedBounds lastBounds) {
     FetchedBounds applied = state.bounds();
@@ -414,7 +422,7 @@ public final class FollowedPartition implements PartitionFeed {
     run(() -> log.truncateTo(Math.min(endOffset, log.endOffset(leaderEpoch))));
   }
 
-  /** Restarts the replica, because the leader's log now starts after it or ends before it. */
+  /** Resets the replica because its fetch offset is outside the leader's log range. */
   @Override
   public void outOfRange() {
     state.lost();

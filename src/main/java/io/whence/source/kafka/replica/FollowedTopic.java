@@ -14,7 +14,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Kafka topic and the replicas that this node has of it. Immutable; the replicas are thread-safe.
+ * A Kafka topic and its local replicas on this Whence node. Immutable; the replicas are
+ * thread-safe.
  */
 public final class FollowedTopic implements PartitionLogs {
   private final String source;
@@ -100,7 +101,7 @@ public final class FollowedTopic implements PartitionLogs {
         newId);
   }
 
-  /** Returns the error for requests once Kafka no longer has this name. */
+  /** Returns the error for requests once Kafka has reported that the topic does not exist. */
   public WhenceException deleted() {
     return WhenceException.of(
         ErrorReason.UNKNOWN_TOPIC,
@@ -151,7 +152,7 @@ public final class FollowedTopic implements PartitionLogs {
   }
 
   @Override
-  public long stalenessMs(int partition, long ofSource) {
+  public long stalenessMs(int partition, long sourceStalenessMs) {
     return hosts(partition) ? partition(partition).stalenessMs() : 0;
   }
 
@@ -206,7 +207,7 @@ public final class FollowedTopic implements PartitionLogs {
     }
 
     @Override
-    public long stalenessMs(int partition, long ofSource) {
+    public long stalenessMs(int partition, long sourceStalenessMs) {
       return topic.hosts(partition) ? topic.states[partition].stalenessMs(nanos) : 0;
     }
   }
@@ -219,7 +220,7 @@ public final class FollowedTopic implements PartitionLogs {
     return byNumber[partition];
   }
 
-  /** Returns the error for a request that needs a replica of a topic that has none. */
+  /** Returns the error for a request that needs a partition's replica when this node has none. */
   public WhenceException notIndexed(int partition) {
     return identify(partition)
         .failure(

@@ -24,14 +24,15 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Finds an upper bound for the timestamps in the {@link UnfollowedHead} of every partial replica,
- * that is, in the leader's records before the replica's first offset. Lookups of later times can
- * then ignore those records. A pass runs the {@link HeadSearch} of each replica in rounds. Each
- * round sends one ListOffsets request per leader for all its partitions. Confined to the executor's
+ * Finds an upper bound for the timestamps in the {@link UnfollowedHead} (the head) of every replica
+ * that starts after the leader's log start. The head consists of the leader's records before the
+ * replica's first offset. Lookups of later times can then ignore those records. Each call to {@link
+ * #check} starts a pass, which runs the {@link HeadSearch} of each replica in rounds. Each round
+ * sends one ListOffsets request per leader for all its partitions. Confined to the executor's
  * single thread.
  */
 public final class HeadBoundProber {
-  /** Exceeds the rounds that any search needs, provided that the replica does not grow. */
+  /** More rounds than any search needs, provided that the replica does not grow. */
   private static final int MAX_ROUNDS = 150;
 
   private final Leaders leaders;
@@ -39,7 +40,7 @@ public final class HeadBoundProber {
   private final Executor executor;
   private final Duration timeout;
 
-  /** The searches of the replicas that have an unfollowed head. */
+  /** The searches of the replicas that have a head. */
   private Map<FollowedPartition, Pass> searches = new IdentityHashMap<>();
 
   /** The partitions whose request failed, which wait for the next pass. */
@@ -70,7 +71,7 @@ public final class HeadBoundProber {
    */
   private record Pass(HeadSearch search, long largestMs, int truncations) {}
 
-  /** One partition's timestamp in a round. */
+  /** The timestamp to look up for one partition in a round. */
   private record Probe(FollowedPartition partition, Pass pass, long ms) {}
 
   /** Starts a pass over the incomplete searches, unless one is running. Does not block. */

@@ -3,18 +3,20 @@ package io.whence.source.kafka.replica;
 import java.util.OptionalLong;
 
 /**
- * Finds the lowest timestamp that is later than every record in a partial replica's unfollowed
- * head, by probing the leader with ListOffsets.
+ * Finds the lowest timestamp that is later than every record in a partition's head, by probing the
+ * leader with ListOffsets. The head consists of the leader's records before the first offset of the
+ * local replica.
  *
- * <p>A timestamp is proven only if the leader returns an offset at or after the end of the head.
- * The leader searches the first segment that could contain the timestamp, so it would have found a
- * matching record in the head first. An empty result proves nothing, because that one segment may
- * have no visible match. The search therefore never probes beyond the replica's largest timestamp.
+ * <p>A timestamp is proven to be such a bound only if the leader returns an offset at or after the
+ * end of the head. The leader searches the first segment that could contain the timestamp, so it
+ * would have found a matching record in the head first. An empty result proves nothing, because
+ * that one segment may have no visible match. The search therefore never probes beyond the
+ * replica's largest timestamp.
  *
  * <p>The first few rounds prove a loose bound, and a binary search then tightens it. After an empty
  * result, the search probes lower timestamps. It probes higher ones again when the replica has
- * grown, after a backoff that starts at one pass and doubles. Invariant: a proven bound stays true.
- * Not thread-safe.
+ * grown, after a backoff that starts at one pass (one periodic run of {@link HeadBoundProber}) and
+ * doubles. Invariant: a proven bound remains valid. Not thread-safe.
  */
 final class HeadSearch {
   private static final long LOOSE_STEP_MS = 15_000;
@@ -55,12 +57,12 @@ final class HeadSearch {
    * Starts a search.
    *
    * @param endOffset the exclusive end of the head
-   * @param provenMs the bound that is already proven, or {@link Long#MAX_VALUE}
+   * @param initialBoundMs the bound that is already proven, or {@link Long#MAX_VALUE}
    * @param firstMs the timestamp of the replica's first record
    */
-  HeadSearch(long endOffset, long provenMs, long firstMs) {
+  HeadSearch(long endOffset, long initialBoundMs, long firstMs) {
     this.endOffset = endOffset;
-    this.provenMs = provenMs;
+    this.provenMs = initialBoundMs;
     this.firstMs = firstMs;
   }
 

@@ -20,8 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * A topic's logs. A partition without a caught-up replica gets a snapshot that has only its log
- * bounds, from ListOffsets. Immutable.
+ * Provides log snapshots for a topic's partitions. For a partition without a caught-up local
+ * replica, the snapshot contains only the start and end offsets that ListOffsets returned.
+ * Immutable.
  */
 public final class LeaderBounds implements PartitionLogs {
   private final FollowedTopic topic;

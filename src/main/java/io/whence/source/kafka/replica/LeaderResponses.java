@@ -12,8 +12,8 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads leader responses after a {@code BrokerWait}. A response that is still pending has timed
- * out.
+ * Reads the responses of partition leaders after a {@code BrokerWait} has finished waiting for
+ * them. A response that is still pending is treated as timed out.
  */
 public final class LeaderResponses {
   private LeaderResponses() {}

@@ -20,7 +20,8 @@ public interface Leaders {
   /**
    * Sends one ListOffsets request per leader. The futures fail after the timeout.
    *
-   * @param positions earliest, latest, the largest timestamp, or at or after a non-negative time
+   * @param positions what to look up in each partition: the earliest offset, the latest offset, the
+   *     largest timestamp, or the first record at or after a non-negative time
    */
   Map<TopicPartition, CompletableFuture<LeaderOffset>> listOffsets(
       Map<TopicPartition, Position> positions, IsolationLevel isolation, Duration timeout);

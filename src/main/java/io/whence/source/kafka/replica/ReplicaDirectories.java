@@ -12,7 +12,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The layout of a source's directory: {@code TOPIC_ID/TOPIC-PARTITION}. */
+/**
+ * Locates and deletes replica directories. Within a source's directory, each replica is stored in
+ * {@code TOPIC_ID/TOPIC-PARTITION}.
+ */
 public final class ReplicaDirectories {
   private static final String TRASH = "deleted";
 
@@ -23,7 +26,8 @@ public final class ReplicaDirectories {
   }
 
   /**
-   * Returns the partitions of a topic that are on disk, after finishing an interrupted deletion.
+   * Returns the partitions of a topic that are on disk, after completing any deletion that a crash
+   * interrupted.
    */
   public static List<Integer> stored(Path root, TopicId id, String topic) throws IOException {
     Path directory = root.resolve(id.toString());

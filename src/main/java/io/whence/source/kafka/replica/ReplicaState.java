@@ -9,10 +9,12 @@ import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that a lookup reads about a replica, in one object so that it costs one cache miss.
+ * Holds all the state that a lookup reads about a replica. It is kept in one object, so that
+ * reading it costs one CPU cache miss.
  *
- * <p>Invariant: if a reader rejects the replica as too stale, the next confirmation detects that it
- * was stale, so that its watchers are notified. Thread safety: thread-safe.
+ * <p>A confirmation records that the replica had all of the leader's records at a given time.
+ * Invariant: if a reader rejects the replica as too stale, the next confirmation detects this, so
+ * that the replica's watchers are notified. Thread-safe.
  */
 final class ReplicaState {
   private static final AtomicLongFieldUpdater<ReplicaState> AS_OF_NANOS =
@@ -93,14 +95,14 @@ final class ReplicaState {
   }
 
   /**
-   * Returns whether the log has reached a leader's end offset. It has not if it was last fetched in
-   * an earlier leader epoch.
+   * Returns whether the log has reached a leader's end offset. The result is false if the log was
+   * last fetched in an earlier leader epoch.
    */
   boolean hasReached(long leaderEnd, int epoch) {
     return leaderEpoch >= epoch && endOffset >= leaderEnd;
   }
 
-  /** Counts the truncations and restarts of the log, including one that is about to happen. */
+  /** Counts the truncations and resets of the log, including one that is about to happen. */
   int truncations() {
     return truncations;
   }
@@ -109,7 +111,10 @@ final class ReplicaState {
     TRUNCATIONS.incrementAndGet(this);
   }
 
-  /** Returns whether the replica has reached the leader's end since startup or {@link #lost}. */
+  /**
+   * Returns whether the replica has reached the leader's end since startup, or since the last call
+   * to {@link #lost}.
+   */
   boolean isCaughtUp() {
     return caughtUp;
   }
@@ -147,8 +152,8 @@ final class ReplicaState {
   }
 
   /**
-   * Like {@link #reached}, from any thread. It has no effect before the replica has caught up, or
-   * if a later time is known.
+   * Like {@link #reached}, but may be called from any thread. It has no effect before the replica
+   * has caught up, or if a later time is known.
    *
    * @return the replaced time, or {@code nanos} if nothing changed
    */

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /**
  * Finds the offset at which a replica restarts after an out-of-range fetch. It uses the same start
- * rule as for a new replica, and has at most one request in flight. Thread-safe.
+ * setting as a new replica, and has at most one request in flight. Thread-safe.
  */
 public final class ResetOffsetLookup {
   private final StartOffsets rule;

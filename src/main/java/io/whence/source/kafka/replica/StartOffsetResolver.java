@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes partitions to the fetchers once their start offset is known. An existing replica, or one
- * with {@code start=earliest}, is passed on immediately. Any other needs a ListOffsets request
- * first. Thread-safe.
+ * with {@code start=earliest}, is passed on immediately. Any other partition needs a ListOffsets
+ * request first. Thread-safe.
  *
- * <p>Invariants: a partition without a leader is not listed, each partition has at most one lookup
- * in flight, and a failed lookup waits for the next {@link #lookUpOffsets}.
+ * <p>Invariants: no ListOffsets request is sent for a partition without a leader, each partition
+ * has at most one lookup in flight, and a failed lookup waits for the next {@link #lookUpOffsets}.
  */
 public final class StartOffsetResolver implements Follower {
   private final Leaders leaders;
@@ -40,7 +40,7 @@ public final class StartOffsetResolver implements Follower {
   @GuardedBy("this")
   private final Set<FollowedPartition> inFlight = new HashSet<>();
 
-  /** {@code executor} handles the responses, which involves file access. */
+  /** {@code executor} runs the response handlers, which access files. */
   public StartOffsetResolver(
       Leaders leaders, StartOffsets startOffsets, Follower fetchers, Executor executor) {
     this.leaders = leaders;

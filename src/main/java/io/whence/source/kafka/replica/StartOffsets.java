@@ -31,7 +31,8 @@ public final class StartOffsets {
   /**
    * The first offset of a replica.
    *
-   * @param provenMs a timestamp that is later than every earlier record, if one is known
+   * @param provenMs a timestamp that is greater than that of every record below {@code offset}, if
+   *     one is known
    */
   record StartPosition(long offset, OptionalLong provenMs) {}
 
@@ -56,7 +57,10 @@ public final class StartOffsets {
     return startPositions;
   }
 
-  /** Lists the ends first, so that the timestamp search covers any record written in between. */
+  /**
+   * Finds the first record at or after a time, falling back to the log end. The log end offsets are
+   * listed first, so that a record written between the two requests is not skipped.
+   */
   private Map<TopicPartition, CompletableFuture<StartPosition>> since(
       Collection<TopicPartition> partitions, long sinceMs) {
     Map<TopicPartition, CompletableFuture<LeaderOffset>> ends =

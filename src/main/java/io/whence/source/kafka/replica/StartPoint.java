@@ -13,12 +13,12 @@ public sealed interface StartPoint {
   record Latest() implements StartPoint {}
 
   /**
-   * Starts at the log end once queries need the topic's index, and then backfills to the queried
-   * times.
+   * Starts at the log end once queries need the topic's index, and then fetches older records back
+   * to the queried times.
    */
   record OnDemand() implements StartPoint {}
 
-  /** Never starts. Nothing is indexed or stored, and the brokers serve every query. */
+  /** Disables replication. Nothing is indexed or stored, and the brokers serve every query. */
   record Never() implements StartPoint {}
 
   /** Returns whether all topics are indexed from startup. */

@@ -7,13 +7,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records when Kafka last reported a topic's ID and partition count, and whether Kafka has since
- * reported the topic as deleted or recreated. Times are {@link System#nanoTime} values. Thread
- * safety: thread-safe; reads take no lock.
+ * reported the topic as deleted or recreated. Times are {@link System#nanoTime} values.
+ * Thread-safe; reads take no lock.
  */
 public final class TopicStatus {
   /**
-   * Metadata changes reach the brokers at different times. An invalid topic therefore becomes valid
-   * again only if Kafka still reports its ID this long after the last contradicting response.
+   * Metadata changes reach the brokers at different times. A topic that was reported as deleted or
+   * recreated therefore becomes valid again only if Kafka still returns its ID this long after the
+   * last such report.
    */
   private static final long PROPAGATION_NANOS = TimeUnit.SECONDS.toNanos(2);
 

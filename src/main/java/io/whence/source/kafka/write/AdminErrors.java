@@ -9,7 +9,10 @@ import java.util.Map;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthorizationException;
 
-/** Maps AdminClient failures to the errors that the embedded source reports. */
+/**
+ * Maps AdminClient failures to Whence errors, using the same error reasons as Whence's built-in log
+ * store (the embedded source).
+ */
 final class AdminErrors {
   private AdminErrors() {}
 

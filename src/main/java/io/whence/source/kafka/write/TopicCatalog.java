@@ -4,7 +4,7 @@ import io.whence.model.TopicId;
 import io.whence.source.kafka.replica.FollowedTopic;
 import java.util.Optional;
 
-/** The topics that this node serves. Thread safety: thread-safe. */
+/** The topics that this node serves. Thread-safe. */
 public interface TopicCatalog {
   Optional<FollowedTopic> find(String name);
 

@@ -14,8 +14,9 @@ import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 
 /**
- * Combines the trims of one call into as few DeleteRecords requests as possible, because each
- * request waits for the follower replicas. Not thread-safe.
+ * Combines the trims (deletions of the records before an offset) of one client call into as few
+ * DeleteRecords requests as possible, because each request waits for the follower replicas. Not
+ * thread-safe.
  */
 final class TrimBatch {
   private final String source;

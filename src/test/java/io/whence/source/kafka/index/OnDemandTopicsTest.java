@@ -138,7 +138,7 @@ class OnDemandTopicsTest {
   }
 
   @Test
-  void indexOfAnOlderRelease_resumesWithAFullIdlePeriod() throws IOException {
+  void indexWrittenByOlderRelease_isRestoredWithFreshIdleTimeout() throws IOException {
     FollowedTopic topic = topics.add("orders", 3);
     Path files = Files.createDirectory(directory.resolve(topic.id().toString()));
     Files.writeString(files.resolve("index-from"), "0\n1\n" + FROM_MS + "\n");
@@ -158,7 +158,7 @@ class OnDemandTopicsTest {
   }
 
   @Test
-  void regularQueries_postponeTheExpiryAndAreReportedToPeersWithTheSameStartTime() {
+  void regularQueries_postponeIndexExpiryAndAreReportedToPeersWithSameStartTime() {
     FollowedTopic topic = topics.add("orders", 3);
     onDemand.queries().request(topic, FROM_MS);
     for (int i = 0; i < 3; i++) {
@@ -178,7 +178,7 @@ class OnDemandTopicsTest {
   }
 
   @Test
-  void peerNoticeArrivingAfterADrop_doesNotRestartTheIndex() throws IOException {
+  void peerUsageNoticeAfterIndexIsDropped_doesNotRestartTheIndex() throws IOException {
     FollowedTopic topic = topics.add("orders", 3);
     Notice notice = new Notice("orders", FROM_MS, true);
     onDemand.queries().receive(topic, notice);
@@ -216,7 +216,7 @@ class OnDemandTopicsTest {
   }
 
   @Test
-  void demandMergedOnANewNode_keepsPinnedIndexesPinned(@TempDir Path other) throws IOException {
+  void indexStateReceivedFromPeer_keepsPinnedIndexesPinned(@TempDir Path other) throws IOException {
     FollowedTopic pinned = topics.add("pinned", 1);
     FollowedTopic queried = topics.add("queried", 1);
     onDemand.start(pinned, 0);

@@ -69,7 +69,7 @@ class CatchUpTest {
   }
 
   @Test
-  void replica_isConfirmedOnlyAfterReachingTheLeadersLogEnd() {
+  void catchUp_succeedsOnlyAfterReplicaReachesLeaderLogEnd() {
     assertThat(failure()).isEmpty();
     leaders.log(NAME).add(40);
     assertThat(failure()).as("not fetched yet").contains(ErrorReason.LEADER_UNAVAILABLE);
@@ -79,7 +79,7 @@ class CatchUpTest {
 
   /** ListOffsets uses topic names, so a lower end within one epoch indicates a recreated topic. */
   @Test
-  void logEndBelowTheLastFetchedHighWatermark_failsTheConfirmation() {
+  void catchUp_leaderLogEndBelowLastFetchedHighWatermark_fails() {
     leaders.log(NAME).end = 0;
     long before = partition.stalenessMs();
 
@@ -89,7 +89,7 @@ class CatchUpTest {
   }
 
   @Test
-  void logEndFromAnEarlierLeaderEpoch_failsTheConfirmation() {
+  void catchUp_logEndFromEarlierLeaderEpoch_fails() {
     partition.unchanged(new FetchedBounds(0, 3, 3, FakeLeaders.EPOCH + 1, System.nanoTime()));
     leaders.log(NAME).end = 1_000;
     assertThat(failure()).contains(ErrorReason.LEADER_UNAVAILABLE);
@@ -98,7 +98,7 @@ class CatchUpTest {
   }
 
   @Test
-  void noBrokerWaitPermit_failsWithOverloadedWithoutSendingListOffsets() {
+  void tooManyRequestsWaitingForBrokers_failsWithOverloadedWithoutSendingListOffsets() {
     wait.permits().drainPermits();
 
     assertThat(failure()).contains(ErrorReason.OVERLOADED);
@@ -115,7 +115,7 @@ class CatchUpTest {
   }
 
   @Test
-  void confirmationOfAStaleReplica_notifiesItsWatchers() {
+  void catchUpOfStaleReplica_notifiesItsWatchers() {
     TopicPartition name = new TopicPartition("stale", 0);
     FollowedPartition stale = replicas.make(name);
     leaders.log(name);
@@ -132,7 +132,7 @@ class CatchUpTest {
   }
 
   @Test
-  void confirmationOfAWholeTopic_failsOnlyLaggingAndUnindexedPartitions() {
+  void catchUpOfWholeTopic_failsOnlyLaggingAndUnindexedPartitions() {
     TopicPartition lagging = new TopicPartition("t", 2);
     FollowedPartition replica = replicas.make(lagging);
     TestPartitions.catchUp(replica, leaders.log(lagging), FakeLeaders.EPOCH);

@@ -53,15 +53,15 @@ class CompactionStatusTest {
   }
 
   @Test
-  void compactionEnabledLater_measuresTheCheckAgeFromTheLastPollWithoutCompaction()
-      throws IOException {
+  void compactionEnabledLater_checkAgeStartsWhenTopicWasLastSeenUncompacted() throws IOException {
     status.policyRetains(at(10));
     status.policyCompacts();
     assertThat(status.ageMs(at(40))).isEqualTo(30_000);
   }
 
   @Test
-  void restartOfAFormerlyCompactedReplica_isUncheckedUntilTheFinalCheck() throws IOException {
+  void formerlyCompactedReplicaAfterRestart_isUncheckedUntilFinalCompactionCheck()
+      throws IOException {
     status.policyCompacts();
     status.checked(at(10), 1);
     restart();
@@ -76,7 +76,7 @@ class CompactionStatusTest {
   }
 
   @Test
-  void backfill_movesTheCheckTimeBackAndRejectsACheckThatMissedTheAddedRecords()
+  void backfill_rewindsCompactionCheckTimeAndInvalidatesCheckThatMissedAddedRecords()
       throws IOException {
     status.policyCompacts();
     status.checked(at(20), 1);
@@ -90,7 +90,7 @@ class CompactionStatusTest {
   }
 
   @Test
-  void backfillStagedBeforeARestart_requiresAnotherCompactionCheck() throws IOException {
+  void backfillDownloadedBeforeRestart_requiresAnotherCompactionCheck() throws IOException {
     status.policyCompacts();
     status.checkedFinally(at(20), 1);
     backfill(BEFORE_STARTUP);

@@ -79,7 +79,7 @@ class FollowedPartitionTest {
 
   /** A Fetch response was in flight when the truncation was scheduled. */
   @Test
-  void truncatedReplica_failsWithNotReadyUntilRefetchedDespiteEarlierConfirmations() {
+  void truncatedReplica_failsWithNotReadyUntilRefetchedEvenIfPreviouslyInSync() {
     int before = partition.truncations();
     assertThat(partition.refetchFrom(0)).isTrue();
     assertThat(partition.refetchFrom(0)).as("a truncation is pending").isFalse();
@@ -138,7 +138,7 @@ class FollowedPartitionTest {
 
   /** A recovered leader's first response has the records, and only the next confirms the end. */
   @Test
-  void staleReplicaConfirmed_notifiesWatchersOnceItServes() {
+  void staleReplicaBackInSync_notifiesWatchersOnceItCanServeLookups() {
     TopicPartition name = new TopicPartition("late", 0);
     FakeLeaders.Log leader = leaders.log(name);
     FollowedPartition staleReplica = replicas.make(name);
@@ -158,7 +158,7 @@ class FollowedPartitionTest {
   }
 
   @Test
-  void initialCatchUp_notifiesWatchersOnceItServes() {
+  void initialCatchUp_notifiesWatchersOnceReplicaCanServeLookups() {
     TopicPartition name = new TopicPartition("new", 0);
     FollowedPartition newReplica = replicas.make(name);
     List<Boolean> notifications = new ArrayList<>();
@@ -208,7 +208,7 @@ class FollowedPartitionTest {
   }
 
   @Test
-  void slowWriteHoldingTheLogLock_doesNotBlockWhenReached() throws Exception {
+  void slowWriteHoldingTheLogLock_doesNotBlockRegisteringAnOffsetWaiter() throws Exception {
     FetchedBounds bounds = new FetchedBounds(1, 3, 3, 0, System.nanoTime());
     Thread fetcher = new Thread(() -> partition.unchanged(bounds));
     fetcher.start();

@@ -59,7 +59,7 @@ class HeadBoundProberTest {
   }
 
   @Test
-  void severalPartialReplicas_getALooseBoundInOneSharedRoundAndAnExactBoundLater() {
+  void severalPartialReplicas_getApproximateTimestampBoundInOneRequestAndExactBoundLater() {
     List<FollowedPartition> all =
         IntStream.range(0, 5)
             .mapToObj(
@@ -105,7 +105,7 @@ class HeadBoundProberTest {
   }
 
   @Test
-  void failingLeader_isRetriedInTheNextPassWhileOthersContinue() {
+  void failingLeader_isRetriedInTheNextCheckWhileOtherLeadersAreStillProbed() {
     FakeLeaders.Log log = leaders.log(A).add(10, 20, 30);
     FollowedPartition a = replicas.following(A, log, 2);
     leaders.log(B).add(10, 20, 30);
@@ -125,7 +125,7 @@ class HeadBoundProberTest {
   }
 
   @Test
-  void logRestartedDuringAProbe_ignoresTheResult() {
+  void replicaResetDuringListOffsetsRequest_ignoresTheResponse() {
     FakeLeaders.Log log = leaders.log(A).add(10, 20, 30, 40, 50);
     FollowedPartition partition = replicas.following(A, log, 2);
     HeadBoundProber headProber = headProber(List.of(partition));
@@ -181,7 +181,7 @@ class HeadBoundProberTest {
   }
 
   @Test
-  void unindexedRecordsNewerThanTheReplica_areProbedAtMostOncePerPass() {
+  void unindexedRecordsWithLaterTimestampsThanReplica_areProbedAtMostOncePerCheck() {
     FakeLeaders.Log log = leaders.log(A);
     for (long i = 0; i < 500; i++) {
       log.add(1_000_000 + i * 1_000);

@@ -11,7 +11,7 @@ class HeadSearchTest {
   private static final long BASE_MS = 1_700_000_000_000L;
 
   @Test
-  void orderedLog_findsALooseBoundInOneRoundAndThenTheExactBound() {
+  void orderedLog_findsApproximateTimestampBoundInOneRequestAndThenExactBound() {
     FakeLeaders.Log log = new FakeLeaders.Log();
     for (int i = 0; i < 100; i++) {
       log.add(BASE_MS + i * 1_000L);
@@ -27,7 +27,7 @@ class HeadSearchTest {
   }
 
   @Test
-  void unindexedRecordNewerThanTheReplica_findsNoBoundUntilANewerRecordArrives() {
+  void unindexedRecordNewerThanReplica_findsNoTimestampBoundUntilNewerRecordArrives() {
     FakeLeaders.Log log = new FakeLeaders.Log().add(1_000, 9_000, 2_000, 3_000);
     SearchRun run = new SearchRun(log, 2);
     run.runToCompletion();
@@ -46,7 +46,7 @@ class HeadSearchTest {
   }
 
   @Test
-  void unindexedRecordsWithoutTimestamps_haveABoundOfZero() {
+  void unindexedRecordsWithoutTimestamps_haveTimestampUpperBoundOfZero() {
     FakeLeaders.Log log = new FakeLeaders.Log().add(-1, -1, 5_000, 6_000);
     SearchRun run = new SearchRun(log, 2);
     run.runToCompletion();
@@ -55,7 +55,7 @@ class HeadSearchTest {
   }
 
   @Test
-  void existingLooseBound_isTightenedToTheExactBound() {
+  void approximateTimestampBound_isTightenedToTheExactBound() {
     FakeLeaders.Log log = new FakeLeaders.Log().add(1_000, 1_500, 2_000, 90_000);
     SearchRun run = new SearchRun(log, 2);
     run.search.proven(1_800);
@@ -74,7 +74,7 @@ class HeadSearchTest {
   }
 
   @Test
-  void randomLogs_boundIsNeverTooLowAndIsExactIfListOffsetsFindsEveryRecord() {
+  void randomLogs_timestampBoundIsNeverTooLowAndIsExactIfListOffsetsFindsEveryRecord() {
     long seed = System.nanoTime();
     System.out.println("HeadSearchTest seed " + seed);
     Random random = new Random(seed);

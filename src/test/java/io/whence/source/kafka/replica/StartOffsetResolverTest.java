@@ -92,7 +92,7 @@ class StartOffsetResolverTest {
   }
 
   @Test
-  void startAge_beginsAtTheFirstRecentRecordAndBoundsTheSkippedTimestamps() {
+  void startAtRelativeTime_beginsAtFirstRecentRecordAndStoresBoundOfSkippedTimestamps() {
     StartPoint point = new StartPoint.Ago(Duration.ofSeconds(10));
     leaders.log(A).add(80_000, 85_000, 90_000, 70_000);
     leaders.log(C).add(89_999);
