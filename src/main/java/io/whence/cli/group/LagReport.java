@@ -1,6 +1,6 @@
 package io.whence.cli.group;
 
-import com.google.common.template.Enums;
+import com.google.common.base.Enums;
 import io.whence.cli.options.Client;
 import io.whence.cli.options.ScanBudgetOption;
 import io.whence.cli.output.CallFailedException;
