@@ -58,7 +58,7 @@ class ConfiguredSources implements SourcePlan {
             config.groups(),
             shared,
             ClusterSettings.options(config, name, kafka))
-        .committingAs(EventTimeSettings.commitName(config.kafka(), name));
+        .withTransactionalIdsOf(EventTimeSettings.transactionalIdSourceName(config.kafka(), name));
   }
 
   private Path dataDirectorySibling(String suffix) {

@@ -38,7 +38,7 @@ final class GroupMaintenance implements AutoCloseable {
       String source, EmbeddedGroupOffsets groups, GroupsConfig config, GroupMetrics metrics) {
     GroupMaintenance maintenance = new GroupMaintenance(source, groups, metrics);
     groups.warnings().forEach(warning -> metrics.warned(source, warning));
-    metrics.update(groups.figures());
+    metrics.update(groups.offsetCounts());
     maintenance.schedule(config.expiryInterval(), "expire", maintenance::expire);
     maintenance.schedule(config.compactionInterval(), "compact", maintenance::compact);
     return maintenance;
@@ -80,7 +80,7 @@ final class GroupMaintenance implements AutoCloseable {
 
   private void compact() throws IOException {
     metrics.compacted(groups.compact());
-    metrics.update(groups.figures());
+    metrics.update(groups.offsetCounts());
   }
 
   /**

@@ -114,7 +114,7 @@ final class KafkaLifecycle implements SourceLifecycle {
    * Makes this source use the transactional IDs of another source on the same Kafka cluster, so
    * that the conditional commits of the two sources fence each other.
    */
-  KafkaLifecycle committingAs(String otherSource) {
+  KafkaLifecycle withTransactionalIdsOf(String otherSource) {
     commitName = otherSource;
     return this;
   }
@@ -162,7 +162,7 @@ final class KafkaLifecycle implements SourceLifecycle {
                     metrics.watchCluster(
                         name, cluster, membership.orElseThrow().replicationFactor()));
     KafkaGroupOffsets offsets =
-        KafkaGroupOffsets.open(groupOptions(client), opened.clients(), sharing(opened));
+        KafkaGroupOffsets.open(groupOptions(client), opened.clients(), sharingOptions(opened));
     groups = offsets;
     lagPoller = config.lagInterval().isZero() ? null : lagPoller(opened, offsets);
     return opened;
@@ -212,7 +212,7 @@ final class KafkaLifecycle implements SourceLifecycle {
         : Optional.of(new EventTimeIndex(setting.get(), decoder()));
   }
 
-  private Optional<SharingOptions> sharing(KafkaSource opened) {
+  private Optional<SharingOptions> sharingOptions(KafkaSource opened) {
     if (readOnly) {
       return Optional.empty();
     }
@@ -235,7 +235,7 @@ final class KafkaLifecycle implements SourceLifecycle {
         resources.clock(),
         committer,
         config.transactions() ? KafkaGroupOptions.defaultTransactionPrefix(commitName) : "",
-        new KafkaGroupOptions.RequestMemory(
+        new KafkaGroupOptions.RequestCacheLimits(
             groupsConfig.requestWindow(), groupsConfig.maxRequests()));
   }
 

@@ -86,12 +86,12 @@ final class LookupWarmUp {
   void register() {
     // In the other modes, these lookups would load indexes that no client has requested.
     if (config.mode() == PreloadOptions.Mode.ALL && config.warmUp().toMillis() > 0) {
-      readiness.awaitWarmUp(this::startOrPoll);
+      readiness.awaitWarmUp(this::startOrCheckFinished);
     }
   }
 
-  private synchronized boolean startOrPoll() {
-    if (!started && !awaitsReplicas()) {
+  private synchronized boolean startOrCheckFinished() {
+    if (!started && !shouldWaitForReplicas()) {
       Optional<Topic> largest =
           sources.sources().catalog().all().stream()
               .flatMap(source -> candidates(source).stream())
@@ -101,7 +101,7 @@ final class LookupWarmUp {
       largest.ifPresent(
           topic -> new NamedThreads("whence-warm-up").newThread(() -> run(topic)).start());
     }
-    return done || deadline().isOver();
+    return done || deadline().isExpired();
   }
 
   /**
@@ -109,7 +109,7 @@ final class LookupWarmUp {
    * The wait is needed because a source that indexes topics on demand reports ready before its
    * replicas have caught up. It lasts at most half of the configured warm-up time.
    */
-  private boolean awaitsReplicas() {
+  private boolean shouldWaitForReplicas() {
     return deadline().remainingMs() > config.warmUp().toMillis() / 2
         && sources.healthByName().values().stream()
             .map(SourceHealth::partitions)
@@ -154,7 +154,7 @@ final class LookupWarmUp {
       long oldestMs = timestampMs(topic, new Position.Earliest());
       long newestMs = timestampMs(topic, new Position.MaxTimestamp());
       int calls = 0;
-      for (; calls < CALLS && sources.isServing() && !deadline().isOver(); calls++) {
+      for (; calls < CALLS && sources.isServing() && !deadline().isExpired(); calls++) {
         server.resolve(
             topic.source.name(), topic.name, topic.partitions, oldestMs, newestMs, calls);
       }

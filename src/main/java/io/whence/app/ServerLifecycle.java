@@ -65,7 +65,7 @@ class ServerLifecycle {
   }
 
   void onStart(@Observes StartupEvent event, LookupWarmUp warmUp, HttpApiServer http) {
-    health.begin();
+    health.markStarting();
     CallErrors.onLateFailure(failure -> LOG.error("a call failed after it had ended", failure));
     List<String> problems =
         EnvironmentChecks.problems(

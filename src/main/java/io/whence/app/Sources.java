@@ -102,7 +102,7 @@ class Sources implements SourceStates {
   }
 
   private LogSource open(SourceLifecycle lifecycle) throws Exception {
-    LogSource source = openOrExplain(lifecycle);
+    LogSource source = openWithSettingInErrors(lifecycle);
     LOG.infof(
         "source opened: source=%s kind=%s topics=%s",
         source.name(), source.kind(), source.isFollower() ? "pending" : source.topics().size());
@@ -110,7 +110,7 @@ class Sources implements SourceStates {
     return source;
   }
 
-  private static LogSource openOrExplain(SourceLifecycle lifecycle) throws Exception {
+  private static LogSource openWithSettingInErrors(SourceLifecycle lifecycle) throws Exception {
     try {
       return lifecycle.open();
     } catch (IOException | RuntimeException e) {

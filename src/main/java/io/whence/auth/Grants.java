@@ -34,7 +34,7 @@ public final class Grants {
    * Returns whether the principal has {@code lookup} on every topic of a source, or on every group,
    * depending on {@code type}.
    */
-  public boolean showsAll(Resource.Type type, String source) {
+  public boolean allowsLookupOnAll(Resource.Type type, String source) {
     return Stream.of(grants)
         .anyMatch(
             grant ->

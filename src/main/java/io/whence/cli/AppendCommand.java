@@ -153,12 +153,12 @@ final class AppendCommand implements Callable<Integer> {
 
   private int report(AppendResponse.Builder results) {
     if (output.json()) {
-      output.document(results);
+      output.printJson(results);
     } else {
       printAppended(results);
     }
     boolean failed = results.getResultsList().stream().anyMatch(AppendResult::hasError);
-    return failed ? ExitCode.SOME_FAILED : ExitCode.ANSWERED;
+    return failed ? ExitCode.SOME_FAILED : ExitCode.SUCCESS;
   }
 
   private void printAppended(AppendResponse.Builder results) {
@@ -171,7 +171,7 @@ final class AppendCommand implements Callable<Integer> {
         appended += result.getRange().getEndOffset() - result.getRange().getStartOffset();
       }
     }
-    output.echo("appended " + TopicWords.count(appended, "record") + describeOffsets(results));
+    output.info("appended " + TopicWords.count(appended, "record") + describeOffsets(results));
     failures.printFailures(output);
   }
 

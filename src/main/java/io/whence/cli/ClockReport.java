@@ -106,7 +106,7 @@ record ClockReport(String spec, List<ClockSample> samples) {
   }
 
   private static Cell cell(long ms) {
-    String text = TimeDisplay.distance(ms);
+    String text = TimeDisplay.formatSignedDuration(ms);
     return ms >= -MINUTE_MS && ms < MINUTE_MS ? Cell.of(text) : new Cell(text, TextStyle.YELLOW);
   }
 
@@ -172,9 +172,9 @@ record ClockReport(String spec, List<ClockSample> samples) {
       partition.addProperty("sampledCount", sample.recordCount());
       List<Difference> sorted = sample.differences();
       if (!sorted.isEmpty()) {
-        partition.addProperty("minDifferenceMs", text(sorted, 0));
-        partition.addProperty("medianDifferenceMs", text(sorted, sorted.size() / 2));
-        partition.addProperty("maxDifferenceMs", text(sorted, sorted.size() - 1));
+        partition.addProperty("minDifferenceMs", differenceMsText(sorted, 0));
+        partition.addProperty("medianDifferenceMs", differenceMsText(sorted, sorted.size() / 2));
+        partition.addProperty("maxDifferenceMs", differenceMsText(sorted, sorted.size() - 1));
       }
       JsonObject unusable = new JsonObject();
       sample.unusable().forEach(unusable::addProperty);
@@ -187,7 +187,7 @@ record ClockReport(String spec, List<ClockSample> samples) {
     return report;
   }
 
-  private static String text(List<Difference> sorted, int index) {
+  private static String differenceMsText(List<Difference> sorted, int index) {
     return String.valueOf(sorted.get(index).ms());
   }
 }

@@ -52,11 +52,11 @@ final class CreateCommand implements Callable<Integer> {
     try (Client client = server.connect()) {
       CreateTopicResponse response = client.log(log -> log.createTopic(request));
       if (output.json()) {
-        output.document(response);
+        output.printJson(response);
       } else {
         output.line("created " + TopicWords.of(response.getTopic()));
       }
-      return ExitCode.ANSWERED;
+      return ExitCode.SUCCESS;
     }
   }
 }

@@ -46,11 +46,11 @@ final class DeleteCommand implements Callable<Integer> {
     try (Client client = server.connect()) {
       DeleteTopicResponse response = client.log(log -> log.deleteTopic(request));
       if (output.json()) {
-        output.document(response);
+        output.printJson(response);
       } else {
         output.line("deleted " + TopicWords.of(response.getTopic()));
       }
-      return ExitCode.ANSWERED;
+      return ExitCode.SUCCESS;
     }
   }
 }

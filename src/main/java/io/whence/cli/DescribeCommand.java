@@ -79,7 +79,7 @@ final class DescribeCommand implements Callable<Integer> {
           Optional.ofNullable(eventTime).map(spec -> ClockReport.of(client, response, spec));
       if (output.json()) {
         clocks.ifPresentOrElse(
-            report -> report.printJson(output, response), () -> output.document(response));
+            report -> report.printJson(output, response), () -> output.printJson(response));
       } else {
         new DescribeTables(output, times).print(response);
         clocks.ifPresent(report -> report.print(output));
@@ -90,7 +90,7 @@ final class DescribeCommand implements Callable<Integer> {
           response.getPartitionsList().stream()
               .anyMatch(
                   partition -> partition.hasError() || partition.getTimestampReport().hasError());
-      return failed ? ExitCode.SOME_FAILED : ExitCode.ANSWERED;
+      return failed ? ExitCode.SOME_FAILED : ExitCode.SUCCESS;
     }
   }
 

@@ -79,7 +79,9 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
           inMemory(partition),
           time(health.hasMinTimestampMs(), health.getMinTimestampMs()),
           time(health.hasMaxTimestampMs(), health.getMaxTimestampMs()),
-          health.getMaxDisorderMs() == 0 ? "" : TimeDisplay.span(health.getMaxDisorderMs()),
+          health.getMaxDisorderMs() == 0
+              ? ""
+              : TimeDisplay.formatDuration(health.getMaxDisorderMs()),
           notes(partition));
     }
     return table;

@@ -88,14 +88,14 @@ final class IndexCommand {
                   + " Kafka source has start=on-demand");
         }
         if (dryRun && output.json()) {
-          output.document(description.getIndex());
+          output.printJson(description.getIndex());
         } else if (dryRun) {
           output.line(estimate(description.getIndex()));
         } else {
           confirm(description.getIndex());
           start(client, fromMs);
         }
-        return ExitCode.ANSWERED;
+        return ExitCode.SUCCESS;
       }
     }
 
@@ -135,7 +135,7 @@ final class IndexCommand {
               .build();
       StartIndexResponse response = client.log(log -> log.startIndex(request));
       if (output.json()) {
-        output.document(response);
+        output.printJson(response);
       } else {
         String topic = DisplayText.printable(response.getTopic().getTopic());
         output.line(
@@ -167,14 +167,14 @@ final class IndexCommand {
       try (Client client = server.connect()) {
         DropIndexResponse response = client.log(log -> log.dropIndex(request));
         if (output.json()) {
-          output.document(response);
+          output.printJson(response);
         } else {
           output.line(
               "dropped the index of " + DisplayText.printable(response.getTopic().getTopic()));
           output.note(
               "repeated lookups, a histogram or an open watch will cause it to be indexed again");
         }
-        return ExitCode.ANSWERED;
+        return ExitCode.SUCCESS;
       }
     }
   }

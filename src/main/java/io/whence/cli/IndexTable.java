@@ -73,7 +73,7 @@ record IndexTable(OutputOptions output, TimeDisplay times) {
             replica.getNodeId(),
             available ? state(replica.getIndex().getState()) : "unavailable",
             Cells.number(replica.hasLagOffsetCount(), replica.getLagOffsetCount()),
-            Cells.span(replica.hasStalenessMs(), replica.getStalenessMs()),
+            Cells.duration(replica.hasStalenessMs(), replica.getStalenessMs()),
             progress(replica.getIndex()));
         if (!available) {
           problems.putIfAbsent(replica.getNodeId(), replica.getProblem());

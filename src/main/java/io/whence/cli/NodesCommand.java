@@ -38,13 +38,13 @@ final class NodesCommand implements Callable<Integer> {
     try (Client client = server.connect()) {
       ListNodesResponse response = client.cluster(cluster -> cluster.listNodes(request));
       if (output.json()) {
-        output.document(response);
+        output.printJson(response);
       } else if (output.format() == Format.csv) {
         printCsv(response.getNodesList());
       } else {
         printTable(response.getNodesList());
       }
-      return ExitCode.ANSWERED;
+      return ExitCode.SUCCESS;
     }
   }
 
@@ -90,11 +90,11 @@ final class NodesCommand implements Callable<Integer> {
           name(node),
           node.getAddress(),
           node.getZone(),
-          new TextTable.Cell(Cells.words(node.getState(), "NODE_STATE_"), stateStyle),
+          new TextTable.Cell(Cells.enumLabel(node.getState(), "NODE_STATE_"), stateStyle),
           Cells.number(node.hasReplicaCount(), node.getReplicaCount()),
           Cells.number(node.hasWarmingReplicaCount(), node.getWarmingReplicaCount()),
           Cells.number(node.hasLagOffsetCount(), node.getLagOffsetCount()),
-          Cells.span(node.hasMaxStalenessMs(), node.getMaxStalenessMs()));
+          Cells.duration(node.hasMaxStalenessMs(), node.getMaxStalenessMs()));
     }
     output.table(table);
     nodes.stream()

@@ -70,7 +70,7 @@ final class OffsetTimeCommand implements Callable<Integer> {
         }
       }
       if (output.json()) {
-        output.document(response);
+        output.printJson(response);
       } else if (output.format() == Format.csv) {
         new LookupCsv(output, times).print(response);
       }
@@ -100,7 +100,7 @@ final class OffsetTimeCommand implements Callable<Integer> {
             TextTable.right("requested"),
             TextTable.left("outcome"),
             TextTable.right("offset"),
-            TextTable.left(output.clock() + " (" + times.zoneName() + ")"),
+            TextTable.left(output.timeColumnHeading() + " (" + times.zoneName() + ")"),
             TextTable.left("notes"));
     if (result.hasError()) {
       tally.failed(result.getTopic(), result.getPartition(), result.getError());

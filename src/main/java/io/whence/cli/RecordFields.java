@@ -59,7 +59,7 @@ final class RecordFields {
     return fields.stream()
         .distinct()
         .limit(MAX_FIELDS)
-        .map(field -> DisplayText.cut(field, MAX_COLUMNS))
+        .map(field -> DisplayText.truncate(field, MAX_COLUMNS))
         .toList();
   }
 

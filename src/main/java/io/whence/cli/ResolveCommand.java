@@ -117,7 +117,7 @@ final class ResolveCommand implements Callable<Integer> {
     Tally tally = new Tally();
     response.getResultsList().forEach(result -> ResolveTable.count(result, tally));
     switch (output.format()) {
-      case json -> output.document(response);
+      case json -> output.printJson(response);
       case csv -> new LookupCsv(output, display).print(response);
       case kafka, spark -> {
         SeekOffsets offsets = new SeekOffsets();
@@ -129,7 +129,7 @@ final class ResolveCommand implements Callable<Integer> {
         response
             .getResultsList()
             .forEach(
-                result -> table.print(response, result, query.isolationWords(), position.note()));
+                result -> table.print(response, result, query.isolationLabel(), position.note()));
       }
     }
     BoundedResults.printCaveat(response.getResultsList().stream().map(BoundedResults::of), output);

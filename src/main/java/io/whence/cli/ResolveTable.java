@@ -48,7 +48,9 @@ record ResolveTable(OutputOptions output, TimeDisplay times) {
             .replaceFirst("^POSITION_KIND_", "")
             .toLowerCase(Locale.ROOT);
     String target =
-        result.hasTargetTimestampMs() ? " " + times.moment(result.getTargetTimestampMs()) : "";
+        result.hasTargetTimestampMs()
+            ? " " + times.textWithUtcAndEpoch(result.getTargetTimestampMs())
+            : "";
     output.line(
         DisplayText.printable(result.getTopic()) + ": " + kind.replace('_', ' ') + target,
         TextStyle.BOLD);
@@ -69,7 +71,7 @@ record ResolveTable(OutputOptions output, TimeDisplay times) {
             TextTable.right("partition"),
             TextTable.left("outcome"),
             TextTable.right("offset"),
-            TextTable.left(output.clock() + " (" + times.zoneName() + ")"),
+            TextTable.left(output.timeColumnHeading() + " (" + times.zoneName() + ")"),
             TextTable.right("distance"),
             TextTable.right("log start"),
             TextTable.right("log end"),
@@ -82,7 +84,7 @@ record ResolveTable(OutputOptions output, TimeDisplay times) {
               ? new Cell(String.valueOf(answer.getOffset()), TextStyle.BOLD)
               : Cells.none(),
           Cells.time(answer.getRecord(), times),
-          answer.hasDistanceMs() ? TimeDisplay.distance(answer.getDistanceMs()) : "",
+          answer.hasDistanceMs() ? TimeDisplay.formatSignedDuration(answer.getDistanceMs()) : "",
           answer.hasBounds() ? answer.getBounds().getLogStartOffset() : Cells.none(),
           answer.hasBounds() ? answer.getBounds().getEndOffset() : Cells.none(),
           Cells.notes(

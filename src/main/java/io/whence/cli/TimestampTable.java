@@ -117,7 +117,7 @@ record TimestampTable(OutputOptions output, TimeDisplay times) {
 
   private static String disorderEffect(TimestampReport report) {
     return "window ranges include other records; up to "
-        + TimeDisplay.span(report.getMaxDisorderMs())
+        + TimeDisplay.formatDuration(report.getMaxDisorderMs())
         + " late";
   }
 }

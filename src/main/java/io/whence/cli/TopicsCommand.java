@@ -44,7 +44,7 @@ final class TopicsCommand implements Callable<Integer> {
     try (Client client = server.connect()) {
       ListTopicsResponse response = client.log(log -> log.listTopics(request));
       if (output.json()) {
-        output.document(response);
+        output.printJson(response);
       } else if (output.format() == Format.csv) {
         CsvTable csv = CsvTable.start(output, "source,topic,partitions,topic_id");
         for (TopicSummary topic : response.getTopicsList()) {
@@ -55,7 +55,7 @@ final class TopicsCommand implements Callable<Integer> {
       } else {
         print(response);
       }
-      return ExitCode.ANSWERED;
+      return ExitCode.SUCCESS;
     }
   }
 
@@ -110,7 +110,7 @@ final class TopicsCommand implements Callable<Integer> {
             + DisplayText.printable(source.getName())
             + (kind.equals(source.getName()) ? "" : " (" + kind + ")")
             + ": "
-            + state.ink().paint(state.text(), output.colour())
+            + state.style().paint(state.text(), output.colour())
             + ", "
             + topics
             + (topics == 1 ? " topic" : " topics")
@@ -122,7 +122,7 @@ final class TopicsCommand implements Callable<Integer> {
             .filter(volume -> volume.getLastDayBytes() > 0)
             .map(
                 volume ->
-                    Cells.words(volume.getPurpose(), "DOWNLOAD_PURPOSE_")
+                    Cells.enumLabel(volume.getPurpose(), "DOWNLOAD_PURPOSE_")
                         + " "
                         + ByteSizes.format(volume.getLastDayBytes()))
             .collect(Collectors.joining(", "));

@@ -61,14 +61,14 @@ final class TrimCommand implements Callable<Integer> {
     try (Client client = server.connect()) {
       TrimLogResponse response = client.log(log -> log.trimLog(request));
       if (output.json()) {
-        output.document(response);
+        output.printJson(response);
       }
       boolean failed = false;
       for (TrimResult result : response.getResultsList()) {
         failed |= result.hasError();
         print(result);
       }
-      return failed ? ExitCode.SOME_FAILED : ExitCode.ANSWERED;
+      return failed ? ExitCode.SOME_FAILED : ExitCode.SUCCESS;
     }
   }
 

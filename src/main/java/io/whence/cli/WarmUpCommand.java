@@ -71,7 +71,7 @@ final class WarmUpCommand implements Callable<Integer> {
         runAll("--server", address, "--format", format);
       }
       run("topics", "--format", "nonsense");
-      return ExitCode.ANSWERED;
+      return ExitCode.SUCCESS;
     } finally {
       server.shutdownNow();
     }

@@ -77,14 +77,14 @@ final class WatchCommand implements Callable<Integer> {
     TimeDisplay display = times.display();
     long endNanos = System.nanoTime() + maxWait.toNanos();
     if (!time.note().isEmpty()) {
-      output.echo(time.note());
+      output.info(time.note());
     }
     if (output.wasGiven("--timeout")) {
       output.warn("--timeout does not limit the wait; use --for DURATION");
     }
     try (Client client = server.connect()) {
       WatchSession session =
-          new WatchSession(request(client, time), output, display, query.isolationWords());
+          new WatchSession(request(client, time), output, display, query.isolationLabel());
       int reconnects = 0;
       while (true) {
         long reportedBefore = session.reportedCount();
@@ -143,7 +143,7 @@ final class WatchCommand implements Callable<Integer> {
                         + " '"
                         + text
                         + "': expected a duration from "
-                        + TimeDisplay.span(minimum.toMillis())
+                        + TimeDisplay.formatDuration(minimum.toMillis())
                         + " to 365d, such as 10s"));
   }
 

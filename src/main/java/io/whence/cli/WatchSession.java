@@ -84,11 +84,11 @@ final class WatchSession {
     hasStarted = true;
     useAbsoluteTimes(started);
     if (output.json()) {
-      output.documentLine(event);
+      output.printJsonLine(event);
       return;
     }
     Set<String> targets = new TreeSet<>();
-    started.getTargetTimestampMsList().forEach(ms -> targets.add(times.moment(ms)));
+    started.getTargetTimestampMsList().forEach(ms -> targets.add(times.textWithUtcAndEpoch(ms)));
     output.line("watching " + String.join(", ", targets), TextStyle.BOLD);
     output.line(
         "  source "
@@ -128,7 +128,7 @@ final class WatchSession {
       tally.failed(partition.getTopic(), answer.getPartition(), answer.getError());
     }
     if (output.json()) {
-      output.documentLine(event);
+      output.printJsonLine(event);
     } else if (answer.getOutcome() == Outcome.OUTCOME_FOUND) {
       output.line(
           times.text(event.getServerTimeMs())
@@ -136,7 +136,7 @@ final class WatchSession {
               + DisplayText.printable(partitionName)
               + ": offset "
               + answer.getOffset()
-              + record(answer));
+              + describeRecord(answer));
     } else {
       output.line(
           times.text(event.getServerTimeMs())
@@ -147,16 +147,16 @@ final class WatchSession {
     }
   }
 
-  private String record(TimestampAnswer answer) {
+  private String describeRecord(TimestampAnswer answer) {
     if (!answer.getRecord().hasTimestampMs()) {
       return "";
     }
     return ", "
-        + output.clock()
+        + output.timeColumnHeading()
         + " "
         + times.text(answer.getRecord().getTimestampMs())
         + " ("
-        + TimeDisplay.distance(answer.getDistanceMs())
+        + TimeDisplay.formatSignedDuration(answer.getDistanceMs())
         + ")"
         + (answer.getFutureTimestamp() ? ", future" : "")
         + (answer.getStartCut() ? ", older records deleted" : "");
@@ -165,7 +165,7 @@ final class WatchSession {
   private void onProgress(WatchTimestampResponse event) {
     WatchProgress progress = event.getProgress();
     if (output.json()) {
-      output.documentLine(event);
+      output.printJsonLine(event);
     } else {
       output.line(
           times.text(event.getServerTimeMs())
@@ -188,7 +188,7 @@ final class WatchSession {
               .setReachedCount(tally.found())
               .setFailedCount(tally.resultCount() - tally.found())
               .build();
-      output.documentLine(event.toBuilder().setDone(totals).build());
+      output.printJsonLine(event.toBuilder().setDone(totals).build());
     } else {
       output.line(tally.found() + " of " + partitionCount + " partitions reached", TextStyle.BOLD);
       tally.printFailures(output);

@@ -152,7 +152,7 @@ public final class Whence implements Runnable {
             .execute(args);
     err.flush();
     // Do not report success if writing the output failed.
-    return out.checkError() && exitCode == ExitCode.ANSWERED ? ExitCode.SOME_FAILED : exitCode;
+    return out.checkError() && exitCode == ExitCode.SUCCESS ? ExitCode.SOME_FAILED : exitCode;
   }
 
   private static int execute(ParseResult parsed) {

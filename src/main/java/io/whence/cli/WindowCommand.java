@@ -62,7 +62,7 @@ final class WindowCommand implements Callable<Integer> {
       if (exactness.exact()) {
         response = new ExactScan(client, output).complete(request, response);
       }
-      window.notes().forEach(output::echo);
+      window.notes().forEach(output::info);
       int exitCode = print(response, display);
       staleness(request, response, callMs).print(output);
       return exitCode;
@@ -90,7 +90,7 @@ final class WindowCommand implements Callable<Integer> {
     Tally tally = new Tally();
     response.getResultsList().forEach(result -> WindowTable.count(result, tally));
     switch (output.format()) {
-      case json -> output.document(response);
+      case json -> output.printJson(response);
       case csv -> new LookupCsv(output, display).print(response);
       case kafka, spark -> {
         SeekOffsets offsets = new SeekOffsets();
@@ -101,7 +101,7 @@ final class WindowCommand implements Callable<Integer> {
         WindowTable table = new WindowTable(output, display);
         response
             .getResultsList()
-            .forEach(result -> table.print(response.getSource(), result, query.isolationWords()));
+            .forEach(result -> table.print(response.getSource(), result, query.isolationLabel()));
       }
     }
     BoundedResults.printCaveat(response.getResultsList().stream().map(BoundedResults::of), output);

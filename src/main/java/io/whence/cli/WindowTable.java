@@ -59,7 +59,7 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
 
   private TextTable table(WindowQueryResult result) {
     boolean oneDay =
-        times.isOneDay(result.getFromMs(), Math.max(result.getFromMs(), result.getToMs() - 1));
+        times.isSameDay(result.getFromMs(), Math.max(result.getFromMs(), result.getToMs() - 1));
     String dayOrZone = oneDay ? times.day(result.getFromMs()) : times.zoneName();
     TextTable table =
         new TextTable(
@@ -133,7 +133,7 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
 
   private Cell time(RecordInfo record, boolean oneDay) {
     return record.hasTimestampMs() && oneDay
-        ? Cell.of(times.clock(record.getTimestampMs()))
+        ? Cell.of(times.timeOfDay(record.getTimestampMs()))
         : Cells.time(record, times);
   }
 }

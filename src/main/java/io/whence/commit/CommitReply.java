@@ -36,12 +36,13 @@ public final class CommitReply {
   }
 
   /** Creates a reply whose results arrive when the commits are durable. */
-  public static CommitReply later(CompletionStage<List<CommitResult>> results, boolean replayed) {
-    return later(results, () -> replayed);
+  public static CommitReply deferred(
+      CompletionStage<List<CommitResult>> results, boolean replayed) {
+    return deferred(results, () -> replayed);
   }
 
   /** Creates a reply for which {@code replayed} is only known together with the results. */
-  public static CommitReply later(
+  public static CommitReply deferred(
       CompletionStage<List<CommitResult>> results, BooleanSupplier replayed) {
     CompletableFuture<List<CommitResult>> known = results.toCompletableFuture();
     return new CommitReply(known, replayed, known.thenAccept(done -> {}));

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param commitTimeMs the time of the last commit; negative if unknown
  * @param expiryMs the expiry time stored in the commit; negative for none
  * @param id the topic ID stored in the commit; null for none
- * @param fence the highest writer epoch committed so far; negative for none
+ * @param highestWriterEpoch the highest writer epoch committed so far; negative for none
  * @param changePosition the position in the offsets topic of the last record that changed the
  *     offset; negative if unknown
  */
@@ -25,7 +25,7 @@ public record CommittedOffset(
     long commitTimeMs,
     long expiryMs,
     @Nullable TopicId id,
-    long fence,
+    long highestWriterEpoch,
     long changePosition) {
 
   public OptionalInt leaderEpoch() {
@@ -41,7 +41,7 @@ public record CommittedOffset(
   }
 
   public OptionalLong writerEpoch() {
-    return fence < 0 ? OptionalLong.empty() : OptionalLong.of(fence);
+    return highestWriterEpoch < 0 ? OptionalLong.empty() : OptionalLong.of(highestWriterEpoch);
   }
 
   /** Returns whether the offset belongs to a deleted topic with the same name. */
@@ -56,7 +56,7 @@ public record CommittedOffset(
   public boolean isSameChange(CommittedOffset other) {
     return nextOffset == other.nextOffset
         && changePosition == other.changePosition
-        && fence == other.fence
+        && highestWriterEpoch == other.highestWriterEpoch
         && topicId().equals(other.topicId());
   }
 }

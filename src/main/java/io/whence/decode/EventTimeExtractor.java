@@ -63,7 +63,7 @@ public final class EventTimeExtractor {
       return Unusable.MISSING;
     }
     if (decoder.isEmpty()) {
-      return RecordDecoder.namesSchema(data, headers, inKey)
+      return RecordDecoder.hasSchemaId(data, headers, inKey)
           ? Unusable.NEEDS_REGISTRY
           : fromJson(data);
     }

@@ -65,7 +65,7 @@ public final class RecordDecoder {
   }
 
   /** Returns whether decoding a key or value needs a registry. */
-  static boolean namesSchema(byte[] data, List<SourceRecord.Header> headers, boolean isKey) {
+  static boolean hasSchemaId(byte[] data, List<SourceRecord.Header> headers, boolean isKey) {
     for (SourceRecord.Header header : headers) {
       if (header.value() != null && header.key().equals(isKey ? KEY_HEADER : VALUE_HEADER)) {
         return true;

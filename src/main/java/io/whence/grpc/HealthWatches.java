@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class HealthWatches implements ServerInterceptor {
   private static final String WATCH = "grpc.health.v1.Health/Watch";
 
-  private final Set<EndableCall<?, ?>> open = ConcurrentHashMap.newKeySet();
+  private final Set<InterceptedServerCall<?, ?>> open = ConcurrentHashMap.newKeySet();
   private volatile boolean draining;
 
   @Override
@@ -27,12 +27,12 @@ public final class HealthWatches implements ServerInterceptor {
     if (!call.getMethodDescriptor().getFullMethodName().equals(WATCH)) {
       return next.startCall(call, headers);
     }
-    EndableCall<Q, R> watch =
-        new EndableCall<>(call, Context.current(), Context.current().getDeadline());
+    InterceptedServerCall<Q, R> watch =
+        new InterceptedServerCall<>(call, Context.current(), Context.current().getDeadline());
     open.add(watch);
     ServerCall.Listener<Q> listener = next.startCall(watch, headers);
     if (draining) {
-      watch.end(draining()); // The watch was opened after drain().
+      watch.closeWithError(draining()); // The watch was opened after drain().
     }
     return new SimpleForwardingServerCallListener<>(listener) {
       @Override
@@ -52,7 +52,7 @@ public final class HealthWatches implements ServerInterceptor {
   /** Closes current and future watches. Their clients have already been sent NOT_SERVING. */
   public void drain() {
     draining = true;
-    open.forEach(watch -> watch.end(draining()));
+    open.forEach(watch -> watch.closeWithError(draining()));
   }
 
   private static WhenceException draining() {

@@ -32,7 +32,7 @@ final class MessageCount {
    *
    * @throws IOException if the bytes are not a valid message
    */
-  static boolean isTooLarge(Descriptor type, byte[] bytes) throws IOException {
+  static boolean exceedsLimit(Descriptor type, byte[] bytes) throws IOException {
     MessageCount messages = new MessageCount(CodedInputStream.newInstance(bytes));
     messages.add(type, 0);
     return messages.count > LIMIT;

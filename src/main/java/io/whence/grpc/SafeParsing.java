@@ -110,7 +110,7 @@ public final class SafeParsing {
 
     private Parsed<Q> parseWithinLimit(byte[] bytes) throws IOException {
       Descriptor type = type();
-      return type != null && MessageCount.isTooLarge(type, bytes)
+      return type != null && MessageCount.exceedsLimit(type, bytes)
           ? Parsed.tooMany()
           : parseMessage(new ByteArrayInputStream(bytes));
     }

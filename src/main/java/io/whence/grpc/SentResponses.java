@@ -16,13 +16,13 @@ final class SentResponses {
   private final ServerCallStreamObserver<?> client;
   private final UnreadResponses unread;
   private final EventLoop loop;
-  private final Duration stall;
+  private final Duration stallTimeout;
   private final Runnable onStall;
 
   private final AtomicLong unreadBytes = new AtomicLong();
   private volatile boolean closed;
   private long newBytes;
-  private @Nullable Runnable timer;
+  private @Nullable Runnable cancelTimer;
 
   /**
    * Creates a tracker. {@code onStall} runs on the event loop when responses stay unread for {@code
@@ -32,24 +32,25 @@ final class SentResponses {
       ServerCallStreamObserver<?> client,
       UnreadResponses unread,
       EventLoop loop,
-      Duration stall,
+      Duration stallTimeout,
       Runnable onStall) {
     this.client = client;
     this.unread = unread;
     this.loop = loop;
-    this.stall = stall;
+    this.stallTimeout = stallTimeout;
     this.onStall = onStall;
   }
 
   /**
-   * Records that a response was sent. The caller must then call {@link #areRead} or {@link #end}.
+   * Records that a response was sent. The caller must then call {@link #clientHasCaughtUp} or
+   * {@link #end}.
    */
   void sent(int bytes) {
     newBytes += bytes;
   }
 
   /** Returns whether the client has read enough for more responses to be sent. */
-  boolean areRead() {
+  boolean clientHasCaughtUp() {
     if (client.isReady()) {
       newBytes = 0;
       releaseQuota();
@@ -67,14 +68,14 @@ final class SentResponses {
    * Starts the stall timer, unless it is already running. It is cancelled when the client reads.
    */
   void startTimer() {
-    if (timer == null) {
-      timer = loop.schedule(this::onStallTimeout, stall);
+    if (cancelTimer == null) {
+      cancelTimer = loop.schedule(this::onStallTimeout, stallTimeout);
     }
   }
 
   private void onStallTimeout() {
-    timer = null;
-    if (!areRead()) {
+    cancelTimer = null;
+    if (!clientHasCaughtUp()) {
       stopTimer(); // The stream is about to be closed.
       onStall.run();
     }
@@ -111,10 +112,10 @@ final class SentResponses {
   }
 
   private void stopTimer() {
-    Runnable running = timer;
+    Runnable running = cancelTimer;
     if (running != null) {
       running.run();
-      timer = null;
+      cancelTimer = null;
     }
   }
 }

@@ -48,7 +48,8 @@ public final class StreamDeadlines implements ServerInterceptor {
     if (deadline == null) {
       return next.startCall(call, headers);
     }
-    EndableCall<Q, R> endable = new EndableCall<>(call, Context.current(), deadline);
+    InterceptedServerCall<Q, R> endable =
+        new InterceptedServerCall<>(call, Context.current(), deadline);
     if (call.getMethodDescriptor().getType().serverSendsOneMessage()) {
       return next.startCall(endable, headers);
     }
@@ -56,7 +57,8 @@ public final class StreamDeadlines implements ServerInterceptor {
         currentLoop
             .get()
             .schedule(
-                () -> endable.end(CallErrors.deadlineExceeded()), untilShortlyBefore(deadline));
+                () -> endable.closeWithError(CallErrors.deadlineExceeded()),
+                untilShortlyBefore(deadline));
     return new SimpleForwardingServerCallListener<>(next.startCall(endable, headers)) {
       @Override
       public void onCancel() {

@@ -35,7 +35,7 @@ final class StreamedRequest {
    * Counts the request against the connection's memory quota while it is queued. Repeated calls
    * count it once.
    */
-  void hold() {
+  void reserveMemory() {
     if (heldBytes == 0 && !ticket.isRejected()) {
       long bytes = RequestBytes.of(message.getRequest());
       memoryQuota.enter(bytes).ifPresentOrElse(ticket::reject, () -> heldBytes = bytes);

@@ -92,7 +92,9 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
   public void onNext(StreamResolveTimestampRequest message) {
     inbox.add(
         new StreamedRequest(
-            message, dispatcher.admit(streams.operation(), caller), caller.connection().held()));
+            message,
+            dispatcher.admit(streams.operation(), caller),
+            caller.connection().requestMemory()));
     wake();
   }
 
@@ -141,12 +143,12 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     if (ended || cancelled) {
       dropRequests();
     }
-    inbox.forEach(StreamedRequest::hold);
+    inbox.forEach(StreamedRequest::reserveMemory);
   }
 
   /** Requests more messages from gRPC once the client has read the pending responses. */
   private void requestMore() {
-    if (toRequest > 0 && !ended && sent.areRead()) {
+    if (toRequest > 0 && !ended && sent.clientHasCaughtUp()) {
       int count = toRequest;
       toRequest = 0;
       client.request(count);
@@ -176,7 +178,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
               ErrorReason.DRAINING, "the server is shutting down; use another instance"));
     } else if (inbox.isEmpty()) {
       return false;
-    } else if (!sent.areRead()) {
+    } else if (!sent.clientHasCaughtUp()) {
       sent.startTimer();
       return false;
     } else if (slice.isOver()) {
@@ -224,7 +226,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
   private void onStall() {
     if (!ended && !requestRunning) {
       dispatcher.abandoned(streams.operation());
-      fail(streams.stalled());
+      fail(streams.stallError());
     }
   }
 

@@ -72,7 +72,7 @@ public final class TimestampStreams {
   }
 
   /** Returns the error for a client that stopped reading. */
-  WhenceException stalled() {
+  WhenceException stallError() {
     return WhenceException.of(
         ErrorReason.OVERLOADED,
         "responses were not read for " + stall.toSeconds() + " s; read them while sending");

@@ -16,7 +16,7 @@ public record Deadline(long endNanos) {
     return candidate.endNanos - endNanos < 0 ? candidate : this;
   }
 
-  public boolean isOver() {
+  public boolean isExpired() {
     return endNanos - System.nanoTime() <= 0;
   }
 

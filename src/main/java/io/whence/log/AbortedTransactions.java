@@ -77,7 +77,7 @@ public final class AbortedTransactions {
   }
 
   /** Returns whether any record in an offset range may belong to an aborted transaction. */
-  boolean mayHide(long startOffset, long endOffset) {
+  boolean mayContainAborted(long startOffset, long endOffset) {
     return aborted.intersect(startOffset, endOffset);
   }
 

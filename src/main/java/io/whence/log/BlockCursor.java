@@ -116,7 +116,7 @@ public final class BlockCursor {
 
           @Override
           public int nearest(BlockIndex blocks, int from) {
-            return blocks.firstReaching(from, timestampMs);
+            return blocks.firstAtOrAfter(from, timestampMs);
           }
         });
   }
@@ -132,7 +132,7 @@ public final class BlockCursor {
 
           @Override
           public int nearest(BlockIndex blocks, int from) {
-            return blocks.lastReachingDownTo(from, timestampMs);
+            return blocks.lastAtOrBefore(from, timestampMs);
           }
         });
   }
@@ -228,7 +228,7 @@ public final class BlockCursor {
   }
 
   /** Returns the number of the block's data records that have a timestamp. */
-  public int timedCount() {
+  public int timestampedRecordCount() {
     return blocks().timedCount(block);
   }
 

@@ -45,7 +45,7 @@ public final class LogSnapshot {
   private final List<Damage> damages;
   private final @Nullable TimelineSearch timelines;
   private final @Nullable TimelineSearch committedTimelines;
-  private final @Nullable UnfollowedHead head;
+  private final @Nullable UnreplicatedPrefix unreplicatedPrefix;
   private final LeaderEpochs epochs;
 
   /** Creates a snapshot. Segments and corrupt ranges must be in offset order. */
@@ -84,7 +84,7 @@ public final class LogSnapshot {
     this.damages = List.copyOf(damages);
     this.logStartOffset = extent.logStartOffset();
     this.highWatermark = extent.highWatermark();
-    this.head = extent.head();
+    this.unreplicatedPrefix = extent.unreplicatedPrefix();
     this.epochs = extent.epochs();
     // If an open transaction began below the log start, no offset in the log is stable.
     long firstOpen = transactions.firstOpenOffset().orElse(highWatermark);
@@ -99,16 +99,16 @@ public final class LogSnapshot {
     this.activeAfterMs =
         Math.max(
             search == null ? Long.MAX_VALUE : search.maxMsBeforeLast(),
-            head == null ? Long.MIN_VALUE : head.belowMs());
+            unreplicatedPrefix == null ? Long.MIN_VALUE : unreplicatedPrefix.timestampBoundMs());
   }
 
   /**
    * Creates a snapshot of a Kafka partition that has no local records. Its whole offset range is an
-   * {@link UnfollowedHead}.
+   * {@link UnreplicatedPrefix}.
    */
   public static LogSnapshot unindexed(String source, long start, long lastStable, long end) {
-    UnfollowedHead prefix =
-        start < end ? new UnfollowedHead(source, start, end, Long.MAX_VALUE) : null;
+    UnreplicatedPrefix prefix =
+        start < end ? new UnreplicatedPrefix(source, start, end, Long.MAX_VALUE) : null;
     return new LogSnapshot(
         SegmentTable.EMPTY,
         null,
@@ -135,7 +135,7 @@ public final class LogSnapshot {
 
   /** Returns the first local offset. It exceeds the log start in a partial replica. */
   public long firstOffset() {
-    return head == null ? logStartOffset : head.endOffset();
+    return unreplicatedPrefix == null ? logStartOffset : unreplicatedPrefix.endOffset();
   }
 
   /** Returns a replica's leader epochs. Other logs have none. */
@@ -147,8 +147,8 @@ public final class LogSnapshot {
    * Returns the leader's older offsets that a partial replica does not contain, or null for a
    * complete log.
    */
-  public @Nullable UnfollowedHead head() {
-    return head;
+  public @Nullable UnreplicatedPrefix unreplicatedPrefix() {
+    return unreplicatedPrefix;
   }
 
   public long highWatermark() {
@@ -179,7 +179,7 @@ public final class LogSnapshot {
   public List<SegmentInfo> segments() {
     List<SegmentInfo> infos = new ArrayList<>(segmentCount());
     // A timeline that still contains deleted records is reported as not loaded.
-    Optional<SegmentView> untrimmed = LogStartTrim.due(this);
+    Optional<SegmentView> untrimmed = LogStartTrim.segmentNeedingTrim(this);
     for (int i = 0; i < segmentCount(); i++) {
       SegmentView view = segment(i);
       SegmentIndex index = view.index();
@@ -227,10 +227,10 @@ public final class LogSnapshot {
    * is outside the indexed offsets.
    */
   public boolean mayBeOutsideIndex(long timestampMs, IsolationLevel isolation) {
-    TimelineSearch committed = hasOwnTimelines(isolation) ? committedTimelines : null;
+    TimelineSearch committed = needsCommittedTimelines(isolation) ? committedTimelines : null;
     return logStartOffset == highWatermark
         || timestampMs > (committed == null ? maxMs : committed.maxMs())
-        || (timestampMs <= activeAfterMs && headMayHave(timestampMs));
+        || (timestampMs <= activeAfterMs && prefixMayContainAtOrAfter(timestampMs));
   }
 
   /**
@@ -240,11 +240,11 @@ public final class LogSnapshot {
    */
   public @Nullable SegmentTimeline firstTimeline(
       long timestampMs, IsolationLevel isolation, TimelineHit scratch) {
-    if (active != null && timestampMs > activeAfterMs && !hasOwnTimelines(isolation)) {
+    if (active != null && timestampMs > activeAfterMs && !needsCommittedTimelines(isolation)) {
       return active;
     }
     TimelineSearch search = timelines(isolation);
-    return search != null && isIntact(isolation) && !headMayHave(timestampMs)
+    return search != null && isIntact(isolation) && !prefixMayContainAtOrAfter(timestampMs)
         ? search.firstTimeline(timestampMs, scratch)
         : null;
   }
@@ -252,14 +252,14 @@ public final class LogSnapshot {
   /** Like {@link #firstTimeline}, for the last record at or before a time. */
   public @Nullable SegmentTimeline lastTimeline(
       long timestampMs, IsolationLevel isolation, TimelineHit scratch) {
-    if (active != null && timestampMs >= activeMinMs && !hasOwnTimelines(isolation)) {
+    if (active != null && timestampMs >= activeMinMs && !needsCommittedTimelines(isolation)) {
       return active;
     }
     TimelineSearch search = timelines(isolation);
     return search != null && isIntact(isolation) ? search.lastTimeline(timestampMs, scratch) : null;
   }
 
-  private boolean hasOwnTimelines(IsolationLevel isolation) {
+  private boolean needsCommittedTimelines(IsolationLevel isolation) {
     return isolation == IsolationLevel.READ_COMMITTED && hasTransactions();
   }
 
@@ -280,11 +280,11 @@ public final class LogSnapshot {
       long startOffset, long endOffset, long fromMs, IsolationLevel isolation) {
     Optional<Damage> damage = firstDamage(startOffset, endOffset, isolation);
     if (damage.isPresent()) {
-      throw damage.get().asFailure();
+      throw damage.get().toException();
     }
-    UnfollowedHead unreplicated = head;
+    UnreplicatedPrefix unreplicated = unreplicatedPrefix;
     if (unreplicated != null
-        && unreplicated.mayHave(fromMs)
+        && unreplicated.mayContainAtOrAfter(fromMs)
         && startOffset < unreplicated.endOffset()
         && endOffset > unreplicated.startOffset()) {
       throw unreplicated.asFailure();
@@ -294,7 +294,9 @@ public final class LogSnapshot {
   /** Returns whether {@link #requireReadable} would succeed for records of any time. */
   public boolean isReadable(long startOffset, long endOffset, IsolationLevel isolation) {
     return firstDamage(startOffset, endOffset, isolation).isEmpty()
-        && (head == null || startOffset >= head.endOffset() || endOffset <= head.startOffset());
+        && (unreplicatedPrefix == null
+            || startOffset >= unreplicatedPrefix.endOffset()
+            || endOffset <= unreplicatedPrefix.startOffset());
   }
 
   /** Fails unless every record in an offset range is readable, regardless of its timestamp. */
@@ -413,7 +415,7 @@ public final class LogSnapshot {
         : new LogSnapshot(
             sealed,
             last,
-            new LogExtent(logStartOffset, highWatermark, head, epochs),
+            new LogExtent(logStartOffset, highWatermark, unreplicatedPrefix, epochs),
             transactions,
             damages,
             CommittedTimelines.of(this, budget).orElse(null));
@@ -431,7 +433,7 @@ public final class LogSnapshot {
   /** Returns whether a segment may have aborted or unstable records. */
   public boolean mayHaveUncommittedRecords(SegmentIndex segment) {
     return segment.nextOffset() > lastStableOffset()
-        || transactions.mayHide(segment.baseOffset(), segment.nextOffset());
+        || transactions.mayContainAborted(segment.baseOffset(), segment.nextOffset());
   }
 
   /** Returns a hash of a segment's aborted transactions. */
@@ -440,8 +442,8 @@ public final class LogSnapshot {
   }
 
   /** Returns whether the log is complete and free of known corruption. */
-  public boolean isWhole(IsolationLevel isolation) {
-    return head == null && isIntact(isolation);
+  public boolean isCompleteAndIntact(IsolationLevel isolation) {
+    return unreplicatedPrefix == null && isIntact(isolation);
   }
 
   /**
@@ -455,8 +457,8 @@ public final class LogSnapshot {
   }
 
   /** Returns whether a record at or after a time may precede the indexed offsets. */
-  private boolean headMayHave(long timestampMs) {
-    return head != null && head.mayHave(timestampMs);
+  private boolean prefixMayContainAtOrAfter(long timestampMs) {
+    return unreplicatedPrefix != null && unreplicatedPrefix.mayContainAtOrAfter(timestampMs);
   }
 
   /**
@@ -471,7 +473,7 @@ public final class LogSnapshot {
     }
     for (Damage unknownOutcome : transactions.unknownOutcomes()) {
       if (unknownOutcome.range().intersects(batch.baseOffset(), batch.nextOffset())) {
-        throw unknownOutcome.asFailure();
+        throw unknownOutcome.toException();
       }
     }
     return transactions.transactionOutcome(batch.producerId(), batch.baseOffset());

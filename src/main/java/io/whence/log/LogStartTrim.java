@@ -18,7 +18,7 @@ public final class LogStartTrim {
 
   /** Trims the timeline of the segment that contains the log start. */
   public static void apply(List<SegmentView> segments, long logStartOffset) {
-    due(segments, logStartOffset)
+    segmentNeedingTrim(segments, logStartOffset)
         .ifPresent(
             firstSegment ->
                 of(firstSegment, logStartOffset, Long.MAX_VALUE)
@@ -30,11 +30,12 @@ public final class LogStartTrim {
    * Returns the first segment if its timeline is loaded and still contains records below the log
    * start offset.
    */
-  public static Optional<SegmentView> due(LogSnapshot log) {
-    return due(log.views(), log.logStartOffset());
+  public static Optional<SegmentView> segmentNeedingTrim(LogSnapshot log) {
+    return segmentNeedingTrim(log.views(), log.logStartOffset());
   }
 
-  private static Optional<SegmentView> due(List<SegmentView> segments, long logStartOffset) {
+  private static Optional<SegmentView> segmentNeedingTrim(
+      List<SegmentView> segments, long logStartOffset) {
     for (SegmentView view : segments) {
       if (view.index().nextOffset() > logStartOffset) {
         boolean needsTrim =
@@ -65,7 +66,7 @@ public final class LogStartTrim {
     if (!beginsBelow(timeline, logStartOffset)) {
       return Optional.of(timeline);
     }
-    long knownFrom = timeline.knownFrom(logStartOffset);
+    long knownFrom = timeline.firstExactOffset(logStartOffset);
     if (knownFrom - logStartOffset > maxOffsets) {
       return Optional.empty();
     }

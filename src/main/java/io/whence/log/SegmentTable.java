@@ -81,7 +81,7 @@ public final class SegmentTable {
    * Returns the index of the earliest segment with a record at or after a time, or the segment
    * count if there is none. The first segment is not considered.
    */
-  int firstReaching(long timestampMs) {
+  int firstWithRecordAtOrAfter(long timestampMs) {
     int low = Math.min(1, segments.length);
     int length = segments.length - low;
     while (length > 0) {
@@ -100,7 +100,7 @@ public final class SegmentTable {
    * Returns the index of the last segment with a record at or before a time, or -1 if there is
    * none.
    */
-  int lastReaching(long timestampMs) {
+  int lastWithRecordAtOrBefore(long timestampMs) {
     int low = -1;
     int high = lastWithTimestamps;
     while (low < high) {

@@ -17,7 +17,7 @@ public final class TimelineScan implements RecordVisitor {
   private final long endOffset;
   private final SegmentTimelineBuilder timeline;
   private long recordCount;
-  private long timedCount;
+  private long timestampedCount;
   private long minMs = Long.MAX_VALUE;
   private long maxMs = Long.MIN_VALUE;
   private boolean reachedEnd;
@@ -84,7 +84,7 @@ public final class TimelineScan implements RecordVisitor {
   private void count(long timestampMs) {
     recordCount++;
     if (timestampMs >= 0) {
-      timedCount++;
+      timestampedCount++;
       minMs = Math.min(minMs, timestampMs);
       maxMs = Math.max(maxMs, timestampMs);
     }
@@ -99,6 +99,6 @@ public final class TimelineScan implements RecordVisitor {
    * timestamps are out of order, and reports 0 for that.
    */
   public TimestampHealth timestampHealth() {
-    return new TimestampHealth(recordCount, recordCount - timedCount, minMs, maxMs, 0);
+    return new TimestampHealth(recordCount, recordCount - timestampedCount, minMs, maxMs, 0);
   }
 }

@@ -74,7 +74,7 @@ public final class TimelineSearch {
   }
 
   /** Returns a segment's timeline if it is in memory and omits no records, and otherwise null. */
-  public @Nullable SegmentTimeline complete(int segmentIndex) {
+  public @Nullable SegmentTimeline completeTimeline(int segmentIndex) {
     SegmentTimeline timeline = loadedTimeline(segmentIndex);
     return timeline != null && timeline.isComplete() ? timeline : null;
   }
@@ -84,8 +84,8 @@ public final class TimelineSearch {
    * be searched cheaply, as defined by {@link SegmentTimeline#isCheapWindow}.
    */
   public boolean isCheapWindow(long fromMs, long toMs) {
-    int end = lastSegmentReaching(toMs - 1);
-    for (int segmentIndex = firstSegmentReaching(fromMs); segmentIndex <= end; segmentIndex++) {
+    int end = lastSegmentAtOrBefore(toMs - 1);
+    for (int segmentIndex = firstSegmentAtOrAfter(fromMs); segmentIndex <= end; segmentIndex++) {
       SegmentTimeline timeline = slot(segmentIndex).timeline();
       if (timeline == null || !timeline.isCheapWindow(fromMs, toMs)) {
         return false;
@@ -95,15 +95,15 @@ public final class TimelineSearch {
   }
 
   /** Returns the first segment that may have a record at or after a time. */
-  public int firstSegmentReaching(long timestampMs) {
-    return firstMaxMs >= timestampMs ? 0 : sealed.firstReaching(timestampMs);
+  public int firstSegmentAtOrAfter(long timestampMs) {
+    return firstMaxMs >= timestampMs ? 0 : sealed.firstWithRecordAtOrAfter(timestampMs);
   }
 
   /**
    * Returns the last segment that may have a record at or before a time, or -1 if there is none.
    */
-  public int lastSegmentReaching(long timestampMs) {
-    return lastMinMs <= timestampMs ? lastIndex : sealed.lastReaching(timestampMs);
+  public int lastSegmentAtOrBefore(long timestampMs) {
+    return lastMinMs <= timestampMs ? lastIndex : sealed.lastWithRecordAtOrBefore(timestampMs);
   }
 
   private SegmentView segment(int i) {
@@ -132,7 +132,7 @@ public final class TimelineSearch {
         return result;
       }
     }
-    int segment = sealed.firstReaching(timestampMs);
+    int segment = sealed.firstWithRecordAtOrAfter(timestampMs);
     if (segment < sealed.count()) {
       return firstAtOrAfter(segment, timestampMs, hit);
     }
@@ -186,7 +186,9 @@ public final class TimelineSearch {
       return null;
     }
     int segmentIndex =
-        firstMaxMs >= timestampMs ? 0 : Math.min(sealed.firstReaching(timestampMs), lastIndex);
+        firstMaxMs >= timestampMs
+            ? 0
+            : Math.min(sealed.firstWithRecordAtOrAfter(timestampMs), lastIndex);
     SegmentTimeline timeline = slot(segmentIndex).timeline();
     return timeline == null
             || (segmentIndex == 0 && startsBelowLogStart && !isTrimmed(timeline, scratch))
@@ -196,7 +198,7 @@ public final class TimelineSearch {
 
   /** Like {@link #firstTimeline}, for {@link #lastAtOrBefore}. */
   @Nullable SegmentTimeline lastTimeline(long timestampMs, TimelineHit scratch) {
-    int segmentIndex = lastSegmentReaching(timestampMs);
+    int segmentIndex = lastSegmentAtOrBefore(timestampMs);
     SegmentTimeline timeline = segmentIndex < 0 ? null : slot(segmentIndex).timeline();
     return timeline == null
             || (segmentIndex == 0 && startsBelowLogStart && !isTrimmed(timeline, scratch))
@@ -240,7 +242,7 @@ public final class TimelineSearch {
         return result;
       }
     }
-    int segment = sealed.lastReaching(timestampMs);
+    int segment = sealed.lastWithRecordAtOrBefore(timestampMs);
     return segment < 0 ? Result.NONE : lastAtOrBefore(segment, timestampMs, hit, next);
   }
 
@@ -301,7 +303,7 @@ public final class TimelineSearch {
   }
 
   /** Finds the first record that has the largest timestamp. */
-  public Result firstOfLargest(TimelineHit hit) {
+  public Result firstWithMaxTimestamp(TimelineHit hit) {
     if (lastIndex < 0) {
       return Result.NONE;
     }
@@ -309,7 +311,7 @@ public final class TimelineSearch {
     long sealedMs = sealed.maxMsAfterFirst();
     long lastMs = lastIndex == 0 ? Long.MIN_VALUE : lastMaxMs;
     if (firstMs >= 0 && firstMs >= sealedMs && firstMs >= lastMs) {
-      Result result = firstOfLargest(0, hit);
+      Result result = firstWithMaxTimestamp(0, hit);
       if (result == Result.FOUND && hit.offset() < logStartOffset) {
         return Result.NOT_LOADED; // The maximum of the remaining records is unknown.
       }
@@ -319,12 +321,12 @@ public final class TimelineSearch {
       }
     }
     if (sealedMs >= 0 && sealedMs >= lastMs) {
-      return firstOfLargest(sealed.firstReaching(sealedMs), hit);
+      return firstWithMaxTimestamp(sealed.firstWithRecordAtOrAfter(sealedMs), hit);
     }
-    return lastMs >= 0 ? firstOfLargest(lastIndex, hit) : Result.NONE;
+    return lastMs >= 0 ? firstWithMaxTimestamp(lastIndex, hit) : Result.NONE;
   }
 
-  private Result firstOfLargest(int segmentIndex, TimelineHit hit) {
+  private Result firstWithMaxTimestamp(int segmentIndex, TimelineHit hit) {
     SegmentTimeline timeline = loadedTimeline(segmentIndex);
     if (timeline == null) {
       return Result.NOT_LOADED;

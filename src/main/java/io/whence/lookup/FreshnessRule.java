@@ -51,7 +51,7 @@ public final class FreshnessRule<K, T> {
     return always;
   }
 
-  boolean anticipates(K key, Supplier<LogSnapshot> log) {
+  boolean predictsNeedForLogEnd(K key, Supplier<LogSnapshot> log) {
     try {
       return anticipated.test(key, log);
     } catch (RuntimeException e) {

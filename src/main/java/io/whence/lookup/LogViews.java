@@ -2,7 +2,7 @@ package io.whence.lookup;
 
 import io.smallrye.mutiny.Uni;
 import io.whence.log.LogSnapshot;
-import io.whence.log.UnfollowedHead;
+import io.whence.log.UnreplicatedPrefix;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
@@ -78,7 +78,7 @@ final class LogViews {
    * Returns views of a second source that share this request's scan budget and its batched peer and
    * broker requests.
    */
-  LogViews and(PartitionReads other) {
+  LogViews forOtherSource(PartitionReads other) {
     LogViews views = new LogViews(other, rounds, cancellation);
     otherSources.add(views);
     return views;
@@ -111,7 +111,7 @@ final class LogViews {
         || preferredPeer(partition, IsolationLevel.READ_UNCOMMITTED).isPresent()) {
       return null;
     }
-    if (reads.hasUnconfirmedLimit()) {
+    if (reads.hasLocalOnlyStalenessLimit()) {
       reads.requireWithinLimit(partition, topic.stalenessMs(number));
     }
     return topic.snapshot(number);
@@ -159,14 +159,16 @@ final class LogViews {
       missingReplicas.put(partition, e);
       return withoutReplica(key, e);
     }
-    UnfollowedHead head = log.head();
+    UnreplicatedPrefix head = log.unreplicatedPrefix();
     if (head == null || !reads.canFallBack()) {
       return new CombinedView(log, null, isolation, cancellation);
     }
     LogBounds bounds =
         new LogBounds(head.startOffset(), Math.min(head.endOffset(), log.endOffset(isolation)));
     long maxMs =
-        head.belowMs() == Long.MAX_VALUE ? Long.MAX_VALUE : Math.max(0, head.belowMs()) - 1;
+        head.timestampBoundMs() == Long.MAX_VALUE
+            ? Long.MAX_VALUE
+            : Math.max(0, head.timestampBoundMs()) - 1;
     return storeRemoteView(
         key, log, new RemoteSearch(open(key, bounds), ErrorReason.NOT_FOLLOWED, maxMs));
   }

@@ -111,9 +111,9 @@ public final class PartitionLookups {
    * Returns lookups on a second source that share this request's scan budget and its batched peer
    * and broker requests.
    */
-  public PartitionLookups and(LogSource other) {
+  public PartitionLookups forOtherSource(LogSource other) {
     PartitionLookups second = onCachedMetadata(other, options);
-    second.views = views().and(second.reads);
+    second.views = views().forOtherSource(second.reads);
     return second;
   }
 
@@ -236,7 +236,7 @@ public final class PartitionLookups {
 
     private boolean anticipates(K key, TopicPartition partition) {
       options.brokerWait().cancellation().check();
-      return rule.anticipates(key, () -> reads.snapshot(partition));
+      return rule.predictsNeedForLogEnd(key, () -> reads.snapshot(partition));
     }
 
     /**
@@ -281,12 +281,12 @@ public final class PartitionLookups {
       try {
         result = search.search(key, access);
       } catch (WhenceException e) {
-        throw topic(partition.topic()).explain(e);
+        throw topic(partition.topic()).translateFailure(e);
       }
       if (rule.needsLogEnd(key, result)) {
         reads.requireConfirmed(partition);
       }
-      if (reads.hasUnconfirmedLimit()) {
+      if (reads.hasLocalOnlyStalenessLimit()) {
         reads.requireWithinLimit(partition, access.stalenessMs());
       }
       return result;

@@ -234,7 +234,7 @@ public final class PartitionReads {
   }
 
   /** Returns whether the request limits staleness but does not allow a confirmation. */
-  boolean hasUnconfirmedLimit() {
+  boolean hasLocalOnlyStalenessLimit() {
     return !usesBrokers() && freshness.maxStalenessMs() != LookupOptions.ANY_STALENESS;
   }
 

@@ -66,7 +66,7 @@ public final class TopicReads {
    * limit. Once the list's age exceeds half of the limit, this method starts a background check, so
    * that a client that queries regularly never waits.
    */
-  public boolean needsListCheck() {
+  public boolean needsPartitionListRefresh() {
     long limitMs = freshness.maxStalenessMs();
     if (failure != null) { // The topic may have been created or recreated since the last check.
       return freshness.usesBrokers() && limitMs != LookupOptions.ANY_STALENESS;
@@ -85,7 +85,7 @@ public final class TopicReads {
   }
 
   /** Throws unless the partition list is recent enough for a query of the whole topic. */
-  public void requireList() {
+  public void requireFreshPartitionList() {
     WhenceException unchecked = request.checkFailure(name);
     if (unchecked != null) {
       throw unchecked;
@@ -102,7 +102,7 @@ public final class TopicReads {
    * If a storage error occurred because the topic was deleted during the read, returns the error
    * for that deletion. Otherwise returns {@code failed}.
    */
-  public RuntimeException explain(RuntimeException failed) {
+  public RuntimeException translateFailure(RuntimeException failed) {
     WhenceException invalidation = logs == null ? null : logs.invalidation();
     return invalidation != null
             && failed instanceof WhenceException cause
@@ -143,7 +143,7 @@ public final class TopicReads {
       return OptionalInt.empty();
     }
     if (listedPartitions == 0 || expectsCount) {
-      requireList();
+      requireFreshPartitionList();
     }
     if (expectsCount && count != expected) {
       throw WhenceException.of(
@@ -193,7 +193,7 @@ public final class TopicReads {
    * Defers the partitions whose lookup is likely to need a confirmation. The loop is kept short, so
    * that the CPU cache misses of consecutive partitions overlap.
    */
-  public void anticipate(
+  public void deferIfConfirmationLikely(
       int[] partitions, int length, Position position, IsolationLevel isolation) {
     PartitionLogs topicLogs = logs;
     long maxFreshMs = freshness.maxFreshMs(position);

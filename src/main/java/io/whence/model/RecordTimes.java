@@ -15,7 +15,7 @@ public record RecordTimes(long recordCount, long timedCount, long minTimestampMs
     }
   }
 
-  public boolean areAllTimed() {
+  public boolean allHaveTimestamps() {
     return timedCount == recordCount;
   }
 

@@ -19,20 +19,20 @@ public class GroupMetrics {
   private final Counter warnings;
 
   /** Cached, so that a scrape does not iterate over all groups. */
-  private volatile GroupOffsetCounts figures = new GroupOffsetCounts(0, 0, 0, 0);
+  private volatile GroupOffsetCounts latestCounts = new GroupOffsetCounts(0, 0, 0, 0);
 
   GroupMetrics(MeterRegistry registry) {
     expiredOffsets = GroupMetric.EXPIRED_OFFSETS.counter(registry);
     compactedRecords = GroupMetric.COMPACTED_RECORDS.counter(registry);
     warnings = GroupMetric.WARNINGS.counter(registry);
-    GroupMetric.GROUPS.gauge(registry, () -> figures.groups());
-    GroupMetric.OFFSETS.gauge(registry, () -> figures.offsets());
-    GroupMetric.EXPIRING_OFFSETS.gauge(registry, () -> figures.expiringSoon());
-    GroupMetric.REQUESTS.gauge(registry, () -> figures.requests());
+    GroupMetric.GROUPS.gauge(registry, () -> latestCounts.groups());
+    GroupMetric.OFFSETS.gauge(registry, () -> latestCounts.offsets());
+    GroupMetric.EXPIRING_OFFSETS.gauge(registry, () -> latestCounts.expiringSoon());
+    GroupMetric.REQUESTS.gauge(registry, () -> latestCounts.requests());
   }
 
   public void update(GroupOffsetCounts latest) {
-    figures = latest;
+    latestCounts = latest;
   }
 
   /** Counts offsets deleted on expiry. */

@@ -250,14 +250,14 @@ public final class LagGauges implements AutoCloseable {
               ? lag.forecast().worst(LagForecast.UNKNOWN)
               : lag.forecast();
       return new TopicLag(
-          OTHER, OTHER, lag.offsets(), lag.messages(), lag.waitingMs(), forecast, assignment);
+          OTHER, OTHER, lag.offsets(), lag.messages(), lag.timeLagMs(), forecast, assignment);
     }
     return new TopicLag(
         OTHER,
         OTHER,
         sumIfKnown(a.offsets(), b.offsets()),
         sumIfKnown(a.messages(), b.messages()),
-        a.waitingMs() < 0 || b.waitingMs() < 0 ? -1 : Math.max(a.waitingMs(), b.waitingMs()),
+        a.timeLagMs() < 0 || b.timeLagMs() < 0 ? -1 : Math.max(a.timeLagMs(), b.timeLagMs()),
         a.forecast().worst(b.forecast()),
         assignment);
   }

@@ -68,7 +68,7 @@ public class LogMetrics implements LogEvents {
   }
 
   @Override
-  public void damaged(Path log, long position, String expected, String found) {
+  public void corruptionFound(Path log, long position, String expected, String found) {
     warnings.increment();
     LOG.warnf(
         "corrupt log segment: file=%s position=%d expected=%s found=%s",

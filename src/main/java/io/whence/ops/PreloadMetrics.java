@@ -37,7 +37,7 @@ public class PreloadMetrics implements PreloadEvents {
     gauge(PreloadMetric.SEGMENTS_UNLOADED, status, PreloadStatus::unloadedCount);
     gauge(PreloadMetric.BYTES, status, PreloadStatus::loadedBytes);
     gauge(PreloadMetric.BUDGET_BYTES, status, PreloadStatus::budgetBytes);
-    gauge(PreloadMetric.READY, status, current -> current.settled() ? 1 : 0);
+    gauge(PreloadMetric.READY, status, current -> current.initialLoadFinished() ? 1 : 0);
   }
 
   private void gauge(

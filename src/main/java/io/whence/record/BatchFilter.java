@@ -64,7 +64,7 @@ public final class BatchFilter {
    *
    * @return a heap buffer from position 0 to its limit
    */
-  public static ByteBuffer emptied(RecordBatch batch) {
+  public static ByteBuffer emptyCopy(RecordBatch batch) {
     ByteBuffer result = ByteBuffer.allocate(BatchFormat.RECORDS);
     copyHeader(batch, result);
     int attributes = result.getShort(BatchFormat.ATTRIBUTES);

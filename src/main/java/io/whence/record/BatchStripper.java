@@ -101,7 +101,7 @@ public final class BatchStripper {
       int count =
           batch.isControl()
               ? copyWithPayload(batch, baseOffset, lastOffset, sink)
-              : copyTimes(batch, baseOffset, lastOffset, sink);
+              : copyWithoutPayload(batch, baseOffset, lastOffset, sink);
       writeHeader(batch, start, baseOffset, lastOffset, count);
       writeCrc(start);
     } catch (InvalidBatchException e) {
@@ -157,7 +157,8 @@ public final class BatchStripper {
     size += source.remaining();
   }
 
-  private int copyTimes(RecordBatch batch, long baseOffset, long lastOffset, RecordSink sink) {
+  private int copyWithoutPayload(
+      RecordBatch batch, long baseOffset, long lastOffset, RecordSink sink) {
     // With LogAppendTime, consumers never see the producer's timestamps.
     boolean createTime = batch.timestampType() == TimestampType.CREATE_TIME;
     long baseMs = batch.baseTimestampMs();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordSummary {
   private long count;
-  private long timedCount;
+  private long timestampedCount;
   private long matchCount;
   private long countBeforeFirstMatch;
   private long countThroughLastMatch;
@@ -25,7 +25,7 @@ public final class RecordSummary {
   void add(RecordStamp record, boolean matches) {
     count++;
     if (record.hasTimestamp()) {
-      timedCount++;
+      timestampedCount++;
       minMs = Math.min(minMs, record.timestampMs());
       maxMs = Math.max(maxMs, record.timestampMs());
     }
@@ -41,7 +41,7 @@ public final class RecordSummary {
   }
 
   public RecordTimes times() {
-    return new RecordTimes(count, timedCount, timedCount == 0 ? -1 : minMs);
+    return new RecordTimes(count, timestampedCount, timestampedCount == 0 ? -1 : minMs);
   }
 
   /** Returns the largest timestamp, or -1 if there is none. */
@@ -71,7 +71,7 @@ public final class RecordSummary {
   }
 
   void write(ByteBuffer out) {
-    out.putLong(count).putLong(timedCount).putLong(matchCount);
+    out.putLong(count).putLong(timestampedCount).putLong(matchCount);
     out.putLong(countBeforeFirstMatch).putLong(countThroughLastMatch).putLong(minMs).putLong(maxMs);
     firstMatch().ifPresent(record -> write(record, out));
     lastMatch().ifPresent(record -> write(record, out));
@@ -85,7 +85,7 @@ public final class RecordSummary {
 
   void read(ByteBuffer in) {
     count = in.getLong();
-    timedCount = in.getLong();
+    timestampedCount = in.getLong();
     matchCount = in.getLong();
     countBeforeFirstMatch = in.getLong();
     countThroughLastMatch = in.getLong();

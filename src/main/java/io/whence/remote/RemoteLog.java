@@ -42,7 +42,7 @@ public final class RemoteLog {
   private static final int FIRST_FETCH_BYTES = 20 << 10;
 
   private static final Comparator<Scan> PRIORITY =
-      Comparator.comparing((Scan scan) -> !scan.isFree())
+      Comparator.comparing((Scan scan) -> !scan.isExemptFromBudget())
           .thenComparing(scan -> scan.spec().purpose())
           .thenComparingLong(Scan::position);
 
@@ -50,7 +50,7 @@ public final class RemoteLog {
   private final Brokers brokers;
   private final Brokers.Target target;
   private final Map<Long, Brokers.Listed> listedOffsets = new HashMap<>();
-  private final Set<Long> wantedTimestamps = new LinkedHashSet<>();
+  private final Set<Long> pendingTimestamps = new LinkedHashSet<>();
   private final Map<Scan.Spec, Scan> scans = new LinkedHashMap<>();
 
   /**
@@ -114,11 +114,11 @@ public final class RemoteLog {
     if (result != null) {
       return result;
     }
-    if (!wantedTimestamps.contains(timestampMs)
-        && listedOffsets.size() + wantedTimestamps.size() >= MAX_TIMESTAMPS) {
+    if (!pendingTimestamps.contains(timestampMs)
+        && listedOffsets.size() + pendingTimestamps.size() >= MAX_TIMESTAMPS) {
       throw limitExceeded(MAX_TIMESTAMPS + " ListOffsets requests");
     }
-    wantedTimestamps.add(timestampMs);
+    pendingTimestamps.add(timestampMs);
     throw pending(() -> listedOffsets.containsKey(timestampMs));
   }
 
@@ -199,12 +199,12 @@ public final class RemoteLog {
     if (failure != null) {
       return;
     }
-    for (long timestampMs : wantedTimestamps) {
+    for (long timestampMs : pendingTimestamps) {
       round.listOffset(
           this,
           timestampMs,
           result -> {
-            wantedTimestamps.remove(timestampMs);
+            pendingTimestamps.remove(timestampMs);
             listedOffsets.put(timestampMs, result);
           });
     }
@@ -291,7 +291,7 @@ public final class RemoteLog {
    * Passes fetched records to every scan that can use them. Returns false if the response had no
    * records for any partition.
    */
-  boolean received(Scan scan, FetchedBatches fetched) {
+  boolean processFetchResponse(Scan scan, FetchedBatches fetched) {
     Chunk batches = new Chunk(fetched);
     if (batches.offsetCount() == 0 && fetched.batchBytesHint() == 0) {
       recordEmptyResponse(scan);
@@ -309,7 +309,7 @@ public final class RemoteLog {
                   RemoteReads.MAX_ROUND_BYTES);
       return true;
     }
-    if (scan.isFree() && ++probes > MAX_PROBES) {
+    if (scan.isExemptFromBudget() && ++probes > MAX_PROBES) {
       throw limitExceeded(MAX_PROBES + " separate fetches");
     }
     sampledBytes += batches.sizeBytes();

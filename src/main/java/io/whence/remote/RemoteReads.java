@@ -167,7 +167,7 @@ public final class RemoteReads {
    */
   private List<PendingScan> probes(List<PendingScan> pendingScans) {
     Stream<PendingScan> budgetExempt =
-        pendingScans.stream().filter(pending -> pending.scan().isFree());
+        pendingScans.stream().filter(pending -> pending.scan().isExemptFromBudget());
     if (!limits.polling()) {
       return budgetExempt.toList();
     }
@@ -238,7 +238,7 @@ public final class RemoteReads {
     for (int i = 0; i < pendingScans.size() && remainingBytes > 0; i++) {
       PendingScan pending = pendingScans.get(i);
       int bytes = pending.log().minFetchBytes();
-      if (!pending.scan().isFree()) {
+      if (!pending.scan().isExemptFromBudget()) {
         int share =
             Math.min(remainingBytes, Math.max(SCAN_FETCH_BYTES, maxBytes / pendingScans.size()));
         bytes = Math.max(bytes, (int) Math.min(share, pending.estimate() + bytes));
@@ -249,7 +249,7 @@ public final class RemoteReads {
   }
 
   private void addFetch(Round round, RemoteLog log, Scan scan, int bytes) {
-    boolean budgetExempt = scan.isFree();
+    boolean budgetExempt = scan.isExemptFromBudget();
     round.fetch(
         log,
         scan.position(),
@@ -259,7 +259,7 @@ public final class RemoteReads {
           spentBytes += budgetExempt ? 0 : fetched.bytes().remaining();
           searchedBytes +=
               scan.spec().purpose() == Scan.Purpose.SEARCH ? fetched.bytes().remaining() : 0;
-          stalled |= !log.received(scan, fetched);
+          stalled |= !log.processFetchResponse(scan, fetched);
         },
         failure -> {
           // If the leader is slow or throttled, stop only this scan, so that the lookup can return

@@ -97,7 +97,8 @@ public final class RemoteSearch {
   }
 
   public Optional<RecordStamp> firstFrom(long offset) {
-    return require(log.scan(Scan.Purpose.FIRST, offset, end(), TimeFilter.ANY)).firstMatch();
+    return requireComplete(log.scan(Scan.Purpose.FIRST, offset, end(), TimeFilter.ANY))
+        .firstMatch();
   }
 
   /**
@@ -109,7 +110,7 @@ public final class RemoteSearch {
       return Optional.empty();
     }
     long from = Math.max(offset, lowerBound(timestampMs));
-    return require(
+    return requireComplete(
             log.scan(Scan.Purpose.FIRST, from, end(), new TimeFilter(timestampMs, Long.MAX_VALUE)))
         .firstMatch();
   }
@@ -128,7 +129,7 @@ public final class RemoteSearch {
     for (long width = 2; to > start; width = Math.max(width, width * PROBE_GROWTH)) {
       long from = Math.max(start, to - width);
       Optional<RecordStamp> hit =
-          require(log.scan(Scan.Purpose.PROBE, from, to, filter)).lastMatch();
+          requireComplete(log.scan(Scan.Purpose.PROBE, from, to, filter)).lastMatch();
       if (hit.isPresent()) {
         return hit;
       }
@@ -147,14 +148,14 @@ public final class RemoteSearch {
       return end();
     }
     long hit = log.listOffset(timestampMs).offset();
-    return Math.min(end(), Math.max(start, hit >= 0 ? hit : lowerBoundWhenNotListed(timestampMs)));
+    return Math.min(end(), Math.max(start, hit >= 0 ? hit : fallbackLowerBound(timestampMs)));
   }
 
   /**
    * Returns a lower bound when ListOffsets finds no offset. A match can still exist in that case,
    * because the broker searches only the first segment that might contain one.
    */
-  private long lowerBoundWhenNotListed(long timestampMs) {
+  private long fallbackLowerBound(long timestampMs) {
     Brokers.Listed largest = log.listOffset(Brokers.MAX_TIMESTAMP);
     if (largest.offset() >= 0 && largest.timestampMs() < timestampMs) {
       return end();
@@ -194,7 +195,7 @@ public final class RemoteSearch {
 
   /** Summarizes {@code [from, to)}, or fails if the scan stops early. */
   public RecordSummary summarize(long from, long to) {
-    return require(log.scan(Scan.Purpose.COUNT, from, to, TimeFilter.ANY));
+    return requireComplete(log.scan(Scan.Purpose.COUNT, from, to, TimeFilter.ANY));
   }
 
   public Bounded<Optional<RecordStamp>> lastAtOrBefore(long timestampMs) {
@@ -204,7 +205,7 @@ public final class RemoteSearch {
     TimeFilter filter = new TimeFilter(0, timestampMs);
     long split = timestampMs == Long.MAX_VALUE ? end() : offsetAtOrAfter(timestampMs + 1);
     Optional<RecordStamp> inOrder = lastBefore(split, filter);
-    Scan lateSearch = searchLate(split, filter, Scan.Horizon.NONE);
+    Scan lateSearch = searchLateRecords(split, filter, Scan.Horizon.NONE);
     return new Bounded<>(
         lateSearch.summary().lastMatch().or(() -> inOrder),
         remainder(List.of(lateSearch), lateSearch, false));
@@ -233,7 +234,7 @@ public final class RemoteSearch {
     Optional<RecordStamp> last = lastIn(start, split, filter);
     Scan inOrder =
         log.scan(resumed ? Scan.Purpose.SEARCH : Scan.Purpose.COUNT, start, split, filter);
-    Scan lateSearch = searchLate(split, filter, horizon);
+    Scan lateSearch = searchLateRecords(split, filter, horizon);
     RecordSummary before = inOrder.summary();
     RecordSummary after = lateSearch.summary();
     RemoteWindow found =
@@ -272,12 +273,12 @@ public final class RemoteSearch {
     return firstAtOrAfter(0, timestampMs).map(RecordStamp::offset).orElse(end());
   }
 
-  private Scan searchLate(long from, TimeFilter filter, Scan.Horizon horizon) {
+  private Scan searchLateRecords(long from, TimeFilter filter, Scan.Horizon horizon) {
     if (log.limits().allowBounded()) {
       return log.scan(Scan.Purpose.SEARCH, from, end(), filter, horizon);
     }
     Scan scan = log.scan(Scan.Purpose.COUNT, from, end(), filter);
-    require(scan);
+    requireComplete(scan);
     return scan;
   }
 
@@ -296,7 +297,7 @@ public final class RemoteSearch {
             ResumeTokens.encode(log.target(), scans));
   }
 
-  RecordSummary require(Scan scan) {
+  RecordSummary requireComplete(Scan scan) {
     if (!scan.isComplete()) {
       throw log.error(
           unindexedReason,

@@ -12,7 +12,7 @@ final class Scan {
    * How many fetches a probe may send before they count against the request's byte budget. A probe
    * usually needs one, and needs more only to skip a long run of aborted records or markers.
    */
-  private static final int FREE_PROBE_FETCHES = 3;
+  private static final int BUDGET_EXEMPT_FETCHES = 3;
 
   private final Spec spec;
   private final RecordSummary summary;
@@ -95,8 +95,8 @@ final class Scan {
     return spec.purpose() == Purpose.FIRST || spec.purpose() == Purpose.PROBE;
   }
 
-  boolean isFree() {
-    return isProbe() && fetches < FREE_PROBE_FETCHES;
+  boolean isExemptFromBudget() {
+    return isProbe() && fetches < BUDGET_EXEMPT_FETCHES;
   }
 
   @Nullable String stopReason() {

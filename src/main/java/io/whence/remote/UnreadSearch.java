@@ -31,7 +31,7 @@ public final class UnreadSearch {
    * The cached summary at each offset when this request first read it. A lookup that resumes after
    * a broker response must repeat the same scans, even if the cache has changed meanwhile.
    */
-  private final Map<Long, UnreadPrefix> starts = new HashMap<>();
+  private final Map<Long, UnreadPrefix> initialSummaries = new HashMap<>();
 
   public UnreadSearch(RemoteSearch search) {
     this.search = search;
@@ -54,7 +54,7 @@ public final class UnreadSearch {
     UnreadPrefix prefix =
         cache == null
             ? UnreadPrefix.empty(from)
-            : starts.computeIfAbsent(from, key -> start(from, cache).below(end));
+            : initialSummaries.computeIfAbsent(from, key -> start(from, cache).below(end));
     boolean needsFirstRecord = prefix.first() == null;
     if (needsFirstRecord && prefix.endOffset() < end) {
       Scan scan = log.scan(Scan.Purpose.FIRST, prefix.endOffset(), end, TimeFilter.ANY);
@@ -64,9 +64,9 @@ public final class UnreadSearch {
               .map(UnreadPrefix::of)
               .orElse(UnreadPrefix.empty(scan.position()));
       store(from, prefix, cache);
-      var unused = search.require(scan);
+      var unused = search.requireComplete(scan);
       if (cache != null && !cache.mayCompact() && detectsReplacedRecords()) {
-        keepFetchedBlock(prefix.endOffset() - 1, cache.cache().blocks());
+        cacheFetchedBlock(prefix.endOffset() - 1, cache.cache().blocks());
       }
     }
     // Even without a budget, the fetch of the first record may have reached the log end.
@@ -103,7 +103,7 @@ public final class UnreadSearch {
     return prefix;
   }
 
-  private void keepFetchedBlock(long offset, TimestampBlocks blocks) {
+  private void cacheFetchedBlock(long offset, TimestampBlocks blocks) {
     var blockLog = new TimestampBlocks.Log(log.target(), leaderEpoch());
     if (blocks.find(blockLog, offset) == null) {
       try {
@@ -128,7 +128,7 @@ public final class UnreadSearch {
     UnreadPrefix prefix = entry.get().prefix();
     RecordStamp first = prefix.first();
     if (!detectsReplacedRecords()) {
-      return first != null && !search.mayScan() && isListed(first)
+      return first != null && !search.mayScan() && isFoundByListOffsets(first)
           ? UnreadPrefix.of(first)
           : UnreadPrefix.empty(from);
     }
@@ -137,7 +137,7 @@ public final class UnreadSearch {
       return prefix;
     }
     // A request that counts the records fetches the first batch anyway.
-    if (search.mayScan() || !view.mayCompact() || !isListed(first)) {
+    if (search.mayScan() || !view.mayCompact() || !isFoundByListOffsets(first)) {
       return UnreadPrefix.empty(from);
     }
     UnreadPrefix confirmed = UnreadPrefix.of(first);
@@ -158,7 +158,7 @@ public final class UnreadSearch {
    * Returns whether ListOffsets finds the record by its timestamp. Returns false if an earlier
    * record has the same or a later timestamp.
    */
-  private boolean isListed(RecordStamp record) {
+  private boolean isFoundByListOffsets(RecordStamp record) {
     if (!record.hasTimestamp()) {
       return false;
     }

@@ -20,17 +20,17 @@ import org.jspecify.annotations.Nullable;
  * local replica, if there is one. Not thread-safe.
  */
 final class CombinedSearch implements RecordSearch {
-  private final RemoteSearch head;
+  private final RemoteSearch prefixSearch;
   private final @Nullable IndexSearch replica;
   private Bounded.@Nullable ScanRemainder remainder;
 
-  CombinedSearch(RemoteSearch head, @Nullable IndexSearch replica) {
-    this.head = head;
+  CombinedSearch(RemoteSearch prefixSearch, @Nullable IndexSearch replica) {
+    this.prefixSearch = prefixSearch;
     this.replica = replica;
   }
 
   /** Marks a result as inexact if the broker scan that produced it stopped early. */
-  <T> Bounded<T> mark(T result) {
+  <T> Bounded<T> withScanRemainder(T result) {
     return new Bounded<>(result, remainder);
   }
 
@@ -43,13 +43,13 @@ final class CombinedSearch implements RecordSearch {
     return replica == null ? Optional.empty() : search.apply(replica);
   }
 
-  private long headEnd() {
-    return head.bounds().endOffset();
+  private long prefixEndOffset() {
+    return prefixSearch.bounds().endOffset();
   }
 
   @Override
   public LogBounds bounds() {
-    return replica == null ? head.bounds() : replica.bounds();
+    return replica == null ? prefixSearch.bounds() : replica.bounds();
   }
 
   @Override
@@ -62,48 +62,53 @@ final class CombinedSearch implements RecordSearch {
     // An open transaction can keep the last stable offset within the unindexed prefix. No record in
     // the replica
     // is visible in that case.
-    if (replica != null && Math.min(endOffset, bounds().endOffset()) > headEnd()) {
-      replica.requireReadable(Math.max(startOffset, headEnd()), endOffset, fromMs);
+    if (replica != null && Math.min(endOffset, bounds().endOffset()) > prefixEndOffset()) {
+      replica.requireReadable(Math.max(startOffset, prefixEndOffset()), endOffset, fromMs);
     }
   }
 
   @Override
   public boolean isReadable(long startOffset, long endOffset) {
     return replica == null
-        || endOffset <= headEnd()
-        || replica.isReadable(Math.max(startOffset, headEnd()), endOffset);
+        || endOffset <= prefixEndOffset()
+        || replica.isReadable(Math.max(startOffset, prefixEndOffset()), endOffset);
   }
 
   @Override
   public Optional<RecordStamp> firstFrom(long startOffset) {
-    return head.firstFrom(startOffset).or(() -> inReplica(log -> log.firstFrom(startOffset)));
+    return prefixSearch
+        .firstFrom(startOffset)
+        .or(() -> inReplica(log -> log.firstFrom(startOffset)));
   }
 
   @Override
   public boolean isFirst(long offset) {
-    return inReplica(log -> log.firstFrom(headEnd()))
+    return inReplica(log -> log.firstFrom(prefixEndOffset()))
             .filter(first -> first.offset() < offset)
             .isEmpty()
-        && head.lastBefore(offset, TimeFilter.ANY).isEmpty();
+        && prefixSearch.lastBefore(offset, TimeFilter.ANY).isEmpty();
   }
 
   @Override
   public Optional<RecordStamp> firstAtOrAfter(long startOffset, long timestampMs) {
-    return head.firstAtOrAfter(startOffset, timestampMs)
+    return prefixSearch
+        .firstAtOrAfter(startOffset, timestampMs)
         .or(() -> inReplica(log -> log.firstAtOrAfter(startOffset, timestampMs)));
   }
 
   @Override
   public Optional<RecordStamp> lastAtOrBefore(long timestampMs) {
     return inReplica(log -> log.lastAtOrBefore(timestampMs))
-        .or(() -> unwrap(head.lastAtOrBefore(timestampMs)));
+        .or(() -> unwrap(prefixSearch.lastAtOrBefore(timestampMs)));
   }
 
   @Override
-  public Optional<RecordStamp> firstOfLargest() {
+  public Optional<RecordStamp> firstWithMaxTimestamp() {
     long largestMs =
-        head.largestTimestampMs(
-            inReplica(IndexSearch::firstOfLargest).map(RecordStamp::timestampMs).orElse(-1L));
+        prefixSearch.largestTimestampMs(
+            inReplica(IndexSearch::firstWithMaxTimestamp)
+                .map(RecordStamp::timestampMs)
+                .orElse(-1L));
     return largestMs < 0 ? Optional.empty() : firstAtOrAfter(0, largestMs);
   }
 
@@ -111,26 +116,28 @@ final class CombinedSearch implements RecordSearch {
   public boolean hasRecords(boolean timedOnly) {
     // Check the newest records first, because they are the cheapest to read.
     return (replica != null && replica.hasRecords(timedOnly))
-        || head.lastBefore(headEnd(), timedOnly ? TimeFilter.TIMED : TimeFilter.ANY).isPresent();
+        || prefixSearch
+            .lastBefore(prefixEndOffset(), timedOnly ? TimeFilter.TIMED : TimeFilter.ANY)
+            .isPresent();
   }
 
-  private RemoteWindow inHead(TimeWindow window) {
-    return unwrap(head.window(window, inReplica(log -> log.lastIn(window)).isPresent()));
+  private RemoteWindow windowInPrefix(TimeWindow window) {
+    return unwrap(prefixSearch.window(window, inReplica(log -> log.lastIn(window)).isPresent()));
   }
 
   @Override
   public Optional<RecordStamp> firstIn(TimeWindow window) {
-    return inHead(window).first().or(() -> inReplica(log -> log.firstIn(window)));
+    return windowInPrefix(window).first().or(() -> inReplica(log -> log.firstIn(window)));
   }
 
   @Override
   public Optional<RecordStamp> lastIn(TimeWindow window) {
-    return inReplica(log -> log.lastIn(window)).or(() -> inHead(window).last());
+    return inReplica(log -> log.lastIn(window)).or(() -> windowInPrefix(window).last());
   }
 
   @Override
   public WindowCounter count(OffsetRange range, TimeWindow window) {
-    RemoteWindow prefixWindow = inHead(window);
+    RemoteWindow prefixWindow = windowInPrefix(window);
     if (remainder != null && remainder.countsUnknown()) {
       return new WindowCounter(window);
     }
@@ -142,10 +149,10 @@ final class CombinedSearch implements RecordSearch {
 
   @Override
   public boolean hasRecordBefore(TimeWindow window) {
-    RemoteWindow prefixWindow = inHead(window);
+    RemoteWindow prefixWindow = windowInPrefix(window);
     RecordTimes lateRecords = prefixWindow.lateTimes();
     return (replica != null && replica.hasRecordBefore(window))
         || (lateRecords.timedCount() > 0 && lateRecords.minTimestampMs() < window.toMs())
-        || head.lastBefore(prefixWindow.scanStart(), TimeFilter.TIMED).isPresent();
+        || prefixSearch.lastBefore(prefixWindow.scanStart(), TimeFilter.TIMED).isPresent();
   }
 }

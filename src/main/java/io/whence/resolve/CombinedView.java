@@ -96,7 +96,7 @@ public final class CombinedView implements LogView {
         log -> new Bounded<>(RESOLVER.resolve(log, position, isolation, cancellation), null),
         search -> {
           recordIndexMiss(targetMs(position));
-          return search.mark(combinedPosition(search, position));
+          return search.withScanRemainder(combinedPosition(search, position));
         });
   }
 
@@ -122,7 +122,7 @@ public final class CombinedView implements LogView {
         log -> new Bounded<>(resolver.resolveWindow(log, window, isolation, cancellation), null),
         search -> {
           recordIndexMiss(window.fromMs());
-          return search.mark(new WindowResolver(search, window).resolve());
+          return search.withScanRemainder(new WindowResolver(search, window).resolve());
         });
   }
 
@@ -230,7 +230,7 @@ public final class CombinedView implements LogView {
   private long largestUnreadMs(CombinedSearch search, long from) {
     try {
       return search
-          .firstOfLargest()
+          .firstWithMaxTimestamp()
           .filter(record -> record.offset() >= from)
           .map(RecordStamp::timestampMs)
           .orElse(-1L);

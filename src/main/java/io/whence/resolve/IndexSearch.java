@@ -75,7 +75,7 @@ final class IndexSearch implements RecordSearch {
 
   @Override
   public boolean isFirst(long offset) {
-    if (log.head() != null) {
+    if (log.unreplicatedPrefix() != null) {
       return false;
     }
     // Try to decide from block summaries. Check two blocks, because the log start may fall within
@@ -171,8 +171,8 @@ final class IndexSearch implements RecordSearch {
   }
 
   @Override
-  public Optional<RecordStamp> firstOfLargest() {
-    long floorMs = Math.max(largestOfWholeBlocks(), 0) - 1;
+  public Optional<RecordStamp> firstWithMaxTimestamp() {
+    long floorMs = Math.max(maxTimestampOfVisibleBlocks(), 0) - 1;
     Optional<RecordStamp> best = Optional.empty();
     boolean hasBlock = blocks.moveToStart();
     while (hasBlock && blocks.seekForward(floorMs)) {
@@ -190,7 +190,7 @@ final class IndexSearch implements RecordSearch {
   @Override
   public boolean hasRecords(boolean timedOnly) {
     for (boolean hasBlock = blocks.moveToStart(); hasBlock; hasBlock = blocks.moveToNext()) {
-      int count = timedOnly ? blocks.timedCount() : blocks.recordCount();
+      int count = timedOnly ? blocks.timestampedRecordCount() : blocks.recordCount();
       if (count > 0 && blocks.isWhollyVisible()) {
         return true;
       }
@@ -222,7 +222,7 @@ final class IndexSearch implements RecordSearch {
    * Returns the largest timestamp among the fully visible blocks, or a negative value if there is
    * none.
    */
-  private long largestOfWholeBlocks() {
+  private long maxTimestampOfVisibleBlocks() {
     long largest = -1;
     boolean hasBlock = blocks.moveToStart();
     while (hasBlock && largest < Long.MAX_VALUE && blocks.seekForward(largest + 1)) {

@@ -2,7 +2,7 @@ package io.whence.resolve;
 
 import io.whence.log.LogSnapshot;
 import io.whence.log.TimelineSearch;
-import io.whence.log.UnfollowedHead;
+import io.whence.log.UnreplicatedPrefix;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
@@ -130,15 +130,15 @@ public final class LogResolver implements PartitionResolver {
         new RecordTally(buckets.fromMs(), buckets.toMs(), buckets.widthMs(), counts);
     Origin origin = countBuckets(log, buckets, isolation, cancellation, new TallyCounter(tally));
     LogBounds bounds = log.bounds(isolation);
-    UnfollowedHead prefix = log.head();
+    UnreplicatedPrefix prefix = log.unreplicatedPrefix();
     if (prefix == null
         || prefix.startOffset() >= bounds.endOffset()
-        || !prefix.mayHave(Math.max(0, buckets.fromMs()))) {
+        || !prefix.mayContainAtOrAfter(Math.max(0, buckets.fromMs()))) {
       return new Histogram(counts, 0, null, bounds, origin);
     }
     return new Histogram(
         counts,
-        buckets.indexOf(Math.min(prefix.belowMs(), buckets.toMs()) - 1) + 1,
+        buckets.indexOf(Math.min(prefix.timestampBoundMs(), buckets.toMs()) - 1) + 1,
         new OffsetRange(prefix.startOffset(), Math.min(prefix.endOffset(), bounds.endOffset())),
         bounds,
         origin);

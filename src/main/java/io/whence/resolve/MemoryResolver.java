@@ -68,7 +68,9 @@ final class MemoryResolver {
     }
     result.found(hit.offset());
     setRecord(hit, result);
-    return !hasDeletedRecords(result) || log.head() != null || setStartCutIfFirst(search, result);
+    return !hasDeletedRecords(result)
+        || log.unreplicatedPrefix() != null
+        || setStartCutIfFirst(search, result);
   }
 
   /**
@@ -150,7 +152,7 @@ final class MemoryResolver {
     // Corruption cannot change the log start, but it may hide the first record.
     boolean firstRecordKnown =
         first == Result.FOUND
-            && (log.isWhole(isolation)
+            && (log.isCompleteAndIntact(isolation)
                 || log.isReadable(result.logStartOffset(), hit.offset(), isolation));
     if (firstRecordKnown) {
       setRecord(hit, result);
@@ -160,7 +162,7 @@ final class MemoryResolver {
 
   private boolean maxTimestamp(
       LogSnapshot log, TimelineSearch search, IsolationLevel isolation, PositionResult result) {
-    Result searchResult = search.firstOfLargest(hit);
+    Result searchResult = search.firstWithMaxTimestamp(hit);
     if (searchResult == Result.NOT_LOADED) {
       return false;
     }
@@ -180,7 +182,7 @@ final class MemoryResolver {
    */
   private boolean noMatchAfter(
       LogSnapshot log, TimelineSearch search, IsolationLevel isolation, PositionResult result) {
-    if (log.head() != null && search.anyRecord(true, scratch) == Result.NONE) {
+    if (log.unreplicatedPrefix() != null && search.anyRecord(true, scratch) == Result.NONE) {
       requireReadable(log, result.logStartOffset(), result.endOffset(), isolation);
     }
     return noMatch(search, Outcome.AFTER_END, false, result);
@@ -217,7 +219,7 @@ final class MemoryResolver {
 
   private static void requireReadable(
       LogSnapshot log, long startOffset, long endOffset, long fromMs, IsolationLevel isolation) {
-    if (!log.isWhole(isolation)) {
+    if (!log.isCompleteAndIntact(isolation)) {
       log.requireReadable(startOffset, endOffset, fromMs, isolation);
     }
   }

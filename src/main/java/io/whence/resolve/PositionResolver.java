@@ -86,7 +86,7 @@ final class PositionResolver {
   }
 
   private Resolution maxTimestamp() {
-    Optional<RecordStamp> hit = search.firstOfLargest();
+    Optional<RecordStamp> hit = search.firstWithMaxTimestamp();
     search.requireReadable(
         logStartOffset, endOffset, hit.map(RecordStamp::timestampMs).orElse(Long.MIN_VALUE));
     return hit.map(record -> found(record.offset(), record, 0, false))

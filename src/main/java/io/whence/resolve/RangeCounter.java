@@ -26,6 +26,7 @@ interface RangeCounter extends RangeVisitor {
 
   @Override
   default boolean visitBlock(BlockCursor block) {
-    return visitSummary(block.recordCount(), block.timedCount(), block.minMs(), block.maxMs());
+    return visitSummary(
+        block.recordCount(), block.timestampedRecordCount(), block.minMs(), block.maxMs());
   }
 }

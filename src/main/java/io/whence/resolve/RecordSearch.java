@@ -19,7 +19,7 @@ interface RecordSearch extends RangeSearch {
   Optional<RecordStamp> lastAtOrBefore(long timestampMs);
 
   /** Finds the record with the largest timestamp. Ties go to the lowest offset. */
-  Optional<RecordStamp> firstOfLargest();
+  Optional<RecordStamp> firstWithMaxTimestamp();
 
   @Override
   default boolean hasRecordAtOrAfter(long timestampMs) {

@@ -121,6 +121,6 @@ public final class SearchBatch {
 
   /** Returns a bit mask of the matching records whose timestamp type is LogAppendTime. */
   public long appendTimes() {
-    return records.appendTimes();
+    return records.logAppendTimeMask();
   }
 }

@@ -64,7 +64,7 @@ final class SegmentSearch implements RangeSearch {
 
   @Override
   public void requireReadable(long startOffset, long endOffset, long fromMs) {
-    if (!log.isWhole(isolation)) {
+    if (!log.isCompleteAndIntact(isolation)) {
       log.requireReadable(
           Math.max(startOffset, bounds.logStartOffset()),
           Math.min(endOffset, bounds.endOffset()),
@@ -77,7 +77,7 @@ final class SegmentSearch implements RangeSearch {
   public Optional<RecordStamp> firstFrom(long startOffset) {
     long from = Math.max(startOffset, log.firstOffset());
     for (int segment = timelines.segmentOf(from); segment < timelines.segmentCount(); segment++) {
-      SegmentTimeline timeline = timelines.complete(segment);
+      SegmentTimeline timeline = timelines.completeTimeline(segment);
       Optional<RecordStamp> first =
           timeline == null
               ? indexSearch(segment).firstFrom(from)
@@ -91,8 +91,8 @@ final class SegmentSearch implements RangeSearch {
 
   @Override
   public Optional<RecordStamp> firstIn(TimeWindow window) {
-    int last = timelines.lastSegmentReaching(window.toMs() - 1);
-    for (int segment = timelines.firstSegmentReaching(window.fromMs());
+    int last = timelines.lastSegmentAtOrBefore(window.toMs() - 1);
+    for (int segment = timelines.firstSegmentAtOrAfter(window.fromMs());
         segment <= last;
         segment++) {
       Optional<RecordStamp> first =
@@ -105,7 +105,7 @@ final class SegmentSearch implements RangeSearch {
   }
 
   private Optional<RecordStamp> firstIn(int segment, TimeWindow window) {
-    SegmentTimeline timeline = timelines.complete(segment);
+    SegmentTimeline timeline = timelines.completeTimeline(segment);
     if (timeline == null) {
       return indexSearch(segment).firstIn(window);
     }
@@ -114,7 +114,9 @@ final class SegmentSearch implements RangeSearch {
 
   @Override
   public Optional<RecordStamp> lastIn(TimeWindow window) {
-    for (int segment = timelines.lastSegmentReaching(window.toMs() - 1); segment >= 0; segment--) {
+    for (int segment = timelines.lastSegmentAtOrBefore(window.toMs() - 1);
+        segment >= 0;
+        segment--) {
       Optional<RecordStamp> last =
           overlaps(segment, window) ? lastIn(segment, window) : Optional.empty();
       if (last.isPresent()) {
@@ -125,7 +127,7 @@ final class SegmentSearch implements RangeSearch {
   }
 
   private Optional<RecordStamp> lastIn(int segment, TimeWindow window) {
-    SegmentTimeline timeline = timelines.complete(segment);
+    SegmentTimeline timeline = timelines.completeTimeline(segment);
     if (timeline == null) {
       return indexSearch(segment).lastIn(window);
     }
@@ -154,7 +156,7 @@ final class SegmentSearch implements RangeSearch {
       if (covered && visitSummary(timelines.timestamps(segment), counter)) {
         continue;
       }
-      SegmentTimeline timeline = timelines.complete(segment);
+      SegmentTimeline timeline = timelines.completeTimeline(segment);
       if (timeline == null) {
         indexSearch(segment).visit(new OffsetRange(startOffset, endOffset), counter);
       } else {
@@ -165,8 +167,8 @@ final class SegmentSearch implements RangeSearch {
 
   /** Visits the local segments that may have records in a window, and any between them. */
   void visit(TimeWindow window, RangeCounter counter) {
-    int first = timelines.firstSegmentReaching(window.fromMs());
-    int last = timelines.lastSegmentReaching(window.toMs() - 1);
+    int first = timelines.firstSegmentAtOrAfter(window.fromMs());
+    int last = timelines.lastSegmentAtOrBefore(window.toMs() - 1);
     if (first <= last) {
       visit(boundsOf(first).logStartOffset(), boundsOf(last).endOffset(), counter);
     }
@@ -182,7 +184,7 @@ final class SegmentSearch implements RangeSearch {
 
   @Override
   public boolean isFirst(long offset) {
-    if (log.head() != null) {
+    if (log.unreplicatedPrefix() != null) {
       return false;
     }
     return timelines.first(hit) == Result.FOUND

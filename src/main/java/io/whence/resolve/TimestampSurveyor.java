@@ -37,7 +37,7 @@ final class TimestampSurveyor implements RangeVisitor {
       return true;
     }
     boolean hasNoAnomaly =
-        block.timedCount() == block.recordCount()
+        block.timestampedRecordCount() == block.recordCount()
             && block.maxMs() <= nowMs
             && block.minMs() >= largestMs
             && block.isInOrder();

@@ -40,13 +40,13 @@ sealed interface Part permits Timeline, RecordFrames {
 
   /**
    * Returns the lowest offset from which this part remains exact if the log start moves to {@code
-   * startOffset}, which must fall within this part. See {@link SegmentTimeline#knownFrom}.
+   * startOffset}, which must fall within this part. See {@link SegmentTimeline#firstExactOffset}.
    */
-  long knownFrom(long startOffset);
+  long firstExactOffset(long startOffset);
 
   /**
    * Returns a part without the records below an offset, which must be a result of {@link
-   * #knownFrom}.
+   * #firstExactOffset}.
    */
   Part from(long offset);
 

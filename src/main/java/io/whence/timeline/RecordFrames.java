@@ -459,7 +459,7 @@ final class RecordFrames implements Part {
   }
 
   @Override
-  public long knownFrom(long startOffset) {
+  public long firstExactOffset(long startOffset) {
     return startOffset;
   }
 

@@ -440,12 +440,12 @@ public final class SegmentTimeline {
    * record is deleted, the omitted records can become lookup results. The caller must therefore
    * reread the records between {@code startOffset} and the returned offset.
    */
-  public long knownFrom(long startOffset) {
+  public long firstExactOffset(long startOffset) {
     for (Part part : parts) {
       if (part.summary().lastOffset() >= startOffset) {
         return part.summary().firstOffset() >= startOffset
             ? startOffset
-            : part.knownFrom(startOffset);
+            : part.firstExactOffset(startOffset);
       }
     }
     return startOffset;
@@ -454,7 +454,7 @@ public final class SegmentTimeline {
   /**
    * Trims the timeline to a new log start.
    *
-   * @param exactFromOffset the result of {@link #knownFrom} for that offset
+   * @param exactFromOffset the result of {@link #firstExactOffset} for that offset
    * @param head a timeline of the records in {@code [startOffset, exactFromOffset)}
    */
   public SegmentTimeline startingAt(long startOffset, long exactFromOffset, SegmentTimeline head) {

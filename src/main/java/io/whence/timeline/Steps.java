@@ -43,7 +43,7 @@ final class Steps {
   private static final int OVERHEAD_BYTES = 96;
   private static final int WORD_BITS_LOG2 = 6;
   private static final int FEW_FRAMES = 4;
-  private static final int LINE_WORDS = 8;
+  private static final int CACHE_LINE_WORDS = 8;
   private static final int LENGTH_SHIFT = 8;
   private static final int ROW_MASK = (1 << LENGTH_SHIFT) - 1;
 
@@ -169,9 +169,9 @@ final class Steps {
     int frameStart = frameStart(frame);
     int last = words.length - 1;
     return words[frameStart]
-        + words[Math.min(frameStart + LINE_WORDS, last)]
-        + words[Math.min(frameStart + 2 * LINE_WORDS, last)]
-        + words[Math.min(frameStart + 3 * LINE_WORDS - 1, last)];
+        + words[Math.min(frameStart + CACHE_LINE_WORDS, last)]
+        + words[Math.min(frameStart + 2 * CACHE_LINE_WORDS, last)]
+        + words[Math.min(frameStart + 3 * CACHE_LINE_WORDS - 1, last)];
   }
 
   /** Completes a search among a frame's {@link #candidates}, without branching on a timestamp. */

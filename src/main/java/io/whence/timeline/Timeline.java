@@ -216,7 +216,7 @@ final class Timeline implements Part, OrderedRecords {
   }
 
   @Override
-  public long knownFrom(long startOffset) {
+  public long firstExactOffset(long startOffset) {
     int row = firstAscendingFrom(startOffset);
     return row < ascendingCount() ? ascendingOffset(row) : summary.lastOffset() + 1;
   }

@@ -33,7 +33,7 @@ public final class TimelineBatch {
   private final long[] timestampsMs = new long[CAPACITY];
   private final int[] leaderEpochs = new int[CAPACITY];
   private final TimelineHit hit = new TimelineHit();
-  private long appendTimes;
+  private long logAppendTimeMask;
 
   /** Keeps the compiler from removing the prefetching reads. */
   @SuppressWarnings("UnusedVariable")
@@ -154,14 +154,14 @@ public final class TimelineBatch {
 
   private long readResults(int count, long timestampMs, boolean ascending) {
     long found = 0;
-    appendTimes = 0;
+    logAppendTimeMask = 0;
     for (int i = 0; i < count; i++) {
       SegmentTimeline timeline = timelines[i];
       if (timeline != null && read(timeline, i, timestampMs, ascending)) {
         offsets[i] = hit.offset();
         timestampsMs[i] = hit.timestampMs();
         leaderEpochs[i] = Math.max(-1, hit.leaderEpoch());
-        appendTimes |= hit.timestampType() == TimestampType.LOG_APPEND_TIME ? 1L << i : 0;
+        logAppendTimeMask |= hit.timestampType() == TimestampType.LOG_APPEND_TIME ? 1L << i : 0;
         found |= 1L << i;
       }
     }
@@ -218,7 +218,7 @@ public final class TimelineBatch {
   }
 
   /** Returns a bit mask of the indexes whose record has the timestamp type LogAppendTime. */
-  public long appendTimes() {
-    return appendTimes;
+  public long logAppendTimeMask() {
+    return logAppendTimeMask;
   }
 }

@@ -189,7 +189,7 @@ class TimeTextTest {
     "-9223372036854775808, -106751991167 d 7 h"
   })
   void timeDifference_isFormattedWithSignAndUnits(long ms, String text) {
-    assertThat(TimeDisplay.distance(ms)).isEqualTo(text);
+    assertThat(TimeDisplay.formatSignedDuration(ms)).isEqualTo(text);
   }
 
   @Test

@@ -153,7 +153,7 @@ final class GroupScale implements AutoCloseable {
         lookups[lookups.length * 99 / 100],
         expireMs,
         usedHeap(),
-        offsets.figures().offsets(),
+        offsets.offsetCounts().offsets(),
         logBytes());
   }
 

@@ -260,7 +260,8 @@ public final class MapGroupOffsets implements GroupOffsets {
       return Optional.of(ErrorReason.STALE_TOPIC);
     } else if (!isExpected(entry.expected(), stored, stale)) {
       return Optional.of(ErrorReason.CONFLICT);
-    } else if (!stale && stored.filter(s -> s.fence() > entry.writerEpoch()).isPresent()) {
+    } else if (!stale
+        && stored.filter(s -> s.highestWriterEpoch() > entry.writerEpoch()).isPresent()) {
       return Optional.of(ErrorReason.FENCED);
     } else if (!entry.allowRewind()
         && !stale

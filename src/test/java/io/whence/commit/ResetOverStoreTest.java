@@ -80,7 +80,7 @@ class ResetOverStoreTest {
             true,
             new ResetTarget.Offset(offset),
             IsolationLevel.READ_UNCOMMITTED);
-    return plans.keep(
+    return plans.store(
         "local",
         GROUP,
         new ResetPlanner(dir.clock)

@@ -91,7 +91,9 @@ public record SequentialGroups(TopicId id, int partitions, long end) {
       }
       boolean same = stored.isPresent() && isSame(entry, stored.get());
       long change = same ? stored.get().changePosition() : position + writes.size();
-      long fence = Math.max(entry.writerEpoch(), stored.map(CommittedOffset::fence).orElse(-1L));
+      long fence =
+          Math.max(
+              entry.writerEpoch(), stored.map(CommittedOffset::highestWriterEpoch).orElse(-1L));
       CommittedOffset committed =
           new CommittedOffset(
               entry.nextOffset(),
@@ -138,7 +140,7 @@ public record SequentialGroups(TopicId id, int partitions, long end) {
       return "UNKNOWN_PARTITION";
     }
     boolean reset = entry.expected() instanceof Expected.Change;
-    if (!reset && stored.isPresent() && entry.writerEpoch() < stored.get().fence()) {
+    if (!reset && stored.isPresent() && entry.writerEpoch() < stored.get().highestWriterEpoch()) {
       return "FENCED";
     }
     if (!isMet(entry.expected(), stored)) {
@@ -161,7 +163,7 @@ public record SequentialGroups(TopicId id, int partitions, long end) {
       return stored.isPresent()
           && stored.get().nextOffset() == wanted.committed().nextOffset()
           && stored.get().changePosition() == wanted.committed().changePosition()
-          && stored.get().fence() == wanted.committed().fence();
+          && stored.get().highestWriterEpoch() == wanted.committed().highestWriterEpoch();
     }
     return true;
   }

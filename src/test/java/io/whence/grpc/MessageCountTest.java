@@ -44,7 +44,7 @@ class MessageCountTest {
                     .addAllRecords(
                         Collections.nCopies(MessageCount.LIMIT, RecordData.getDefaultInstance())))
             .build();
-    assertThat(MessageCount.isTooLarge(AppendRequest.getDescriptor(), request.toByteArray()))
+    assertThat(MessageCount.exceedsLimit(AppendRequest.getDescriptor(), request.toByteArray()))
         .isTrue();
   }
 
@@ -54,20 +54,20 @@ class MessageCountTest {
     for (int i = 0; i < bytes.length; i += 2) {
       bytes[i] = 15 << 3; // A varint field with the value 0.
     }
-    assertThat(MessageCount.isTooLarge(ResolveTimestampRequest.getDescriptor(), bytes)).isTrue();
+    assertThat(MessageCount.exceedsLimit(ResolveTimestampRequest.getDescriptor(), bytes)).isTrue();
   }
 
   @Test
   void truncatedMessage_throwsInvalidProtocolBufferException() {
     byte[] bytes = {(4 << 3) | 2, 100, 1};
     assertThatThrownBy(
-            () -> MessageCount.isTooLarge(ResolveTimestampRequest.getDescriptor(), bytes))
+            () -> MessageCount.exceedsLimit(ResolveTimestampRequest.getDescriptor(), bytes))
         .isInstanceOf(InvalidProtocolBufferException.class);
   }
 
   private static boolean isTooLarge(Iterable<TimestampQuery> queries) throws IOException {
     byte[] bytes =
         ResolveTimestampRequest.newBuilder().addAllQueries(queries).build().toByteArray();
-    return MessageCount.isTooLarge(ResolveTimestampRequest.getDescriptor(), bytes);
+    return MessageCount.exceedsLimit(ResolveTimestampRequest.getDescriptor(), bytes);
   }
 }

@@ -16,7 +16,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.ServerCalls;
 import io.whence.app.tls.GrpcTlsConfiguration;
-import io.whence.app.tls.TlsFault;
+import io.whence.app.tls.TlsFileException;
 import io.whence.app.tls.TlsFiles;
 import io.whence.cluster.Member;
 import io.whence.grpc.TestNodes.TestNode;
@@ -211,7 +211,7 @@ class PeerAuthenticationTest {
     }
   }
 
-  private GrpcTlsConfiguration certificates(String name) throws TlsFault {
+  private GrpcTlsConfiguration certificates(String name) throws TlsFileException {
     CertificateAuthority authority = CertificateAuthority.create(directory, name);
     CertificateAuthority.Issued node = authority.issue("node");
     return GrpcTlsConfiguration.open(

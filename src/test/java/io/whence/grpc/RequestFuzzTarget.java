@@ -58,7 +58,7 @@ public final class RequestFuzzTarget implements FuzzTarget {
     try {
       // Call MessageCount directly, because the server uses it only for requests that are larger
       // than the fuzzer generates.
-      return !MessageCount.isTooLarge(TextCalls.rpc(parts[0]).getInputType(), message)
+      return !MessageCount.exceedsLimit(TextCalls.rpc(parts[0]).getInputType(), message)
           && !result.startsWith("INVALID_ARGUMENT");
     } catch (IOException e) {
       return false;

@@ -40,8 +40,8 @@ class RequestMemoryQuotaTest extends TimestampLookupFixture {
   void assertNoQuotaLeaked() {
     loop.runAll();
     assertThat(serverHeldBytes).hasValue(0);
-    assertThat(busyConnection.held().bytes()).isZero();
-    assertThat(otherConnection.held().bytes()).isZero();
+    assertThat(busyConnection.requestMemory().bytes()).isZero();
+    assertThat(otherConnection.requestMemory().bytes()).isZero();
   }
 
   @Test
@@ -49,19 +49,20 @@ class RequestMemoryQuotaTest extends TimestampLookupFixture {
     send(busyConnection, MANY_QUERIES);
     RecordedResponses onDisk = send(busyConnection, request(query("mixed")));
 
-    assertThat(busyConnection.held().bytes())
+    assertThat(busyConnection.requestMemory().bytes())
         .isEqualTo(RequestBytes.of(MANY_QUERIES) + RequestBytes.of(request(query("mixed"))));
     loop.runLoop();
-    assertThat(busyConnection.held().bytes()).isEqualTo(RequestBytes.of(request(query("mixed"))));
+    assertThat(busyConnection.requestMemory().bytes())
+        .isEqualTo(RequestBytes.of(request(query("mixed"))));
     loop.runWork();
-    assertThat(busyConnection.held().bytes()).isZero();
+    assertThat(busyConnection.requestMemory().bytes()).isZero();
     assertThat(onDisk.status()).isEqualTo("OK");
   }
 
   @Test
   void exhaustedConnectionQuota_rejectsOnlyThatConnectionsQueuedCalls() {
     long limit = RequestMemoryQuota.maxBytes();
-    assertThat(busyConnection.held().enter(limit)).isEmpty();
+    assertThat(busyConnection.requestMemory().enter(limit)).isEmpty();
 
     RecordedResponses rejected = send(busyConnection, MANY_QUERIES);
     RecordedResponses fromMemory = send(busyConnection, request(query("memory", 1, 2)));
@@ -72,7 +73,7 @@ class RequestMemoryQuotaTest extends TimestampLookupFixture {
         rejected, "pending requests on this connection already use " + limit + " bytes");
     assertThat(fromMemory.status()).isEqualTo("OK");
     assertThat(otherConnectionCall.status()).isEqualTo("OK");
-    busyConnection.held().leave(limit);
+    busyConnection.requestMemory().leave(limit);
     RecordedResponses retry = send(busyConnection, MANY_QUERIES);
     loop.runLoop();
     assertThat(retry.status()).isEqualTo("OK");
@@ -82,7 +83,8 @@ class RequestMemoryQuotaTest extends TimestampLookupFixture {
   @Test
   void exhaustedGlobalQuota_rejectsQueuedCalls() {
     long limit = RequestMemoryQuota.maxServerBytes();
-    assertThat(new Connection(serverUnreadBytes, serverHeldBytes).held().enter(limit)).isEmpty();
+    assertThat(new Connection(serverUnreadBytes, serverHeldBytes).requestMemory().enter(limit))
+        .isEmpty();
 
     RecordedResponses rejected = send(otherConnection, MANY_QUERIES);
 
@@ -94,13 +96,13 @@ class RequestMemoryQuotaTest extends TimestampLookupFixture {
   void requestAboveTheQuota_isAdmittedIfNoOtherIsPending() {
     long oversizedBytes = 2 * RequestMemoryQuota.maxServerBytes();
 
-    assertThat(busyConnection.held().enter(oversizedBytes)).isEmpty();
-    assertThat(otherConnection.held().enter(1)).isPresent();
-    assertThat(otherConnection.held().bytes()).isZero();
+    assertThat(busyConnection.requestMemory().enter(oversizedBytes)).isEmpty();
+    assertThat(otherConnection.requestMemory().enter(1)).isPresent();
+    assertThat(otherConnection.requestMemory().bytes()).isZero();
 
-    busyConnection.held().leave(oversizedBytes);
-    assertThat(otherConnection.held().enter(1)).isEmpty();
-    otherConnection.held().leave(1);
+    busyConnection.requestMemory().leave(oversizedBytes);
+    assertThat(otherConnection.requestMemory().enter(1)).isEmpty();
+    otherConnection.requestMemory().leave(1);
   }
 
   @Test
@@ -124,12 +126,12 @@ class RequestMemoryQuotaTest extends TimestampLookupFixture {
     StreamObserver<StreamResolveTimestampRequest> stream = begin();
     answers.ready = false;
     stream.onNext(streamed(1));
-    assertThat(busyConnection.held().bytes()).isEqualTo(RequestBytes.of(MANY_QUERIES));
-    busyConnection.held().enter(limit - busyConnection.held().bytes());
+    assertThat(busyConnection.requestMemory().bytes()).isEqualTo(RequestBytes.of(MANY_QUERIES));
+    busyConnection.requestMemory().enter(limit - busyConnection.requestMemory().bytes());
 
     stream.onNext(streamed(2));
-    assertThat(busyConnection.held().bytes()).isEqualTo(limit);
-    busyConnection.held().leave(limit - RequestBytes.of(MANY_QUERIES));
+    assertThat(busyConnection.requestMemory().bytes()).isEqualTo(limit);
+    busyConnection.requestMemory().leave(limit - RequestBytes.of(MANY_QUERIES));
     answers.ready = true;
     answers.onReady.run();
     loop.runAll();
@@ -146,12 +148,13 @@ class RequestMemoryQuotaTest extends TimestampLookupFixture {
     StreamObserver<StreamResolveTimestampRequest> stream = begin();
     stream.onNext(streamed(1).toBuilder().setRequest(request(query("mixed"))).build());
     stream.onNext(streamed(2));
-    assertThat(busyConnection.held().bytes())
+    assertThat(busyConnection.requestMemory().bytes())
         .isEqualTo(RequestBytes.of(request(query("mixed"))) + RequestBytes.of(MANY_QUERIES));
 
     answers.onCancel.run();
 
-    assertThat(busyConnection.held().bytes()).isEqualTo(RequestBytes.of(request(query("mixed"))));
+    assertThat(busyConnection.requestMemory().bytes())
+        .isEqualTo(RequestBytes.of(request(query("mixed"))));
     assertThat(many.callsInFlight()).isEqualTo(1);
   }
 

@@ -3,7 +3,7 @@ package io.whence.log;
 import static io.whence.model.Cancellation.NONE;
 import static io.whence.model.IsolationLevel.READ_UNCOMMITTED;
 
-import io.whence.log.archive.ArchiveRules;
+import io.whence.log.archive.ArchiveLoadOptions;
 import io.whence.log.archive.ArchivedLog;
 import io.whence.log.archive.ArchivedSegments;
 import io.whence.log.file.LogEvents;
@@ -44,8 +44,8 @@ public final class TestLogs {
 
   /** Loads a directory as the archive of a cleanly stopped broker. */
   public static Loaded loadArchive(Path directory, long logStartOffset) {
-    ArchiveRules rules =
-        new ArchiveRules(
+    ArchiveLoadOptions rules =
+        new ArchiveLoadOptions(
             true, logStartOffset, null, null, 0, false, null, LogMemory.defaults(), LogEvents.NOOP);
     try {
       ArchivedLog.Loaded loaded = ArchivedLog.load(directory, rules);

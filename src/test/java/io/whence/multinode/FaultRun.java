@@ -72,7 +72,7 @@ public final class FaultRun {
       Deadline end = Deadline.in(duration);
       startLoad();
       List<Fault> faults = Arrays.asList(Fault.values());
-      for (int i = 0; i < faults.size() || !end.isOver(); i++) {
+      for (int i = 0; i < faults.size() || !end.isExpired(); i++) {
         if (i % faults.size() == 0) {
           Collections.shuffle(faults, random);
         }
@@ -215,7 +215,7 @@ public final class FaultRun {
     readers.await("the fault is noticed", () -> !others.get(0).seesServing(faulty));
     do {
       awaitProgress(others);
-    } while (!end.isOver());
+    } while (!end.isExpired());
     reads.probe(faulty, readers); // The probe's reads are still pending when the fault ends.
     commits.advanceAll(new Random(random.nextLong()));
   }

@@ -16,7 +16,7 @@ class LogMetricsTest {
   void corruptionFoundDuringRead_incrementsWarningCounter() {
     assertThat(registry.get("whence.log.warnings").counter().count()).isZero();
 
-    metrics.damaged(Path.of("/d/t-0/0.log"), 42, "CRC-32C 0x1", "CRC-32C 0x2");
+    metrics.corruptionFound(Path.of("/d/t-0/0.log"), 42, "CRC-32C 0x1", "CRC-32C 0x2");
 
     assertThat(registry.get("whence.log.warnings").counter().count()).isEqualTo(1);
   }

@@ -58,7 +58,7 @@ class BatchFilterTest {
       String description = "seed " + seed + " round " + round;
       ByteBuffer original = ByteBuffer.wrap(batch());
 
-      ByteBuffer result = BatchFilter.emptied(new RecordBatch().wrap(original, 0));
+      ByteBuffer result = BatchFilter.emptyCopy(new RecordBatch().wrap(original, 0));
 
       assertThat(result.limit()).isEqualTo(BatchFormat.RECORDS);
       assertThat(ReadRecord.byKafka(result)).as(description).isEmpty();

@@ -30,7 +30,9 @@ public final class Batches {
     long resolved =
         SearchBatch.supports(position) ? batch.resolve(LAST + 1, position, isolation) : 0;
     if (resolved == 0) {
-      if (SearchBatch.supports(position) && log.logStartOffset() == 0 && log.isWhole(isolation)) {
+      if (SearchBatch.supports(position)
+          && log.logStartOffset() == 0
+          && log.isCompleteAndIntact(isolation)) {
         PositionResult singleResult = new PositionResult();
         boolean inMemory =
             new LogResolver().resolveFromMemory(log, position, isolation, singleResult);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.log.LogSnapshot;
 import io.whence.log.file.LogEvents;
-import io.whence.log.follower.FollowedEnds;
 import io.whence.log.follower.FollowedLog;
+import io.whence.log.follower.LeaderOffsets;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.IsolationLevel;
@@ -84,10 +84,10 @@ class FollowedFixturesTest {
   private static void follow(
       FollowedLog log, List<byte[]> batches, Partition partition, Random random)
       throws IOException {
-    FollowedEnds ends =
-        new FollowedEnds(
+    LeaderOffsets ends =
+        new LeaderOffsets(
             partition.logStartOffset(), partition.highWatermark(), partition.lastStableOffset());
-    log.confirm(ends);
+    log.applyLeaderOffsets(ends);
     int batchIndex = 0;
     while (batchIndex < batches.size()) {
       int end = Math.min(batches.size(), batchIndex + 1 + random.nextInt(12));

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whence.log.LogSnapshot;
 import io.whence.log.file.LogEvents;
 import io.whence.log.follower.BackfillLog;
-import io.whence.log.follower.FollowedEnds;
 import io.whence.log.follower.FollowedLog;
+import io.whence.log.follower.LeaderOffsets;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.Cancellation;
@@ -98,7 +98,7 @@ class FollowedHeadOracleTest {
           new QueryChecker(log.snapshot(), leader, start, earlier, belowMs, random).checkAll();
           log.abandon();
           log = open(directory, random, 0);
-          log.confirm(ends(leader, start));
+          log.applyLeaderOffsets(ends(leader, start));
           new QueryChecker(log.snapshot(), leader, start, earlier, Long.MAX_VALUE, random)
               .checkAll();
           backfillCount++;
@@ -120,13 +120,13 @@ class FollowedHeadOracleTest {
             .toList();
   }
 
-  private static FollowedEnds ends(LeaderHistory leader, long start) {
-    return new FollowedEnds(
+  private static LeaderOffsets ends(LeaderHistory leader, long start) {
+    return new LeaderOffsets(
         start, leader.endOffset(), Math.min(leader.firstOpenOffset(), leader.endOffset()));
   }
 
   private static boolean backfill(
-      FollowedLog log, long from, List<byte[]> batches, FollowedEnds ends) throws IOException {
+      FollowedLog log, long from, List<byte[]> batches, LeaderOffsets ends) throws IOException {
     BackfillLog backfillLog = BackfillLog.open(log, from, Long.MAX_VALUE);
     for (byte[] batch : batches) {
       backfillLog.append(ByteBuffer.wrap(batch), ends);
@@ -145,7 +145,7 @@ class FollowedHeadOracleTest {
               leader,
               start,
               log.firstOffset(),
-              log.snapshot().head().belowMs(),
+              log.snapshot().unreplicatedPrefix().timestampBoundMs(),
               random)
           .checkAll();
       expiryCount++;
@@ -193,13 +193,13 @@ class FollowedHeadOracleTest {
 
   private static void follow(
       FollowedLog log, List<byte[]> batches, LeaderHistory leader, long start) throws IOException {
-    FollowedEnds ends = ends(leader, start);
+    LeaderOffsets ends = ends(leader, start);
     for (byte[] batch : batches) {
       if (LeaderHistory.lastOffset(batch) >= log.position().nextOffset()) {
         log.append(ByteBuffer.wrap(batch), ends);
       }
     }
-    log.confirm(ends);
+    log.applyLeaderOffsets(ends);
   }
 
   /**
@@ -224,7 +224,7 @@ class FollowedHeadOracleTest {
     long belowMs = Math.max(0, largestMs + 1);
     long loose = belowMs + (kind == 1 ? 0 : random.nextInt(1000));
     belowMs = loose < 0 ? belowMs : loose;
-    log.setHeadTimestampBound(from, belowMs);
+    log.setPrefixTimestampBound(from, belowMs);
     return belowMs;
   }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.log.LogSnapshot;
 import io.whence.log.file.LogEvents;
-import io.whence.log.follower.FollowedEnds;
 import io.whence.log.follower.FollowedLog;
+import io.whence.log.follower.LeaderOffsets;
 import io.whence.log.follower.LeaderRecords;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
@@ -85,7 +85,7 @@ class FollowedReadersTest {
       for (int i = 0; i < APPENDS; i++) {
         long offset = log.position().nextOffset();
         int producer = random.nextInt(3);
-        FollowedEnds ends = new FollowedEnds(log.firstOffset(), Long.MAX_VALUE, Long.MAX_VALUE);
+        LeaderOffsets ends = new LeaderOffsets(log.firstOffset(), Long.MAX_VALUE, Long.MAX_VALUE);
         log.append(ByteBuffer.wrap(batch(offset, producer, i, random)), ends);
         if (random.nextInt(100) == 0) {
           log.truncateTo(Math.max(log.firstOffset() + 1, offset - random.nextInt(20)));
@@ -103,7 +103,7 @@ class FollowedReadersTest {
     long removed = 0;
     try {
       do {
-        removed += log.keepOnly(new RandomlyCompactedLeader(random)).orElse(0);
+        removed += log.removeCompactedRecords(new RandomlyCompactedLeader(random)).orElse(0);
       } while (!replication.isDone() || removed == 0);
       return removed;
     } catch (IOException e) {

@@ -41,7 +41,8 @@ final class LeaderCleaner {
         count++;
       }
     }
-    assertThat(log.keepOnly(new CompactedLeader(removed, new HashSet<>()))).hasValue(count);
+    assertThat(log.removeCompactedRecords(new CompactedLeader(removed, new HashSet<>())))
+        .hasValue(count);
     endOffset = before.highWatermark();
     return count;
   }

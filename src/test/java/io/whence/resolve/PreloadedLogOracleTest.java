@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whence.log.LogSnapshot;
 import io.whence.log.TestLogs;
 import io.whence.log.file.LogEvents;
-import io.whence.log.follower.FollowedEnds;
 import io.whence.log.follower.FollowedLog;
+import io.whence.log.follower.LeaderOffsets;
 import io.whence.log.index.FirstVersionFiles;
 import io.whence.log.index.PreloadEvents;
 import io.whence.log.preload.Preload;
@@ -104,13 +104,13 @@ class PreloadedLogOracleTest {
   @Tag(Tags.SLOW)
   void sigkillDuringIndexUpgrade_lookupsStillEqualBruteForce() throws IOException {
     List<LeaderHistory> leaders = new ArrayList<>();
-    List<FollowedEnds> ends = new ArrayList<>();
+    List<LeaderOffsets> ends = new ArrayList<>();
     List<String> replicas = new ArrayList<>();
     for (int i = 0; i < 24; i++) {
       generate(TimestampPattern.values()[i % 4], (i & 4) != 0, (i & 8) != 0);
       leaders.add(LeaderHistory.of(batches));
       ends.add(
-          new FollowedEnds(0, nextOffset, Math.min(leaders.get(i).firstOpenOffset(), nextOffset)));
+          new LeaderOffsets(0, nextOffset, Math.min(leaders.get(i).firstOpenOffset(), nextOffset)));
       Path replica = Files.createDirectories(directory.resolve(i + "/t-0"));
       FollowedLog log = open(replica, SMALL_SEGMENT_BYTES);
       for (byte[] batch : batches) {
@@ -128,7 +128,7 @@ class PreloadedLogOracleTest {
 
     for (int i = 0; i < replicas.size(); i++) {
       FollowedLog log = open(Path.of(replicas.get(i)), SMALL_SEGMENT_BYTES);
-      log.confirm(ends.get(i));
+      log.applyLeaderOffsets(ends.get(i));
       preload(log);
       BruteForce oracle = leaders.get(i).oracle(0, ends.get(i).lastStableOffset());
       assertThat(log.snapshot().highWatermark()).isEqualTo(ends.get(i).highWatermark());
@@ -169,13 +169,13 @@ class PreloadedLogOracleTest {
     Path replica = Files.createDirectory(directory.resolve("t-0"));
     FollowedLog log = open(replica, segmentBytes);
     for (byte[] batch : batches) {
-      log.append(ByteBuffer.wrap(batch), new FollowedEnds(0, nextOffset, stable));
+      log.append(ByteBuffer.wrap(batch), new LeaderOffsets(0, nextOffset, stable));
     }
-    log.confirm(new FollowedEnds(start, nextOffset, stable));
+    log.applyLeaderOffsets(new LeaderOffsets(start, nextOffset, stable));
     log.raiseStart(start);
     if (restart != Restart.NONE) {
       log = restart(log, replica, restart, segmentBytes);
-      log.confirm(new FollowedEnds(start, nextOffset, stable));
+      log.applyLeaderOffsets(new LeaderOffsets(start, nextOffset, stable));
       log.raiseStart(start);
       preload(log);
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whence.log.LogSnapshot;
 import io.whence.log.file.LogEvents;
 import io.whence.log.follower.FollowPosition;
-import io.whence.log.follower.FollowedEnds;
 import io.whence.log.follower.FollowedLog;
+import io.whence.log.follower.LeaderOffsets;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.IsolationLevel;
@@ -183,7 +183,7 @@ final class ReplicationSimulation {
     }
   }
 
-  private FollowedEnds ends(boolean isStale) {
+  private LeaderOffsets ends(boolean isStale) {
     LeaderHistory leader = LeaderHistory.of(history);
     long stable = Math.max(0, Math.min(leader.firstOpenOffset(), leader.endOffset()));
     long reportedStableOffset = isStale ? Math.max(0, stable - random.nextInt(20)) : stable;
@@ -193,12 +193,12 @@ final class ReplicationSimulation {
         reportedStableOffset >= followedFrom
             && (startOffset == 0 || reportedStableOffset > startOffset);
     step += " reported last stable offset " + reportedStableOffset;
-    return new FollowedEnds(startOffset, leader.endOffset(), reportedStableOffset);
+    return new LeaderOffsets(startOffset, leader.endOffset(), reportedStableOffset);
   }
 
   private void confirm() {
     step = "confirm";
-    log.confirm(ends(random.nextBoolean()));
+    log.applyLeaderOffsets(ends(random.nextBoolean()));
   }
 
   private void truncate() throws IOException {
@@ -253,7 +253,7 @@ final class ReplicationSimulation {
     step = "restart at " + offset;
     log.restartAt(offset);
     expectEmptyLogAt(offset);
-    log.confirm(ends(false));
+    log.applyLeaderOffsets(ends(false));
   }
 
   private void restart(boolean isCleanShutdown) throws IOException {
@@ -287,7 +287,7 @@ final class ReplicationSimulation {
       log.restartAt(startOffset);
       expectEmptyLogAt(startOffset);
     }
-    log.confirm(ends(false));
+    log.applyLeaderOffsets(ends(false));
     long firstBase = log.snapshot().segments().get(0).baseOffset();
     if (position.nextOffset() < before) {
       followedFrom = Math.max(followedFrom, firstBase);
@@ -295,7 +295,7 @@ final class ReplicationSimulation {
     } else {
       expectUnresolvedTransactionsBelow(firstBase);
     }
-    log.confirm(ends(false));
+    log.applyLeaderOffsets(ends(false));
   }
 
   /**

@@ -102,7 +102,7 @@ class SegmentTimelineTest {
       List<List<TestRecord>> logs,
       Function<Stream<TestRecord>, Optional<TestRecord>> scan) {
     for (int i = 0; i < logs.size(); i++) {
-      boolean appendTime = (batch.appendTimes() >>> i & 1) == 1;
+      boolean appendTime = (batch.logAppendTimeMask() >>> i & 1) == 1;
       TestRecord actual =
           new TestRecord(
               batch.offsets()[i],
@@ -134,7 +134,7 @@ class SegmentTimelineTest {
     }
     TestRecord pivot = records.get(random.nextInt(records.size()));
     long start = pivot.offset() + random.nextInt(2);
-    long knownFrom = timeline.knownFrom(start);
+    long knownFrom = timeline.firstExactOffset(start);
     assertThat(knownFrom).isGreaterThanOrEqualTo(start);
     SegmentTimelineBuilder head = new SegmentTimelineBuilder();
     List<TestRecord> rest = new ArrayList<>();
@@ -301,7 +301,7 @@ class SegmentTimelineTest {
       if (i > 2000 && i % 400 == 0) {
         start += 390;
         SegmentTimeline beforeTrim = builder.build();
-        long knownFrom = beforeTrim.knownFrom(start);
+        long knownFrom = beforeTrim.firstExactOffset(start);
         SegmentTimelineBuilder head = new SegmentTimelineBuilder();
         for (int k = start; k < Math.min(knownFrom, i + 1); k++) {
           head.beginBatch(k, TimestampType.CREATE_TIME, 0);

@@ -3,8 +3,8 @@ package io.whence.bench;
 import io.whence.log.LogSnapshot;
 import io.whence.log.SegmentInfo;
 import io.whence.log.file.LogEvents;
-import io.whence.log.follower.FollowedEnds;
 import io.whence.log.follower.FollowedLog;
+import io.whence.log.follower.LeaderOffsets;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.TopicPartition;
@@ -112,7 +112,7 @@ public final class FollowedAppends {
   }
 
   private static long append(FollowedLog log, List<ByteBuffer> responses) throws IOException {
-    FollowedEnds ends = new FollowedEnds(0, Integer.MAX_VALUE, 0);
+    LeaderOffsets ends = new LeaderOffsets(0, Integer.MAX_VALUE, 0);
     long start = System.nanoTime();
     for (ByteBuffer response : responses) {
       log.append(response, ends);

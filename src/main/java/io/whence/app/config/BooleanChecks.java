@@ -30,8 +30,8 @@ final class BooleanChecks {
         .stream()
         .filter(entry -> isBoolean(entry.getValue()))
         .map(Map.Entry::getKey)
-        .flatMap(key -> withNames(key, values.archive().keySet(), "whence.archive.*"))
-        .flatMap(key -> withNames(key, values.kafka().keySet(), "whence.kafka.*"))
+        .flatMap(key -> expandSourceNames(key, values.archive().keySet(), "whence.archive.*"))
+        .flatMap(key -> expandSourceNames(key, values.kafka().keySet(), "whence.kafka.*"))
         .sorted()
         .flatMap(key -> problem(rawConfig, key).stream())
         .toList();
@@ -41,7 +41,7 @@ final class BooleanChecks {
     return property.isPrimitive() && property.asPrimitive().getPrimitiveType() == boolean.class;
   }
 
-  private static Stream<String> withNames(String key, Set<String> names, String prefix) {
+  private static Stream<String> expandSourceNames(String key, Set<String> names, String prefix) {
     return key.startsWith(prefix)
         ? names.stream().map(name -> prefix.replace("*", name) + key.substring(prefix.length()))
         : Stream.of(key);

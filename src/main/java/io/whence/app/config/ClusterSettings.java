@@ -58,7 +58,7 @@ public final class ClusterSettings {
             kafka.exclude().orElse(""),
             key + ".start",
             (start instanceof StartPoint.Ago ago ? Durations.format(ago.span()) : kafka.start())
-                + EventTimeSettings.sharedText(config, source, kafka),
+                + EventTimeSettings.startSettingSuffix(config, source, kafka),
             key + ".transactions",
             String.valueOf(kafka.transactions()),
             "whence.grpc.tls.certificate",

@@ -43,7 +43,7 @@ final class ConfigChecks {
     checks.problems.addAll(ClusterSettings.problems(config));
     checks.problems.addAll(EventTimeSettings.problems(config.kafka()));
     checks.distinctNames(config);
-    checks.anySource(config);
+    checks.requireAnySource(config);
     return List.copyOf(checks.problems);
   }
 
@@ -227,7 +227,7 @@ final class ConfigChecks {
     }
   }
 
-  private void anySource(WhenceConfig config) {
+  private void requireAnySource(WhenceConfig config) {
     if (!config.embedded().enabled() && config.archive().isEmpty() && config.kafka().isEmpty()) {
       problems.add(
           "whence.embedded.enabled: is false and no other source is configured; set"

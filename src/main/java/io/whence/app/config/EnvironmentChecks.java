@@ -49,8 +49,8 @@ public final class EnvironmentChecks {
       Map<String, String> environment, Set<String> archives, Set<String> kafkaSources) {
     List<Pattern> knownVariables =
         ConfigMappings.getProperties(ConfigClass.configClass(WhenceConfig.class)).keySet().stream()
-            .flatMap(key -> withNames(key, ANY_ARCHIVE, archives))
-            .flatMap(key -> withNames(key, ANY_KAFKA_SOURCE, kafkaSources))
+            .flatMap(key -> expandSourceNames(key, ANY_ARCHIVE, archives))
+            .flatMap(key -> expandSourceNames(key, ANY_KAFKA_SOURCE, kafkaSources))
             .map(EnvironmentChecks::pattern)
             .toList();
     return environment.entrySet().stream()
@@ -64,7 +64,7 @@ public final class EnvironmentChecks {
         .toList();
   }
 
-  private static Stream<String> withNames(String key, String prefix, Set<String> names) {
+  private static Stream<String> expandSourceNames(String key, String prefix, Set<String> names) {
     return key.startsWith(prefix)
         ? names.stream().map(name -> prefix.replace("*", name) + key.substring(prefix.length()))
         : Stream.of(key);

@@ -39,15 +39,16 @@ public final class EventTimeSettings {
    * cluster must use the same name; otherwise their compare-and-set offset commits would not fence
    * each other.
    */
-  public static String commitName(Map<String, KafkaConfig> sources, String name) {
-    return findCommitName(sources, name).orElseThrow();
+  public static String transactionalIdSourceName(Map<String, KafkaConfig> sources, String name) {
+    return findTransactionalIdSourceName(sources, name).orElseThrow();
   }
 
   /**
    * Returns the name for the transactional IDs, or empty if the bootstrap addresses do not show
    * which other source uses the same Kafka cluster.
    */
-  private static Optional<String> findCommitName(Map<String, KafkaConfig> sources, String name) {
+  private static Optional<String> findTransactionalIdSourceName(
+      Map<String, KafkaConfig> sources, String name) {
     KafkaConfig source = Optional.ofNullable(sources.get(name)).orElseThrow();
     if (source.eventTime().isEmpty() || source.commitAs().isPresent()) {
       return source.commitAs().or(() -> Optional.of(name));
@@ -79,7 +80,7 @@ public final class EventTimeSettings {
    * only one of them has, so a node running an older release without event-time support could still
    * join.
    */
-  static String sharedText(WhenceConfig config, String name, KafkaConfig kafka) {
+  static String startSettingSuffix(WhenceConfig config, String name, KafkaConfig kafka) {
     return of(kafka)
         .map(EventTimeSetting::toString)
         .map(
@@ -90,7 +91,7 @@ public final class EventTimeSettings {
         .map(
             text ->
                 " with event-time %s and commit-as %s"
-                    .formatted(text, commitName(config.kafka(), name)))
+                    .formatted(text, transactionalIdSourceName(config.kafka(), name)))
         .orElse("");
   }
 
@@ -100,13 +101,15 @@ public final class EventTimeSettings {
     sources.forEach(
         (name, kafka) -> {
           List<String> sourceProblems =
-              kafka.eventTime().isPresent() ? problems(sources, name, kafka) : unused(kafka);
+              kafka.eventTime().isPresent()
+                  ? problems(sources, name, kafka)
+                  : problemsWithoutEventTime(kafka);
           sourceProblems.forEach(problem -> problems.add("whence.kafka." + name + "." + problem));
         });
     return problems;
   }
 
-  private static List<String> unused(KafkaConfig kafka) {
+  private static List<String> problemsWithoutEventTime(KafkaConfig kafka) {
     if (!kafka.eventTimeTopics().isEmpty()) {
       return List.of("event-time-topics: requires event-time, which applies to the other topics");
     }
@@ -134,7 +137,7 @@ public final class EventTimeSettings {
     if (kafka.indexRetention().isPresent()) {
       problems.add("index-retention: cannot be used" + cause + "; remove it");
     }
-    if (findCommitName(sources, name).isEmpty()) {
+    if (findTransactionalIdSourceName(sources, name).isEmpty()) {
       problems.add(
           "commit-as: required, because the bootstrap addresses do not show which source serves the"
               + " same Kafka cluster; set it to that source's name, or to "

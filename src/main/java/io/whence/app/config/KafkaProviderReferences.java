@@ -47,7 +47,8 @@ public final class KafkaProviderReferences implements ConfigSourceInterceptor {
         .or(() -> findValue(context, client + ".\"" + PROVIDERS + "\""))
         .or(
             () ->
-                findValue(context, client + "-properties").flatMap(KafkaProviderReferences::inFile))
+                findValue(context, client + "-properties")
+                    .flatMap(KafkaProviderReferences::providersInFile))
         .map(names -> names.split(",", -1))
         .orElse(new String[0]);
   }
@@ -56,7 +57,7 @@ public final class KafkaProviderReferences implements ConfigSourceInterceptor {
     return Optional.ofNullable(context.restart(name)).map(ConfigValue::getValue);
   }
 
-  private static Optional<String> inFile(String file) {
+  private static Optional<String> providersInFile(String file) {
     try {
       return Optional.ofNullable(ClientProperties.read(Path.of(file)).get(PROVIDERS));
     } catch (IOException | IllegalArgumentException e) {

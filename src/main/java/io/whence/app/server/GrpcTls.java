@@ -10,7 +10,7 @@ import io.whence.app.config.CheckedConfig;
 import io.whence.app.config.StartupFailure;
 import io.whence.app.config.TlsConfig;
 import io.whence.app.tls.GrpcTlsConfiguration;
-import io.whence.app.tls.TlsFault;
+import io.whence.app.tls.TlsFileException;
 import io.whence.app.tls.TlsFiles;
 import io.whence.ops.TlsMetrics;
 import jakarta.enterprise.event.Observes;
@@ -56,7 +56,7 @@ class GrpcTls {
             config.clientCa().orElse(null));
     try {
       return GrpcTlsConfiguration.open(files, clock, metrics::reloadFailed);
-    } catch (TlsFault e) {
+    } catch (TlsFileException e) {
       throw StartupFailure.of(String.valueOf(e.getMessage()));
     }
   }
@@ -71,12 +71,12 @@ class GrpcTls {
   }
 
   private double secondsUntilExpiry() {
-    return configuration == null ? Double.NaN : configuration.validity().toSeconds();
+    return configuration == null ? Double.NaN : configuration.timeUntilExpiry().toSeconds();
   }
 
   private double clientCaSecondsUntilExpiry() {
     Optional<Duration> validity =
-        Optional.ofNullable(configuration).flatMap(GrpcTlsConfiguration::clientCaValidity);
+        Optional.ofNullable(configuration).flatMap(GrpcTlsConfiguration::timeUntilClientCaExpiry);
     return validity.isEmpty() ? Double.NaN : validity.get().toSeconds();
   }
 

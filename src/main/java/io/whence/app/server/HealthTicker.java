@@ -39,7 +39,7 @@ public class HealthTicker {
   }
 
   /** Sets the initial status, NOT_SERVING. */
-  public synchronized void begin() {
+  public synchronized void markStarting() {
     startNanos = System.nanoTime();
     health.setServing(false);
   }

@@ -170,14 +170,14 @@ final class FairPool {
     }
   }
 
-  int waiting() {
+  int queuedTaskCount() {
     synchronized (lock) {
       return queuedTasks;
     }
   }
 
   /** Returns the number of running tasks, excluding those that are blocked on Kafka. */
-  int busy() {
+  int runningTaskCount() {
     synchronized (lock) {
       return runningTasks;
     }

@@ -46,8 +46,8 @@ public class Workers implements CallWorkers {
     for (WorkerPool kind : WorkerPool.values()) {
       metrics.watchWorkers(
           kind.name().toLowerCase(Locale.ROOT),
-          pool(kind)::waiting,
-          pool(kind)::busy,
+          pool(kind)::queuedTaskCount,
+          pool(kind)::runningTaskCount,
           () -> callsInFlight.applyAsInt(kind));
     }
   }

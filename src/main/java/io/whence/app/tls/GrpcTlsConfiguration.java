@@ -37,10 +37,10 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
   private volatile ServerCredentials credentials;
   private volatile Instant expiry;
   private volatile Optional<Instant> clientCaExpiry;
-  private String lastFault = "";
+  private String lastReloadError = "";
 
   private GrpcTlsConfiguration(TlsFiles files, InstantSource clock, Runnable onFailedReload)
-      throws TlsFault {
+      throws TlsFileException {
     this.files = files;
     this.clock = clock;
     this.onFailedReload = onFailedReload;
@@ -58,7 +58,7 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
    * @param onFailedReload called after each reload that finds unusable files
    */
   public static GrpcTlsConfiguration open(
-      TlsFiles files, InstantSource clock, Runnable onFailedReload) throws TlsFault {
+      TlsFiles files, InstantSource clock, Runnable onFailedReload) throws TlsFileException {
     return new GrpcTlsConfiguration(files, clock, onFailedReload);
   }
 
@@ -88,7 +88,7 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
   public KeyStore getKeyStore() {
     try {
       return credentials.keyStore();
-    } catch (TlsFault e) {
+    } catch (TlsFileException e) {
       throw new IllegalStateException(e); // Unreachable: the files were validated on load.
     }
   }
@@ -97,7 +97,7 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
   public @Nullable KeyStore getTrustStore() {
     try {
       return credentials.trustStore();
-    } catch (TlsFault e) {
+    } catch (TlsFileException e) {
       throw new IllegalStateException(e); // Unreachable: the files were validated on load.
     }
   }
@@ -105,19 +105,19 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
   /**
    * Returns the time until the server's certificate chain expires, which is negative after expiry.
    */
-  public Duration validity() {
+  public Duration timeUntilExpiry() {
     return Duration.between(clock.instant(), expiry);
   }
 
   /** Returns the time until the last client CA expires, or empty without mutual TLS. */
-  public Optional<Duration> clientCaValidity() {
+  public Optional<Duration> timeUntilClientCaExpiry() {
     return clientCaExpiry.map(end -> Duration.between(clock.instant(), end));
   }
 
   /**
    * Reloads the files if they have changed and are valid, and returns whether they were reloaded.
    * The new certificates apply to new connections. Unchanged certificates stay in use after they
-   * expire; only {@link #validity} reports the expiry.
+   * expire; only {@link #timeUntilExpiry} reports the expiry.
    */
   @Override
   public synchronized boolean reload() {
@@ -128,8 +128,8 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
         install(loaded);
         return true;
       }
-      lastFault = "";
-    } catch (TlsFault e) {
+      lastReloadError = "";
+    } catch (TlsFileException e) {
       reportFailedReload(String.valueOf(e.getMessage()));
     }
     return false;
@@ -139,7 +139,7 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
    * Switches to the new credentials. A failure changes nothing, so the next reload tries the files
    * again.
    */
-  private void install(ServerCredentials loaded) throws TlsFault {
+  private void install(ServerCredentials loaded) throws TlsFileException {
     SslContext serverContext = forServer(loaded);
     SslContext newPeerContext = forPeers(loaded);
     expiry = loaded.expiry();
@@ -147,19 +147,19 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
     credentials = loaded;
     context.swap(serverContext);
     peerContext.swap(newPeerContext);
-    lastFault = "";
+    lastReloadError = "";
     LOG.infof("certificates reloaded: file=%s expires=%s", files.certificate(), expiry);
   }
 
   private void reportFailedReload(String fault) {
     onFailedReload.run();
-    if (!fault.equals(lastFault)) {
+    if (!fault.equals(lastReloadError)) {
       LOG.warnf("certificates not reloaded, keeping the previous ones: %s", fault);
-      lastFault = fault;
+      lastReloadError = fault;
     }
   }
 
-  private static SslContext forServer(ServerCredentials credentials) throws TlsFault {
+  private static SslContext forServer(ServerCredentials credentials) throws TlsFileException {
     try {
 
       SslContextBuilder builder =
@@ -174,13 +174,13 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
       }
       return builder.build();
     } catch (GeneralSecurityException e) {
-      throw credentials.key().fault("cannot be used: " + e.getMessage(), e);
+      throw credentials.key().error("cannot be used: " + e.getMessage(), e);
     } catch (SSLException e) {
-      throw credentials.key().fault("cannot be used: " + e.getMessage());
+      throw credentials.key().error("cannot be used: " + e.getMessage());
     }
   }
 
-  private static SslContext forPeers(ServerCredentials credentials) throws TlsFault {
+  private static SslContext forPeers(ServerCredentials credentials) throws TlsFileException {
     try {
       return GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
           .protocols(PROTOCOLS)
@@ -188,12 +188,12 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
           .trustManager(credentials.peerTrustAnchors())
           .build();
     } catch (GeneralSecurityException | SSLException e) {
-      throw credentials.key().fault("cannot be used: " + e.getMessage());
+      throw credentials.key().error("cannot be used: " + e.getMessage());
     }
   }
 
   private static KeyManagerFactory keys(ServerCredentials credentials)
-      throws GeneralSecurityException, TlsFault {
+      throws GeneralSecurityException, TlsFileException {
     KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     keys.init(credentials.keyStore(), new char[0]);
     return keys;

@@ -35,47 +35,47 @@ record PemFile(String setting, Path path, String text) {
       Pattern.compile("-----BEGIN ((?:RSA|EC|DSA|ENCRYPTED) PRIVATE KEY)-----");
   private static final List<String> KEY_ALGORITHMS = List.of("RSA", "EC", "EdDSA");
 
-  static PemFile read(String setting, Path path) throws TlsFault {
+  static PemFile read(String setting, Path path) throws TlsFileException {
     try {
       if (Files.isRegularFile(path) && Files.size(path) > MAX_BYTES) {
-        throw new TlsFault(setting, path, "is larger than 1 MiB; expected a PEM file");
+        throw new TlsFileException(setting, path, "is larger than 1 MiB; expected a PEM file");
       }
       // ISO 8859-1 decodes any byte, so a binary file is reported later as not being PEM.
       return new PemFile(setting, path, Files.readString(path, StandardCharsets.ISO_8859_1));
     } catch (NoSuchFileException e) {
-      throw fault(setting, path, "no such file", e);
+      throw error(setting, path, "no such file", e);
     } catch (IOException e) {
-      throw fault(setting, path, "cannot be read: " + e.getMessage(), e);
+      throw error(setting, path, "cannot be read: " + e.getMessage(), e);
     }
   }
 
   /** Returns at least one certificate, in file order. */
-  List<X509Certificate> certificates() throws TlsFault {
+  List<X509Certificate> certificates() throws TlsFileException {
     List<X509Certificate> certificates = new ArrayList<>();
     Matcher block = CERTIFICATE.matcher(text);
     while (block.find()) {
       certificates.add(certificate(decodeBase64(block.group(1))));
     }
     if (certificates.isEmpty()) {
-      throw fault("contains no certificate; expected PEM (-----BEGIN CERTIFICATE-----)");
+      throw error("contains no certificate; expected PEM (-----BEGIN CERTIFICATE-----)");
     }
     return List.copyOf(certificates);
   }
 
-  private X509Certificate certificate(byte[] encoded) throws TlsFault {
+  private X509Certificate certificate(byte[] encoded) throws TlsFileException {
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
       return (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(encoded));
     } catch (CertificateException e) {
-      throw fault(setting, path, "contains a malformed certificate", e);
+      throw error(setting, path, "contains a malformed certificate", e);
     }
   }
 
-  PrivateKey privateKey() throws TlsFault {
+  PrivateKey privateKey() throws TlsFileException {
     Matcher block = KEY.matcher(text);
     if (!block.find()) {
       Matcher unsupportedKey = UNSUPPORTED_KEY.matcher(text);
-      throw fault(
+      throw error(
           unsupportedKey.find()
               ? "contains an "
                   + unsupportedKey.group(1)
@@ -92,27 +92,28 @@ record PemFile(String setting, Path path, String text) {
         throw new IllegalStateException(e);
       }
     }
-    throw fault("contains a malformed or unsupported key; use RSA, EC or Ed25519");
+    throw error("contains a malformed or unsupported key; use RSA, EC or Ed25519");
   }
 
-  private byte[] decodeBase64(String base64) throws TlsFault {
+  private byte[] decodeBase64(String base64) throws TlsFileException {
     try {
       return Base64.getMimeDecoder().decode(base64);
     } catch (IllegalArgumentException e) {
-      throw fault(setting, path, "contains invalid Base64 between BEGIN and END", e);
+      throw error(setting, path, "contains invalid Base64 between BEGIN and END", e);
     }
   }
 
-  TlsFault fault(String problem) {
-    return new TlsFault(setting, path, problem);
+  TlsFileException error(String problem) {
+    return new TlsFileException(setting, path, problem);
   }
 
-  TlsFault fault(String problem, GeneralSecurityException cause) {
-    return fault(setting, path, problem, cause);
+  TlsFileException error(String problem, GeneralSecurityException cause) {
+    return error(setting, path, problem, cause);
   }
 
-  private static TlsFault fault(String setting, Path path, String problem, Exception cause) {
-    TlsFault fault = new TlsFault(setting, path, problem);
+  private static TlsFileException error(
+      String setting, Path path, String problem, Exception cause) {
+    TlsFileException fault = new TlsFileException(setting, path, problem);
     fault.initCause(cause);
     return fault;
   }

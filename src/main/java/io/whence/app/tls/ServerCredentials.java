@@ -29,7 +29,7 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
   private static final byte[] SAMPLE = {1, 2, 3, 4, 5, 6, 7, 8};
 
   /** Reads the files. Call {@link #check} before using the result. */
-  static ServerCredentials read(TlsFiles files) throws TlsFault {
+  static ServerCredentials read(TlsFiles files) throws TlsFileException {
     Path clientCa = files.clientCa();
     return new ServerCredentials(
         PemFile.read(CERTIFICATE, files.certificate()),
@@ -41,12 +41,12 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
    * Verifies that the key matches the certificate, that every certificate in the chain is currently
    * valid and is followed by its issuer, and that at least one client CA is currently valid.
    */
-  void check(Instant now) throws TlsFault {
+  void check(Instant now) throws TlsFileException {
     List<X509Certificate> chain = certificate.certificates();
     for (int i = 0; i < chain.size(); i++) {
       requireValid(chain.get(i), now);
       if (i > 0 && !isIssuer(chain.get(i), chain.get(i - 1))) {
-        throw certificate.fault(
+        throw certificate.error(
             "certificate "
                 + (i + 1)
                 + " is not the issuer of certificate "
@@ -72,16 +72,16 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
     }
   }
 
-  private void requireValid(X509Certificate issued, Instant now) throws TlsFault {
+  private void requireValid(X509Certificate issued, Instant now) throws TlsFileException {
     if (now.isAfter(issued.getNotAfter().toInstant())) {
-      throw certificate.fault("expired at " + issued.getNotAfter().toInstant());
+      throw certificate.error("expired at " + issued.getNotAfter().toInstant());
     }
     if (now.isBefore(issued.getNotBefore().toInstant())) {
-      throw certificate.fault("is not valid before " + issued.getNotBefore().toInstant());
+      throw certificate.error("is not valid before " + issued.getNotBefore().toInstant());
     }
   }
 
-  private static void requireAnyValid(PemFile file, Instant now) throws TlsFault {
+  private static void requireAnyValid(PemFile file, Instant now) throws TlsFileException {
     Instant earliestValidFrom = Instant.MAX;
     for (X509Certificate ca : file.certificates()) {
       Instant validFrom = ca.getNotBefore().toInstant();
@@ -92,7 +92,7 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
         earliestValidFrom = validFrom.isBefore(earliestValidFrom) ? validFrom : earliestValidFrom;
       }
     }
-    throw file.fault(
+    throw file.error(
         earliestValidFrom.equals(Instant.MAX)
             ? "all its certificates have expired, so no client could connect"
             : "none of its certificates is valid before "
@@ -101,9 +101,10 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
   }
 
   /** Checks the key pair by signing and verifying sample data, which works for every key type. */
-  private void requireMatchingKey(PrivateKey privateKey, PublicKey publicKey) throws TlsFault {
+  private void requireMatchingKey(PrivateKey privateKey, PublicKey publicKey)
+      throws TlsFileException {
     try {
-      Signature signature = Signature.getInstance(signatureOf(privateKey));
+      Signature signature = Signature.getInstance(signatureAlgorithm(privateKey));
       signature.initSign(privateKey);
       signature.update(SAMPLE);
       byte[] signed = signature.sign();
@@ -113,12 +114,12 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
         return;
       }
     } catch (GeneralSecurityException e) {
-      throw key.fault(mismatch(), e);
+      throw key.error(mismatch(), e);
     }
-    throw key.fault(mismatch());
+    throw key.error(mismatch());
   }
 
-  private static String signatureOf(PrivateKey privateKey) {
+  private static String signatureAlgorithm(PrivateKey privateKey) {
     return switch (privateKey.getAlgorithm()) {
       case "RSA" -> "SHA256withRSA";
       case "EC" -> "SHA256withECDSA";
@@ -131,7 +132,7 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
   }
 
   /** Returns the earliest expiry in the chain. */
-  Instant expiry() throws TlsFault {
+  Instant expiry() throws TlsFileException {
     return certificate.certificates().stream()
         .map(cert -> cert.getNotAfter().toInstant())
         .min(Comparator.naturalOrder())
@@ -139,7 +140,7 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
   }
 
   /** Returns the latest expiry among the client CAs, or empty without mutual TLS. */
-  Optional<Instant> clientCaExpiry() throws TlsFault {
+  Optional<Instant> clientCaExpiry() throws TlsFileException {
     return clientCa == null
         ? Optional.empty()
         : clientCa.certificates().stream()
@@ -150,7 +151,7 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
   /**
    * Returns a key store, without a password, that holds the private key and the certificate chain.
    */
-  KeyStore keyStore() throws TlsFault {
+  KeyStore keyStore() throws TlsFileException {
     KeyStore store = emptyStore();
     try {
       store.setKeyEntry(
@@ -161,12 +162,12 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
       return store;
     } catch (GeneralSecurityException e) {
       // The store validates the chain, and rejects a repeated certificate, for example.
-      throw certificate.fault("cannot be used: " + e.getMessage(), e);
+      throw certificate.error("cannot be used: " + e.getMessage(), e);
     }
   }
 
   /** Returns the client CAs, or null without mutual TLS. */
-  @Nullable KeyStore trustStore() throws TlsFault {
+  @Nullable KeyStore trustStore() throws TlsFileException {
     if (clientCa == null) {
       return null;
     }
@@ -178,7 +179,7 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
       }
       return store;
     } catch (GeneralSecurityException e) {
-      throw clientCa.fault("cannot be used: " + e.getMessage(), e);
+      throw clientCa.error("cannot be used: " + e.getMessage(), e);
     }
   }
 
@@ -186,7 +187,7 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
    * Returns the certificates trusted for peer connections: this node's own chain and the client
    * CAs.
    */
-  List<X509Certificate> peerTrustAnchors() throws TlsFault {
+  List<X509Certificate> peerTrustAnchors() throws TlsFileException {
     List<X509Certificate> anchors = new ArrayList<>(certificate.certificates());
     if (clientCa != null) {
       anchors.addAll(clientCa.certificates());

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 final class CsvCells {
   /**
    * Matches text that a spreadsheet could evaluate as a formula. Leading apostrophes match too, so
-   * that {@link #unprotect} always restores the original value.
+   * that {@link #unescapeFormula} always restores the original value.
    */
   private static final Pattern FORMULA = Pattern.compile("['\\s\\h]*[=+@＝＋＠－-]");
 
@@ -24,11 +24,11 @@ final class CsvCells {
     return FORMULA.matcher(value).lookingAt();
   }
 
-  static String protect(String value) {
+  static String escapeFormula(String value) {
     return isFormula(value) ? "'" + value : value;
   }
 
-  static String unprotect(String value) {
+  static String unescapeFormula(String value) {
     return value.startsWith("'") && isFormula(value) ? value.substring(1) : value;
   }
 }

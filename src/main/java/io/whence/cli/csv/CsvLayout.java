@@ -125,7 +125,7 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
     char delimiter =
         (char) ";\t,|:".chars().filter(c -> line.text().indexOf(c) >= 0).findFirst().orElse(',');
     int count = cells(line, delimiter, 3).size();
-    requireDecoded(line, 0, line.text());
+    requireValidUtf8(line, 0, line.text());
     if (count == 3 || count == 4) {
       Row unused = positional(delimiter, count).row(line); // Throws for the invalid cell.
     }
@@ -198,17 +198,17 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
     int index = fields.indexOf(field);
     String name = cells.get(index);
     if (name.isEmpty()) {
-      throw line.invalid(index, "the " + Cells.words(field, "") + " is empty");
+      throw line.invalid(index, "the " + Cells.enumLabel(field, "") + " is empty");
     }
-    requireDecoded(line, index, name);
-    return hasHeader ? CsvCells.unprotect(name) : name;
+    requireValidUtf8(line, index, name);
+    return hasHeader ? CsvCells.unescapeFormula(name) : name;
   }
 
   /**
    * Rejects text that was not valid UTF-8, because guessing its encoding could select the wrong
    * group.
    */
-  private static void requireDecoded(CsvLine line, int index, String text) {
+  private static void requireValidUtf8(CsvLine line, int index, String text) {
     if (text.indexOf('\uFFFD') >= 0) {
       throw line.invalid(index, "this is not UTF-8 text; save the file as UTF-8");
     }
@@ -217,7 +217,7 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
   private long number(CsvLine line, List<String> cells, Field field) {
     int index = fields.indexOf(field);
     String text = digitsToAscii(CsvLine.trim(cells.get(index)));
-    String quotedText = "'" + DisplayText.cut(text, 40) + "'";
+    String quotedText = "'" + DisplayText.truncate(text, 40) + "'";
     if (ZERO_GROUP.matcher(text).matches() && text.indexOf(delimiter) < 0) {
       throw line.invalid(
           index,
@@ -230,7 +230,7 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
           index,
           quotedText
               + " is not a valid "
-              + Cells.words(field, "")
+              + Cells.enumLabel(field, "")
               + (text.contains("E+")
                   ? "; a spreadsheet may have rounded it, so format the column as text"
                   : ""));

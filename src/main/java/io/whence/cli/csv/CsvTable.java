@@ -30,12 +30,12 @@ public final class CsvTable {
 
   /** Returns the name of a protobuf enum value in lower case, without its prefix. */
   public static String name(Enum<?> value, String prefix) {
-    return Cells.words(value, prefix).replace(' ', '_');
+    return Cells.enumLabel(value, prefix).replace(' ', '_');
   }
 
   /** Returns text as a quoted cell that a spreadsheet does not evaluate. */
   public static String textCell(String text) {
-    return CsvCells.quote(CsvCells.protect(text));
+    return CsvCells.quote(CsvCells.escapeFormula(text));
   }
 
   public void row(Object... cells) {

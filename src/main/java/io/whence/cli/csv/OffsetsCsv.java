@@ -118,7 +118,7 @@ public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallback
                       + " partition "
                       + offset.getPartition()
                       + ": "
-                      + Cells.words(offset.getStatus(), "OFFSET_STATUS_")));
+                      + Cells.enumLabel(offset.getStatus(), "OFFSET_STATUS_")));
         }
       }
     }

@@ -50,7 +50,7 @@ record ClusterDemo(OutputOptions output, Path home) {
       }
       show(nodes);
     }
-    return ExitCode.ANSWERED;
+    return ExitCode.SUCCESS;
   }
 
   private void show(List<DemoServer> nodes) throws IOException, InterruptedException {

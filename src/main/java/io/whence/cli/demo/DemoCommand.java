@@ -143,7 +143,7 @@ public final class DemoCommand implements Callable<Integer> {
     } else {
       nextSteps.printStopped();
     }
-    return ExitCode.ANSWERED;
+    return ExitCode.SUCCESS;
   }
 
   private void fill(Client client, Instant now) throws IOException {
@@ -174,7 +174,8 @@ public final class DemoCommand implements Callable<Integer> {
   private void printStep(long startNanos, String description) {
     long ms = (System.nanoTime() - startNanos) / 1_000_000;
     output.line(
-        description + TextStyle.DIM.paint(" (" + TimeDisplay.span(ms) + ")", output.colour()));
+        description
+            + TextStyle.DIM.paint(" (" + TimeDisplay.formatDuration(ms) + ")", output.colour()));
     output.out().flush();
   }
 }

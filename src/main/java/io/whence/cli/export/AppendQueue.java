@@ -45,7 +45,7 @@ final class AppendQueue {
 
   /** The number of acknowledged records that the {@link ReplayState} does not include yet. */
   @GuardedBy("this")
-  private long unsaved;
+  private long recordsSinceCheckpoint;
 
   @GuardedBy("this")
   private @Nullable Throwable failure;
@@ -142,7 +142,7 @@ final class AppendQueue {
     for (Batch batch : batches) {
       batch.acknowledged = true;
       inFlightPartitions.remove(batch.partition);
-      unsaved += batch.records.size();
+      recordsSinceCheckpoint += batch.records.size();
     }
     advanceState();
   }
@@ -152,7 +152,7 @@ final class AppendQueue {
     while (!groups.isEmpty()
         && groups.element().batches.values().stream().allMatch(batch -> batch.acknowledged)) {
       Group group = groups.remove();
-      unsaved -= group.records;
+      recordsSinceCheckpoint -= group.records;
       try {
         state.acknowledge(group.positions, group.records);
       } catch (IOException e) {
@@ -179,7 +179,7 @@ final class AppendQueue {
   }
 
   /** Returns the number of written records that a resumed replay would write again. */
-  synchronized long unsaved() {
-    return unsaved;
+  synchronized long recordsSinceCheckpoint() {
+    return recordsSinceCheckpoint;
   }
 }

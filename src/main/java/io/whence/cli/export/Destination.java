@@ -85,7 +85,7 @@ final class Destination implements AutoCloseable {
           TopicSummaries.request(source, options.topic).setCheckWritable(true).build();
       Destination destination =
           new Destination(client, client.log(log -> log.describeTopic(request)), options, output);
-      destination.warnOfSettings();
+      destination.warnAboutSettings();
       return destination;
     } catch (RuntimeException e) {
       client.close();
@@ -103,7 +103,7 @@ final class Destination implements AutoCloseable {
         .orElse(Long.MAX_VALUE);
   }
 
-  private void warnOfSettings() {
+  private void warnAboutSettings() {
     if (settings.isEmpty()) {
       warn("did not report its settings, so its retention and timestamp limits are not checked");
     }
@@ -211,16 +211,20 @@ final class Destination implements AutoCloseable {
   /** Returns the size of an uncompressed Kafka batch that holds only this record. */
   private static int batchBytes(RecordData record) {
     // The attributes, timestamp delta and offset delta take one byte each.
-    int size = 3 + withLength(record.getKey().size()) + withLength(record.getValue().size());
+    int size =
+        3
+            + lengthPrefixedSize(record.getKey().size())
+            + lengthPrefixedSize(record.getValue().size());
     size += CodedOutputStream.computeSInt32SizeNoTag(record.getHeadersCount());
     for (RecordHeader header : record.getHeadersList()) {
       size +=
-          withLength(Utf8.encodedLength(header.getKey())) + withLength(header.getValue().size());
+          lengthPrefixedSize(Utf8.encodedLength(header.getKey()))
+              + lengthPrefixedSize(header.getValue().size());
     }
-    return BATCH_HEADER_BYTES + withLength(size);
+    return BATCH_HEADER_BYTES + lengthPrefixedSize(size);
   }
 
-  private static int withLength(int bytes) {
+  private static int lengthPrefixedSize(int bytes) {
     return CodedOutputStream.computeSInt32SizeNoTag(bytes) + bytes;
   }
 

@@ -77,10 +77,10 @@ public final class ExportCommand implements Callable<Integer> {
       note(summary(records, plan, isolation));
       PartitionSet heldBack =
           merge || records < selection.limit()
-              ? selection.heldBack(client, request, plan)
+              ? selection.partitionsBlockedByTransactions(client, request, plan)
               : new PartitionSet();
       if (!heldBack.isEmpty()) {
-        note("the export is incomplete: " + Selection.describeHeldBack(heldBack));
+        note("the export is incomplete: " + Selection.describeBlockedPartitions(heldBack));
       }
       if (!heldBack.isEmpty() || plan.tally.hasFailures()) {
         return ExitCode.SOME_FAILED;
@@ -88,7 +88,7 @@ public final class ExportCommand implements Callable<Integer> {
       if (records == 0) {
         selection.reportNoMatch(client, request, plan.ranges);
       }
-      return records == 0 ? ExitCode.NOTHING_FOUND : ExitCode.ANSWERED;
+      return records == 0 ? ExitCode.NOTHING_FOUND : ExitCode.SUCCESS;
     } catch (StandardOutput.ClosedPipeException e) {
       return StandardOutput.CLOSED_PIPE;
     } catch (IOException e) {

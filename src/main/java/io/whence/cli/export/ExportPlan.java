@@ -41,13 +41,13 @@ final class ExportPlan {
   final List<ExportRange> unstable = new ArrayList<>();
 
   /** Partitions whose range is the whole log, because the server could not locate the window. */
-  final PartitionSet wholeLogs = new PartitionSet();
+  final PartitionSet fullScanPartitions = new PartitionSet();
 
   /** The log start offset of each partition. The keys come from {@link #partition}. */
   private final Map<ExportRange, Long> logStarts = new LinkedHashMap<>();
 
   /** Partitions in which retention may have deleted records of the window. */
-  private final Set<ExportRange> startCutPartitions = new HashSet<>();
+  private final Set<ExportRange> partitionsWithDeletedRecords = new HashSet<>();
 
   final Tally tally = new Tally();
   final long fromMs;
@@ -93,7 +93,7 @@ final class ExportPlan {
   }
 
   /** Describes the number of offsets in ranges, and their size if it is known. */
-  String size(List<ExportRange> offsetRanges) {
+  String describeSize(List<ExportRange> offsetRanges) {
     long offsets = 0;
     double bytes = 0;
     for (ExportRange range : offsetRanges) {
@@ -105,11 +105,11 @@ final class ExportPlan {
   }
 
   /** Returns the partitions in which retention may have deleted matches at or above an offset. */
-  PartitionSet trimmed(long fromOffset) {
+  PartitionSet partitionsAffectedByRetention(long fromOffset) {
     PartitionSet trimmed = new PartitionSet();
     logStarts.forEach(
         (partition, logStart) -> {
-          if (startCutPartitions.contains(partition) && fromOffset < logStart) {
+          if (partitionsWithDeletedRecords.contains(partition) && fromOffset < logStart) {
             trimmed.add(partition.getTopic(), partition.getPartition());
           }
         });
@@ -132,7 +132,7 @@ final class ExportPlan {
   }
 
   /** Merges {@link #earlier}, {@link #ranges} and {@link #later} into one range per partition. */
-  List<ExportRange> spans() {
+  List<ExportRange> mergedRanges() {
     Map<ExportRange, ExportRange> spans = new LinkedHashMap<>();
     for (List<ExportRange> list : List.of(earlier, ranges, later)) {
       for (ExportRange range : list) {
@@ -148,7 +148,7 @@ final class ExportPlan {
   /** Adds the ranges of one partition. Only offsets below {@code readableEnd} can be printed. */
   void add(ExportRange partition, WindowAnswer answer, long readableEnd) {
     if (answer.getStartCut()) {
-      startCutPartitions.add(partition);
+      partitionsWithDeletedRecords.add(partition);
     }
     LogBounds bounds = answer.getBounds();
     logStarts.put(partition, bounds.getLogStartOffset());

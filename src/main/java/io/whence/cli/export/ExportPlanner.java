@@ -115,7 +115,8 @@ final class ExportPlanner {
         .forEach(plan.eventTimes::add);
     collect(results, plan);
     retry(widenedWindow, plan);
-    useWholeLogs(ExportPlan.isUnbounded(widenedWindow.getFromMs(), widenedWindow.getToMs()), plan);
+    fallBackToFullScans(
+        ExportPlan.isUnbounded(widenedWindow.getFromMs(), widenedWindow.getToMs()), plan);
     return plan;
   }
 
@@ -200,7 +201,7 @@ final class ExportPlanner {
     }
   }
 
-  private void useWholeLogs(boolean unbounded, ExportPlan plan) {
+  private void fallBackToFullScans(boolean unbounded, ExportPlan plan) {
     // An export without time limits must include records that have no timestamp. No window matches
     // those records, so it reads the whole log.
     Predicate<WindowAnswer> needsWholeLog =
@@ -211,13 +212,13 @@ final class ExportPlanner {
         .forEach(
             (partition, bounds) -> {
               if (!unbounded) {
-                plan.wholeLogs.add(partition.getTopic(), partition.getPartition());
+                plan.fullScanPartitions.add(partition.getTopic(), partition.getPartition());
               }
-              answers.put(partition, wholeLog(bounds));
+              answers.put(partition, fullScanResult(bounds));
             });
   }
 
-  private static WindowAnswer wholeLog(LogBounds bounds) {
+  private static WindowAnswer fullScanResult(LogBounds bounds) {
     return WindowAnswer.newBuilder()
         .setBounds(bounds)
         .setStartCut(bounds.getLogStartOffset() > 0)

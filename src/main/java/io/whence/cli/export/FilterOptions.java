@@ -42,7 +42,7 @@ final class FilterOptions {
     return key != null;
   }
 
-  boolean comparesData() {
+  boolean hasKeyOrValueFilter() {
     return key != null || contains != null;
   }
 
@@ -79,7 +79,7 @@ final class FilterOptions {
   }
 
   /** Returns a hint if the record's encoding prevents it from matching --key or --contains. */
-  Optional<String> mismatch(ReadRecord record) {
+  Optional<String> encodingMismatchHint(ReadRecord record) {
     Optional<String> hint = key != null && record.hasKey() ? keyMismatch(record) : Optional.empty();
     if (hint.isPresent() || contains == null || !record.getDecodedValue().getJson().isEmpty()) {
       return hint;
@@ -122,7 +122,7 @@ final class FilterOptions {
   }
 
   private static String example(String key) {
-    return "--key " + ShellText.quote(DisplayText.cut(key, EXAMPLE_COLUMNS));
+    return "--key " + ShellText.quote(DisplayText.truncate(key, EXAMPLE_COLUMNS));
   }
 
   private static boolean hasSchema(ReadRecord record, ByteString data, String schemaHeader) {

@@ -27,7 +27,7 @@ final class LastRecords {
   private final Map<ExportRange, Long> counts = new HashMap<>();
 
   /** The most recently counted range, keyed by partition. */
-  private final Map<ExportRange, ExportRange> lastSteps = new HashMap<>();
+  private final Map<ExportRange, ExportRange> lastCountedRanges = new HashMap<>();
 
   LastRecords(Scan scan, long targetCount) {
     this.scan = scan;
@@ -39,17 +39,17 @@ final class LastRecords {
    */
   Map<ExportRange, Long> starts(List<ExportRange> spans) throws IOException, InterruptedException {
     long length = targetCount;
-    for (List<ExportRange> steps = steps(spans, length);
+    for (List<ExportRange> steps = nextRanges(spans, length);
         !steps.isEmpty();
-        steps = steps(spans, length)) {
+        steps = nextRanges(spans, length)) {
       scan.read(steps, (range, record) -> counts.merge(ExportPlan.partition(range), 1L, Long::sum));
       length = Math.min(length, Long.MAX_VALUE / 2) * 2;
     }
     // The last range can contain more matches than needed. Read it again, and skip the surplus at
     // its start.
-    lastSteps.keySet().removeIf(partition -> surplus(partition) <= 0);
+    lastCountedRanges.keySet().removeIf(partition -> surplus(partition) <= 0);
     scan.read(
-        List.copyOf(lastSteps.values()),
+        List.copyOf(lastCountedRanges.values()),
         (range, record) -> {
           ExportRange partition = ExportPlan.partition(range);
           if (surplus(partition) > 0) {
@@ -60,7 +60,7 @@ final class LastRecords {
     return starts;
   }
 
-  private List<ExportRange> steps(List<ExportRange> spans, long length) {
+  private List<ExportRange> nextRanges(List<ExportRange> spans, long length) {
     List<ExportRange> steps = new ArrayList<>();
     for (ExportRange span : spans) {
       ExportRange partition = ExportPlan.partition(span);
@@ -69,7 +69,7 @@ final class LastRecords {
         long start = Math.max(span.getStartOffset(), end - length);
         ExportRange step = span.toBuilder().setStartOffset(start).setEndOffset(end).build();
         starts.put(partition, start);
-        lastSteps.put(partition, step);
+        lastCountedRanges.put(partition, step);
         steps.add(step);
       }
     }

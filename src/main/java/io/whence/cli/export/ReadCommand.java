@@ -89,7 +89,7 @@ public final class ReadCommand implements Callable<Integer> {
         printAll(client, request, response);
       } else {
         if (output.json()) {
-          output.document(response);
+          output.printJson(response);
         } else {
           printTable(response, times);
         }
@@ -100,7 +100,7 @@ public final class ReadCommand implements Callable<Integer> {
                   + ", or use --format jsonl");
         }
       }
-      return response.getRecordsCount() == 0 ? ExitCode.NOTHING_FOUND : ExitCode.ANSWERED;
+      return response.getRecordsCount() == 0 ? ExitCode.NOTHING_FOUND : ExitCode.SUCCESS;
     } catch (StandardOutput.ClosedPipeException e) {
       return StandardOutput.CLOSED_PIPE;
     } catch (IOException e) {
@@ -237,6 +237,6 @@ public final class ReadCommand implements Callable<Integer> {
               ? TopicWords.count(bytes.size(), "byte") + " (binary)"
               : encoding.format(bytes);
     }
-    return new Cell(DisplayText.cut(DisplayText.printable(text), columns), TextStyle.PLAIN);
+    return new Cell(DisplayText.truncate(DisplayText.printable(text), columns), TextStyle.PLAIN);
   }
 }

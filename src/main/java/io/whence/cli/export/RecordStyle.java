@@ -6,10 +6,10 @@ import com.google.protobuf.ByteString;
  * Chooses how undecoded bytes are printed. Immutable.
  *
  * @param base64 whether even text is printed as base64
- * @param controlsAreText whether valid UTF-8 that contains control characters is still printed as
- *     text, which JSON Lines output without --decode requires
+ * @param allowControlCharacters whether valid UTF-8 that contains control characters is still
+ *     printed as text, which JSON Lines output without --decode requires
  */
-record RecordStyle(ByteFormat keyFormat, boolean base64, boolean controlsAreText) {
+record RecordStyle(ByteFormat keyFormat, boolean base64, boolean allowControlCharacters) {
   static final String BASE64_HELP = "Print all undecoded keys, values and header values as base64.";
 
   ByteFormat ofKey(ByteString key) {
@@ -20,7 +20,7 @@ record RecordStyle(ByteFormat keyFormat, boolean base64, boolean controlsAreText
   }
 
   ByteFormat of(ByteString bytes) {
-    return !base64 && (controlsAreText ? bytes.isValidUtf8() : ByteFormat.isText(bytes))
+    return !base64 && (allowControlCharacters ? bytes.isValidUtf8() : ByteFormat.isText(bytes))
         ? ByteFormat.TEXT
         : ByteFormat.BASE64;
   }

@@ -92,7 +92,7 @@ public final class ReplayCommand implements Callable<Integer> {
               ? load(resume, identity)
               : input.plan(identity, destination);
       long total = apply ? copy(input, state, destination) : preview(input, state, destination);
-      return total == 0 ? ExitCode.NOTHING_FOUND : ExitCode.ANSWERED;
+      return total == 0 ? ExitCode.NOTHING_FOUND : ExitCode.SUCCESS;
     } catch (IOException e) {
       if (e.getCause() instanceof CallFailedException failed) {
         throw failed;
@@ -127,7 +127,7 @@ public final class ReplayCommand implements Callable<Integer> {
         }
       }
     }
-    if (parsed().hasMatchedOption("--decode") && !selection.filters.comparesData()) {
+    if (parsed().hasMatchedOption("--decode") && !selection.filters.hasKeyOrValueFilter()) {
       output()
           .warn("--decode has no effect without --key or --contains, because replay copies bytes");
     }

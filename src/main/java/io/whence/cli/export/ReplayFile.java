@@ -80,7 +80,7 @@ final class ReplayFile {
       throw invalid(
           parser.currentLocation().getLineNr(),
           "invalid JSON ("
-              + DisplayText.cut(cause, 120)
+              + DisplayText.truncate(cause, 120)
               + "); expected the output of 'whence export --format jsonl'");
     } catch (CharConversionException e) {
       throw invalid(
@@ -139,7 +139,7 @@ final class ReplayFile {
               field.matches("(key|value)(Schema(Id|Guid)|Error)")
                   ? "the record is decoded; export it again without --decode. To change an Avro or Protobuf value, serialize it yourself and write it as {\"base64\":\"...\"}"
                   : "unknown field \""
-                      + DisplayText.cut(field, 40)
+                      + DisplayText.truncate(field, 40)
                       + "\"; expected topic, partition, offset, timestamp, time, key, value or headers");
     }
   }

@@ -153,7 +153,7 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
     if (failure instanceof CallFailedException failed) {
       throw new AppendFailedException(failed);
     } else if (failure instanceof IOException failed) {
-      long unsaved = queue.unsaved();
+      long unsaved = queue.recordsSinceCheckpoint();
       throw unsaved == 0
           ? failed
           : new IOException(

@@ -123,19 +123,19 @@ final class Selection {
     }
     ExportPlan plan = new ExportPlanner(client, request.build(), search).plan();
     if (window.computed()) {
-      window.statement(plan.fromMs, plan.toMs, times.display()).ifPresent(output()::warn);
+      window.describe(plan.fromMs, plan.toMs, times.display()).ifPresent(output()::warn);
     }
     plan.clip(partition -> startOffset(), toOffset);
     if (plan.unindexedEventTime) {
       validateEventTime(client, request(source, isolation, plan.fromMs, plan.toMs), plan);
     }
-    reportGaps(plan, window);
+    warnAboutPlan(plan, window);
     if (last != null) {
       ExportRecordsRequest matches = request(source, isolation, plan.fromMs, plan.toMs);
       Map<ExportRange, Long> starts =
           new LastRecords(
                   (ranges, sink) -> scan(client, matches, ranges, sink, Long.MAX_VALUE), last)
-              .starts(plan.spans());
+              .starts(plan.mergedRanges());
       plan.clip(partition -> starts.getOrDefault(partition, 0L), toOffset);
     }
     return plan;
@@ -169,7 +169,7 @@ final class Selection {
     scan(client, request, oneOffset, (range, record) -> {}, 1);
   }
 
-  private void reportGaps(ExportPlan plan, Window window) {
+  private void warnAboutPlan(ExportPlan plan, Window window) {
     OutputOptions output = output();
     if (plan.tally.hasFailures()) {
       output.warn(
@@ -178,22 +178,25 @@ final class Selection {
               + " is incomplete, because these partitions failed:");
       plan.tally.printFailuresToStderr(output);
     }
-    PartitionSet trimmed = plan.trimmed(startOffset());
+    PartitionSet trimmed = plan.partitionsAffectedByRetention(startOffset());
     if (!trimmed.isEmpty() && (fromOffset != null || !window.startsAtEarliest())) {
       output.warn("retention may have deleted records of this window in " + trimmed);
     }
-    if (!plan.wholeLogs.isEmpty()) {
+    if (!plan.fullScanPartitions.isEmpty()) {
       output.warn(
-          "reading all of " + plan.wholeLogs + ", because locating the window needs a scan");
+          "reading all of "
+              + plan.fullScanPartitions
+              + ", because locating the window needs a scan");
     }
     if (!plan.skipped.isEmpty()) {
-      output.warn("bounded result: " + plan.size(plan.skipped) + " not searched for late records");
+      output.warn(
+          "bounded result: " + plan.describeSize(plan.skipped) + " not searched for late records");
     } else if (plan.unindexedEventTime
         && !plan.isUnbounded()
         && search.lateness.millis().isEmpty()) {
       output.warn(
           "reading all "
-              + plan.size(plan.ranges)
+              + plan.describeSize(plan.ranges)
               + ", because Kafka cannot search by event time; --max-lateness 1h reads only an hour"
               + " around the window");
     }
@@ -208,14 +211,15 @@ final class Selection {
       output()
           .warn(
               "searching "
-                  + plan.size(ranges)
+                  + plan.describeSize(ranges)
                   + " outside the window for late records; --max-lateness 1h limits this search,"
                   + " and --allow-bounded skips it");
     }
   }
 
   /** Returns the partitions that have a match at or above the last stable offset. */
-  PartitionSet heldBack(Client client, ExportRecordsRequest request, ExportPlan plan)
+  PartitionSet partitionsBlockedByTransactions(
+      Client client, ExportRecordsRequest request, ExportPlan plan)
       throws IOException, InterruptedException {
     PartitionSet heldBack = new PartitionSet();
     scan(
@@ -229,7 +233,7 @@ final class Selection {
     return heldBack;
   }
 
-  static String describeHeldBack(PartitionSet heldBack) {
+  static String describeBlockedPartitions(PartitionSet heldBack) {
     return "an open transaction holds back records in "
         + heldBack
         + "; retry after it ends, or use --isolation-level read_uncommitted instead";
@@ -239,13 +243,13 @@ final class Selection {
   void reportNoMatch(Client client, ExportRecordsRequest request, List<ExportRange> ranges)
       throws IOException, InterruptedException {
     output().warn("no records match");
-    if (filters.comparesData()) {
+    if (filters.hasKeyOrValueFilter()) {
       List<String> hints = new ArrayList<>();
       scan(
           client,
           request.toBuilder().clearKey().clearContains().clearHeaders().build(),
           ranges,
-          (range, record) -> filters.mismatch(record).ifPresent(hints::add),
+          (range, record) -> filters.encodingMismatchHint(record).ifPresent(hints::add),
           SAMPLE_RECORDS);
       hints.stream().findFirst().ifPresent(output()::warn);
     }

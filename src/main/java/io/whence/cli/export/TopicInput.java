@@ -42,11 +42,12 @@ record TopicInput(
     if (plan.tally.hasFailures()) {
       throw new IOException("retry, or exclude the failed partitions with --partitions");
     }
-    PartitionSet heldBack = selection.heldBack(client, request(plan.fromMs, plan.toMs), plan);
+    PartitionSet heldBack =
+        selection.partitionsBlockedByTransactions(client, request(plan.fromMs, plan.toMs), plan);
     if (!heldBack.isEmpty()) {
-      throw new IOException(Selection.describeHeldBack(heldBack));
+      throw new IOException(Selection.describeBlockedPartitions(heldBack));
     }
-    List<ExportRange> spans = plan.spans();
+    List<ExportRange> spans = plan.mergedRanges();
     if (destination.comparesPartitionCounts()) {
       for (String topic : spans.stream().map(ExportRange::getTopic).distinct().toList()) {
         destination.requireSamePartitionCount(TopicSummaries.of(client, source, topic));
@@ -73,7 +74,7 @@ record TopicInput(
   /** Builds the export request. A replay copies raw bytes, so it decodes only for a filter. */
   private ExportRecordsRequest request(long fromMs, long toMs) {
     ExportRecordsRequest request = selection.request(source, isolation, fromMs, toMs);
-    return selection.filters.comparesData()
+    return selection.filters.hasKeyOrValueFilter()
         ? request
         : request.toBuilder().clearDecode().clearKeepRawKeys().build();
   }

@@ -91,9 +91,9 @@ public final class CommitCommand implements Callable<Integer> {
       CommitOffsetRequest request = request(client, parsed);
       CommitOffsetResponse response = send(client, request);
       Tally tally = new Tally();
-      CommitTable.count(response, tally);
+      CommitTable.collectFailures(response, tally);
       if (output.json()) {
-        output.document(response);
+        output.printJson(response);
       } else {
         new CommitTable(output).print(response, request.getGroup(), dryRun);
         tally.printFailures(output);
@@ -118,7 +118,7 @@ public final class CommitCommand implements Callable<Integer> {
     for (CommitTarget target : targets) {
       int partition = target.partition().orElseGet(() -> onlyPartition(client, target.topic()));
       request.addEntries(
-          guards.guard(
+          guards.applyTo(
               CommitEntry.newBuilder()
                   .setTopic(target.topic())
                   .setPartition(partition)
@@ -143,7 +143,7 @@ public final class CommitCommand implements Callable<Integer> {
       return client.groups(groups -> groups.commitOffset(request));
     } catch (CallFailedException e) {
       boolean unknown =
-          Failure.of(e).exitCode() != ExitCode.REFUSED
+          Failure.of(e).exitCode() != ExitCode.REJECTED
               && !(e.failure().getStatus().getCause() instanceof ConnectException);
       if (unknown && !dryRun) {
         output

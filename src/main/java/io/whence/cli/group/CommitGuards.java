@@ -56,7 +56,7 @@ final class CommitGuards {
       description = "Metadata to store with the offset.")
   private String metadata = "";
 
-  CommitEntry guard(CommitEntry.Builder entry) {
+  CommitEntry applyTo(CommitEntry.Builder entry) {
     if (expectation.offset != null) {
       entry.setExpectedOffset(expectation.offset);
     }

@@ -14,7 +14,7 @@ import io.whence.v1.CommitResult;
 /** Prints commit results. Immutable. */
 record CommitTable(OutputOptions output) {
 
-  static void count(CommitOffsetResponse response, Tally tally) {
+  static void collectFailures(CommitOffsetResponse response, Tally tally) {
     for (CommitResult result : response.getResultsList()) {
       if (result.getOutcome() == CommitOutcome.COMMIT_OUTCOME_FAILED || result.hasError()) {
         tally.failed(result.getTopic(), result.getPartition(), result.getError());
@@ -64,6 +64,6 @@ record CommitTable(OutputOptions output) {
           case COMMIT_OUTCOME_FAILED -> TextStyle.RED;
           default -> TextStyle.YELLOW;
         };
-    return new Cell(Cells.words(outcome, "COMMIT_OUTCOME_"), style);
+    return new Cell(Cells.enumLabel(outcome, "COMMIT_OUTCOME_"), style);
   }
 }

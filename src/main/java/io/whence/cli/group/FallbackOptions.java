@@ -125,7 +125,7 @@ final class FallbackOptions {
   }
 
   /** Returns whether a partition of a plan would be committed. */
-  boolean commits(PlanResetResponse plan, PlannedReset reset) {
+  boolean willCommit(PlanResetResponse plan, PlannedReset reset) {
     return switch (reset.getOutcome()) {
       case PLAN_OUTCOME_MOVE -> true;
       case PLAN_OUTCOME_FALLBACK -> defaultChoice.accept || isAccepted(plan, reset);
@@ -140,8 +140,8 @@ final class FallbackOptions {
     PartitionSet used = new PartitionSet();
     PartitionSet leftOut = new PartitionSet();
     for (PlannedReset reset : fallbacks(plan)) {
-      if (commits(plan, reset) || defaultChoice.leaveOut) {
-        (commits(plan, reset) ? used : leftOut).add(reset.getTopic(), reset.getPartition());
+      if (willCommit(plan, reset) || defaultChoice.leaveOut) {
+        (willCommit(plan, reset) ? used : leftOut).add(reset.getTopic(), reset.getPartition());
       }
     }
     if (!used.isEmpty()) {
@@ -153,7 +153,7 @@ final class FallbackOptions {
   }
 
   /** Sets in the ApplyReset request which fallback offsets are accepted and which are skipped. */
-  void decide(PlanResetResponse plan, ApplyResetRequest.Builder request) {
+  void addDecisionsTo(PlanResetResponse plan, ApplyResetRequest.Builder request) {
     if (defaultChoice.accept) {
       request.setFallbacks(FallbackChoice.FALLBACK_CHOICE_ACCEPT);
       return;
@@ -188,7 +188,7 @@ final class FallbackOptions {
   }
 
   /** Returns whether to include a {@code --from-file} row that is marked as a fallback offset. */
-  boolean keeps(
+  boolean includesRow(
       OffsetsCsv.Row row, String reason, boolean preview, boolean mayPrompt, OutputOptions output) {
     if (defaultChoice.accept || isNamed(row.topic(), row.partition())) {
       return true;

@@ -72,7 +72,9 @@ final class GroupFilter {
         .forEach(
             value ->
                 known.put(
-                    Cells.words(value, prefix).replace(" ", "").replace("unspecified", "unknown"),
+                    Cells.enumLabel(value, prefix)
+                        .replace(" ", "")
+                        .replace("unspecified", "unknown"),
                     value));
     known.remove("unrecognized");
     Set<E> selected = EnumSet.noneOf(type);

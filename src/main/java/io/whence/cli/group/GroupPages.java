@@ -15,7 +15,7 @@ final class GroupPages {
   private GroupPages() {}
 
   /** Returns a group with its state and members, or empty if it is not listed. */
-  static Optional<GroupSummary> described(Client client, String source, String name) {
+  static Optional<GroupSummary> describe(Client client, String source, String name) {
     // Groups are sorted by name, so an exact match is the first result for its prefix.
     ListGroupsRequest request =
         ListGroupsRequest.newBuilder()

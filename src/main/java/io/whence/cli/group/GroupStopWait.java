@@ -45,13 +45,15 @@ final class GroupStopWait {
 
   /** Waits for a group that was last seen running. Returns false if the deadline passed first. */
   boolean await(String group) {
-    if (!isOver() && announcedGroups.add(group)) {
+    if (!isExpired() && announcedGroups.add(group)) {
       output.warn(
           "waiting up to %s for the members of group '%s' to stop"
-              .formatted(TimeDisplay.span(remaining().plusMillis(500).toSeconds() * 1000), group));
+              .formatted(
+                  TimeDisplay.formatDuration(remaining().plusMillis(500).toSeconds() * 1000),
+                  group));
     }
     try {
-      while (!isOver()) {
+      while (!isExpired()) {
         Duration remaining = remaining();
         pause.await(remaining.compareTo(INTERVAL) < 0 ? remaining : INTERVAL);
         if (isStopped(group)) {
@@ -64,7 +66,7 @@ final class GroupStopWait {
     return false;
   }
 
-  boolean isOver() {
+  boolean isExpired() {
     return remaining().isZero() || Thread.currentThread().isInterrupted();
   }
 
@@ -75,9 +77,9 @@ final class GroupStopWait {
   /** Polls the group once. A temporary failure, such as a server restart, counts as not stopped. */
   private boolean isStopped(String group) {
     try {
-      return GroupPages.described(client, source, group).stream().allMatch(GroupStopWait::isEmpty);
+      return GroupPages.describe(client, source, group).stream().allMatch(GroupStopWait::isEmpty);
     } catch (CallFailedException e) {
-      if (Failure.of(e).exitCode() == ExitCode.REFUSED) {
+      if (Failure.of(e).exitCode() == ExitCode.REJECTED) {
         throw e;
       }
       return false;

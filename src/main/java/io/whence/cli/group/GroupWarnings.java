@@ -73,7 +73,7 @@ final class GroupWarnings {
             .flatMap(plan -> plan.getPartitionsList().stream())
             .allMatch(reset -> reset.getOutcome() == PlanOutcome.PLAN_OUTCOME_SKIP);
     if (!fromAnotherSource || !allSkipped) {
-      return ExitCode.ANSWERED;
+      return ExitCode.SUCCESS;
     }
     output
         .err()

@@ -63,7 +63,7 @@ public final class GroupsCommand implements Callable<Integer> {
     new UnusedOptions(output).checkZone();
     ListGroupsResponse response = all();
     if (output.json()) {
-      output.document(response);
+      output.printJson(response);
     } else if (output.isTable()) {
       printTable(response, times);
     } else {
@@ -150,11 +150,11 @@ public final class GroupsCommand implements Callable<Integer> {
       String topics = String.join(", ", group.getTopicsList());
       table.add(
           group.getGroup(),
-          Cells.words(group.getKind(), "GROUP_KIND_"),
+          Cells.enumLabel(group.getKind(), "GROUP_KIND_"),
           Membership.state(group),
           Membership.memberCount(group),
           group.getOffsetCount(),
-          DisplayText.cut(DisplayText.printable(topics), TOPIC_COLUMNS),
+          DisplayText.truncate(DisplayText.printable(topics), TOPIC_COLUMNS),
           group.hasLastCommitTimeMs() ? times.text(group.getLastCommitTimeMs()) : Cells.none(),
           group.hasFirstExpiresAtMs() ? times.text(group.getFirstExpiresAtMs()) : Cells.none());
     }

@@ -30,7 +30,7 @@ final class LagCells {
         > sum.getPartitionsWithoutOffset() + sum.getPartitionsStale() + sum.getPartitionsFailed();
   }
 
-  static boolean isUncounted(PartitionLag lag) {
+  static boolean lacksRecordCount(PartitionLag lag) {
     return lag.hasOffsetLag() && !lag.hasRecordLag();
   }
 
@@ -41,7 +41,7 @@ final class LagCells {
   static boolean isSpanUnknown(GroupLag group) {
     return group.getPartitionsList().stream().anyMatch(LagCells::lacksTimestamp)
         || group.getPartitionsList().stream()
-                .filter(lag -> isUncounted(lag) && lag.hasSpanMs())
+                .filter(lag -> lacksRecordCount(lag) && lag.hasSpanMs())
                 .count()
             < group.getSum().getPartitionsUncounted();
   }
@@ -56,7 +56,7 @@ final class LagCells {
    * time lag, and is not shown as unknown.
    */
   private static boolean isTimeLagUnknown(PartitionLag lag) {
-    return isUncounted(lag) && !lag.hasStalenessMs() && !lag.hasNextUnread();
+    return lacksRecordCount(lag) && !lag.hasStalenessMs() && !lag.hasNextUnread();
   }
 
   /** Returns whether the next unread record has no timestamp, or no usable event time. */
@@ -83,7 +83,7 @@ final class LagCells {
   }
 
   static Cell records(PartitionLag lag) {
-    return isUncounted(lag)
+    return lacksRecordCount(lag)
         ? Cells.unknown()
         : Cells.number(lag.hasRecordLag(), lag.getRecordLag());
   }
@@ -97,7 +97,7 @@ final class LagCells {
   static Cell timeLag(PartitionLag lag) {
     return isTimeLagUnknown(lag)
         ? Cells.unknown()
-        : Cells.span(lag.hasStalenessMs(), lag.getStalenessMs());
+        : Cells.duration(lag.hasStalenessMs(), lag.getStalenessMs());
   }
 
   static Cell timeLag(GroupLag group, String prefix) {
@@ -108,13 +108,13 @@ final class LagCells {
     long knownMs = largestKnownTimeLagMs(group);
     return knownMs == 0
         ? Cells.unknown()
-        : new Cell("at least " + TimeDisplay.span(knownMs), TextStyle.YELLOW);
+        : new Cell("at least " + TimeDisplay.formatDuration(knownMs), TextStyle.YELLOW);
   }
 
   static Cell span(PartitionLag lag) {
-    return isUncounted(lag) && !lag.hasSpanMs()
+    return lacksRecordCount(lag) && !lag.hasSpanMs()
         ? Cells.unknown()
-        : Cells.span(lag.hasSpanMs(), lag.getSpanMs());
+        : Cells.duration(lag.hasSpanMs(), lag.getSpanMs());
   }
 
   static Cell span(GroupLag group, String prefix) {
@@ -124,7 +124,7 @@ final class LagCells {
   }
 
   private static Cell maximum(String prefix, boolean present, long ms) {
-    return present ? Cell.of(prefix + TimeDisplay.span(ms)) : Cells.none();
+    return present ? Cell.of(prefix + TimeDisplay.formatDuration(ms)) : Cells.none();
   }
 
   static Cell status(PartitionLag lag) {
@@ -138,14 +138,14 @@ final class LagCells {
           case LAG_STATUS_FAILED -> TextStyle.RED;
           default -> TextStyle.YELLOW;
         };
-    return new Cell(Cells.words(lag.getStatus(), "LAG_STATUS_"), style);
+    return new Cell(Cells.enumLabel(lag.getStatus(), "LAG_STATUS_"), style);
   }
 
   /**
    * Returns a blank cell for an unknown trend, so that a table omits the column if all are unknown.
    */
   static Cell trend(LagTrend trend) {
-    String label = Cells.words(trend, "LAG_TREND_");
+    String label = Cells.enumLabel(trend, "LAG_TREND_");
     return switch (trend) {
       case LAG_TREND_CATCHING_UP -> new Cell(label, TextStyle.GREEN);
       case LAG_TREND_STEADY -> Cell.of(label);
@@ -158,14 +158,16 @@ final class LagCells {
   /** Formats the catch-up time, rounded up to seconds because it is an estimate. */
   static Cell catchUp(long ms) {
     long seconds = ms / 1000 + (ms % 1000 == 0 ? 0 : 1);
-    return ms == 0 ? BLANK : Cell.of(seconds < 120 ? seconds + " s" : TimeDisplay.span(ms));
+    return ms == 0
+        ? BLANK
+        : Cell.of(seconds < 120 ? seconds + " s" : TimeDisplay.formatDuration(ms));
   }
 
   static Cell retentionMargin(boolean present, long ms) {
     if (!present) {
       return BLANK;
     }
-    return ms == 0 ? new Cell("none left", TextStyle.RED) : Cell.of(TimeDisplay.span(ms));
+    return ms == 0 ? new Cell("none left", TextStyle.RED) : Cell.of(TimeDisplay.formatDuration(ms));
   }
 
   static Cell notes(PartitionLag lag) {

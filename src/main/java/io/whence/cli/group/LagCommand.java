@@ -154,7 +154,7 @@ public final class LagCommand implements Callable<Integer> {
     Watch refreshLoop = watch();
     Optional<Duration> interval =
         Optional.ofNullable(sample)
-            .map(text -> DurationText.within("--sample", text, "1s", "5m", "10s"));
+            .map(text -> DurationText.parseInRange("--sample", text, "1s", "5m", "10s"));
     checkUnusedOptions();
     try (Client client = server.connect()) {
       interval.ifPresent(span -> takeFirstSample(() -> query.apply(client), span));
@@ -241,7 +241,7 @@ public final class LagCommand implements Callable<Integer> {
       return client -> LagReport.ofAll(client, base, scopes, filter, order);
     }
     return states != null || members
-        ? client -> LagReport.ofDescribed(client, base, named, scopes, filter)
+        ? client -> LagReport.ofNamedWithMembers(client, base, named, scopes, filter)
         : client -> LagReport.ofNamed(client, base, named, scopes);
   }
 
@@ -275,14 +275,14 @@ public final class LagCommand implements Callable<Integer> {
               + output.format()
               + "; run the command once per document");
     }
-    Duration interval = DurationText.within("--watch", watch, "100ms", "1d", "5s");
+    Duration interval = DurationText.parseInRange("--watch", watch, "100ms", "1d", "5s");
     return new Watch(interval, rounds, span -> Thread.sleep(span.toMillis()));
   }
 
   private int print(LagReport report, LagTable table) {
     GetGroupLagResponse response = report.lag();
     Tally tally = new Tally();
-    response.getResultsList().forEach(group -> LagTable.count(group, tally));
+    response.getResultsList().forEach(group -> LagTable.collectFailures(group, tally));
     Membership.countFailures(report.listing(), tally);
     printResults(report, table);
     LagNotes notes = new LagNotes(output, response);
@@ -347,9 +347,9 @@ public final class LagCommand implements Callable<Integer> {
                   ? ""
                   : " in " + DisplayText.printable(PartitionSet.of(scopes).toString())));
     } else if (isSummary()) {
-      table.printSums(report, isolation.words());
+      table.printSums(report, isolation.label());
     } else {
-      response.getResultsList().forEach(group -> table.print(response, group, isolation.words()));
+      response.getResultsList().forEach(group -> table.print(response, group, isolation.label()));
     }
     if (members) {
       Membership.printMembers(report.listing(), output);

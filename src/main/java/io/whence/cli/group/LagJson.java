@@ -28,7 +28,7 @@ final class LagJson {
   /**
    * For each message, the highest field number that is printed even if it has its default value.
    */
-  private static final Map<Descriptor, Integer> LAST_FIELDS =
+  private static final Map<Descriptor, Integer> LAST_ALWAYS_PRINTED_FIELDS =
       Map.of(
           GetGroupLagResponse.getDescriptor(), GetGroupLagResponse.SERVER_TIME_MS_FIELD_NUMBER,
           GroupLag.getDescriptor(), GroupLag.ERROR_FIELD_NUMBER,
@@ -41,7 +41,7 @@ final class LagJson {
   private LagJson() {}
 
   static String of(GetGroupLagResponse lag, boolean wide) {
-    return wide ? OutputOptions.json(lag) : narrow(lag);
+    return wide ? OutputOptions.json(lag) : withoutWideFields(lag);
   }
 
   /**
@@ -57,7 +57,7 @@ final class LagJson {
     return new GsonBuilder().setPrettyPrinting().create().toJson(merged);
   }
 
-  private static String narrow(GetGroupLagResponse lag) {
+  private static String withoutWideFields(GetGroupLagResponse lag) {
     GetGroupLagResponse.Builder narrow = lag.toBuilder();
     for (GroupLag.Builder group : narrow.getResultsBuilderList()) {
       if (group.hasSum()) {
@@ -69,7 +69,7 @@ final class LagJson {
       }
     }
     Set<FieldDescriptor> alwaysPrinted =
-        LAST_FIELDS.entrySet().stream()
+        LAST_ALWAYS_PRINTED_FIELDS.entrySet().stream()
             .flatMap(
                 last ->
                     last.getKey().getFields().stream()

@@ -57,7 +57,7 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
   }
 
   /** Returns the named groups that pass the filter, with their state and members. */
-  static LagReport ofDescribed(
+  static LagReport ofNamedWithMembers(
       Client client,
       GetGroupLagRequest template,
       List<String> groups,
@@ -66,7 +66,7 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
     ListGroupsResponse.Builder listing = ListGroupsResponse.newBuilder();
     List<String> selected = new ArrayList<>(groups);
     for (String name : new LinkedHashSet<>(groups)) {
-      Optional<GroupSummary> group = GroupPages.described(client, template.getSource(), name);
+      Optional<GroupSummary> group = GroupPages.describe(client, template.getSource(), name);
       if (filter.test(group.orElse(GroupSummary.getDefaultInstance()))) {
         group.ifPresent(listing::addGroups);
       } else {
@@ -230,7 +230,7 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
         .setRetriable(
             Set.of("UNAVAILABLE", "DEADLINE_EXCEEDED", "RESOURCE_EXHAUSTED")
                 .contains(failure.status()))
-        .putAllMetadata(failure.facts())
+        .putAllMetadata(failure.metadata())
         .build();
   }
 

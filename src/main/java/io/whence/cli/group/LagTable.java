@@ -26,7 +26,7 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean consumer
     this(output, times, false);
   }
 
-  static void count(GroupLag group, Tally tally) {
+  static void collectFailures(GroupLag group, Tally tally) {
     if (group.hasError()) {
       tally.failed("group " + group.getGroup(), group.getError());
     }
@@ -56,7 +56,7 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean consumer
             ? ""
             : " (%s, %s)"
                 .formatted(
-                    Cells.words(group.getState(), "GROUP_STATE_"),
+                    Cells.enumLabel(group.getState(), "GROUP_STATE_"),
                     TopicWords.count(group.getMemberCount(), "member"));
     boolean share = LagCells.isShareGroup(group);
     String missing = share ? ": no start offsets" : ": no committed offsets";

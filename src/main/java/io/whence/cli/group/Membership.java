@@ -24,7 +24,7 @@ final class Membership {
   static String state(GroupSummary group) {
     return group.getState() == GroupState.GROUP_STATE_UNSPECIFIED
         ? ""
-        : Cells.words(group.getState(), "GROUP_STATE_");
+        : Cells.enumLabel(group.getState(), "GROUP_STATE_");
   }
 
   static String memberCount(GroupSummary group) {

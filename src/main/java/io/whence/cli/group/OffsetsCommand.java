@@ -163,11 +163,11 @@ public final class OffsetsCommand implements Callable<Integer> {
     Tally tally = new Tally();
     boolean found = false;
     for (GroupOffsetsResult result : response.getResultsList()) {
-      OffsetsTable.count(result, tally);
+      OffsetsTable.collectFailures(result, tally);
       found |= result.getOffsetsList().stream().anyMatch(offset -> offset.hasCommitted());
     }
     if (output.json()) {
-      output.document(response);
+      output.printJson(response);
     } else if (action.csv) {
       OffsetsCsv.of(response, output.err()).print(output, response.getResultsCount() > 1);
       tally.printFailuresToStderr(output);
@@ -210,11 +210,11 @@ public final class OffsetsCommand implements Callable<Integer> {
         DeleteGroupRequest.newBuilder().setSource(server.source()).setGroup(group).build();
     DeleteGroupResponse response = client.groups(groups -> groups.deleteGroup(request));
     if (output.json()) {
-      output.document(response);
+      output.printJson(response);
     } else {
       printDeleted(group, response.getDeletedOffsetCount());
     }
-    return response.getDeletedOffsetCount() > 0 ? ExitCode.ANSWERED : ExitCode.NOTHING_FOUND;
+    return response.getDeletedOffsetCount() > 0 ? ExitCode.SUCCESS : ExitCode.NOTHING_FOUND;
   }
 
   private int deleteOffsets(Client client, String group, List<TopicPartitions> topics) {
@@ -228,12 +228,12 @@ public final class OffsetsCommand implements Callable<Integer> {
     long deleted =
         response.getResultsList().stream().filter(DeleteOffsetResult::hasOffsetBefore).count();
     if (output.json()) {
-      output.document(response);
+      output.printJson(response);
     } else {
       output.table(OffsetsTable.deleted(response));
       printDeleted(group, deleted);
     }
-    return deleted > 0 ? ExitCode.ANSWERED : ExitCode.NOTHING_FOUND;
+    return deleted > 0 ? ExitCode.SUCCESS : ExitCode.NOTHING_FOUND;
   }
 
   private void printDeleted(String group, long count) {

@@ -20,7 +20,7 @@ import io.whence.v1.OffsetStatus;
 record OffsetsTable(OutputOptions output, TimeDisplay times) {
   private static final int METADATA_COLUMNS = 40;
 
-  static void count(GroupOffsetsResult result, Tally tally) {
+  static void collectFailures(GroupOffsetsResult result, Tally tally) {
     if (result.hasError()) {
       tally.failed("group " + result.getGroup(), result.getError());
     }
@@ -95,7 +95,7 @@ record OffsetsTable(OutputOptions output, TimeDisplay times) {
           committed.hasExpiresAtMs() ? times.text(committed.getExpiresAtMs()) : Cells.none(),
           committed.hasLeaderEpoch() ? committed.getLeaderEpoch() : "",
           committed.hasWriterEpoch() ? committed.getWriterEpoch() : "",
-          DisplayText.cut(DisplayText.printable(committed.getMetadata()), METADATA_COLUMNS));
+          DisplayText.truncate(DisplayText.printable(committed.getMetadata()), METADATA_COLUMNS));
     }
     return table;
   }
@@ -130,7 +130,7 @@ record OffsetsTable(OutputOptions output, TimeDisplay times) {
   private static String cause(OffsetChange change) {
     return switch (change.getCause()) {
       case CHANGE_CAUSE_COMMIT, CHANGE_CAUSE_RESET ->
-          Cells.words(change.getCause(), "CHANGE_CAUSE_");
+          Cells.enumLabel(change.getCause(), "CHANGE_CAUSE_");
       default -> "";
     };
   }
@@ -144,6 +144,6 @@ record OffsetsTable(OutputOptions output, TimeDisplay times) {
           case OFFSET_STATUS_FAILED -> TextStyle.RED;
           default -> TextStyle.YELLOW;
         };
-    return new Cell(Cells.words(status, "OFFSET_STATUS_") + resume, style);
+    return new Cell(Cells.enumLabel(status, "OFFSET_STATUS_") + resume, style);
   }
 }

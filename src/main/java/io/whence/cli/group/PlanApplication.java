@@ -74,7 +74,7 @@ record PlanApplication(Client client, Watch.Pause pause) {
     return isSent
         && AMBIGUOUS_STATUSES.contains(failure.status())
         && (AMBIGUOUS_REASONS.contains(failure.reason())
-            || "unknown".equals(failure.facts().get("outcome")));
+            || "unknown".equals(failure.metadata().get("outcome")));
   }
 
   private boolean tryPause(Duration wait) {

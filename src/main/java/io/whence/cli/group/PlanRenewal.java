@@ -50,14 +50,14 @@ record PlanRenewal(Client client, PlanResetRequest request, PlanResetResponse pl
       GroupStopWait wait, Function<PlanResetResponse, ApplyResetResponse> apply) {
     while (true) {
       PlanResetResponse renewed = renew();
-      if (renewed.getMembersCount() == 0 || wait.isOver()) {
+      if (renewed.getMembersCount() == 0 || wait.isExpired()) {
         try {
           return apply.apply(renewed);
         } catch (CallFailedException e) {
           if (renewed.getMembersCount() > 0 && isPlanOutdated(e)) {
             throw groupActive(e.server(), renewed);
           }
-          if (!isGroupActive(e) || wait.isOver()) {
+          if (!isGroupActive(e) || wait.isExpired()) {
             throw e;
           }
         }
@@ -72,7 +72,8 @@ record PlanRenewal(Client client, PlanResetRequest request, PlanResetResponse pl
    */
   static boolean isGroupActive(CallFailedException e) {
     Failure failure = Failure.of(e);
-    return failure.reason().equals("GROUP_ACTIVE") && !failure.facts().containsKey("applied_count");
+    return failure.reason().equals("GROUP_ACTIVE")
+        && !failure.metadata().containsKey("applied_count");
   }
 
   /**
@@ -83,7 +84,7 @@ record PlanRenewal(Client client, PlanResetRequest request, PlanResetResponse pl
   private static boolean isPlanOutdated(CallFailedException e) {
     Failure failure = Failure.of(e);
     return failure.reason().equals("PLAN_OUTDATED")
-        && !failure.facts().containsKey("applied_count");
+        && !failure.metadata().containsKey("applied_count");
   }
 
   private static CallFailedException groupActive(String server, PlanResetResponse running) {

@@ -26,7 +26,7 @@ import java.util.function.ToLongFunction;
 public record PlanTable(OutputOptions output, TimeDisplay times) {
 
   /** Adds the partitions that could not be planned to the tally's failures. */
-  static void count(PlanResetResponse plan, Tally tally) {
+  static void collectFailures(PlanResetResponse plan, Tally tally) {
     for (PlannedReset reset : plan.getPartitionsList()) {
       if (reset.getOutcome() == PlanOutcome.PLAN_OUTCOME_FAILED || reset.hasError()) {
         tally.failed(
@@ -40,7 +40,9 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
   /** Prints a plan under a heading that includes {@code target}. */
   public void print(PlanResetResponse plan, String target) {
     String targetTime =
-        plan.hasTargetTimestampMs() ? " " + times.moment(plan.getTargetTimestampMs()) : "";
+        plan.hasTargetTimestampMs()
+            ? " " + times.textWithUtcAndEpoch(plan.getTargetTimestampMs())
+            : "";
     output.line(
         "plan for group "
             + DisplayText.printable(plan.getGroup())
@@ -118,7 +120,7 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
             TextTable.right("skipped"),
             TextTable.right("replayed"),
             TextTable.right("distance"),
-            TextTable.left(output.clock() + " (" + times.zoneName() + ")"),
+            TextTable.left(output.timeColumnHeading() + " (" + times.zoneName() + ")"),
             TextTable.left("reason"));
     List<PlannedReset> all = plan.getPartitionsList();
     for (PlannedReset reset : all) {
@@ -130,9 +132,11 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
           Cells.number(reset.hasPlannedOffset(), reset.getPlannedOffset()),
           skipped(List.of(reset)),
           replayed(List.of(reset)),
-          reset.hasTimeDistanceMs() ? TimeDisplay.distance(reset.getTimeDistanceMs()) : "",
+          reset.hasTimeDistanceMs()
+              ? TimeDisplay.formatSignedDuration(reset.getTimeDistanceMs())
+              : "",
           Cells.time(reset.getRecord(), times),
-          isInTable(reset, commonReason) ? reset.getReason() : "");
+          showsReasonInRow(reset, commonReason) ? reset.getReason() : "");
     }
     table.sum(
         "sum", plan.getPartitionsCount(), "", "", "", skipped(all), replayed(all), "", "", "");
@@ -143,7 +147,7 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
    * Returns whether a row shows its reason. The reason for a fallback offset (proposed when the
    * target has no match) is too long for a cell, so it is printed below the table.
    */
-  private static boolean isInTable(PlannedReset reset, String commonReason) {
+  private static boolean showsReasonInRow(PlannedReset reset, String commonReason) {
     return reset.getOutcome() != PlanOutcome.PLAN_OUTCOME_FALLBACK
         && !reset.hasError()
         && !reset.getReason().equals(commonReason);
@@ -216,6 +220,6 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
           case PLAN_OUTCOME_FAILED -> TextStyle.RED;
           default -> TextStyle.YELLOW;
         };
-    return new Cell(Cells.words(outcome, "PLAN_OUTCOME_"), style);
+    return new Cell(Cells.enumLabel(outcome, "PLAN_OUTCOME_"), style);
   }
 }

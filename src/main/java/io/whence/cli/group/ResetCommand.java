@@ -142,8 +142,8 @@ public final class ResetCommand implements Callable<Integer> {
       int exitCode =
           shouldApply(plans)
               ? new Application(client, table, waitLimit).run(requests, plans)
-              : ExitCode.ANSWERED;
-      return exitCode == ExitCode.ANSWERED
+              : ExitCode.SUCCESS;
+      return exitCode == ExitCode.SUCCESS
           ? GroupWarnings.exitCode(requests, plans, output)
           : exitCode;
     }
@@ -174,7 +174,7 @@ public final class ResetCommand implements Callable<Integer> {
               + " omit one of them");
     }
     return Optional.ofNullable(wait)
-        .map(text -> DurationText.within("--wait", text, "1s", "1d", "10m"));
+        .map(text -> DurationText.parseInRange("--wait", text, "1s", "1d", "10m"));
   }
 
   private void checkUnusedOptions() {
@@ -256,7 +256,7 @@ public final class ResetCommand implements Callable<Integer> {
       return file.get()
           .requests(
               base.build(),
-              (row, reason) -> fallbacks.keeps(row, reason, preview, !unattended, output));
+              (row, reason) -> fallbacks.includesRow(row, reason, preview, !unattended, output));
     }
     List<String> arguments =
         Objects.requireNonNull(spec).commandLine().getParseResult().expandedArgs();
@@ -272,7 +272,7 @@ public final class ResetCommand implements Callable<Integer> {
   /** Prints the plans if the output mode shows them, and returns whether all are complete. */
   private boolean show(List<PlanResetResponse> plans, PlanTable table) {
     Tally tally = new Tally();
-    plans.forEach(plan -> PlanTable.count(plan, tally));
+    plans.forEach(plan -> PlanTable.collectFailures(plan, tally));
     if (output.json()) {
       if (!mode.apply || tally.hasFailures() || isEmpty(plans)) {
         documents(plans);
@@ -285,7 +285,7 @@ public final class ResetCommand implements Callable<Integer> {
       if (!target.note().isEmpty()) {
         output.line("  " + target.note(), TextStyle.PLAIN);
       }
-      plans.forEach(plan -> table.print(plan, target.words()));
+      plans.forEach(plan -> table.print(plan, target.describe()));
       output.out().flush();
     }
     if (tally.hasFailures()) {
@@ -333,7 +333,8 @@ public final class ResetCommand implements Callable<Integer> {
     if (wait != null && plan.getMembersCount() > 0) {
       return "group '" + plan.getGroup() + "' with a new plan once its members have stopped";
     }
-    long moved = plan.getPartitionsList().stream().filter(r -> fallbacks.commits(plan, r)).count();
+    long moved =
+        plan.getPartitionsList().stream().filter(r -> fallbacks.willCommit(plan, r)).count();
     return moved == 0
         ? ""
         : TopicWords.count(moved, "partition") + " of group '" + plan.getGroup() + "'";
@@ -351,7 +352,7 @@ public final class ResetCommand implements Callable<Integer> {
           "--accept-fallbacks",
           TopicWords.count(undecided.size(), "fallback offset")
               + " not accepted ("
-              + DisplayText.cut(String.join(", ", undecided), 200)
+              + DisplayText.truncate(String.join(", ", undecided), 200)
               + "); nothing was changed. Add --accept-fallbacks, --accept-fallback"
               + " TOPIC:PARTITION or --leave-out-fallbacks");
     }
@@ -362,7 +363,7 @@ public final class ResetCommand implements Callable<Integer> {
     List<Row> rows = new ArrayList<>();
     for (PlanResetResponse plan : plans) {
       for (PlannedReset reset : plan.getPartitionsList()) {
-        if (fallbacks.commits(plan, reset)
+        if (fallbacks.willCommit(plan, reset)
             || reset.getOutcome() == PlanOutcome.PLAN_OUTCOME_UNCHANGED) {
           rows.add(
               new Row(
@@ -394,12 +395,12 @@ public final class ResetCommand implements Callable<Integer> {
 
     int run(List<PlanResetRequest> requests, List<PlanResetResponse> plans) {
       stop.ifPresent(members -> awaitAll(plans, members));
-      int exitCode = ExitCode.ANSWERED;
+      int exitCode = ExitCode.SUCCESS;
       if (plans.size() == 1) {
         ApplyResetResponse applied =
             stop.isEmpty() ? apply(plans.get(0)) : applyOrRenew(requests.get(0), plans.get(0));
         if (output.json()) {
-          output.document(applied);
+          output.printJson(applied);
         }
       } else {
         exitCode =
@@ -441,7 +442,7 @@ public final class ResetCommand implements Callable<Integer> {
     private ApplyResetResponse showAndApply(PlanResetResponse renewed) {
       if (renewed.getMembersCount() == 0) {
         if (printsTable()) {
-          table.print(renewed, target.words());
+          table.print(renewed, target.describe());
         }
         printWarnings(client, List.of(renewed));
         if (!mode.apply) {
@@ -458,7 +459,7 @@ public final class ResetCommand implements Callable<Integer> {
               .setSource(server.source())
               .setPlanId(plan.getPlanId())
               .setWriter(writer.name());
-      fallbacks.decide(plan, request);
+      fallbacks.addDecisionsTo(plan, request);
       ApplyResetResponse applied =
           new PlanApplication(client, SLEEP).apply(plan.getGroup(), request.build());
       GroupWarnings.printNew(plan, applied, output);
@@ -472,7 +473,7 @@ public final class ResetCommand implements Callable<Integer> {
   /** Prints one JSON document: the response itself for one group, or a list for several groups. */
   private void documents(List<? extends Message> responses) {
     if (responses.size() == 1) {
-      output.document(responses.get(0));
+      output.printJson(responses.get(0));
     } else {
       output.line(results(responses));
     }

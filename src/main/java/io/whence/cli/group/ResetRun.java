@@ -58,7 +58,7 @@ final class ResetRun {
     Runtime.getRuntime().addShutdownHook(onInterrupt);
     Failure last = null;
     for (int i = 0;
-        i < plans.size() && (last == null || last.exitCode() == ExitCode.REFUSED);
+        i < plans.size() && (last == null || last.exitCode() == ExitCode.REJECTED);
         i++) {
       Failure failure = apply(i, apply);
       if (failure != null) {
@@ -72,7 +72,7 @@ final class ResetRun {
       printJson(last);
     }
     if (last == null) {
-      return ExitCode.ANSWERED;
+      return ExitCode.SUCCESS;
     }
     printSummary();
     return last.exitCode();
@@ -89,7 +89,9 @@ final class ResetRun {
       Failure failure = Failure.of(e);
       set(
           index,
-          failure.facts().containsKey("applied_count") ? Outcome.PARTLY_RESET : Outcome.NOT_RESET);
+          failure.metadata().containsKey("applied_count")
+              ? Outcome.PARTLY_RESET
+              : Outcome.NOT_RESET);
       return failure;
     } catch (OutcomeUnknownException e) {
       return Failure.of(e);
@@ -157,7 +159,7 @@ final class ResetRun {
 
   private static JsonObject json(Failure failure) {
     JsonObject metadata = new JsonObject();
-    new TreeMap<>(failure.facts()).forEach(metadata::addProperty);
+    new TreeMap<>(failure.metadata()).forEach(metadata::addProperty);
     JsonObject error = new JsonObject();
     error.addProperty("status", failure.status());
     error.addProperty("reason", failure.reason());

@@ -89,7 +89,8 @@ final class ResetScope {
     (allGroups ? consumerGroups(client, source, topics.isEmpty(), output) : named)
         .forEach(name -> selected.put(name, topics));
     if (allGroups && !topics.isEmpty()) {
-      selected.replaceAll((name, wanted) -> consumed(client, source, name, wanted));
+      selected.replaceAll(
+          (name, wanted) -> topicsWithCommittedOffsets(client, source, name, wanted));
       selected.values().removeIf(List::isEmpty);
       if (selected.isEmpty()) {
         output.warn("no group has committed offsets in " + PartitionSet.of(topics));
@@ -127,7 +128,7 @@ final class ResetScope {
   }
 
   /** Returns the topics in which the group has a committed offset. */
-  private static List<TopicPartitions> consumed(
+  private static List<TopicPartitions> topicsWithCommittedOffsets(
       Client client, String source, String name, List<TopicPartitions> topics) {
     FetchOffsetRequest request =
         FetchOffsetRequest.newBuilder()

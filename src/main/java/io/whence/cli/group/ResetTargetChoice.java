@@ -126,7 +126,7 @@ final class ResetTargetChoice {
       note = text.note();
       target.setAtOrAfter(text.point());
     } else if (duration != null) {
-      target.setAtOrAfter(PositionChoice.span("--by-duration", duration));
+      target.setAtOrAfter(PositionChoice.parseDurationAgo("--by-duration", duration));
     } else if (earliest) {
       target.setEarliest(ResetToEarliest.getDefaultInstance());
     } else if (latest) {
@@ -153,7 +153,7 @@ final class ResetTargetChoice {
   }
 
   /** Describes the target for the plan's heading. */
-  String words() {
+  String describe() {
     if (time != null || duration != null) {
       return "at or after";
     }

@@ -19,7 +19,7 @@ record SimilarGroups(Client client, String source, OutputOptions output) {
   /** Suggests a group if the failure reports an unknown one. */
   void suggestFor(CallFailedException e) {
     Failure failure = Failure.of(e);
-    String group = failure.facts().get("group");
+    String group = failure.metadata().get("group");
     if (group != null && List.of("UNKNOWN_GROUP", "INVALID_ARGUMENT").contains(failure.reason())) {
       suggestFor(List.of(group));
     }
@@ -57,12 +57,12 @@ record SimilarGroups(Client client, String source, OutputOptions output) {
             .filter(
                 candidate ->
                     Math.abs(candidate.length() - name.length()) <= limit
-                        && edits(name, candidate) <= limit)
-            .min(Comparator.comparingInt(candidate -> edits(name, candidate)));
+                        && editDistance(name, candidate) <= limit)
+            .min(Comparator.comparingInt(candidate -> editDistance(name, candidate)));
   }
 
   /** Returns the Levenshtein distance, ignoring case. */
-  private static int edits(String first, String second) {
+  private static int editDistance(String first, String second) {
     String a = first.toLowerCase(Locale.ROOT);
     String b = second.toLowerCase(Locale.ROOT);
     int[] row = IntStream.rangeClosed(0, b.length()).toArray();

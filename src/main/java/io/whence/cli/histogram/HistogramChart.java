@@ -29,7 +29,7 @@ record HistogramChart(OutputOptions output, TimeDisplay times) {
                 DisplayText.printable(response.getSource()),
                 isolation,
                 TopicWords.count(response.getPartitionsCount(), "partition"),
-                TimeDisplay.span(response.getBucketMs())),
+                TimeDisplay.formatDuration(response.getBucketMs())),
         TextStyle.DIM);
     output.line("");
     List<String> labels = labels(response);
@@ -53,10 +53,10 @@ record HistogramChart(OutputOptions output, TimeDisplay times) {
   }
 
   private List<String> labels(GetHistogramResponse response) {
-    boolean oneDay = times.isOneDay(response.getFromMs(), response.getToMs() - 1);
+    boolean oneDay = times.isSameDay(response.getFromMs(), response.getToMs() - 1);
     return LongStream.range(0, response.getTotalsCount())
         .map(bucket -> response.getFromMs() + bucket * response.getBucketMs())
-        .mapToObj(startMs -> oneDay ? times.clock(startMs) : times.text(startMs))
+        .mapToObj(startMs -> oneDay ? times.timeOfDay(startMs) : times.text(startMs))
         .toList();
   }
 

@@ -85,7 +85,7 @@ public final class HistogramCommand implements Callable<Integer> {
         response = alignToRoundTime(client, request, response, display);
       }
       long callMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-      window.notes().forEach(output::echo);
+      window.notes().forEach(output::info);
       int exitCode = print(response, display);
       staleness(response, callMs).print(output);
       return exitCode;
@@ -94,16 +94,16 @@ public final class HistogramCommand implements Callable<Integer> {
 
   private int print(GetHistogramResponse response, TimeDisplay display) {
     switch (output.format()) {
-      case json -> output.document(response);
+      case json -> output.printJson(response);
       case csv -> new LookupCsv(output, display).print(response);
-      default -> new HistogramChart(output, display).print(response, isolation.words());
+      default -> new HistogramChart(output, display).print(response, isolation.label());
     }
     printCaveats(response);
     if (response.getIncompleteBuckets() > 0) {
       return ExitCode.SOME_FAILED;
     }
     return response.getTotalsList().stream().anyMatch(count -> count > 0)
-        ? ExitCode.ANSWERED
+        ? ExitCode.SUCCESS
         : ExitCode.NOTHING_FOUND;
   }
 

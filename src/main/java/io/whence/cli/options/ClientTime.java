@@ -20,8 +20,8 @@ import java.time.zone.ZoneOffsetTransition;
 public final class ClientTime {
   // As epoch milliseconds, these limits fall in the years 1973 and 5138. Values outside this range
   // are probably seconds or microseconds.
-  private static final long SMALLEST_USUAL_MS = 100_000_000_000L;
-  private static final long LARGEST_USUAL_MS = 100_000_000_000_000L;
+  private static final long MIN_PLAUSIBLE_MS = 100_000_000_000L;
+  private static final long MAX_PLAUSIBLE_MS = 100_000_000_000_000L;
 
   private ClientTime() {}
 
@@ -38,7 +38,7 @@ public final class ClientTime {
   static Instant instant(String field, TimePoint point, TimeOptions options, Instant now) {
     return switch (point.getFormCase()) {
       case EPOCH_MS -> {
-        requireUsual(field, point.getEpochMs(), options);
+        requirePlausible(field, point.getEpochMs(), options);
         yield Instant.ofEpochMilli(point.getEpochMs());
       }
       case TIMESTAMP ->
@@ -51,8 +51,8 @@ public final class ClientTime {
     };
   }
 
-  static void requireUsual(String field, long epochMs, TimeOptions options) {
-    boolean usual = epochMs >= SMALLEST_USUAL_MS && epochMs < LARGEST_USUAL_MS;
+  static void requirePlausible(String field, long epochMs, TimeOptions options) {
+    boolean usual = epochMs >= MIN_PLAUSIBLE_MS && epochMs < MAX_PLAUSIBLE_MS;
     if (!usual && !options.allowUnusualTime()) {
       throw new BadInputException(
           field,

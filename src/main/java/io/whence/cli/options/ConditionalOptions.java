@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 public interface ConditionalOptions {
   /** Returns a warning for each option that had no effect. Called after the command has run. */
-  Stream<String> ineffective(Format format);
+  Stream<String> unusedOptionWarnings(Format format);
 
   /** Prints the warnings of a command and its mixins. */
   static void warn(CommandSpec command) {
@@ -24,7 +24,7 @@ public interface ConditionalOptions {
             .orElse(Format.table);
     commandAndMixins(command)
         .filter(ConditionalOptions.class::isInstance)
-        .flatMap(options -> ((ConditionalOptions) options).ineffective(format))
+        .flatMap(options -> ((ConditionalOptions) options).unusedOptionWarnings(format))
         .forEach(OutputOptions.defaults(command)::warn);
   }
 

@@ -12,7 +12,7 @@ public final class DurationText {
   private DurationText() {}
 
   /** Parses an option's value, which must be from {@code min} to {@code max}. */
-  public static Duration within(
+  public static Duration parseInRange(
       String option, String text, String min, String max, String example) {
     return parse(text)
         .filter(span -> span.compareTo(parse(min).orElseThrow()) >= 0)

@@ -40,7 +40,7 @@ public final class IsolationOption {
   }
 
   /** Returns the level for table headings. */
-  public String words() {
+  public String label() {
     return isReadCommitted() ? "read committed" : "read uncommitted";
   }
 

@@ -31,14 +31,14 @@ public final class LatenessOption {
       return OptionalLong.empty();
     }
     return OptionalLong.of(
-        TimeText.checked(NAME, text.strip().equals("0") ? "0s" : text, DurationParser::parse)
+        TimeText.parseOption(NAME, text.strip().equals("0") ? "0s" : text, DurationParser::parse)
             .filter(duration -> duration.compareTo(MAX_LATENESS) <= 0)
             .orElseThrow(
                 () ->
                     new BadInputException(
                         NAME,
                         "%s '%s': expected a duration of up to 100 years, such as 10m or 1h"
-                            .formatted(NAME, DisplayText.cut(text, 80))))
+                            .formatted(NAME, DisplayText.truncate(text, 80))))
             .toMillis());
   }
 }

@@ -47,7 +47,9 @@ public final class PartitionList {
     Matcher matcher = PART.matcher(part);
     if (!matcher.matches()) {
       throw invalid(
-          field, text, "'" + DisplayText.cut(part, 40) + "' is neither a partition nor a range");
+          field,
+          text,
+          "'" + DisplayText.truncate(part, 40) + "' is neither a partition nor a range");
     }
     int first = Integer.parseInt(matcher.group(1));
     int last = matcher.group(2) == null ? first : Integer.parseInt(matcher.group(2));
@@ -67,7 +69,7 @@ public final class PartitionList {
         field,
         field
             + " '"
-            + DisplayText.cut(text, 80)
+            + DisplayText.truncate(text, 80)
             + "': "
             + problem
             + "; expected a list such as 0-3,7");

@@ -72,7 +72,7 @@ public final class PositionChoice {
     } else if (allAfter != null) {
       position.setAllAfter(time("--all-after", allAfter, options));
     } else if (ago != null) {
-      position.setAtOrAfter(span("--ago", ago));
+      position.setAtOrAfter(parseDurationAgo("--ago", ago));
     } else if (earliest) {
       position.setEarliest(EarliestPosition.getDefaultInstance());
     } else if (latest) {
@@ -112,8 +112,8 @@ public final class PositionChoice {
   }
 
   /** Parses the value of the option {@code field} as a duration before now. */
-  public static TimePoint span(String field, String text) {
-    return TimeText.checked(field, text, TimeParser::ago)
+  public static TimePoint parseDurationAgo(String field, String text) {
+    return TimeText.parseOption(field, text, TimeParser::ago)
         .map(TimeText::ago)
         .orElseThrow(
             () ->

@@ -93,7 +93,7 @@ public final class QueryOptions implements ConditionalOptions {
   }
 
   @Override
-  public Stream<String> ineffective(Format format) {
+  public Stream<String> unusedOptionWarnings(Format format) {
     return Stream.of(
             ConditionalOptions.when(
                 !refreshProblem.isEmpty(),
@@ -131,7 +131,7 @@ public final class QueryOptions implements ConditionalOptions {
           // selects all partitions, including those.
           boolean wholeTopic =
               !namedTopics.contains(topic)
-                  && patterns.stream().anyMatch(pattern -> pattern.selectsWhole(topic));
+                  && patterns.stream().anyMatch(pattern -> pattern.selectsAllPartitions(topic));
           scopes.add(
               TopicPartitions.newBuilder()
                   .setTopic(topic)
@@ -144,7 +144,7 @@ public final class QueryOptions implements ConditionalOptions {
     return isolation.level();
   }
 
-  public String isolationWords() {
-    return isolation.words();
+  public String isolationLabel() {
+    return isolation.label();
   }
 }

@@ -2,7 +2,7 @@ package io.whence.cli.options;
 
 import com.google.common.net.HostAndPort;
 import io.whence.cli.output.BadInputException;
-import io.whence.cli.output.ClockNotes;
+import io.whence.cli.output.EventTimeNotes;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -55,7 +55,7 @@ public final class ServerOptions {
         serverless
             .connect(source, timeout(), command)
             .orElseGet(() -> Client.open(address(), timeout(), token.addTo(tls.transport())));
-    return command == null ? client : client.observedBy(new ClockNotes(command)::observe);
+    return command == null ? client : client.observedBy(new EventTimeNotes(command)::observe);
   }
 
   private String address() {

@@ -106,7 +106,7 @@ public final class TimeOptions implements ConditionalOptions {
   }
 
   @Override
-  public Stream<String> ineffective(Format format) {
+  public Stream<String> unusedOptionWarnings(Format format) {
     return Stream.of(
             ConditionalOptions.when(
                 unit != null
@@ -128,6 +128,6 @@ public final class TimeOptions implements ConditionalOptions {
   private Optional<ZoneId> zone() {
     return zone.isBlank()
         ? Optional.empty()
-        : Optional.of(TimeText.checked("--zone", zone, ZoneParser::parse));
+        : Optional.of(TimeText.parseOption("--zone", zone, ZoneParser::parse));
   }
 }

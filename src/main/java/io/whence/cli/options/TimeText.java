@@ -20,7 +20,7 @@ import java.util.function.Function;
 public record TimeText(TimePoint point, String note) {
   /** Parses the value of the option {@code field}. */
   public static TimeText parse(String field, String text, TimeOptions options) {
-    ParsedTime time = checked(field, text, options::parse);
+    ParsedTime time = parseOption(field, text, options::parse);
     TimePoint.Builder point = TimePoint.newBuilder();
     String note = "";
     if (time instanceof ParsedTime.EpochMillis millis) {
@@ -55,7 +55,7 @@ public record TimeText(TimePoint point, String note) {
   }
 
   /** Runs a parser and restates its error in terms of command-line options. */
-  static <T> T checked(String field, String text, Function<String, T> parser) {
+  static <T> T parseOption(String field, String text, Function<String, T> parser) {
     try {
       return parser.apply(text);
     } catch (TimeFormatException e) {
@@ -66,7 +66,7 @@ public record TimeText(TimePoint point, String note) {
             case NONE -> "";
           };
       throw new BadInputException(
-          field, field + " '" + DisplayText.cut(text, 80) + "' " + e.getMessage() + remedy);
+          field, field + " '" + DisplayText.truncate(text, 80) + "' " + e.getMessage() + remedy);
     }
   }
 }

@@ -99,7 +99,7 @@ final class TlsOptions implements ConditionalOptions {
   }
 
   @Override
-  public Stream<String> ineffective(Format format) {
+  public Stream<String> unusedOptionWarnings(Format format) {
     return ConditionalOptions.when(
         !tls
             && command != null

@@ -48,7 +48,7 @@ public final class TopicOptions implements ConditionalOptions {
   }
 
   @Override
-  public Stream<String> ineffective(Format format) {
+  public Stream<String> unusedOptionWarnings(Format format) {
     return ConditionalOptions.when(partitionsUnused, UNUSED_PARTITIONS);
   }
 

@@ -61,7 +61,7 @@ record TopicPattern(
         start == 0 && end == Integer.MAX_VALUE);
   }
 
-  boolean selectsWhole(String topic) {
+  boolean selectsAllPartitions(String topic) {
     return allPartitions && names.matcher(topic).matches();
   }
 

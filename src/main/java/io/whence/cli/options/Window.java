@@ -41,7 +41,7 @@ public record Window(
    * Describes the window that the server resolved, or returns empty if the arguments were absolute
    * times.
    */
-  public Optional<String> statement(long fromMs, long toMs, TimeDisplay display) {
+  public Optional<String> describe(long fromMs, long toMs, TimeDisplay display) {
     return computed ? Optional.of("window: " + display.window(fromMs, toMs)) : Optional.empty();
   }
 }

@@ -65,7 +65,7 @@ public final class WindowOptions {
     List<String> notes = new ArrayList<>();
     for (Bound bound : List.of(start, end)) {
       if (open && !bound.open() && bound.point().hasEpochMs()) {
-        bound.requireUsual(times);
+        bound.requirePlausible(times);
       }
       notes.addAll(bound.notes());
     }
@@ -84,7 +84,7 @@ public final class WindowOptions {
   private Window withLength(String text, TimeOptions times) {
     Bound anchor = anchor(times);
     Duration span =
-        TimeText.checked("--for", text, DurationParser::parse)
+        TimeText.parseOption("--for", text, DurationParser::parse)
             .filter(duration -> !duration.isZero())
             .orElseThrow(() -> invalidLength(text, "expected a positive duration, such as 90m"));
     Duration shift = from != null ? span : span.negated();
@@ -163,13 +163,13 @@ public final class WindowOptions {
           time.point().hasAgo() || CLOCK_RELATIVE.matcher(text).find());
     }
 
-    void requireUsual(TimeOptions times) {
+    void requirePlausible(TimeOptions times) {
       if (point.getEpochMs() == 0 && option.equals("--from") && !times.allowUnusualTime()) {
         throw new BadInputException(
             option,
             "--from 0 is the start of 1970; to start at the log start, use --from earliest");
       }
-      ClientTime.requireUsual(option, point.getEpochMs(), times);
+      ClientTime.requirePlausible(option, point.getEpochMs(), times);
     }
   }
 }

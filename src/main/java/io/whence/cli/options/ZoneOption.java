@@ -22,7 +22,7 @@ public final class ZoneOption implements ConditionalOptions {
   }
 
   @Override
-  public Stream<String> ineffective(Format format) {
+  public Stream<String> unusedOptionWarnings(Format format) {
     return ConditionalOptions.when(
         !zone.isBlank() && !format.showsTimes(), "--zone has no effect with --format " + format);
   }

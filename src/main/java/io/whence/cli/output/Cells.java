@@ -35,11 +35,11 @@ public final class Cells {
           case OUTCOME_FAILED -> TextStyle.RED;
           default -> TextStyle.YELLOW;
         };
-    return new Cell(words(outcome, "OUTCOME_"), style);
+    return new Cell(enumLabel(outcome, "OUTCOME_"), style);
   }
 
   /** Returns the name of a proto enum's value in words, without its prefix. */
-  public static String words(Enum<?> value, String prefix) {
+  public static String enumLabel(Enum<?> value, String prefix) {
     String name = value.name();
     return (name.startsWith(prefix) ? name.substring(prefix.length()) : name)
         .replace('_', ' ')
@@ -51,8 +51,8 @@ public final class Cells {
   }
 
   /** Returns the cell for an optional duration in milliseconds. */
-  public static Cell span(boolean isPresent, long ms) {
-    return isPresent ? Cell.of(TimeDisplay.span(ms)) : NONE;
+  public static Cell duration(boolean isPresent, long ms) {
+    return isPresent ? Cell.of(TimeDisplay.formatDuration(ms)) : NONE;
   }
 
   /** Returns the timestamp of a record. */

@@ -24,7 +24,7 @@ public final class DisplayText {
   }
 
   /** Truncates the text to a width, ending it with an ellipsis if it was longer. */
-  public static String cut(String text, int columns) {
+  public static String truncate(String text, int columns) {
     if (width(text) <= columns) {
       return text;
     }

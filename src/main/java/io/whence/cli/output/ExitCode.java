@@ -3,13 +3,13 @@ package io.whence.cli.output;
 /** The exit codes that {@code whence --help} lists. */
 public final class ExitCode {
   /** The command succeeded. */
-  public static final int ANSWERED = 0;
+  public static final int SUCCESS = 0;
 
   /** Some partitions or queries failed, or writing to standard output failed. */
   public static final int SOME_FAILED = 1;
 
   /** The command line or the request is invalid, so a retry would fail too. */
-  public static final int REFUSED = 2;
+  public static final int REJECTED = 2;
 
   /** No server could be reached. */
   public static final int UNREACHABLE = 3;

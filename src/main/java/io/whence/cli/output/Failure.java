@@ -26,7 +26,7 @@ import picocli.CommandLine.Model.CommandSpec;
  *
  * @param status the gRPC status name; empty if no call was made
  * @param reason the error reason without its prefix; empty if the server sent none
- * @param facts the metadata of the server's ErrorInfo
+ * @param metadata the metadata of the server's ErrorInfo
  * @param hint the remedy; empty if none is known
  */
 public record Failure(
@@ -34,21 +34,21 @@ public record Failure(
     String status,
     String reason,
     String message,
-    Map<String, String> facts,
+    Map<String, String> metadata,
     String hint) {
 
   public Failure {
-    facts = Map.copyOf(facts);
+    metadata = Map.copyOf(metadata);
   }
 
   static Failure of(BadInputException e) {
-    return new Failure(ExitCode.REFUSED, "", "", e.getMessage(), Map.of("field", e.field()), "");
+    return new Failure(ExitCode.REJECTED, "", "", e.getMessage(), Map.of("field", e.field()), "");
   }
 
   /** Describes a command line that the parser rejected. */
   static Failure ofUsage(String message, String command) {
     return new Failure(
-        ExitCode.REFUSED, "", "", message, Map.of(), "Run '" + command + " --help' for usage.");
+        ExitCode.REJECTED, "", "", message, Map.of(), "Run '" + command + " --help' for usage.");
   }
 
   public static Failure of(CallFailedException e) {
@@ -75,7 +75,7 @@ public record Failure(
     if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED
         && text.contains("exceeds maximum size")) {
       return new Failure(
-          ExitCode.REFUSED,
+          ExitCode.REJECTED,
           status.getCode().name(),
           info.getReason(),
           text,
@@ -102,7 +102,7 @@ public record Failure(
         last.status(),
         last.reason(),
         e.advice(),
-        last.facts(),
+        last.metadata(),
         "Last attempt: " + DisplayText.printable(last.message()));
   }
 
@@ -113,31 +113,32 @@ public record Failure(
     err.println(
         "whence: "
             + DisplayText.printable(
-                reason.isEmpty() ? message : messages.translate(message, facts)));
+                reason.isEmpty() ? message : messages.translate(message, metadata)));
     if (!reason.isEmpty()) {
       err.println("  reason: " + DisplayText.printable(reason) + " (" + status + ")");
     }
-    Map<String, String> details = new TreeMap<>(facts);
+    Map<String, String> details = new TreeMap<>(metadata);
     String field = details.remove("field");
     if (field != null) {
       Optional<String> option = status.isEmpty() ? Optional.of(field) : messages.option(field);
       details.put(option.isPresent() ? "argument" : "field", option.orElse(field));
     }
-    details.computeIfPresent("argument", (key, name) -> ServerMessages.isSyntax(name) ? "" : name);
+    details.computeIfPresent(
+        "argument", (key, name) -> ServerMessages.hasUsageSyntax(name) ? "" : name);
     details.values().removeIf(String::isEmpty);
     details.forEach(
         (name, value) -> err.println("  " + DisplayText.printable(name + ": " + value)));
     if (!hint.isEmpty()) {
       err.println("  " + hint);
     }
-    new Remedies(command)
-        .sameConnection(message + hint)
+    new ErrorAdvice(command)
+        .connectionOptionsReminder(message + hint)
         .ifPresent(note -> err.println("  " + note));
   }
 
-  Message document() {
+  Message toJsonDocument() {
     Struct.Builder metadataFields = Struct.newBuilder();
-    new TreeMap<>(facts).forEach((name, value) -> metadataFields.putFields(name, value(value)));
+    new TreeMap<>(metadata).forEach((name, value) -> metadataFields.putFields(name, value(value)));
     Struct.Builder error =
         Struct.newBuilder()
             .putFields("status", value(status))
@@ -224,7 +225,7 @@ public record Failure(
           PERMISSION_DENIED,
           UNAUTHENTICATED,
           UNIMPLEMENTED ->
-          ExitCode.REFUSED;
+          ExitCode.REJECTED;
       default -> ExitCode.SERVER_FAILED;
     };
   }
@@ -233,7 +234,7 @@ public record Failure(
     if (retry.hasRetryDelay()) {
       long ms =
           retry.getRetryDelay().getSeconds() * 1_000 + retry.getRetryDelay().getNanos() / 1_000_000;
-      return "Retry after " + TimeDisplay.span(ms) + ".";
+      return "Retry after " + TimeDisplay.formatDuration(ms) + ".";
     }
     if (code == Status.Code.DEADLINE_EXCEEDED) {
       return "Increase --timeout, or query fewer partitions.";

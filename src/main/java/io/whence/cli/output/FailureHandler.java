@@ -74,7 +74,7 @@ public final class FailureHandler
 
   private static int print(Failure failure, CommandLine command, boolean json) {
     if (json) {
-      command.getOut().println(OutputOptions.json(failure.document()));
+      command.getOut().println(OutputOptions.json(failure.toJsonDocument()));
     } else {
       failure.print(command.getCommandSpec());
     }

@@ -91,7 +91,7 @@ public final class OutputOptions {
    * Returns the column heading for times: "event time" if any response used event time, and
    * otherwise "record time".
    */
-  public String clock() {
+  public String timeColumnHeading() {
     return eventTime ? "event time" : "record time";
   }
 
@@ -142,7 +142,7 @@ public final class OutputOptions {
    * Prints an informational line: to standard output for a table, and to standard error for other
    * formats.
    */
-  public void echo(String text) {
+  public void info(String text) {
     if (isTable()) {
       line(DisplayText.printable(text));
     } else {
@@ -175,7 +175,7 @@ public final class OutputOptions {
       err()
           .print(
               "\r\u001b[K"
-                  + DisplayText.cut(DisplayText.printable(text), Math.min(80, columns()) - 1));
+                  + DisplayText.truncate(DisplayText.printable(text), Math.min(80, columns()) - 1));
       err().flush();
     }
   }
@@ -185,12 +185,12 @@ public final class OutputOptions {
   }
 
   /** Prints a JSON document that includes default values and omits unset optional fields. */
-  public void document(MessageOrBuilder message) {
+  public void printJson(MessageOrBuilder message) {
     out().println(json(message));
   }
 
   /** Prints one event of a stream as a line of JSON. */
-  public void documentLine(MessageOrBuilder message) {
+  public void printJsonLine(MessageOrBuilder message) {
     try {
       out()
           .println(
@@ -212,7 +212,7 @@ public final class OutputOptions {
     }
   }
 
-  boolean offersJson() {
+  boolean supportsJson() {
     OptionSpec option = commandSpec().findOption("--format");
     return option != null && option.type() == Format.class;
   }

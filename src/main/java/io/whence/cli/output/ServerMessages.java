@@ -82,9 +82,9 @@ record ServerMessages(CommandSpec command) {
             ? leading.group()
             : "";
     String name = prefix.isEmpty() ? "" : option(leading.group(1)).orElse(leading.group(1));
-    return (name.isEmpty() || isSyntax(name) ? "" : name + ": ")
+    return (name.isEmpty() || hasUsageSyntax(name) ? "" : name + ": ")
         + TOKEN
-            .matcher(new Remedies(command).rewrite(message.substring(prefix.length())))
+            .matcher(new ErrorAdvice(command).rewrite(message.substring(prefix.length())))
             .replaceAll(token -> Matcher.quoteReplacement(translateToken(token.group(), metadata)));
   }
 
@@ -107,7 +107,9 @@ record ServerMessages(CommandSpec command) {
             || (token.equals(field) && token.contains("."))
             || (token.equals("choice") && field.contains("local_time"));
     return isField
-        ? option(token).map(name -> isSyntax(name) ? token.replace('_', ' ') : name).orElse(token)
+        ? option(token)
+            .map(name -> hasUsageSyntax(name) ? token.replace('_', ' ') : name)
+            .orElse(token)
         : token;
   }
 
@@ -115,7 +117,7 @@ record ServerMessages(CommandSpec command) {
    * Returns whether a label contains usage syntax, such as {@code TOPIC[:LIST]}, and so is
    * unsuitable for a message.
    */
-  static boolean isSyntax(String label) {
+  static boolean hasUsageSyntax(String label) {
     return label.contains("[:");
   }
 

@@ -45,6 +45,6 @@ record SimilarNotes(List<Cell> cells, List<String> footnotes) {
             .results()
             .map(MatchResult::group)
             .collect(Collectors.joining(", ", mark, "")),
-        note.ink());
+        note.style());
   }
 }

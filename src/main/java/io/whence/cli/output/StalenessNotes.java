@@ -50,12 +50,14 @@ public final class StalenessNotes {
               + compacted
               + (compactionAgeMs == Long.MAX_VALUE
                   ? "; not checked since the server started"
-                  : "; last checked up to " + TimeDisplay.span(compactionAgeMs) + " ago"));
+                  : "; last checked up to "
+                      + TimeDisplay.formatDuration(compactionAgeMs)
+                      + " ago"));
     }
     if (!outdatedLists.isEmpty()) {
       output.warn(
           "partitions added to %s in the last %s would be missing, because Kafka has not confirmed the partition list"
-              .formatted(String.join(", ", outdatedLists), TimeDisplay.span(listAgeMs)));
+              .formatted(String.join(", ", outdatedLists), TimeDisplay.formatDuration(listAgeMs)));
     }
   }
 }

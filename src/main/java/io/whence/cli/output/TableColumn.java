@@ -12,9 +12,10 @@ import java.util.stream.Stream;
 /**
  * A column with its cells and a header of up to two lines. Immutable.
  *
- * @param upper the upper header line, or empty
+ * @param upperHeader the upper header line, or empty
  */
-record TableColumn(String upper, String lower, boolean right, List<Cell> cells, int width) {
+record TableColumn(
+    String upperHeader, String lowerHeader, boolean rightAligned, List<Cell> cells, int width) {
   private static final Pattern TIMESTAMP =
       Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)T([\\d:.]{12})(Z|[+-]\\d\\d:\\d\\d)");
 
@@ -32,20 +33,22 @@ record TableColumn(String upper, String lower, boolean right, List<Cell> cells, 
   }
 
   TableColumn withCells(List<Cell> replacements) {
-    return of(upper, lower, right, replacements);
+    return of(upperHeader, lowerHeader, rightAligned, replacements);
   }
 
   String header() {
-    return (upper + " " + lower).strip();
+    return (upperHeader + " " + lowerHeader).strip();
   }
 
   /** Splits the header over two lines if that narrows the column. */
   TableColumn withWrappedHeader() {
-    int split = lower.contains(" (") ? lower.indexOf(" (") : lower.lastIndexOf(' ');
+    int split =
+        lowerHeader.contains(" (") ? lowerHeader.indexOf(" (") : lowerHeader.lastIndexOf(' ');
     if (split < 0) {
       return this;
     }
-    TableColumn wrapped = of(lower.substring(0, split), lower.substring(split + 1), right, cells);
+    TableColumn wrapped =
+        of(lowerHeader.substring(0, split), lowerHeader.substring(split + 1), rightAligned, cells);
     return wrapped.width < width ? wrapped : this;
   }
 
@@ -57,13 +60,13 @@ record TableColumn(String upper, String lower, boolean right, List<Cell> cells, 
       Matcher time = TIMESTAMP.matcher(cell.text());
       if (time.matches()) {
         days.add(time.group(1) + " " + time.group(3));
-        timesOfDay.add(new Cell(time.group(2), cell.ink()));
+        timesOfDay.add(new Cell(time.group(2), cell.style()));
       } else {
         timesOfDay.add(cell);
       }
     }
     return days.size() == 1
-        ? of(header().replaceFirst(" \\(.*", ""), days.iterator().next(), right, timesOfDay)
+        ? of(header().replaceFirst(" \\(.*", ""), days.iterator().next(), rightAligned, timesOfDay)
         : this;
   }
 }

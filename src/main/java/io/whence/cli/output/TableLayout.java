@@ -37,10 +37,10 @@ final class TableLayout {
 
   List<String> lines(int rowCount, boolean hasSums) {
     fit();
-    if (inlineColumns.stream().anyMatch(column -> !column.upper().isEmpty())) {
-      addAligned(column -> new Cell(column.upper(), TextStyle.BOLD));
+    if (inlineColumns.stream().anyMatch(column -> !column.upperHeader().isEmpty())) {
+      addAligned(column -> new Cell(column.upperHeader(), TextStyle.BOLD));
     }
-    addAligned(column -> new Cell(column.lower(), TextStyle.BOLD));
+    addAligned(column -> new Cell(column.lowerHeader(), TextStyle.BOLD));
     String rule =
         TextStyle.DIM.paint(
             INDENT + "─".repeat(Math.max(0, usedWidth() - INDENT.length())), colour);
@@ -71,7 +71,7 @@ final class TableLayout {
     gutter = 1;
     if (usedWidth() > width
         && !moveLongNamesToHeadings()
-        && suitsHeadings(inlineColumns.get(0))
+        && isSuitableForHeadings(inlineColumns.get(0))
         && !prefersNotesBelow()) {
       headings = inlineColumns.remove(0);
     }
@@ -99,7 +99,7 @@ final class TableLayout {
     TableColumn narrow =
         first.withCells(
             first.cells().stream().map(cell -> fits.test(cell) ? cell : EMPTY).toList());
-    if (first.right()
+    if (first.rightAligned()
         || fittingCount == first.cells().size()
         || fittingCount == 0
         || narrow.width() > capacity
@@ -127,8 +127,8 @@ final class TableLayout {
             || notes <= first.cells().stream().distinct().count());
   }
 
-  private boolean suitsHeadings(TableColumn first) {
-    return !first.right()
+  private boolean isSuitableForHeadings(TableColumn first) {
+    return !first.rightAligned()
         && (first.width() > width / 2
             || first.cells().stream().distinct().count() < first.cells().size());
   }
@@ -151,7 +151,7 @@ final class TableLayout {
       if (!cell.text().isEmpty() && !cell.equals(Cells.none())) {
         label(column, row)
             .ifPresent(
-                label -> addWrapped(INDENT + INDENT + "└ " + label + cell.text(), cell.ink()));
+                label -> addWrapped(INDENT + INDENT + "└ " + label + cell.text(), cell.style()));
       }
     }
   }
@@ -184,8 +184,8 @@ final class TableLayout {
     for (TableColumn column : inlineColumns) {
       Cell cell = cells.apply(column);
       String padding = " ".repeat(column.width() - DisplayText.width(cell.text()));
-      String text = cell.ink().paint(cell.text(), colour);
-      line.add(column.right() ? padding + text : text + padding);
+      String text = cell.style().paint(cell.text(), colour);
+      line.add(column.rightAligned() ? padding + text : text + padding);
     }
     lines.add(line.toString().stripTrailing());
   }

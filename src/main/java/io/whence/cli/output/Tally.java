@@ -70,12 +70,12 @@ public final class Tally {
     if (!failures.isEmpty()) {
       return ExitCode.SOME_FAILED;
     }
-    return found == 0 ? ExitCode.NOTHING_FOUND : ExitCode.ANSWERED;
+    return found == 0 ? ExitCode.NOTHING_FOUND : ExitCode.SUCCESS;
   }
 
   /** Returns the exit code of a command for which an empty result is a success. */
   public int exitCodeAllowingEmpty() {
-    return failures.isEmpty() ? ExitCode.ANSWERED : ExitCode.SOME_FAILED;
+    return failures.isEmpty() ? ExitCode.SUCCESS : ExitCode.SOME_FAILED;
   }
 
   /**
@@ -100,7 +100,7 @@ public final class Tally {
             line(group, group.get(0).error().getMessage(), output)
                 + " [first of "
                 + group.size()
-                + (output.offersJson()
+                + (output.supportsJson()
                     ? " similar errors; --format json lists all]"
                     : " similar errors]"));
       } else {

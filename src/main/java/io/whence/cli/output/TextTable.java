@@ -13,7 +13,7 @@ public final class TextTable {
   public record Column(String header, boolean right) {}
 
   /** A styled cell, whose control characters are escaped. */
-  public record Cell(String text, TextStyle ink) {
+  public record Cell(String text, TextStyle style) {
     public Cell {
       text = DisplayText.printable(text);
     }

@@ -35,7 +35,7 @@ public record TimeDisplay(ZoneId zone) {
   }
 
   /** Returns the time of the day with milliseconds, without date and offset. */
-  public String clock(long epochMs) {
+  public String timeOfDay(long epochMs) {
     return CLOCK.format(at(epochMs));
   }
 
@@ -46,14 +46,14 @@ public record TimeDisplay(ZoneId zone) {
   }
 
   /** Returns the time in the zone (unless that is UTC), in UTC and as epoch milliseconds. */
-  public String moment(long epochMs) {
+  public String textWithUtcAndEpoch(long epochMs) {
     String utc = UTC.text(epochMs);
     String ms = " (" + epochMs + " ms)";
     return isUtc() ? utc + ms : text(epochMs) + " = " + utc + ms;
   }
 
   /** Returns whether both times have the same local date and UTC offset. */
-  public boolean isOneDay(long fromMs, long toMs) {
+  public boolean isSameDay(long fromMs, long toMs) {
     return day(fromMs).equals(day(toMs));
   }
 
@@ -63,14 +63,14 @@ public record TimeDisplay(ZoneId zone) {
   }
 
   /** Formats a signed duration, exactly if it is below two minutes. */
-  public static String distance(long ms) {
+  public static String formatSignedDuration(long ms) {
     String sign = ms < 0 ? "-" : "+";
     long size = ms == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(ms);
-    return sign + span(size);
+    return sign + formatDuration(size);
   }
 
   /** Formats a non-negative duration, exactly if it is below two minutes. */
-  public static String span(long ms) {
+  public static String formatDuration(long ms) {
     if (ms < 1_000) {
       return ms + " ms";
     }

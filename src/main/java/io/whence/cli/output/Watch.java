@@ -30,7 +30,7 @@ public record Watch(Duration interval, long rounds, Pause pause) {
 
   /** Runs the rounds; returns the exit code of the last one. */
   public int run(OutputOptions output, Round round) {
-    int exitCode = ExitCode.ANSWERED;
+    int exitCode = ExitCode.SUCCESS;
     try {
       for (long i = 0; i < rounds; i++) {
         if (i > 0) {
@@ -53,7 +53,7 @@ public record Watch(Duration interval, long rounds, Pause pause) {
       result = round.query();
     } catch (CallFailedException e) {
       Failure failure = Failure.of(e);
-      if (first || failure.exitCode() == ExitCode.REFUSED) {
+      if (first || failure.exitCode() == ExitCode.REJECTED) {
         throw e;
       }
       failure.print(output.commandSpec());

@@ -44,7 +44,7 @@ final class PolicyCheckCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    int exitCode = ExitCode.ANSWERED;
+    int exitCode = ExitCode.SUCCESS;
     for (Path file : files) {
       exitCode = Math.max(exitCode, check(file, Objects.requireNonNull(spec).commandLine()));
     }
@@ -57,13 +57,13 @@ final class PolicyCheckCommand implements Callable<Integer> {
       warnings = PolicyParser.parse(PolicyParser.read(file), file).warnings();
     } catch (IOException | InvalidPolicyException e) {
       commandLine.getErr().println("error: " + file + ": " + e.getMessage());
-      return ExitCode.REFUSED;
+      return ExitCode.REJECTED;
     }
     warnings.forEach(warning -> commandLine.getErr().println("warning: " + file + ": " + warning));
     commandLine.getErr().flush();
     String count = warnings.size() == 1 ? "1 warning" : warnings.size() + " warnings";
     commandLine.getOut().println(file + ": valid, " + count);
     commandLine.getOut().flush();
-    return strict && !warnings.isEmpty() ? ExitCode.SOME_FAILED : ExitCode.ANSWERED;
+    return strict && !warnings.isEmpty() ? ExitCode.SOME_FAILED : ExitCode.SUCCESS;
   }
 }

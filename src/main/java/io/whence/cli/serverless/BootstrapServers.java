@@ -36,7 +36,7 @@ record BootstrapServers(List<HostAndPort> addresses) {
   }
 
   /** Returns whether a {@code bootstrap.servers} value names any of these brokers. */
-  boolean isAmong(String servers) {
+  boolean overlaps(String servers) {
     try {
       return !Collections.disjoint(addresses, parse(servers).addresses());
     } catch (BadInputException e) {

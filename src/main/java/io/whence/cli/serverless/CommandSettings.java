@@ -21,7 +21,7 @@ final class CommandSettings {
     Map<String, Object> client = new HashMap<>(file);
     for (String key : List.of("bootstrap.servers", "metadata.broker.list")) {
       Object servers = client.remove(key);
-      if (servers != null && !bootstrap.isAmong(servers.toString())) {
+      if (servers != null && !bootstrap.overlaps(servers.toString())) {
         warn.accept("ignoring " + key + "=" + servers + ", as --bootstrap-server is " + bootstrap);
       }
     }

@@ -73,7 +73,7 @@ final class LocalKafka implements LocalSource {
   public OpenSources open(Pattern topics, boolean withGroups, LocalThreads threads)
       throws InterruptedException {
     KafkaClassLoading.await();
-    protectSmallHeap();
+    probeIfHeapIsSmall();
     FirstListing listing = new FirstListing();
     try {
       KafkaSource opened = KafkaSource.open(name, options(topics, threads, listing));
@@ -88,7 +88,7 @@ final class LocalKafka implements LocalSource {
                     Clock.systemUTC(),
                     threads.workers,
                     KafkaGroupOptions.defaultTransactionPrefix(name),
-                    new KafkaGroupOptions.RequestMemory(UNLIMITED, MAX_REQUEST_IDS)),
+                    new KafkaGroupOptions.RequestCacheLimits(UNLIMITED, MAX_REQUEST_IDS)),
                 opened.clients(),
                 Optional.empty());
       }
@@ -135,7 +135,7 @@ final class LocalKafka implements LocalSource {
    * TLS listener interprets the TLS alert as the size of a 336 MiB response, and would run out of
    * memory.
    */
-  private void protectSmallHeap() {
+  private void probeIfHeapIsSmall() {
     if (Runtime.getRuntime().maxMemory() < SMALL_HEAP_BYTES
         && ClientSecurity.protocol(settings.get()).equals("PLAINTEXT")) {
       Optional<BrokerUnreachableException> failure = diagnose(false);

@@ -20,7 +20,7 @@ import java.util.Optional;
  *     change that is still in effect
  * @param before the previously committed offset; negative if there is none
  * @param previousPosition the log offset of the previous change; negative if there is none
- * @param fence the highest writer epoch so far; negative if there is none
+ * @param highestWriterEpoch the highest writer epoch so far; negative if there is none
  * @param writer the identity of the client that committed
  * @param requestId the ID of the commit request; empty if it had none
  */
@@ -29,7 +29,7 @@ public record ChangeNote(
     boolean renewal,
     long before,
     long previousPosition,
-    long fence,
+    long highestWriterEpoch,
     String writer,
     String requestId) {
   static final String HEADER = "whence";
@@ -46,7 +46,7 @@ public record ChangeNote(
             .writeByte(renewal ? 1 : 0)
             .writeLong(before)
             .writeLong(previousPosition)
-            .writeLong(fence)
+            .writeLong(highestWriterEpoch)
             .writeCompactString(writer)
             .writeCompactString(requestId)
             .toBytes();

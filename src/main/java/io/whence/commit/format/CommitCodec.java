@@ -92,7 +92,7 @@ public final class CommitCodec {
         .writeLong(offset.commitTimeMs())
         .writeLong(offset.expiryMs())
         .writeNullable(offset.id(), CommitCodec::writeTopicId)
-        .writeLong(offset.fence())
+        .writeLong(offset.highestWriterEpoch())
         .writeLong(offset.changePosition());
   }
 

@@ -116,7 +116,7 @@ final class GroupsBuilder {
         value.commitTimeMs(),
         value.expiryMs(),
         id == null ? null : topicIds.computeIfAbsent(id, firstInstance -> firstInstance),
-        note.map(ChangeNote::fence).orElse(-1L),
+        note.map(ChangeNote::highestWriterEpoch).orElse(-1L),
         changePosition);
   }
 

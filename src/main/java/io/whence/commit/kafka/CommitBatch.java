@@ -45,7 +45,7 @@ final class CommitBatch implements Supplier<Boolean> {
    * it succeeded. A retry never joins the batch of its original request, because it needs that
    * request's stored result.
    */
-  boolean absorb(CommitBatch next) {
+  boolean tryMerge(CommitBatch next) {
     PendingCommit commit = next.commits.get(0);
     String id = commit.request().requestId();
     if (!shareable

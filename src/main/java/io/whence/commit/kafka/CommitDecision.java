@@ -7,7 +7,7 @@ import io.whence.commit.CommitResult;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.Group;
 import io.whence.commit.rules.CommitRules;
-import io.whence.commit.rules.EntryFacts;
+import io.whence.commit.rules.EntryPrecheck;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ record CommitDecision(
     Group before, List<CommitResult> results, Map<TopicPartition, CommitEntry> writes) {
 
   static CommitDecision of(
-      CommitRequest request, List<EntryFacts> prechecks, Group before, long nowMs) {
+      CommitRequest request, List<EntryPrecheck> prechecks, Group before, long nowMs) {
     List<CommitResult> results = new ArrayList<>(prechecks.size());
     Map<TopicPartition, CommitEntry> writes = new LinkedHashMap<>();
     List<CommitResult> checked = CommitRules.validate(request, prechecks, before, nowMs);
@@ -62,14 +62,14 @@ record CommitDecision(
   }
 
   /** Returns the partitions whose committed offsets the coordinator can report. */
-  static List<TopicPartition> readable(List<EntryFacts> prechecks) {
+  static List<TopicPartition> readable(List<EntryPrecheck> prechecks) {
     return prechecks.stream()
         .filter(CommitDecision::isReadable)
-        .map(EntryFacts::partition)
+        .map(EntryPrecheck::partition)
         .toList();
   }
 
-  private static boolean isReadable(EntryFacts precheck) {
+  private static boolean isReadable(EntryPrecheck precheck) {
     WhenceException rejection = precheck.rejection();
     return rejection == null
         || switch (rejection.reason()) {
@@ -86,7 +86,7 @@ record CommitDecision(
    * Returns whether the committed offsets of all partitions to be written are unchanged in a later
    * read.
    */
-  boolean holdsFor(Group later) {
+  boolean isStillValidFor(Group later) {
     return writes.keySet().stream()
         .allMatch(partition -> later.offset(partition).equals(before.offset(partition)));
   }
@@ -138,7 +138,7 @@ record CommitDecision(
 
   /** Returns the results after the coordinator has rejected some of the writes. */
   List<CommitResult> withRejections(
-      List<EntryFacts> prechecks, Map<TopicPartition, WhenceException> rejected) {
+      List<EntryPrecheck> prechecks, Map<TopicPartition, WhenceException> rejected) {
     List<CommitResult> updated = new ArrayList<>(results);
     for (int i = 0; i < updated.size(); i++) {
       TopicPartition partition = prechecks.get(i).partition();

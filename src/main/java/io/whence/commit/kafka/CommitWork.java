@@ -4,7 +4,7 @@ import io.whence.commit.CommitEntry;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
 import io.whence.commit.Group;
-import io.whence.commit.rules.EntryFacts;
+import io.whence.commit.rules.EntryPrecheck;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.KafkaErrors;
 import io.whence.kafka.protocol.commit.Backoff;
@@ -26,13 +26,13 @@ import org.apache.kafka.common.errors.TimeoutException;
 final class CommitWork {
   private final OffsetRequests requests;
   private final TopicChecks checks;
-  private final GuardedCommits guarded;
+  private final GuardedCommitContext guarded;
   private final TransactionSupport transactions;
 
   CommitWork(
       OffsetRequests requests,
       TopicChecks checks,
-      GuardedCommits guarded,
+      GuardedCommitContext guarded,
       TransactionSupport transactions) {
     this.requests = requests;
     this.checks = checks;
@@ -58,7 +58,7 @@ final class CommitWork {
   void commit(List<PendingCommit> commits, Deadline deadline) {
     CommitRequest first = commits.get(0).request();
     if (usesTransaction(first)) {
-      attempt(commits, () -> transactional(commits, deadline));
+      attempt(commits, () -> commitInTransaction(commits, deadline));
     }
     for (PendingCommit commit : commits) {
       if (!commit.isDone()) {
@@ -67,7 +67,9 @@ final class CommitWork {
             List.of(commit),
             () ->
                 commit.succeed(
-                    request.dryRun() ? dryRun(request, deadline) : plain(request, deadline)));
+                    request.dryRun()
+                        ? dryRun(request, deadline)
+                        : commitWithoutTransaction(request, deadline)));
       }
     }
   }
@@ -83,13 +85,13 @@ final class CommitWork {
   }
 
   private List<CommitResult> dryRun(CommitRequest request, Deadline deadline) {
-    List<EntryFacts> prechecks = checks.facts(request, deadline);
-    guarded.members().requireNone(request.group(), deadline);
+    List<EntryPrecheck> prechecks = checks.precheck(request, deadline);
+    guarded.members().requireNoMembers(request.group(), deadline);
     return decide(request, new TopicChecks.Checked(prechecks, Optional.empty()), deadline)
         .results();
   }
 
-  private void transactional(List<PendingCommit> commits, Deadline deadline) {
+  private void commitInTransaction(List<PendingCommit> commits, Deadline deadline) {
     transactions.requireEnabled();
     List<CommitEntry> entries =
         commits.stream().flatMap(commit -> commit.request().entries().stream()).toList();
@@ -98,7 +100,7 @@ final class CommitWork {
     int from = 0;
     for (PendingCommit commit : commits) {
       int to = from + commit.request().entries().size();
-      commit.setFacts(checked.facts().subList(from, to));
+      commit.setPrechecks(checked.prechecks().subList(from, to));
       from = to;
     }
     if (!transact(commits, checked.committed(), deadline).isEmpty()) {
@@ -116,14 +118,14 @@ final class CommitWork {
     Map<TopicPartition, WhenceException> failed = new HashMap<>();
     Backoff backoff = Backoff.forFailures();
     while (true) {
-      commit.setFacts(
-          checks.facts(commit.request(), deadline).stream()
+      commit.setPrechecks(
+          checks.precheck(commit.request(), deadline).stream()
               .map(
                   precheck -> {
                     WhenceException failure = failed.get(precheck.partition());
                     return failure == null
                         ? precheck
-                        : EntryFacts.rejected(precheck.partition(), failure);
+                        : EntryPrecheck.rejected(precheck.partition(), failure);
                   })
               .toList());
       Map<TopicPartition, WhenceException> rejected =
@@ -155,10 +157,10 @@ final class CommitWork {
       if (transaction.hasCommitted()) {
         transactions.succeeded();
       }
-      return explain(commits.get(0).request().group(), rejected);
+      return toClientErrors(commits.get(0).request().group(), rejected);
     } catch (KafkaException e) {
       if (guarded.results().isPresent()) {
-        throw transactions.required(e);
+        throw transactions.transactionsRequiredError(e);
       }
       transactions.rejected(e);
       return Map.of();
@@ -169,11 +171,11 @@ final class CommitWork {
    * Commits without a transaction. This overwrites any concurrent commit that arrives between the
    * OffsetFetch and the OffsetCommit.
    */
-  private List<CommitResult> plain(CommitRequest request, Deadline deadline) {
+  private List<CommitResult> commitWithoutTransaction(CommitRequest request, Deadline deadline) {
     TopicChecks.Checked checked =
         request.atomic()
             // Bypass the cache, because outdated topic metadata could cause a partial commit.
-            ? new TopicChecks.Checked(checks.facts(request, deadline), Optional.empty())
+            ? new TopicChecks.Checked(checks.precheck(request, deadline), Optional.empty())
             : checks.check(request, deadline);
     CommitDecision decision = decide(request, checked, deadline);
     Map<TopicPartition, WhenceException> rejected;
@@ -181,26 +183,26 @@ final class CommitWork {
       rejected =
           decision.isEmpty()
               ? Map.of()
-              : explain(
+              : toClientErrors(
                   request.group(), requests.commit(request.group(), decision.offsets(), deadline));
     } catch (KafkaException e) {
       throw groupFailure(e, request.group(), deadline);
     }
     if (request.isGuarded()) {
-      transactions.fellBack();
+      transactions.recordFallback();
     }
     if (rejected.isEmpty()) {
       return decision.results();
     }
     refineRejections(request, rejected, deadline);
-    return decision.withRejections(checked.facts(), rejected);
+    return decision.withRejections(checked.prechecks(), rejected);
   }
 
   /** Refreshes the topic cache, and distinguishes a deleted topic from a missing partition. */
   private void refineRejections(
       CommitRequest request, Map<TopicPartition, WhenceException> rejected, Deadline deadline) {
     try {
-      for (EntryFacts precheck : checks.facts(request, deadline)) {
+      for (EntryPrecheck precheck : checks.precheck(request, deadline)) {
         WhenceException rejection = precheck.rejection();
         if (rejection != null && !rejection.reason().isRetriable()) {
           rejected.replace(precheck.partition(), rejection);
@@ -220,12 +222,14 @@ final class CommitWork {
                 () ->
                     guarded
                         .reads()
-                        .settled(
-                            request.group(), CommitDecision.readable(checked.facts()), deadline));
-    return CommitDecision.of(request, checked.facts(), before, guarded.clock().millis());
+                        .stableOrLatest(
+                            request.group(),
+                            CommitDecision.readable(checked.prechecks()),
+                            deadline));
+    return CommitDecision.of(request, checked.prechecks(), before, guarded.clock().millis());
   }
 
-  private Map<TopicPartition, WhenceException> explain(
+  private Map<TopicPartition, WhenceException> toClientErrors(
       String group, Map<org.apache.kafka.common.TopicPartition, KafkaException> rejected) {
     Map<TopicPartition, WhenceException> explained = new HashMap<>();
     rejected.forEach(
@@ -243,7 +247,7 @@ final class CommitWork {
 
   private WhenceException groupFailure(KafkaException failure, String group, Deadline deadline) {
     return switch (KafkaErrors.GROUP.reason(failure)) {
-      case GROUP_ACTIVE -> guarded.members().active(group, deadline);
+      case GROUP_ACTIVE -> guarded.members().activeGroupError(group, deadline);
       // OffsetCommit creates a missing group, so the ID must belong to another group type.
       case UNKNOWN_GROUP ->
           guarded

@@ -34,7 +34,7 @@ final class GroupDeletion {
   private final GroupMembers members;
   private final GroupFailures failures;
 
-  GroupDeletion(ReconnectingAdmin admin, GuardedCommits context) {
+  GroupDeletion(ReconnectingAdmin admin, GuardedCommitContext context) {
     this.admin = admin;
     reads = context.reads();
     members = context.members();
@@ -47,7 +47,7 @@ final class GroupDeletion {
    */
   List<DeletedOffset> offsets(String group, List<TopicPartition> partitions, Deadline deadline) {
     try {
-      Group before = reads.settled(group, partitions, deadline);
+      Group before = reads.stableOrLatest(group, partitions, deadline);
       List<DeletedOffset> deleted =
           partitions.stream().map(partition -> deleted(before, partition)).toList();
       List<DeletedOffset> present = deleted.stream().filter(d -> d.before() >= 0).toList();
@@ -82,7 +82,7 @@ final class GroupDeletion {
       }
     }
     if (firstFailure != null) {
-      throw PartialDeletion.annotate(explain(firstFailure, group, deadline), removed);
+      throw PartialDeletion.annotate(toClientError(firstFailure, group, deadline), removed);
     }
   }
 
@@ -111,9 +111,9 @@ final class GroupDeletion {
     }
   }
 
-  private WhenceException explain(RuntimeException failure, String group, Deadline deadline) {
+  private WhenceException toClientError(RuntimeException failure, String group, Deadline deadline) {
     return switch (KafkaErrors.GROUP.reason(failure)) {
-      case GROUP_ACTIVE -> members.active(group, deadline);
+      case GROUP_ACTIVE -> members.activeGroupError(group, deadline);
       case LEADER_UNAVAILABLE -> failures.unknownDeletion(failure, group);
       default -> failures.ofGroup(failure, group);
     };
@@ -140,7 +140,7 @@ final class GroupDeletion {
     } catch (GroupIdNotFoundException e) {
       throw CommitFailures.unknownGroup(group);
     } catch (RuntimeException e) {
-      throw explain(e, group, deadline);
+      throw toClientError(e, group, deadline);
     }
   }
 

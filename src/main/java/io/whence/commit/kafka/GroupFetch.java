@@ -69,7 +69,8 @@ final class GroupFetch {
     int count = Math.min(names.size(), GROUPS_PER_REQUEST);
     Deadline deadline = Deadline.in(timeout);
     Uni<GroupFetch> first =
-        fetch(names.subList(0, count), deadline, deadline.within(OffsetReads.SETTLING));
+        fetch(
+            names.subList(0, count), deadline, deadline.within(OffsetReads.OPEN_TRANSACTION_WAIT));
     return count == names.size()
         ? first
         : first.chain(() -> run(names.subList(count, names.size())));
@@ -87,7 +88,7 @@ final class GroupFetch {
             })
         .chain(
             pending ->
-                pending.isEmpty() || stableDeadline.isOver()
+                pending.isEmpty() || stableDeadline.isExpired()
                     ? Uni.createFrom().item(this)
                     : wait.pause(Duration.ofNanos(OffsetReads.PAUSE_NANOS))
                         .chain(() -> fetch(pending, deadline, stableDeadline)));

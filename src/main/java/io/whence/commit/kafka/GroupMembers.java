@@ -37,10 +37,10 @@ final class GroupMembers {
   /**
    * Fails with {@code GROUP_ACTIVE} if there are members, or {@code UNSUPPORTED} for a share group.
    */
-  void requireNone(String group, Deadline deadline) {
+  void requireNoMembers(String group, Deadline deadline) {
     List<Member> members = describe(group, deadline).members();
     if (!members.isEmpty()) {
-      throw active(group, members);
+      throw activeGroupError(group, members);
     }
   }
 
@@ -52,22 +52,22 @@ final class GroupMembers {
       Membership membership = describe(group, deadline);
       return membership.isInactive()
           ? Optional.empty()
-          : Optional.of(active(group, membership.members()));
+          : Optional.of(activeGroupError(group, membership.members()));
     } catch (WhenceException e) {
       return Optional.of(e);
     } catch (KafkaException e) {
-      return Optional.of(active(group, List.of()));
+      return Optional.of(activeGroupError(group, List.of()));
     }
   }
 
   /**
    * Converts a membership error to a client error, even if the members have left in the meantime.
    */
-  WhenceException active(String group, Deadline deadline) {
-    return explainRejection(group, deadline).orElseGet(() -> active(group, List.of()));
+  WhenceException activeGroupError(String group, Deadline deadline) {
+    return explainRejection(group, deadline).orElseGet(() -> activeGroupError(group, List.of()));
   }
 
-  static WhenceException active(String group, List<Member> members) {
+  static WhenceException activeGroupError(String group, List<Member> members) {
     String summary = members.isEmpty() ? "member list unavailable" : Membership.summary(members);
     return WhenceException.of(
         ErrorReason.GROUP_ACTIVE,

@@ -45,11 +45,11 @@ final class GuardedCommit {
   private static final Duration FENCE_AFTER = Duration.ofMillis(50);
 
   /** The minimum time that must remain before the deadline to back off and retry once more. */
-  private static final int LAST_READ_MS = 250;
+  private static final int MIN_RETRY_TIME_MS = 250;
 
-  private static final int MAX_FAULTS = 3;
+  private static final int MAX_FAILURES = 3;
 
-  private final GuardedCommits context;
+  private final GuardedCommitContext context;
   private final String group;
   private final List<PendingCommit> commits;
   private final GroupProducer producer;
@@ -65,11 +65,11 @@ final class GuardedCommit {
   /** The writes of a transaction whose outcome is unknown. */
   private @Nullable CommitDecision inDoubt;
 
-  private int faults;
+  private int failureCount;
   private int rejectionsWhileEmpty;
   private boolean committed;
 
-  GuardedCommit(GuardedCommits context, List<PendingCommit> commits, Deadline deadline) {
+  GuardedCommit(GuardedCommitContext context, List<PendingCommit> commits, Deadline deadline) {
     this.context = context;
     this.commits = new ArrayList<>(commits);
     this.deadline = deadline;
@@ -89,7 +89,7 @@ final class GuardedCommit {
     try {
       attempt(prefetched);
       while (!commits.isEmpty() && rejected.isEmpty()) {
-        requireTime();
+        checkDeadline();
         attempt(Optional.empty());
       }
       return rejected;
@@ -112,7 +112,7 @@ final class GuardedCommit {
       return;
     }
     CommitDecision unresolved = inDoubt;
-    if (unresolved != null && !unresolved.holdsFor(before)) {
+    if (unresolved != null && !unresolved.isStillValidFor(before)) {
       inferOutcome(unresolved, before);
       return;
     }
@@ -123,7 +123,7 @@ final class GuardedCommit {
     } else if (!producer.isInitialized()) {
       producer.init(deadline); // This fences other servers, so the next attempt reads again.
     } else if (write(combined, store)) {
-      end(combined);
+      commitTransaction(combined);
     }
   }
 
@@ -178,10 +178,10 @@ final class GuardedCommit {
       if (value.isPresent()) {
         return fencedOthers ? Optional.empty() : value;
       }
-      if (fenceAt.isOver() && deadline.remainingMs() < LAST_READ_MS) {
+      if (fenceAt.isExpired() && deadline.remainingMs() < MIN_RETRY_TIME_MS) {
         throw blockedByTransaction(subject.get());
       }
-      if (fenceAt.isOver() && !fencedOthers) {
+      if (fenceAt.isExpired() && !fencedOthers) {
         producer.init(deadline);
         fencedOthers = true;
       }
@@ -191,7 +191,7 @@ final class GuardedCommit {
 
   private static List<TopicPartition> partitions(List<PendingCommit> commits) {
     return commits.stream()
-        .flatMap(commit -> CommitDecision.readable(commit.facts()).stream())
+        .flatMap(commit -> CommitDecision.readable(commit.prechecks()).stream())
         .distinct()
         .toList();
   }
@@ -240,11 +240,12 @@ final class GuardedCommit {
                 decisions.stream().map(CommitDecision::offsets).toList(), deadline);
         if (producer.omitsMemberId()) {
           // A consumer that joins after this check waits in OffsetFetch for the transaction.
-          context.members().requireNone(group, deadline);
+          context.members().requireNoMembers(group, deadline);
         }
       }
       if (!rejected.isEmpty()
-          || !combined.holdsFor(context.reads().latest(group, combined.partitions(), deadline))) {
+          || !combined.isStillValidFor(
+              context.reads().latest(group, combined.partitions(), deadline))) {
         producer.abort(deadline);
         return false;
       }
@@ -285,7 +286,7 @@ final class GuardedCommit {
     }
   }
 
-  private void end(CommitDecision combined) {
+  private void commitTransaction(CommitDecision combined) {
     inDoubt = combined;
     try {
       producer.commit(deadline);
@@ -293,7 +294,7 @@ final class GuardedCommit {
       if (isFenced(e)) {
         inDoubt = null;
         fencedBackoff.pause(deadline);
-      } else if (++faults > MAX_FAULTS) {
+      } else if (++failureCount > MAX_FAILURES) {
         throw e;
       } else {
         // InitProducerId completes the transaction, so that the next read shows its outcome.
@@ -313,7 +314,7 @@ final class GuardedCommit {
    */
   private void awaitVisible(Collection<TopicPartition> partitions) {
     try {
-      Group unused = context.reads().settled(group, partitions, deadline);
+      Group unused = context.reads().stableOrLatest(group, partitions, deadline);
     } catch (RuntimeException e) {
       // The commit is durable even if it cannot be read yet.
     }
@@ -329,9 +330,9 @@ final class GuardedCommit {
       handleMembershipError();
     } else if (failure instanceof RetriableException
         && !(failure instanceof TimeoutException)
-        && deadline.remainingMs() > LAST_READ_MS) {
+        && deadline.remainingMs() > MIN_RETRY_TIME_MS) {
       failureBackoff.pause(deadline);
-    } else if (reason != ErrorReason.INTERNAL || ++faults > MAX_FAULTS) {
+    } else if (reason != ErrorReason.INTERNAL || ++failureCount > MAX_FAILURES) {
       // Unclassified errors usually concern the producer's state, such as an expired ID.
       throw failure;
     }
@@ -356,8 +357,8 @@ final class GuardedCommit {
         : failure;
   }
 
-  private void requireTime() {
-    if (deadline.isOver()) {
+  private void checkDeadline() {
+    if (deadline.isExpired()) {
       throw inDoubt == null
           ? unavailable(
               "repeated conflicts with concurrent commits; nothing was committed, retry later")

@@ -98,8 +98,8 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
     state = cluster.map(shared -> stateTopic(options, shared, commitAdmin, client));
     forwarder = cluster.map(shared -> forwarder(options, shared, this::enqueue));
     transactions = new TransactionSupport(options.source(), options.transactionPrefix());
-    GuardedCommits guarded =
-        new GuardedCommits(
+    GuardedCommitContext guarded =
+        new GuardedCommitContext(
             options.source(),
             new OffsetReads(commitAdmin, requests),
             new GroupProducers(client, options.transactionPrefix()),
@@ -325,27 +325,27 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
     if (forwarder.isPresent() && commits.usesTransaction(request)) {
       CompletableFuture<CommitCall.Result> result =
           forwarder.get().commit(CommitCall.of(request), cancellation);
-      return CommitReply.later(
+      return CommitReply.deferred(
           result.thenApply(CommitCall.Result::entries), () -> result.join().replayed());
     }
     boolean cachesResult = !request.requestId().isEmpty() && !request.dryRun();
     return cachesResult
-        ? requestIds.commit(request, cancellation, this::committed)
-        : CommitReply.later(committed(request, cancellation), false);
+        ? requestIds.commit(request, cancellation, this::enqueueCommit)
+        : CommitReply.deferred(enqueueCommit(request, cancellation), false);
   }
 
-  private CompletableFuture<List<CommitResult>> committed(
+  private CompletableFuture<List<CommitResult>> enqueueCommit(
       CommitRequest request, Cancellation cancellation) {
     return enqueue(CommitCall.of(request), cancellation).thenApply(CommitCall.Result::entries);
   }
 
   private CompletableFuture<CommitCall.Result> enqueue(CommitCall call, Cancellation cancellation) {
     String group = call.request().group();
-    PendingCommit commit = new PendingCommit(call, whileQueued(group, cancellation));
+    PendingCommit commit = new PendingCommit(call, withQueueTimeout(group, cancellation));
     CommitBatch batch = new CommitBatch(commit, commits, options.requestTimeout());
     return commit.outcomeAfter(
         queues
-            .merge(group, queued -> queued instanceof CommitBatch last && last.absorb(batch))
+            .merge(group, queued -> queued instanceof CommitBatch last && last.tryMerge(batch))
             .orElseGet(() -> queues.run(group, batch)));
   }
 
@@ -375,7 +375,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
    */
   private <T> CompletableFuture<T> runQueued(
       String group, Cancellation cancellation, Function<Deadline, T> work) {
-    Cancellation queued = whileQueued(group, cancellation);
+    Cancellation queued = withQueueTimeout(group, cancellation);
     return queues.run(
         group,
         () -> {
@@ -385,11 +385,11 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   }
 
   /** Returns a cancellation that also fires once work has been queued for the request timeout. */
-  private Cancellation whileQueued(String group, Cancellation cancellation) {
+  private Cancellation withQueueTimeout(String group, Cancellation cancellation) {
     Deadline queueDeadline = deadline();
     return () -> {
       cancellation.check();
-      if (queueDeadline.isOver()) {
+      if (queueDeadline.isExpired()) {
         throw WhenceException.of(
             ErrorReason.OVERLOADED,
             "group '"

@@ -25,7 +25,7 @@ public record KafkaGroupOptions(
     InstantSource clock,
     Executor executor,
     String transactionPrefix,
-    RequestMemory requests) {
+    RequestCacheLimits requests) {
 
   /**
    * Limits the cache of request results.
@@ -33,8 +33,8 @@ public record KafkaGroupOptions(
    * @param window how long a result is kept; positive
    * @param limit the maximum number of results; positive
    */
-  public record RequestMemory(Duration window, int limit) {
-    public RequestMemory {
+  public record RequestCacheLimits(Duration window, int limit) {
+    public RequestCacheLimits {
       if (window.isNegative() || window.isZero() || limit < 1) {
         throw new IllegalArgumentException(limit + " requests in " + window + ": must be positive");
       }

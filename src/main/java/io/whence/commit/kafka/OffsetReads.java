@@ -32,7 +32,7 @@ final class OffsetReads {
    * How long a read waits for an open transaction to finish. The wait is short, because a
    * transaction that has not finished by then may stay open for minutes.
    */
-  static final Duration SETTLING = Duration.ofMillis(250);
+  static final Duration OPEN_TRANSACTION_WAIT = Duration.ofMillis(250);
 
   static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -78,11 +78,11 @@ final class OffsetReads {
   /**
    * Reads stable offsets. If a transaction stays open, returns the offsets from before it instead.
    */
-  Group settled(String group, Collection<TopicPartition> partitions, Deadline deadline) {
-    Deadline stableDeadline = deadline.within(SETTLING);
+  Group stableOrLatest(String group, Collection<TopicPartition> partitions, Deadline deadline) {
+    Deadline stableDeadline = deadline.within(OPEN_TRANSACTION_WAIT);
     GroupRead read = stable(group, partitions, deadline);
     Backoff backoff = Backoff.forMarkers();
-    while (!read.isStable() && !stableDeadline.isOver()) {
+    while (!read.isStable() && !stableDeadline.isExpired()) {
       backoff.pause(stableDeadline);
       read = stable(group, partitions, deadline);
     }

@@ -46,7 +46,7 @@ final class OffsetsHistory {
    * How long a read waits for an open transaction to finish. The wait is short, because a
    * transaction that has not finished by then may stay open for minutes.
    */
-  private static final Duration SETTLING = Duration.ofMillis(250);
+  private static final Duration OPEN_TRANSACTION_WAIT = Duration.ofMillis(250);
 
   private final ReconnectingAdmin admin;
   private final ClientFactory clients;
@@ -128,7 +128,7 @@ final class OffsetsHistory {
             "an end");
     consumer.assign(List.of(partition));
     consumer.seekToBeginning(List.of(partition));
-    Deadline stableDeadline = Deadline.in(SETTLING);
+    Deadline stableDeadline = Deadline.in(OPEN_TRANSACTION_WAIT);
     Deadline progressDeadline = Deadline.in(options.requestTimeout());
     for (long position = 0; position < end; ) {
       cancellation.check();
@@ -138,11 +138,11 @@ final class OffsetsHistory {
       long before = position;
       position = consumer.position(partition, timeout(cancellation));
       if (position > before) {
-        stableDeadline = Deadline.in(SETTLING);
+        stableDeadline = Deadline.in(OPEN_TRANSACTION_WAIT);
         progressDeadline = Deadline.in(options.requestTimeout());
-      } else if (position >= stableEnd && stableDeadline.isOver()) {
+      } else if (position >= stableEnd && stableDeadline.isExpired()) {
         return changes; // The rest is blocked by an open transaction.
-      } else if (progressDeadline.isOver()) {
+      } else if (progressDeadline.isExpired()) {
         throw new TimeoutException("timed out fetching " + partition + " from offset " + position);
       }
     }

@@ -8,7 +8,7 @@ import io.whence.commit.kafka.cluster.CommitCall;
 import io.whence.commit.kafka.cluster.ResultStore;
 import io.whence.commit.rules.CommitFailures;
 import io.whence.commit.rules.CommitRules;
-import io.whence.commit.rules.EntryFacts;
+import io.whence.commit.rules.EntryPrecheck;
 import io.whence.model.Cancellation;
 import io.whence.model.WhenceException;
 import java.util.List;
@@ -24,7 +24,7 @@ final class PendingCommit {
   private final CommitCall call;
   private final Cancellation cancellation;
 
-  private List<EntryFacts> facts = List.of();
+  private List<EntryPrecheck> prechecks = List.of();
 
   /**
    * The stored results of an earlier call with this request ID. Only the entries that failed with a
@@ -48,12 +48,12 @@ final class PendingCommit {
     return call.request();
   }
 
-  List<EntryFacts> facts() {
-    return facts;
+  List<EntryPrecheck> prechecks() {
+    return prechecks;
   }
 
-  void setFacts(List<EntryFacts> updated) {
-    this.facts = updated;
+  void setPrechecks(List<EntryPrecheck> updated) {
+    this.prechecks = updated;
   }
 
   boolean isDone() {
@@ -78,7 +78,7 @@ final class PendingCommit {
   void deduplicate(ResultStore.Session store) {
     ResultStore.Stored stored = store.find(call).orElse(null);
     if (stored == null) {
-      store.overflow(call).ifPresent(this::fail);
+      store.capacityError(call).ifPresent(this::fail);
       return;
     }
     boolean sameCall = stored.callId().equals(call.id());
@@ -87,7 +87,7 @@ final class PendingCommit {
       return;
     }
     if (stored.fingerprint() != CommitRules.fingerprint(request())) {
-      fail(CommitFailures.reused(request().group(), request().requestId()));
+      fail(CommitFailures.requestIdReused(request().group(), request().requestId()));
     } else if (isFinal) {
       result = new CommitCall.Result(stored.entries(), !sameCall);
     } else {
@@ -101,11 +101,14 @@ final class PendingCommit {
    */
   CommitDecision checkGuards(Group before, long nowMs) {
     if (earlierResults.isEmpty()) {
-      return CommitDecision.of(request(), facts, before, nowMs);
+      return CommitDecision.of(request(), prechecks, before, nowMs);
     }
     CommitDecision rest =
         CommitDecision.of(
-            request().withEntries(retriable(request().entries())), retriable(facts), before, nowMs);
+            request().withEntries(retriable(request().entries())),
+            retriable(prechecks),
+            before,
+            nowMs);
     return new CommitDecision(before, merged(rest.results().iterator()::next), rest.writes());
   }
 
@@ -134,7 +137,8 @@ final class PendingCommit {
     if (isDone()) {
       return;
     }
-    if (!earlierResults.isEmpty() && call.qualify(cause) instanceof WhenceException known) {
+    if (!earlierResults.isEmpty()
+        && call.markUnknownIfDelivered(cause) instanceof WhenceException known) {
       succeed(merged(() -> new CommitResult(CommitOutcome.FAILED, -1, -1, known)));
     } else {
       failure = cause;

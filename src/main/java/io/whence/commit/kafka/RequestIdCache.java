@@ -33,14 +33,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class RequestIdCache {
   private final Object lock = new Object();
-  private final KafkaGroupOptions.RequestMemory memory;
+  private final KafkaGroupOptions.RequestCacheLimits memory;
   private final InstantSource clock;
 
   /** Oldest first. */
   @GuardedBy("lock")
   private final Map<Key, CachedRequest> requests = new LinkedHashMap<>();
 
-  RequestIdCache(KafkaGroupOptions.RequestMemory memory, InstantSource clock) {
+  RequestIdCache(KafkaGroupOptions.RequestCacheLimits memory, InstantSource clock) {
     this.memory = memory;
     this.clock = clock;
   }
@@ -78,7 +78,7 @@ final class RequestIdCache {
       cached =
           requests.computeIfAbsent(key, k -> new CachedRequest(k, fingerprint, clock.millis()));
       if (cached.fingerprint != fingerprint) {
-        throw CommitFailures.reused(request.group(), request.requestId());
+        throw CommitFailures.requestIdReused(request.group(), request.requestId());
       }
       startsAttempt = cached.join(cancellation);
       results = cached.results;
@@ -86,7 +86,7 @@ final class RequestIdCache {
     if (startsAttempt) {
       cached.begin(request, work);
     }
-    return CommitReply.later(results.copy(), known);
+    return CommitReply.deferred(results.copy(), known);
   }
 
   /**

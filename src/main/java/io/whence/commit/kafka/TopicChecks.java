@@ -7,7 +7,7 @@ import io.whence.commit.CommitRequest;
 import io.whence.commit.Expected;
 import io.whence.commit.Group;
 import io.whence.commit.rules.CommitRules;
-import io.whence.commit.rules.EntryFacts;
+import io.whence.commit.rules.EntryPrecheck;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.ReconnectingAdmin;
@@ -65,7 +65,7 @@ final class TopicChecks {
    * @param committed the group's stable offsets; present if and only if cached descriptions were
    *     used
    */
-  record Checked(List<EntryFacts> facts, Optional<Group> committed) {}
+  record Checked(List<EntryPrecheck> prechecks, Optional<Group> committed) {}
 
   TopicChecks(ReconnectingAdmin admin, OffsetRequests requests, GroupFailures failures) {
     this.admin = admin;
@@ -79,11 +79,11 @@ final class TopicChecks {
         request.partitionCounts().isEmpty()
             ? fromCache(request.group(), request.entries(), deadline)
             : Optional.empty();
-    return cached.orElseGet(() -> new Checked(facts(request, deadline), Optional.empty()));
+    return cached.orElseGet(() -> new Checked(precheck(request, deadline), Optional.empty()));
   }
 
   private Optional<Checked> fromCache(String group, List<CommitEntry> entries, Deadline deadline) {
-    List<EntryFacts> prechecks = new ArrayList<>(entries.size());
+    List<EntryPrecheck> prechecks = new ArrayList<>(entries.size());
     Map<Node, List<org.apache.kafka.common.TopicPartition>> leaders = new HashMap<>();
     Set<org.apache.kafka.common.TopicPartition> distinct = new LinkedHashSet<>(2 * entries.size());
     TopicDescription topic = null;
@@ -94,7 +94,7 @@ final class TopicChecks {
       if (topic == null || needsFreshDescription(entry)) {
         return Optional.empty();
       }
-      EntryFacts known = facts(entry, topic);
+      EntryPrecheck known = precheck(entry, topic);
       if (known.rejection() != null) {
         return Optional.empty();
       }
@@ -127,13 +127,14 @@ final class TopicChecks {
         || (entry.allowOutOfRange() && !(entry.expected() instanceof Expected.Anything));
   }
 
-  private static EntryFacts withBounds(EntryFacts precheck, OffsetRequests.Snapshot snapshot) {
+  private static EntryPrecheck withBounds(
+      EntryPrecheck precheck, OffsetRequests.Snapshot snapshot) {
     var partition = KafkaTypes.kafka(precheck.partition());
     LogBounds bounds =
         new LogBounds(
             snapshot.starts().getOrDefault(partition, 0L),
             snapshot.ends().getOrDefault(partition, 0L));
-    return new EntryFacts(precheck.partition(), precheck.id(), bounds, null);
+    return new EntryPrecheck(precheck.partition(), precheck.id(), bounds, null);
   }
 
   /**
@@ -141,13 +142,13 @@ final class TopicChecks {
    *
    * @throws WhenceException {@code LEADER_UNAVAILABLE} if no topic can be described
    */
-  List<EntryFacts> facts(CommitRequest request, Deadline deadline) {
+  List<EntryPrecheck> precheck(CommitRequest request, Deadline deadline) {
     List<CommitEntry> entries = request.entries();
     Topics topics = topics(entries, deadline);
-    List<EntryFacts> prechecks = new ArrayList<>(entries.size());
+    List<EntryPrecheck> prechecks = new ArrayList<>(entries.size());
     List<TopicPartition> bounded = new ArrayList<>();
     for (CommitEntry entry : entries) {
-      EntryFacts known = facts(entry, topics, request.partitionCounts());
+      EntryPrecheck known = precheck(entry, topics, request.partitionCounts());
       prechecks.add(known);
       if (known.rejection() == null && !entry.allowOutOfRange()) {
         bounded.add(known.partition());
@@ -206,20 +207,20 @@ final class TopicChecks {
     }
   }
 
-  private EntryFacts facts(CommitEntry entry, Topics topics, Map<String, Integer> counts) {
+  private EntryPrecheck precheck(CommitEntry entry, Topics topics, Map<String, Integer> counts) {
     TopicPartition partition = entry.partition();
     TopicDescription topic = topics.described().get(partition.topic());
     if (topic == null) {
       WhenceException failure = topics.failed().get(partition.topic());
-      return EntryFacts.rejected(partition, Objects.requireNonNull(failure));
+      return EntryPrecheck.rejected(partition, Objects.requireNonNull(failure));
     }
-    EntryFacts precheck = facts(entry, topic);
+    EntryPrecheck precheck = precheck(entry, topic);
     int count = topic.partitions().size();
     int expected = counts.getOrDefault(topic.name(), count);
     if (precheck.rejection() != null || expected == count) {
       return precheck;
     }
-    return EntryFacts.rejected(
+    return EntryPrecheck.rejected(
         partition,
         WhenceException.of(
             ErrorReason.PARTITION_COUNT_CHANGED,
@@ -232,16 +233,16 @@ final class TopicChecks {
             count));
   }
 
-  private EntryFacts facts(CommitEntry entry, TopicDescription topic) {
+  private EntryPrecheck precheck(CommitEntry entry, TopicDescription topic) {
     TopicPartition partition = entry.partition();
     try {
       requirePartition(entry, topic);
       TopicId id = TopicIds.of(topic);
       CommitRules.check(entry, id, Integer.MAX_VALUE);
       requireMetadataLength(entry);
-      return new EntryFacts(partition, id, UNBOUNDED, null);
+      return new EntryPrecheck(partition, id, UNBOUNDED, null);
     } catch (WhenceException e) {
-      return EntryFacts.rejected(partition, e);
+      return EntryPrecheck.rejected(partition, e);
     }
   }
 
@@ -344,17 +345,18 @@ final class TopicChecks {
           .listOffsets(specs, new ListOffsetsOptions().timeoutMs(deadline.remainingMs()));
     }
 
-    EntryFacts addTo(EntryFacts precheck) {
+    EntryPrecheck addTo(EntryPrecheck precheck) {
       try {
-        LogBounds bounds = new LogBounds(end(earliest, precheck), end(latest, precheck));
-        return new EntryFacts(precheck.partition(), precheck.id(), bounds, null);
+        LogBounds bounds =
+            new LogBounds(awaitOffset(earliest, precheck), awaitOffset(latest, precheck));
+        return new EntryPrecheck(precheck.partition(), precheck.id(), bounds, null);
       } catch (RuntimeException e) {
-        return EntryFacts.rejected(
+        return EntryPrecheck.rejected(
             precheck.partition(), failures.ofPartition(e, precheck.partition()));
       }
     }
 
-    private long end(ListOffsetsResult result, EntryFacts precheck) {
+    private long awaitOffset(ListOffsetsResult result, EntryPrecheck precheck) {
       return AdminFutures.await(
               result.partitionResult(KafkaTypes.kafka(precheck.partition())), deadline)
           .offset();

@@ -53,7 +53,7 @@ final class TransactionSupport {
 
   boolean isAvailable() {
     Deadline retry = retryAt;
-    return !prefix.isEmpty() && (retry == null || retry.isOver());
+    return !prefix.isEmpty() && (retry == null || retry.isExpired());
   }
 
   void rejected(KafkaException failure) {
@@ -80,7 +80,8 @@ final class TransactionSupport {
 
   void requireEnabled() {
     if (prefix.isEmpty()) {
-      throw required(ErrorReason.UNSUPPORTED, "set whence.kafka." + source + ".transactions=true");
+      throw transactionsRequiredError(
+          ErrorReason.UNSUPPORTED, "set whence.kafka." + source + ".transactions=true");
     }
   }
 
@@ -88,19 +89,19 @@ final class TransactionSupport {
    * Returns the error for a rejected transaction in cluster mode, which never falls back to plain
    * commits.
    */
-  WhenceException required(KafkaException failure) {
+  WhenceException transactionsRequiredError(KafkaException failure) {
     return failure instanceof TransactionalIdAuthorizationException
-        ? required(
+        ? transactionsRequiredError(
             ErrorReason.NOT_AUTHORIZED,
             "grant Write on transactional IDs with prefix '" + prefix + "'")
-        : required(
+        : transactionsRequiredError(
             ErrorReason.UNSUPPORTED,
             "the brokers do not support them ("
                 + failure.getMessage()
                 + "), so use a server without --cluster, which falls back to non-atomic commits");
   }
 
-  private WhenceException required(ErrorReason reason, String remedy) {
+  private WhenceException transactionsRequiredError(ErrorReason reason, String remedy) {
     return WhenceException.of(
         reason,
         "source '"
@@ -120,12 +121,12 @@ final class TransactionSupport {
    * so that the commit's response includes it even if another group's transaction succeeds in the
    * meantime.
    */
-  void fellBack() {
+  void recordFallback() {
     warnUntil = Deadline.in(RETRY_INTERVAL);
   }
 
   List<String> warnings() {
-    return prefix.isEmpty() || retryAt != null || !warnUntil.isOver()
+    return prefix.isEmpty() || retryAt != null || !warnUntil.isExpired()
         ? List.of(warning)
         : List.of();
   }

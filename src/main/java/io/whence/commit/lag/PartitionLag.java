@@ -71,7 +71,7 @@ public record PartitionLag(
    * higher. It includes gaps and transaction markers. Empty if the lag is unknown.
    */
   public OptionalLong offsetLag() {
-    return known(
+    return ifKnown(
         logBounds == null
             ? 0
             : Math.max(0, logBounds.endOffset() - Math.max(committed, logBounds.logStartOffset())));
@@ -91,7 +91,7 @@ public record PartitionLag(
 
   /** Returns the number of unread records; empty if the lag is unknown or they were not counted. */
   public OptionalLong recordLag() {
-    return unread.recordCount() == UnreadRecords.UNCOUNTED ? none() : known(unread.recordCount());
+    return unread.recordCount() == UnreadRecords.UNCOUNTED ? none() : ifKnown(unread.recordCount());
   }
 
   /** Returns the first unread record; empty if there is none or the lag is unknown. */
@@ -106,9 +106,9 @@ public record PartitionLag(
   public OptionalLong stalenessMs() {
     RecordStamp next = unread.first();
     if (next == null) {
-      return unread.recordCount() == 0 ? known(0) : none();
+      return unread.recordCount() == 0 ? ifKnown(0) : none();
     }
-    return next.hasTimestamp() ? known(Math.max(0, nowMs - next.timestampMs())) : none();
+    return next.hasTimestamp() ? ifKnown(Math.max(0, nowMs - next.timestampMs())) : none();
   }
 
   /** Returns whether the offset lag is known but the age of the first unread record is not. */
@@ -123,10 +123,10 @@ public record PartitionLag(
   public OptionalLong spanMs() {
     RecordStamp next = unread.first();
     if (next == null) {
-      return unread.recordCount() == 0 ? known(0) : none();
+      return unread.recordCount() == 0 ? ifKnown(0) : none();
     }
     return next.hasTimestamp() && unread.maxTimestampMs() >= 0
-        ? known(unread.maxTimestampMs() - next.timestampMs())
+        ? ifKnown(unread.maxTimestampMs() - next.timestampMs())
         : none();
   }
 
@@ -150,7 +150,7 @@ public record PartitionLag(
         : none();
   }
 
-  private OptionalLong known(long value) {
+  private OptionalLong ifKnown(long value) {
     return status.isKnown() ? OptionalLong.of(value) : none();
   }
 

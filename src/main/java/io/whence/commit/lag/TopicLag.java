@@ -8,7 +8,7 @@ import java.util.OptionalLong;
  *
  * @param offsets the total offset lag; negative if no partition's lag is known
  * @param messages the number of unread records, or {@link UnreadRecords#UNCOUNTED}
- * @param waitingMs the time lag: the age of the first unread record, maximized over the partitions;
+ * @param timeLagMs the time lag: the age of the first unread record, maximized over the partitions;
  *     negative if unknown
  */
 public record TopicLag(
@@ -16,7 +16,7 @@ public record TopicLag(
     String topic,
     long offsets,
     long messages,
-    long waitingMs,
+    long timeLagMs,
     LagForecast forecast,
     Assignment assignment) {
 
@@ -39,8 +39,8 @@ public record TopicLag(
   }
 
   /** Creates the lag of a stopped group whose forecast is unknown. */
-  public TopicLag(String group, String topic, long offsets, long messages, long waitingMs) {
-    this(group, topic, offsets, messages, waitingMs, LagForecast.UNKNOWN, Assignment.NONE);
+  public TopicLag(String group, String topic, long offsets, long messages, long timeLagMs) {
+    this(group, topic, offsets, messages, timeLagMs, LagForecast.UNKNOWN, Assignment.NONE);
   }
 
   static TopicLag of(String group, String topic, LagSum sum, int assignedPartitions) {
@@ -55,8 +55,8 @@ public record TopicLag(
         new Assignment(assignedPartitions, sum.partitionsUncommitted(), sum.uncommittedOffsets()));
   }
 
-  /** Returns {@link #waitingMs}, or empty if it is unknown. */
+  /** Returns {@link #timeLagMs}, or empty if it is unknown. */
   public OptionalLong stalenessMs() {
-    return waitingMs < 0 ? OptionalLong.empty() : OptionalLong.of(waitingMs);
+    return timeLagMs < 0 ? OptionalLong.empty() : OptionalLong.of(timeLagMs);
   }
 }

@@ -54,9 +54,9 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
    * The contents of one offsets partition.
    *
    * @param groups by name; empty if the partition is unreadable
-   * @param damage why the partition is unreadable; null if it was read
+   * @param readError why the partition is unreadable; null if it was read
    */
-  private record Contents(Map<String, Group> groups, @Nullable WhenceException damage) {
+  private record Contents(Map<String, Group> groups, @Nullable WhenceException readError) {
     private static final Contents EMPTY = new Contents(Map.of(), null);
   }
 
@@ -188,7 +188,7 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
       if (contents.groups().containsKey(group)) {
         return OptionalInt.of(partition);
       }
-      readFailure = readFailure == null ? contents.damage() : readFailure;
+      readFailure = readFailure == null ? contents.readError() : readFailure;
     }
     if (readFailure != null) {
       throw readFailure; // The group may be in the unreadable partition.
@@ -205,8 +205,8 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
     List<Group> groups = new ArrayList<>();
     for (int partition = 0; partition < partitionCount(); partition++) {
       Contents contents = contents(partition);
-      if (contents.damage() != null) {
-        throw contents.damage();
+      if (contents.readError() != null) {
+        throw contents.readError();
       }
       groups.addAll(contents.groups().values());
     }

@@ -12,7 +12,7 @@ import io.whence.commit.format.OffsetsTopic;
 import io.whence.commit.format.StoredCommits;
 import io.whence.commit.rules.CommitFailures;
 import io.whence.commit.rules.EntryChecks;
-import io.whence.commit.rules.EntryFacts;
+import io.whence.commit.rules.EntryPrecheck;
 import io.whence.log.SegmentInfo;
 import io.whence.model.Cancellation;
 import io.whence.model.TopicPartition;
@@ -135,7 +135,7 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
   @Override
   public CommitReply commit(CommitRequest request, Cancellation cancellation) {
     EntryChecks checks = new EntryChecks(source, options.metadataMaxChars());
-    List<EntryFacts> prechecks = new ArrayList<>(request.entries().size());
+    List<EntryPrecheck> prechecks = new ArrayList<>(request.entries().size());
     for (CommitEntry entry : request.entries()) {
       prechecks.add(checks.check(entry));
     }
@@ -278,7 +278,7 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
   }
 
   /** Returns counts for metrics, excluding unreadable partitions. */
-  public GroupOffsetCounts figures() {
+  public GroupOffsetCounts offsetCounts() {
     long nowMs = options.clock().millis();
     long[] counts = new long[2];
     int groups = 0;

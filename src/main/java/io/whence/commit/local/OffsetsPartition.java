@@ -12,7 +12,7 @@ import io.whence.commit.format.StoredCommits;
 import io.whence.commit.format.StoredResponse;
 import io.whence.commit.rules.CommitFailures;
 import io.whence.commit.rules.CommitValidation;
-import io.whence.commit.rules.EntryFacts;
+import io.whence.commit.rules.EntryPrecheck;
 import io.whence.log.LogSnapshot;
 import io.whence.log.leader.AppendBatch;
 import io.whence.model.Cancellation;
@@ -134,14 +134,14 @@ final class OffsetsPartition {
   }
 
   /** Validates a request against an empty group. */
-  static CommitReply dryRun(CommitRequest request, List<EntryFacts> prechecks, long nowMs) {
+  static CommitReply dryRun(CommitRequest request, List<EntryPrecheck> prechecks, long nowMs) {
     CommitValidation validation =
         CommitValidation.of(request, prechecks, Group.empty(request.group()), nowMs, 0);
     return new CommitReply(validation.results(), false, CompletableFuture.completedFuture(null));
   }
 
   /** Validates a request and writes the accepted entries. */
-  CommitReply commit(CommitRequest request, List<EntryFacts> prechecks, long nowMs) {
+  CommitReply commit(CommitRequest request, List<EntryPrecheck> prechecks, long nowMs) {
     requireReadable();
     if (request.requestId().isEmpty() || request.dryRun()) {
       synchronized (lock) {
@@ -171,14 +171,14 @@ final class OffsetsPartition {
   private CommitReply replayStoredResponse(CommitRequest request, long fingerprint, long position) {
     StoredResponse response = StoredCommits.responseAt(log(), position);
     if (response.fingerprint() != fingerprint) {
-      throw CommitFailures.reused(request.group(), request.requestId());
+      throw CommitFailures.requestIdReused(request.group(), request.requestId());
     }
     return new CommitReply(response.results(), true, CompletableFuture.completedFuture(null));
   }
 
   @GuardedBy("lock")
   private CommitReply validateAndWrite(
-      CommitRequest request, List<EntryFacts> prechecks, long nowMs, @Nullable RequestKey key) {
+      CommitRequest request, List<EntryPrecheck> prechecks, long nowMs, @Nullable RequestKey key) {
     Group before = latest(request.group());
     CommitValidation validation =
         CommitValidation.of(request, prechecks, before, nowMs, pending.nextOffset());

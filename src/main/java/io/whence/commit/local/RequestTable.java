@@ -65,7 +65,7 @@ final class RequestTable {
     /** Fails if the ID was used for a different request. Valid only while the entry is pending. */
     void requireFingerprint(long expected, String group, String requestId) {
       if (fingerprint != expected) {
-        throw CommitFailures.reused(group, requestId);
+        throw CommitFailures.requestIdReused(group, requestId);
       }
     }
   }

@@ -73,7 +73,7 @@ final class PartitionPlanner {
     return switch (failure.reason()) {
       case DEADLINE_EXCEEDED -> throw failure;
       case UNKNOWN_TOPIC, UNKNOWN_PARTITION ->
-          request.named() || mayExist(start, failure)
+          request.explicitPartitions() || mayExist(start, failure)
               ? PlannedReset.failed(start, failure)
               : PlannedReset.skip(start, null, missingReason(failure.reason()), List.of());
       default -> PlannedReset.failed(start, failure);

@@ -21,24 +21,24 @@ final class PlanState {
   private final ResetPlan plan;
 
   /** The result of the latest attempt, or null before the first attempt. */
-  private final AtomicReference<@Nullable CompletableFuture<List<AppliedReset>>> application =
+  private final AtomicReference<@Nullable CompletableFuture<List<AppliedReset>>> latestAttempt =
       new AtomicReference<>();
 
-  private volatile long untilMs;
+  private volatile long expiresAtMs;
   private volatile boolean maybeApplied;
 
   PlanState(ResetPlan plan) {
     this.plan = plan;
-    untilMs = plan.expiresAtMs();
+    expiresAtMs = plan.expiresAtMs();
   }
 
   /** Returns the exclusive end of the plan's lifetime, in epoch milliseconds. */
-  long untilMs() {
-    return untilMs;
+  long expiresAtMs() {
+    return expiresAtMs;
   }
 
   void keepUntil(long untilMs) {
-    this.untilMs = untilMs;
+    this.expiresAtMs = untilMs;
   }
 
   ResetPlan plan() {
@@ -54,8 +54,8 @@ final class PlanState {
    * Returns the result of the previous attempt if it is still running or cannot be retried. Returns
    * empty if a new attempt may start.
    */
-  Optional<CompletionStage<List<AppliedReset>>> applied() {
-    CompletableFuture<List<AppliedReset>> previous = application.get();
+  Optional<CompletionStage<List<AppliedReset>>> existingAttempt() {
+    CompletableFuture<List<AppliedReset>> previous = latestAttempt.get();
     return previous == null || allowsRetry(previous)
         ? Optional.empty()
         : Optional.of(previous.copy());
@@ -68,13 +68,13 @@ final class PlanState {
   CompletionStage<List<AppliedReset>> applyOnce(
       Supplier<CompletionStage<List<AppliedReset>>> work) {
     CompletableFuture<List<AppliedReset>> attempt = new CompletableFuture<>();
-    CompletableFuture<List<AppliedReset>> previous = application.get();
+    CompletableFuture<List<AppliedReset>> previous = latestAttempt.get();
     while (previous == null || allowsRetry(previous)) {
-      if (application.compareAndSet(previous, attempt)) {
+      if (latestAttempt.compareAndSet(previous, attempt)) {
         run(work, attempt);
         return attempt.copy();
       }
-      previous = application.get();
+      previous = latestAttempt.get();
     }
     return previous.copy();
   }

@@ -54,8 +54,8 @@ public final class ResetApplier {
       String writer,
       GroupOffsets offsets,
       Cancellation cancellation) {
-    PlanState state = plans.kept(planId);
-    Optional<CompletionStage<List<AppliedReset>>> earlier = state.applied();
+    PlanState state = plans.require(planId);
+    Optional<CompletionStage<List<AppliedReset>>> earlier = state.existingAttempt();
     if (earlier.isPresent()) {
       return earlier.get();
     }
@@ -156,7 +156,7 @@ public final class ResetApplier {
         before.<Expected>map(Expected.Change::new).orElse(Expected.NOTHING),
         // Reuse the writer epoch of the replaced commit, so that the reset cannot override a newer
         // writer.
-        before.map(CommittedOffset::fence).orElse(NO_WRITER_EPOCH),
+        before.map(CommittedOffset::highestWriterEpoch).orElse(NO_WRITER_EPOCH),
         start.topicId(),
         true,
         !change);

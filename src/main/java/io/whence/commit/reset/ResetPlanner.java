@@ -74,7 +74,7 @@ public final class ResetPlanner {
         .run(
             request.partitions(),
             FreshnessRule.<TopicPartition, PartitionAccess>always(),
-            (partition, log) -> pin(lookups, partition, log))
+            (partition, log) -> cacheTopicIdAndBounds(lookups, partition, log))
         .chain(
             logs -> {
               if (!(request.target() instanceof ResetTarget.OfSourceGroup other)) {
@@ -82,7 +82,8 @@ public final class ResetPlanner {
               }
               // Snapshot the other source after these logs, so that its snapshot contains every
               // record that was mirrored into them.
-              return SourceGroupFinder.open(request, source, other, lookups.and(other.source()))
+              return SourceGroupFinder.open(
+                      request, source, other, lookups.forOtherSource(other.source()))
                   .chain(finder -> planAll(request, lookups, logs::of, finder, faults));
             });
   }
@@ -91,7 +92,7 @@ public final class ResetPlanner {
    * Reads the topic ID and then the log bounds, so that the rest of the plan uses those cached
    * values.
    */
-  private static PartitionAccess pin(
+  private static PartitionAccess cacheTopicIdAndBounds(
       PartitionLookups lookups, TopicPartition partition, PartitionAccess log) {
     lookups.reads().info(partition.topic());
     log.view().bounds();

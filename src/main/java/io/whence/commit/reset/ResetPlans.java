@@ -39,12 +39,12 @@ public final class ResetPlans {
   }
 
   /** Stores a plan that does not depend on any partition count. */
-  public ResetPlan keep(String source, String group, List<PlannedReset> partitions) {
-    return keep(source, group, partitions, Set.of());
+  public ResetPlan store(String source, String group, List<PlannedReset> partitions) {
+    return store(source, group, partitions, Set.of());
   }
 
   /** Stores a plan under a new ID. */
-  public ResetPlan keep(
+  public ResetPlan store(
       String source, String group, List<PlannedReset> partitions, Set<String> wholeTopics) {
     synchronized (lock) {
       byte[] id = new byte[ID_BYTES];
@@ -57,13 +57,13 @@ public final class ResetPlans {
               nextExpiryMs(),
               partitions,
               wholeTopics);
-      adopt(plan);
+      storeIfAbsent(plan);
       return plan;
     }
   }
 
   /** Stores a plan under its existing ID, unless a plan with that ID is already stored. */
-  void adopt(ResetPlan plan) {
+  void storeIfAbsent(ResetPlan plan) {
     synchronized (lock) {
       if (plans.putIfAbsent(plan.id(), new PlanState(plan)) == null) {
         partitionCount += plan.partitions().size();
@@ -78,7 +78,7 @@ public final class ResetPlans {
 
   /** Returns a plan, or fails with {@code UNKNOWN_PLAN} if it is unknown or has expired. */
   public ResetPlan find(String id) {
-    return kept(id).plan();
+    return require(id).plan();
   }
 
   /** Returns the number of stored plans, including expired plans that have not been evicted yet. */
@@ -88,10 +88,10 @@ public final class ResetPlans {
     }
   }
 
-  PlanState kept(String id) {
+  PlanState require(String id) {
     synchronized (lock) {
       PlanState state = plans.get(id);
-      if (state == null || state.untilMs() <= clock.millis()) {
+      if (state == null || state.expiresAtMs() <= clock.millis()) {
         throw WhenceException.of(
             ErrorReason.UNKNOWN_PLAN,
             "plan_id: unknown plan '"
@@ -121,7 +121,7 @@ public final class ResetPlans {
     while (plans.size() > 1) {
       PlanState oldest = oldestFirst.next();
       boolean overLimit = plans.size() > limits.plans() || partitionCount > limits.partitions();
-      if (!overLimit && oldest.untilMs() > nowMs) {
+      if (!overLimit && oldest.expiresAtMs() > nowMs) {
         return;
       }
       oldestFirst.remove();

@@ -12,14 +12,14 @@ import java.util.regex.Pattern;
  * The input for planning a reset. Immutable.
  *
  * @param group a snapshot of the group's offsets, taken before any log was read
- * @param named whether the client listed the partitions. If not, {@code partitions} contains every
- *     partition with a committed offset, and a deleted partition is skipped instead of failing the
- *     plan.
+ * @param explicitPartitions whether the client listed the partitions. If not, {@code partitions}
+ *     contains every partition with a committed offset, and a deleted partition is skipped instead
+ *     of failing the plan.
  */
 public record ResetRequest(
     Group group,
     List<TopicPartition> partitions,
-    boolean named,
+    boolean explicitPartitions,
     ResetTarget target,
     IsolationLevel isolation) {
   /**
@@ -65,6 +65,6 @@ public record ResetRequest(
    * client listed explicitly is never skipped.
    */
   public boolean skipsStreamsTopic(String topic) {
-    return !named && movesStreamsTopic(topic);
+    return !explicitPartitions && movesStreamsTopic(topic);
   }
 }

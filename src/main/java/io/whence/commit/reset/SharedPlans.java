@@ -31,7 +31,7 @@ public record SharedPlans(ResetPlans local, Optional<SharedState> state, BrokerW
         .get()
         .get(KIND, id, brokerWait)
         .map(bytes -> bytes.map(StoredPlan::parse).orElseGet(() -> findLocal(id)))
-        .invoke(stored -> local.adopt(stored.plan()));
+        .invoke(stored -> local.storeIfAbsent(stored.plan()));
   }
 
   private StoredPlan findLocal(String id) {

@@ -91,7 +91,7 @@ final class SourceGroupFinder {
     if (committed.isEmpty()) {
       return TargetOffset.none(name() + " has no committed offset for this partition");
     }
-    requireSameClock(mirror.topic(), partition.topic());
+    requireSameTimeSource(mirror.topic(), partition.topic());
     PartitionAccess original = logs.apply(partition);
     LogView originLog;
     try {
@@ -135,9 +135,9 @@ final class SourceGroupFinder {
     return "group '" + group.name() + "' of source '" + origin.name() + "'";
   }
 
-  private void requireSameClock(String topic, String original) {
-    String originClock = clock(origin, original);
-    String mirrorClock = clock(destination, topic);
+  private void requireSameTimeSource(String topic, String original) {
+    String originClock = describeTimeSource(origin, original);
+    String mirrorClock = describeTimeSource(destination, topic);
     if (!originClock.equals(mirrorClock)) {
       throw WhenceException.of(
           ErrorReason.UNSUPPORTED,
@@ -148,7 +148,7 @@ final class SourceGroupFinder {
     }
   }
 
-  private static String clock(LogSource source, String topic) {
+  private static String describeTimeSource(LogSource source, String topic) {
     return source
         .eventTime()
         .map(setting -> "the event time " + setting.of(topic))
@@ -210,7 +210,7 @@ final class SourceGroupFinder {
     }
     LogBounds bounds = originLog.bounds();
     RecordTimes unread = unread(offset, originLog, visible);
-    if (!unread.areAllTimed()) {
+    if (!unread.allHaveTimestamps()) {
       return fallBackToLogStart(
           mirrorLog,
           (unread.recordCount() - unread.timedCount())

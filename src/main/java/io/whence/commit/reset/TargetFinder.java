@@ -39,7 +39,7 @@ final class TargetFinder {
     } else if (target instanceof ResetTarget.MaxTimestamp) {
       return maxTimestamp(log);
     } else if (target instanceof ResetTarget.Offset given) {
-      return within(bounds, given.offset(), "offset " + given.offset());
+      return clampToBounds(bounds, given.offset(), "offset " + given.offset());
     } else if (target instanceof ResetTarget.ShiftBy shift) {
       return shifted(shift.distance(), start, bounds);
     } else if (target instanceof ResetTarget.Current) {
@@ -62,7 +62,7 @@ final class TargetFinder {
         TargetOffset hit = TargetOffset.hit(found.offset(), "the first record at or after " + time);
         yield found.startCut() ? hit.warning(deletedRecordsWarning(found.bounds(), time)) : hit;
       }
-      case AFTER_END -> end(found.bounds(), "no record at or after " + time + " yet");
+      case AFTER_END -> fallBackToLogEnd(found.bounds(), "no record at or after " + time + " yet");
       default -> withoutTimestamps(found);
     };
   }
@@ -84,8 +84,8 @@ final class TargetFinder {
 
   private static TargetOffset withoutTimestamps(Resolution found) {
     return switch (found.outcome()) {
-      case EMPTY -> end(found.bounds(), "the log is empty");
-      case NO_TIMESTAMP -> end(found.bounds(), "no record has a timestamp");
+      case EMPTY -> fallBackToLogEnd(found.bounds(), "the log is empty");
+      case NO_TIMESTAMP -> fallBackToLogEnd(found.bounds(), "no record has a timestamp");
       default -> throw new IllegalStateException("unexpected outcome " + found.outcome());
     };
   }
@@ -102,7 +102,7 @@ final class TargetFinder {
         distance < 0
             ? String.valueOf(distance).substring(1) + " before the committed offset "
             : distance + " after the committed offset ";
-    return within(bounds, shifted, description + committed);
+    return clampToBounds(bounds, shifted, description + committed);
   }
 
   private static TargetOffset current(ResetStart start) {
@@ -123,7 +123,7 @@ final class TargetFinder {
       String warning = "offset " + offset + " of " + name + " predates the recreation of the topic";
       return TargetOffset.none(name + " has no committed offset for this topic", warning);
     }
-    return within(bounds, offset, "offset " + offset + ", committed by " + name + ",");
+    return clampToBounds(bounds, offset, "offset " + offset + ", committed by " + name + ",");
   }
 
   private static TargetOffset ofList(
@@ -132,13 +132,13 @@ final class TargetFinder {
     if (offset == null) {
       throw new IllegalStateException("no offset is given for " + partition);
     }
-    return within(bounds, offset, "offset " + offset);
+    return clampToBounds(bounds, offset, "offset " + offset);
   }
 
   /**
    * Returns the offset if it is within the log bounds, including the end, or else the nearer bound.
    */
-  private static TargetOffset within(LogBounds bounds, long offset, String description) {
+  private static TargetOffset clampToBounds(LogBounds bounds, long offset, String description) {
     if (offset < bounds.logStartOffset()) {
       return TargetOffset.fallback(
           bounds.logStartOffset(),
@@ -147,7 +147,7 @@ final class TargetFinder {
               + bounds.logStartOffset());
     }
     if (offset > bounds.endOffset()) {
-      return end(bounds, description + " is beyond the log end");
+      return fallBackToLogEnd(bounds, description + " is beyond the log end");
     }
     return TargetOffset.hit(
         offset,
@@ -156,7 +156,7 @@ final class TargetFinder {
             : description);
   }
 
-  private static TargetOffset end(LogBounds bounds, String problem) {
+  private static TargetOffset fallBackToLogEnd(LogBounds bounds, String problem) {
     return TargetOffset.fallback(
         bounds.endOffset(), problem + "; falls back to the log end, " + bounds.endOffset());
   }

@@ -39,7 +39,7 @@ public final class CommitFailures {
         group);
   }
 
-  public static WhenceException reused(String group, String requestId) {
+  public static WhenceException requestIdReused(String group, String requestId) {
     return WhenceException.of(
         ErrorReason.REQUEST_ID_REUSED,
         "request_id: '" + requestId + "' was used for another request; use a new ID",

@@ -18,7 +18,7 @@ final class CommitGuards {
 
   /** Returns the error that rejects a commit; null if it is allowed. */
   static @Nullable WhenceException check(
-      CommitEntry entry, EntryFacts precheck, Optional<CommittedOffset> stored) {
+      CommitEntry entry, EntryPrecheck precheck, Optional<CommittedOffset> stored) {
     WhenceException precheckError = precheck.rejection();
     if (precheckError != null) {
       return precheckError;
@@ -46,7 +46,7 @@ final class CommitGuards {
     if (current.isEmpty() || current.get().writerEpoch().isEmpty() || isReset(entry)) {
       return null;
     }
-    long highestEpoch = current.get().fence();
+    long highestEpoch = current.get().highestWriterEpoch();
     if (entry.writerEpoch() >= highestEpoch) {
       return null;
     }

@@ -39,7 +39,7 @@ public final class CommitRules {
    *     COMMITTED}
    */
   public static List<CommitResult> validate(
-      CommitRequest request, List<EntryFacts> prechecks, Group before, long nowMs) {
+      CommitRequest request, List<EntryPrecheck> prechecks, Group before, long nowMs) {
     return List.copyOf(CommitValidation.of(request, prechecks, before, nowMs, 0).results());
   }
 

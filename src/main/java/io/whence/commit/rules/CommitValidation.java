@@ -47,7 +47,7 @@ public final class CommitValidation {
    */
   public static CommitValidation of(
       CommitRequest request,
-      List<EntryFacts> prechecks,
+      List<EntryPrecheck> prechecks,
       Group before,
       long nowMs,
       long basePosition) {
@@ -79,7 +79,7 @@ public final class CommitValidation {
    * Validates an entry and records its result. If the entry is accepted, also records its write and
    * returns true.
    */
-  private boolean evaluate(CommitEntry entry, EntryFacts precheck, long basePosition) {
+  private boolean evaluate(CommitEntry entry, EntryPrecheck precheck, long basePosition) {
     Optional<CommittedOffset> stored = before.offset(precheck.partition());
     long storedOffset = stored.isPresent() ? stored.get().nextOffset() : -1;
     WhenceException rejection = CommitGuards.check(entry, precheck, stored);
@@ -111,7 +111,7 @@ public final class CommitValidation {
         nowMs,
         -1,
         id,
-        Math.max(entry.writerEpoch(), sameTopic ? stored.get().fence() : -1),
+        Math.max(entry.writerEpoch(), sameTopic ? stored.get().highestWriterEpoch() : -1),
         renewal ? stored.get().changePosition() : position);
   }
 
@@ -131,7 +131,7 @@ public final class CommitValidation {
         renewal,
         stored.isPresent() ? stored.get().nextOffset() : -1,
         stored.isPresent() ? stored.get().changePosition() : -1,
-        after.fence(),
+        after.highestWriterEpoch(),
         request.writer(),
         request.requestId());
   }

@@ -31,7 +31,7 @@ public final class EntryChecks {
     this.metadataMaxChars = metadataMaxChars;
   }
 
-  public EntryFacts check(CommitEntry entry) {
+  public EntryPrecheck check(CommitEntry entry) {
     TopicPartition partition = entry.partition();
     try {
       Topic found = topic(partition.topic());
@@ -40,9 +40,10 @@ public final class EntryChecks {
       LogSnapshot log = found.logs().snapshot(partition.partition());
       requireTopicId(entry, topic.id());
       requireMetadataLength(entry, metadataMaxChars);
-      return new EntryFacts(known, topic.id(), log.bounds(IsolationLevel.READ_UNCOMMITTED), null);
+      return new EntryPrecheck(
+          known, topic.id(), log.bounds(IsolationLevel.READ_UNCOMMITTED), null);
     } catch (WhenceException e) {
-      return EntryFacts.rejected(partition, e);
+      return EntryPrecheck.rejected(partition, e);
     }
   }
 

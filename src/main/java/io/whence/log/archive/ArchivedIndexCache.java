@@ -24,11 +24,11 @@ import java.util.Optional;
  * treated as missing, and a failed write only produces a warning. Not thread-safe.
  */
 final class ArchivedIndexCache {
-  private final ArchiveRules rules;
+  private final ArchiveLoadOptions rules;
   private final int indexIntervalBytes;
   private boolean writeFailed;
 
-  ArchivedIndexCache(ArchiveRules rules, int indexIntervalBytes) {
+  ArchivedIndexCache(ArchiveLoadOptions rules, int indexIntervalBytes) {
     this.rules = rules;
     this.indexIntervalBytes = indexIntervalBytes;
   }

@@ -33,7 +33,7 @@ import java.util.TreeMap;
  */
 public final class ArchivedLog {
   private final Path directory;
-  private final ArchiveRules rules;
+  private final ArchiveLoadOptions rules;
   private final ArchivedIndexCache cache;
   private final MissingSegments missing;
   private final List<SegmentView> segments = new ArrayList<>();
@@ -48,7 +48,7 @@ public final class ArchivedLog {
   private final List<String> warnings = new ArrayList<>();
   private boolean truncatedByRecovery;
 
-  private ArchivedLog(Path directory, ArchiveRules rules) throws IOException {
+  private ArchivedLog(Path directory, ArchiveLoadOptions rules) throws IOException {
     this.directory = directory;
     this.rules = rules;
     this.missing = new MissingSegments(directory, rules);
@@ -65,7 +65,7 @@ public final class ArchivedLog {
    * @throws WhenceException {@code UNSUPPORTED_FORMAT}, {@code DAMAGED_LOG} or {@code
    *     STORAGE_ERROR} if the whole log is unusable
    */
-  public static Loaded load(Path directory, ArchiveRules rules) throws IOException {
+  public static Loaded load(Path directory, ArchiveLoadOptions rules) throws IOException {
     try {
       return new ArchivedLog(directory, rules).load();
     } catch (UncheckedIOException e) {

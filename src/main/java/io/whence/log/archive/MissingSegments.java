@@ -22,12 +22,12 @@ import java.util.stream.Stream;
  */
 final class MissingSegments {
   private final Path directory;
-  private final ArchiveRules rules;
+  private final ArchiveLoadOptions rules;
 
   /** Base offsets of index files that have no segment. */
   private final TreeSet<Long> orphanedIndexes = new TreeSet<>();
 
-  MissingSegments(Path directory, ArchiveRules rules) throws IOException {
+  MissingSegments(Path directory, ArchiveLoadOptions rules) throws IOException {
     this.directory = directory;
     this.rules = rules;
     List<String> names;

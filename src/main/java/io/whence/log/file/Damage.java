@@ -28,7 +28,7 @@ public record Damage(
     return new Damage(affectedRange, path, position, expected, found, olderFormat);
   }
 
-  public WhenceException asFailure() {
+  public WhenceException toException() {
     if (olderFormat) {
       return WhenceException.of(
           ErrorReason.UNSUPPORTED_FORMAT,

@@ -36,7 +36,7 @@ public final class DirectoryLock implements AutoCloseable {
    *
    * @throws IOException if it is not writable or is already locked, by this or another process
    */
-  public static DirectoryLock take(Path path) throws IOException {
+  public static DirectoryLock acquire(Path path) throws IOException {
     Path realPath = path.toRealPath();
     if (!LOCKED_DIRECTORIES.add(realPath)) {
       throw alreadyLocked(path, "this process");

@@ -26,5 +26,5 @@ public interface LogEvents {
    *
    * @param position the byte position in the file
    */
-  default void damaged(Path log, long position, String expected, String found) {}
+  default void corruptionFound(Path log, long position, String expected, String found) {}
 }

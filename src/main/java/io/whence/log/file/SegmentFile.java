@@ -43,13 +43,13 @@ public final class SegmentFile {
   private Path path;
 
   @GuardedBy("lock")
-  private boolean retired;
+  private boolean permanentlyClosed;
 
   @GuardedBy("forceLock")
   private boolean forceFailed;
 
   /** Whether a reader has found and reported corruption. */
-  private volatile boolean damaged;
+  private volatile boolean corruptionReported;
 
   /**
    * The number of modifications; {@code forcedChanges} counts those that are fsynced. The channel
@@ -250,9 +250,9 @@ public final class SegmentFile {
   }
 
   /** Closes the file permanently, because another file may reuse its path. */
-  public void retire() throws IOException {
+  public void closePermanently() throws IOException {
     synchronized (lock) {
-      retired = true;
+      permanentlyClosed = true;
       close();
     }
   }
@@ -287,7 +287,7 @@ public final class SegmentFile {
 
   private FileChannel openChannel() throws IOException {
     synchronized (lock) {
-      if (retired) {
+      if (permanentlyClosed) {
         throw new IOException("the log was closed or deleted");
       }
       FileChannel current = channel;
@@ -309,16 +309,16 @@ public final class SegmentFile {
   public void reportCorruption(long position, String expected, String found) {
     boolean isFirst;
     synchronized (lock) {
-      isFirst = !damaged;
-      damaged = true;
+      isFirst = !corruptionReported;
+      corruptionReported = true;
     }
     if (isFirst) {
-      events.damaged(path(), position, expected, found);
+      events.corruptionFound(path(), position, expected, found);
     }
   }
 
   public boolean isCorruptionReported() {
-    return damaged;
+    return corruptionReported;
   }
 
   private WhenceException reportTruncation(long expectedSize, long size) {

@@ -140,7 +140,7 @@ public final class BackfillLog {
   }
 
   /** Appends whole batches, dropping the records that the replica already has. */
-  public void append(ByteBuffer batches, FollowedEnds ends) throws IOException {
+  public void append(ByteBuffer batches, LeaderOffsets ends) throws IOException {
     ByteBuffer in = batches.slice();
     RecordBatch batch = new RecordBatch();
     int bytesInRange = 0;
@@ -171,7 +171,7 @@ public final class BackfillLog {
               0,
               fault.get().expected(),
               fault.get().found())
-          .asFailure();
+          .toException();
     }
     BatchStripper stripper = new BatchStripper(RecordCursor.MAX_DECOMPRESSED_BYTES);
     stripper.strip(batch, batch.baseOffset(), endOffset - 1, RecordSink.NOTHING);
@@ -266,7 +266,7 @@ public final class BackfillLog {
     if (!loaded.damages().isEmpty() || segment.sizeBytes() != index.sizeBytes()) {
       throw new IOException(path + " changed after it was written");
     }
-    segment.settle();
+    segment.closeForAppends();
     segment.releaseBlocks(replica.environment().memory());
     return segment;
   }

@@ -84,8 +84,8 @@ final class FollowedCompactor {
   /** One pass over all sealed segments. */
   private record Pass(FollowedContents contents, LeaderRecords leader, Cancellation cancellation) {}
 
-  /** See {@link FollowedLog#keepOnly}. */
-  OptionalLong keepOnly(LeaderRecords leader) throws IOException {
+  /** See {@link FollowedLog#removeCompactedRecords}. */
+  OptionalLong removeCompactedRecords(LeaderRecords leader) throws IOException {
     Cancellation cancellation = untilInterrupted(interrupts);
     try {
       Pass pass;
@@ -142,7 +142,7 @@ final class FollowedCompactor {
       throw new CancellationException("the leader's log was replaced");
     }
     CompactionGroup remainingGroup = remaining(pass, group);
-    while (remainingGroup.isDue()) {
+    while (remainingGroup.needsRewrite()) {
       if (tryReplace(pass, remainingGroup)) {
         return remainingGroup.droppedCount();
       }
@@ -169,7 +169,7 @@ final class FollowedCompactor {
   private boolean tryReplace(Pass pass, CompactionGroup group) throws IOException {
     synchronized (rewriteLock) {
       pass.cancellation().check();
-      cleaner.requireFinished();
+      cleaner.requireNoUnfinishedSwap();
       LogSnapshot log;
       synchronized (lock) {
         log = requireNotReloaded(pass);
@@ -213,7 +213,7 @@ final class FollowedCompactor {
         };
     Runnable onIndexed =
         () -> {
-          pass.contents().settled(segment);
+          pass.contents().onIndexWritten(segment);
           var unused = publisher.get();
         };
     synchronized (lock) {

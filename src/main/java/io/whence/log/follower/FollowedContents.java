@@ -4,7 +4,7 @@ import io.whence.log.AbortedTransactions;
 import io.whence.log.LogSnapshot;
 import io.whence.log.SegmentView;
 import io.whence.log.TransactionTracker;
-import io.whence.log.UnfollowedHead;
+import io.whence.log.UnreplicatedPrefix;
 import io.whence.log.file.CorruptFileException;
 import io.whence.log.file.Damage;
 import io.whence.log.file.SegmentNames;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * callers hold the log's lock.
  */
 final class FollowedContents {
-  private static final FollowedEnds NO_ENDS = new FollowedEnds(0, 0, 0);
+  private static final LeaderOffsets NO_ENDS = new LeaderOffsets(0, 0, 0);
 
   private final LogContext context;
   private final FollowedSegments segments;
@@ -39,7 +39,7 @@ final class FollowedContents {
   private final FollowedEpochs epochs;
   private final ReplicaAppender appender;
   private final ReadCommittedTimelines committed = new ReadCommittedTimelines();
-  private final LeaderHead head;
+  private final UnreplicatedPrefixTracker prefixTracker;
 
   /** The first offset that was ever fetched. A transaction may have begun before it. */
   private final long followedFrom;
@@ -56,14 +56,15 @@ final class FollowedContents {
   private boolean mustWriteState;
 
   /** The leader's offsets from the last two Fetch responses. */
-  private FollowedEnds latestEnds = NO_ENDS;
+  private LeaderOffsets latestEnds = NO_ENDS;
 
-  private FollowedEnds previousEnds = NO_ENDS;
+  private LeaderOffsets previousEnds = NO_ENDS;
   private @Nullable LogSnapshot lastSnapshot;
 
-  private FollowedContents(LogContext context, FollowedLoader.Loaded loaded, LeaderHead head)
+  private FollowedContents(
+      LogContext context, FollowedLoader.Loaded loaded, UnreplicatedPrefixTracker prefixTracker)
       throws IOException {
-    this.head = head;
+    this.prefixTracker = prefixTracker;
     this.context = context;
     this.segments = loaded.segments();
     this.followedFrom = loaded.state().followedFrom();
@@ -82,14 +83,17 @@ final class FollowedContents {
 
   /** Opens a log as {@link FollowedLoader#load} does, rebuilding corrupt indexes. */
   static FollowedContents load(
-      LogContext context, long startOffset, List<LogSegment> openSegments, LeaderHead head)
+      LogContext context,
+      long startOffset,
+      List<LogSegment> openSegments,
+      UnreplicatedPrefixTracker head)
       throws IOException {
     FollowedLoader.Loaded loaded = FollowedLoader.load(context, startOffset, openSegments);
     try {
       return new FollowedContents(context, loaded, head);
     } catch (CorruptFileException | WhenceException e) {
       context.warn("rebuilding indexes from the log: " + e.getMessage());
-      loaded.segments().retire();
+      loaded.segments().closePermanently();
       for (LogSegment segment : loaded.segments().all()) {
         LogSegment.deleteIndexes(context.directory(), segment.baseOffset());
       }
@@ -133,7 +137,7 @@ final class FollowedContents {
   }
 
   /** Appends fetched batches and applies the leader's offsets. */
-  void append(ByteBuffer batches, FollowedEnds ends) throws IOException {
+  void append(ByteBuffer batches, LeaderOffsets ends) throws IOException {
     if (mustWriteState) {
       writeState();
     }
@@ -148,7 +152,7 @@ final class FollowedContents {
   }
 
   /** Applies the leader's offsets; returns whether anything changed. */
-  boolean applyLeaderOffsets(FollowedEnds ends) {
+  boolean applyLeaderOffsets(LeaderOffsets ends) {
     boolean changed = false;
     if (!earlierTransactionsComplete
         && ends.provesCompletedBelow(ends.lastStableOffset())
@@ -158,7 +162,7 @@ final class FollowedContents {
       changed = true;
     }
     changed |= earlierTransactionsComplete && endTransactionsWithoutMarker(ends);
-    changed |= head.setStart(ends.logStartOffset());
+    changed |= prefixTracker.setStart(ends.logStartOffset());
     previousEnds = latestEnds;
     latestEnds = ends;
     return changed;
@@ -170,10 +174,10 @@ final class FollowedContents {
    * can be misleading: one may come from a previous leader, and another may be inconsistent because
    * the leader reads its last stable offset after its high watermark.
    */
-  private boolean endTransactionsWithoutMarker(FollowedEnds ends) {
+  private boolean endTransactionsWithoutMarker(LeaderOffsets ends) {
     long highWatermark = ends.highWatermark();
     long stableOffset = ends.lastStableOffset();
-    for (FollowedEnds earlier : List.of(latestEnds, previousEnds)) {
+    for (LeaderOffsets earlier : List.of(latestEnds, previousEnds)) {
       highWatermark = Math.max(highWatermark, earlier.highWatermark());
       stableOffset = Math.min(stableOffset, earlier.lastStableOffset());
     }
@@ -190,7 +194,7 @@ final class FollowedContents {
   }
 
   LogSnapshot snapshot() {
-    UnfollowedHead unreplicated = head.before(segments.logStartOffset());
+    UnreplicatedPrefix unreplicated = prefixTracker.prefixBefore(segments.logStartOffset());
     AbortedTransactions abortedTransactions =
         earlierTransactionsComplete
             ? transactions.transactions()
@@ -214,7 +218,7 @@ final class FollowedContents {
    * still be open. Only offsets before the replica can then be stable, up to the leader's last
    * stable offset.
    */
-  private long firstUnstableOffset(@Nullable UnfollowedHead unreplicated) {
+  private long firstUnstableOffset(@Nullable UnreplicatedPrefix unreplicated) {
     return unreplicated == null
         ? 0
         : Math.min(latestEnds.lastStableOffset(), unreplicated.endOffset());
@@ -243,7 +247,7 @@ final class FollowedContents {
   /** Returns whether the leader has older records whose offsets are not in any local segment. */
   boolean canPrepend() {
     long start = segments.logStartOffset();
-    return head.before(start) != null && segments.all().get(0).baseOffset() == start;
+    return prefixTracker.prefixBefore(start) != null && segments.all().get(0).baseOffset() == start;
   }
 
   /**
@@ -274,11 +278,11 @@ final class FollowedContents {
             state.corruptRanges(),
             older.logStartOffset());
     FollowedContents merged =
-        new FollowedContents(context, new FollowedLoader.Loaded(combined, state), head);
+        new FollowedContents(context, new FollowedLoader.Loaded(combined, state), prefixTracker);
     merged.applyLeaderOffsets(latestEnds);
     merged.raiseStart(start);
     merged.writeState();
-    head.shrinkTo(start);
+    prefixTracker.shrinkTo(start);
     return Optional.of(merged);
   }
 
@@ -317,10 +321,10 @@ final class FollowedContents {
   }
 
   /** Called when the index of a sealed segment has been written to disk. */
-  void settled(LogSegment segment) {
+  void onIndexWritten(LogSegment segment) {
     LogSnapshot log = lastSnapshot;
     if (log != null) {
-      committed.settled(log, segment.view());
+      committed.onIndexWritten(log, segment.view());
     }
   }
 

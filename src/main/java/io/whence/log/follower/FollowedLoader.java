@@ -171,7 +171,7 @@ final class FollowedLoader {
     Long nextBase = logs.higherKey(baseOffset);
     LogSegment openSegment = openSegments.get(baseOffset);
     if (openSegment != null) {
-      appendable = nextBase == null && !openSegment.isSettled();
+      appendable = nextBase == null && !openSegment.isClosedForAppends();
       segments.add(openSegment);
       return;
     }
@@ -185,7 +185,7 @@ final class FollowedLoader {
     LogSegment segment = loaded.segment();
     appendable = truncated || nextBase == null;
     if (!appendable) {
-      segment.settle();
+      segment.closeForAppends();
       repairIndexes(segment);
       if (segment.releaseBlocks(context.environment().memory())) {
         segment.releaseTimeline(context.environment().memory());
@@ -233,7 +233,7 @@ final class FollowedLoader {
     if (!segments.isEmpty()
         && FollowedSegments.endOf(lastEnd(), state.corruptRanges()) < state.logStartOffset()) {
       for (LogSegment segment : segments) {
-        segment.retire();
+        segment.closePermanently();
         drop(segment.baseOffset(), segment.file().path());
       }
       segments.clear();

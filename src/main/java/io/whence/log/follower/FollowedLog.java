@@ -42,7 +42,7 @@ public final class FollowedLog {
   private final FollowedCompactor compactor;
 
   @GuardedBy("lock")
-  private final LeaderHead head;
+  private final UnreplicatedPrefixTracker prefixTracker;
 
   @GuardedBy("lock")
   private FollowedContents contents;
@@ -68,13 +68,13 @@ public final class FollowedLog {
   @SuppressWarnings("GuardedBy") // The compactor holds the lock.
   private FollowedLog(LogContext context, String source, long startOffset) throws IOException {
     this.context = context;
-    this.head = new LeaderHead(source);
-    this.contents = FollowedContents.load(context, startOffset, List.of(), head);
+    this.prefixTracker = new UnreplicatedPrefixTracker(source);
+    this.contents = FollowedContents.load(context, startOffset, List.of(), prefixTracker);
     // A truncation that deletes every segment must not move a stored log start forward.
     this.startOffset = Math.min(startOffset, contents.segments().logStartOffset());
     this.snapshot = contents.snapshot();
     this.compactor =
-        new FollowedCompactor(rewriteLock, lock, context, this::makeReady, this::publish);
+        new FollowedCompactor(rewriteLock, lock, context, this::writableContents, this::publish);
   }
 
   /**
@@ -142,12 +142,13 @@ public final class FollowedLog {
    * timestamps can then use the replica alone. The bound is valid until {@link #restartAt} is
    * called.
    */
-  public void setHeadTimestampBound(long endOffset, long timestampBoundMs) {
+  public void setPrefixTimestampBound(long endOffset, long timestampBoundMs) {
     synchronized (lock) {
       // A backfill may have lowered the first offset since the caller read it.
       if (closeReason == null
           && !needsReload
-          && head.prove(Math.min(endOffset, firstOffset()), timestampBoundMs)) {
+          && prefixTracker.updateTimestampBound(
+              Math.min(endOffset, firstOffset()), timestampBoundMs)) {
         publish();
       }
     }
@@ -174,7 +175,7 @@ public final class FollowedLog {
     compactor.interrupt();
     synchronized (rewriteLock) {
       synchronized (lock) {
-        makeReady();
+        writableContents();
         restart(offset);
       }
     }
@@ -190,7 +191,7 @@ public final class FollowedLog {
   private void restart(long offset) throws IOException {
     needsReload = true;
     startOffset = offset;
-    head.forgetProof();
+    prefixTracker.clearTimestampBound();
     contents.deleteFiles();
     compactor.filesDeleted();
     FollowedState.startingAt(offset).write(context.directory());
@@ -208,10 +209,10 @@ public final class FollowedLog {
    * @throws WhenceException {@code UNSUPPORTED_FORMAT} or {@code DAMAGED_LOG} if the next batch
    *     cannot be located (earlier ones stay); {@code DRAINING} or {@code STALE_TOPIC} when closed
    */
-  public void append(ByteBuffer batches, FollowedEnds ends) throws IOException {
+  public void append(ByteBuffer batches, LeaderOffsets ends) throws IOException {
     try {
       synchronized (lock) {
-        makeReady();
+        writableContents();
         try {
           contents.append(batches, ends);
         } finally {
@@ -225,7 +226,7 @@ public final class FollowedLog {
   }
 
   /** Applies the leader's offsets from an empty Fetch response. */
-  public void confirm(FollowedEnds ends) {
+  public void applyLeaderOffsets(LeaderOffsets ends) {
     synchronized (lock) {
       requireOpen();
       if (contents.applyLeaderOffsets(ends)) {
@@ -245,7 +246,7 @@ public final class FollowedLog {
     compactor.interrupt();
     synchronized (rewriteLock) {
       synchronized (lock) {
-        makeReady();
+        writableContents();
         if (offset <= contents.segments().logStartOffset()) {
           restart(offset);
         } else if (offset < contents.position().nextOffset()) {
@@ -263,11 +264,11 @@ public final class FollowedLog {
    */
   public void raiseStart(long logStartOffset) throws IOException {
     synchronized (lock) {
-      makeReady();
+      writableContents();
       if (logStartOffset <= contents.segments().logStartOffset()) {
         return;
       }
-      head.setStart(logStartOffset);
+      prefixTracker.setStart(logStartOffset);
       if (logStartOffset <= contents.position().nextOffset()) {
         contents.raiseStart(logStartOffset);
         publish();
@@ -341,8 +342,8 @@ public final class FollowedLog {
    */
   public void expireBefore(long cutoffMs) throws IOException {
     synchronized (lock) {
-      ReplicaRetention.roll(makeReady(), cutoffMs);
-      if (ReplicaRetention.drop(contents, head, publish(), cutoffMs)) {
+      ReplicaRetention.roll(writableContents(), cutoffMs);
+      if (ReplicaRetention.drop(contents, prefixTracker, publish(), cutoffMs)) {
         publish();
       }
     }
@@ -368,8 +369,8 @@ public final class FollowedLog {
    *     the log stays valid
    * @throws WhenceException if the log is unreadable, or closed (see {@link #append})
    */
-  public OptionalLong keepOnly(LeaderRecords leader) throws IOException {
-    return compactor.keepOnly(leader);
+  public OptionalLong removeCompactedRecords(LeaderRecords leader) throws IOException {
+    return compactor.removeCompactedRecords(leader);
   }
 
   /**
@@ -405,7 +406,7 @@ public final class FollowedLog {
             contents.seal();
           }
         } finally {
-          contents.segments().retire();
+          contents.segments().closePermanently();
         }
       }
     }
@@ -418,7 +419,7 @@ public final class FollowedLog {
       synchronized (rewriteLock) {
         synchronized (lock) {
           closeReason = ErrorReason.STALE_TOPIC;
-          contents.segments().retire();
+          contents.segments().closePermanently();
         }
       }
     } finally {
@@ -427,7 +428,7 @@ public final class FollowedLog {
   }
 
   @GuardedBy("lock")
-  private FollowedContents makeReady() throws IOException {
+  private FollowedContents writableContents() throws IOException {
     requireOpen();
     if (needsReload) {
       reload();
@@ -444,10 +445,10 @@ public final class FollowedLog {
 
   @GuardedBy("lock")
   private void reload() throws IOException {
-    contents = FollowedContents.load(context, startOffset, contents.onDisk(), head);
+    contents = FollowedContents.load(context, startOffset, contents.onDisk(), prefixTracker);
     needsReload = false;
     publish();
-    watchers.forget(snapshot.highWatermark());
+    watchers.renotifyFrom(snapshot.highWatermark());
   }
 
   @GuardedBy("lock")
@@ -459,7 +460,7 @@ public final class FollowedLog {
     if (previous.lastStableOffset()
         < Math.min(previous.highWatermark(), current.lastStableOffset())) {
       // Earlier records have just become visible to read-committed watches.
-      watchers.forget(previous.lastStableOffset());
+      watchers.renotifyFrom(previous.lastStableOffset());
     }
     return current;
   }

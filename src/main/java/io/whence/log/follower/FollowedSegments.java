@@ -5,7 +5,7 @@ import io.whence.log.LogExtent;
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogStartTrim;
 import io.whence.log.TimelineSearch;
-import io.whence.log.UnfollowedHead;
+import io.whence.log.UnreplicatedPrefix;
 import io.whence.log.file.Damage;
 import io.whence.log.file.LeaderEpochs;
 import io.whence.log.follower.FollowedState.CorruptRange;
@@ -99,7 +99,7 @@ final class FollowedSegments extends LogSegments {
   LogSnapshot snapshot(
       AbortedTransactions transactions,
       @Nullable TimelineSearch committedTimelines,
-      @Nullable UnfollowedHead head,
+      @Nullable UnreplicatedPrefix head,
       LeaderEpochs epochs) {
 
     List<Damage> currentDamages =
@@ -137,7 +137,7 @@ final class FollowedSegments extends LogSegments {
       context.deleteLater(previous);
       return;
     }
-    previous.settle();
+    previous.closeForAppends();
     context.seal(previous);
     context.events().rolled(context.partition(), baseOffset);
   }

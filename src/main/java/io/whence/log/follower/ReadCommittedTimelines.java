@@ -148,7 +148,7 @@ final class ReadCommittedTimelines {
    * Called when a segment's block index has been written to disk. Switches the segment's
    * READ_COMMITTED view to that index, and stores its timeline.
    */
-  void settled(LogSnapshot log, SegmentView uncommittedView) {
+  void onIndexWritten(LogSnapshot log, SegmentView uncommittedView) {
     long base = uncommittedView.index().baseOffset();
     SegmentView previousView = viewsWithAborts.get(base);
     if (previousView != null) {
@@ -332,7 +332,7 @@ final class ReadCommittedTimelines {
     if (!timeline.first(first) || first.offset() >= start) {
       return Optional.empty();
     }
-    long knownFrom = timeline.knownFrom(start);
+    long knownFrom = timeline.firstExactOffset(start);
     SegmentTimeline head =
         TimelineScan.of(log, IsolationLevel.READ_COMMITTED, start, knownFrom).timeline();
     return Optional.of(timeline.startingAt(start, knownFrom, head));

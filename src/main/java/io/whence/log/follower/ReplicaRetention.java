@@ -2,14 +2,14 @@ package io.whence.log.follower;
 
 import io.whence.log.LogSnapshot;
 import io.whence.log.SegmentView;
-import io.whence.log.UnfollowedHead;
+import io.whence.log.UnreplicatedPrefix;
 import io.whence.log.index.TimestampHealth;
 import java.io.IOException;
 import java.nio.file.Files;
 
 /**
  * Deletes a replica's expired segments. Their offsets are then treated as not replicated, and are
- * tracked by {@link LeaderHead}. Callers hold the log's lock.
+ * tracked by {@link UnreplicatedPrefixTracker}. Callers hold the log's lock.
  */
 final class ReplicaRetention {
   private ReplicaRetention() {}
@@ -27,10 +27,11 @@ final class ReplicaRetention {
    * were any. The last non-empty segment is always kept, because after a restart one record is
    * needed to verify the upper bound on the timestamps of the deleted records.
    */
-  static boolean drop(FollowedContents contents, LeaderHead head, LogSnapshot log, long cutoffMs)
+  static boolean drop(
+      FollowedContents contents, UnreplicatedPrefixTracker head, LogSnapshot log, long cutoffMs)
       throws IOException {
-    UnfollowedHead unreplicated = log.head();
-    long timestampBoundMs = unreplicated == null ? 0 : unreplicated.belowMs();
+    UnreplicatedPrefix unreplicated = log.unreplicatedPrefix();
+    long timestampBoundMs = unreplicated == null ? 0 : unreplicated.timestampBoundMs();
     long newFirstOffset = log.firstOffset();
     int lastNonEmpty = log.segmentCount() - 1;
     while (lastNonEmpty > 0 && log.segment(lastNonEmpty).index().timestamps().recordCount() == 0) {
@@ -50,7 +51,7 @@ final class ReplicaRetention {
     }
     contents.raiseStart(newFirstOffset);
     if (log.damages().isEmpty()) { // Unreadable batches could have any timestamp.
-      head.prove(newFirstOffset, timestampBoundMs);
+      head.updateTimestampBound(newFirstOffset, timestampBoundMs);
     }
     return true;
   }

@@ -27,7 +27,7 @@ final class BlockArrays {
   /**
    * The relative last offset of the block's first batch. Kafka's offset index stores this value.
    */
-  final int[] firstLastOffsets;
+  final int[] firstBatchLastOffsets;
 
   /**
    * The largest batch header timestamp in the segment, up to and including the block's first batch.
@@ -65,7 +65,7 @@ final class BlockArrays {
   BlockArrays(int capacity) {
     positions = new int[capacity];
     baseOffsets = new int[capacity];
-    firstLastOffsets = new int[capacity];
+    firstBatchLastOffsets = new int[capacity];
     headerMaxMs = new long[capacity];
     headerMaxOffsets = new int[capacity];
     minMs = new long[capacity];
@@ -94,7 +94,7 @@ final class BlockArrays {
     int count = capacity();
     System.arraycopy(positions, 0, copy.positions, 0, count);
     System.arraycopy(baseOffsets, 0, copy.baseOffsets, 0, count);
-    System.arraycopy(firstLastOffsets, 0, copy.firstLastOffsets, 0, count);
+    System.arraycopy(firstBatchLastOffsets, 0, copy.firstBatchLastOffsets, 0, count);
     System.arraycopy(headerMaxMs, 0, copy.headerMaxMs, 0, count);
     System.arraycopy(headerMaxOffsets, 0, copy.headerMaxOffsets, 0, count);
     System.arraycopy(minMs, 0, copy.minMs, 0, count);

@@ -18,7 +18,8 @@ public final class BlockIndex implements BlockSource {
   public static final int NO_BLOCK = -1;
 
   /**
-   * The value of {@link #relativeFirstLastOffset} for a block that consists of unreadable bytes.
+   * The value of {@link #firstBatchRelativeLastOffset} for a block that consists of unreadable
+   * bytes.
    */
   static final int NOT_A_BATCH = -1;
 
@@ -66,9 +67,9 @@ public final class BlockIndex implements BlockSource {
   }
 
   @Override
-  public boolean isWhole() {
+  public boolean isIntact() {
     for (int block = 0; block < blockCount; block++) {
-      if (relativeFirstLastOffset(block) == NOT_A_BATCH) {
+      if (firstBatchRelativeLastOffset(block) == NOT_A_BATCH) {
         return false;
       }
     }
@@ -90,8 +91,8 @@ public final class BlockIndex implements BlockSource {
   }
 
   /** Returns the last offset of the block's first batch, relative to the segment's base offset. */
-  int relativeFirstLastOffset(int block) {
-    return columns.firstLastOffsets[block];
+  int firstBatchRelativeLastOffset(int block) {
+    return columns.firstBatchLastOffsets[block];
   }
 
   /**
@@ -147,12 +148,12 @@ public final class BlockIndex implements BlockSource {
   }
 
   /** Returns the first block, starting at {@code from}, that has a record at or after a time. */
-  public int firstReaching(int from, long timestampMs) {
+  public int firstAtOrAfter(int from, long timestampMs) {
     for (int block = from; block < blockCount; block++) {
       if (startsClosedGroup(block)
           && columns.groupMaxMs[block / BlockArrays.GROUP_SIZE] < timestampMs) {
         block += BlockArrays.GROUP_SIZE - 1;
-      } else if (hasTimes(block) && maxMs(block) >= timestampMs) {
+      } else if (hasTimestamps(block) && maxMs(block) >= timestampMs) {
         return block;
       }
     }
@@ -160,12 +161,12 @@ public final class BlockIndex implements BlockSource {
   }
 
   /** Returns the last block up to {@code from} with a record at or before a time. */
-  public int lastReachingDownTo(int from, long timestampMs) {
+  public int lastAtOrBefore(int from, long timestampMs) {
     for (int block = from; block >= 0; block--) {
       if (endsClosedGroup(block)
           && columns.groupMinMs[block / BlockArrays.GROUP_SIZE] > timestampMs) {
         block -= BlockArrays.GROUP_SIZE - 1;
-      } else if (hasTimes(block) && minMs(block) <= timestampMs) {
+      } else if (hasTimestamps(block) && minMs(block) <= timestampMs) {
         return block;
       }
     }
@@ -174,9 +175,9 @@ public final class BlockIndex implements BlockSource {
 
   /** Returns the first block, starting at {@code from}, whose timestamp range overlaps a window. */
   public int firstOverlapping(int from, TimeWindow window) {
-    for (int block = firstReaching(from, window.fromMs());
+    for (int block = firstAtOrAfter(from, window.fromMs());
         block != NO_BLOCK;
-        block = firstReaching(block + 1, window.fromMs())) {
+        block = firstAtOrAfter(block + 1, window.fromMs())) {
       if (minMs(block) < window.toMs()) {
         return block;
       }
@@ -187,14 +188,14 @@ public final class BlockIndex implements BlockSource {
   /** Returns the last block up to {@code from} whose timestamp range overlaps a window. */
   public int lastOverlapping(int from, TimeWindow window) {
     for (int block = from; block >= 0; block--) {
-      if (hasTimes(block) && minMs(block) < window.toMs() && maxMs(block) >= window.fromMs()) {
+      if (hasTimestamps(block) && minMs(block) < window.toMs() && maxMs(block) >= window.fromMs()) {
         return block;
       }
     }
     return NO_BLOCK;
   }
 
-  boolean hasTimes(int block) {
+  boolean hasTimestamps(int block) {
     return timedCount(block) > 0;
   }
 

@@ -166,7 +166,7 @@ public final class BlockIndexFile {
 
   private static void putBlock(ByteBuffer out, BlockIndex blocks, int block) {
     out.putInt(blocks.position(block));
-    out.putInt(blocks.relativeBaseOffset(block)).putInt(blocks.relativeFirstLastOffset(block));
+    out.putInt(blocks.relativeBaseOffset(block)).putInt(blocks.firstBatchRelativeLastOffset(block));
     out.putInt(blocks.recordCount(block)).putInt(blocks.timedCount(block));
     out.putInt(blocks.relativeHeaderMaxOffset(block)).putLong(blocks.headerMaxMs(block));
     out.putLong(blocks.minMs(block)).putLong(blocks.maxMs(block));
@@ -195,7 +195,7 @@ public final class BlockIndexFile {
   private static OpenBlock getBlock(ByteBuffer in, BlockArrays columns, int block) {
     columns.positions[block] = in.getInt();
     columns.baseOffsets[block] = in.getInt();
-    columns.firstLastOffsets[block] = in.getInt();
+    columns.firstBatchLastOffsets[block] = in.getInt();
     columns.recordCounts[block] = in.getInt();
     columns.timedCounts[block] = in.getInt();
     columns.headerMaxOffsets[block] = in.getInt();

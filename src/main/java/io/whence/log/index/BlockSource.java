@@ -18,5 +18,5 @@ public sealed interface BlockSource permits BlockIndex, StoredBlocks {
   int blockCount();
 
   /** Returns whether all indexed bytes belong to readable batches. Reads no file. */
-  boolean isWhole();
+  boolean isIntact();
 }

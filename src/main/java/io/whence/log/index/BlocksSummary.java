@@ -26,7 +26,7 @@ public record BlocksSummary(
             blocks.blockCount(),
             blocks.position(last),
             blocks.relativeBaseOffset(last),
-            blocks.relativeFirstLastOffset(last));
+            blocks.firstBatchRelativeLastOffset(last));
   }
 
   void put(ByteBuffer out) {

@@ -293,7 +293,7 @@ public final class IndexFiles {
 
   private WhenceException reportCorruption(Damage damage) {
     log.reportCorruption(damage.position(), damage.expected(), damage.found());
-    return damage.asFailure();
+    return damage.toException();
   }
 
   private void rewriteFiles(SegmentScanner.Result scanned, byte[] blockIndex) {

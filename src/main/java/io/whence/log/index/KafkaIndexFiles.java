@@ -65,8 +65,8 @@ public final class KafkaIndexFiles {
     BlockIndex blocks = index.blocks().load();
     ByteBuffer entries = ByteBuffer.allocate(blocks.blockCount() * OFFSET_ENTRY_BYTES);
     for (int block = 1; block < blocks.blockCount(); block++) {
-      if (blocks.relativeFirstLastOffset(block) != BlockIndex.NOT_A_BATCH) {
-        entries.putInt(blocks.relativeFirstLastOffset(block)).putInt(blocks.position(block));
+      if (blocks.firstBatchRelativeLastOffset(block) != BlockIndex.NOT_A_BATCH) {
+        entries.putInt(blocks.firstBatchRelativeLastOffset(block)).putInt(blocks.position(block));
       }
     }
     return Arrays.copyOf(entries.array(), entries.position());

@@ -30,8 +30,8 @@ public record SegmentIndex(
     long firstBatchMaxMs) {
 
   /** Returns whether all indexed bytes belong to readable batches. */
-  public boolean isWhole() {
-    return blocks.isWhole();
+  public boolean isIntact() {
+    return blocks.isIntact();
   }
 
   OffsetRange offsets() {

@@ -64,7 +64,8 @@ public final class SegmentIndexBuilder {
     if (last >= 0) {
       builder.open = blocks.open();
       builder.bytesSinceBlockStart = index.sizeBytes() - blocks.position(last);
-      builder.afterSkippedBytes = blocks.relativeFirstLastOffset(last) == BlockIndex.NOT_A_BATCH;
+      builder.afterSkippedBytes =
+          blocks.firstBatchRelativeLastOffset(last) == BlockIndex.NOT_A_BATCH;
     }
     builder.nextOffset = index.nextOffset();
     builder.sizeBytes = index.sizeBytes();
@@ -132,7 +133,7 @@ public final class SegmentIndexBuilder {
     }
     open = open.plus(batch);
     bytesSinceBlockStart += batch.sizeBytes();
-    timestamps = timestamps.plus(healthOf(batch));
+    timestamps = timestamps.plus(timestampStatsOf(batch));
     if (sizeBytes == 0) {
       firstBatchMaxMs = batch.headerMaxMs();
     }
@@ -178,7 +179,7 @@ public final class SegmentIndexBuilder {
     }
     columns.positions[blockCount] = sizeBytes;
     columns.baseOffsets[blockCount] = (int) (startOffset - baseOffset);
-    columns.firstLastOffsets[blockCount] = relativeFirstLastOffset;
+    columns.firstBatchLastOffsets[blockCount] = relativeFirstLastOffset;
     columns.headerMaxMs[blockCount] = headerMaxMs;
     columns.headerMaxOffsets[blockCount] = (int) (headerMaxOffset - baseOffset);
     if (blockCount > 0) {
@@ -207,7 +208,7 @@ public final class SegmentIndexBuilder {
     }
   }
 
-  private TimestampHealth healthOf(BatchStats batch) {
+  private TimestampHealth timestampStatsOf(BatchStats batch) {
     long disorderAcrossBatches =
         batch.timedCount() > 0 && timestamps.maxMs() > batch.minMs()
             ? timestamps.maxMs() - batch.minMs()

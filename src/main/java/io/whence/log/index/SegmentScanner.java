@@ -89,7 +89,7 @@ public final class SegmentScanner {
       OptionalInt magic = window.olderMagic(builder.sizeBytes());
       if (magic.isPresent()) {
         if (!skipOlderFormats) {
-          throw olderFormat(magic.getAsInt(), builder.nextOffset()).asFailure();
+          throw olderFormat(magic.getAsInt(), builder.nextOffset()).toException();
         }
         skipOlderMessages(magic.getAsInt());
         continue;
@@ -136,7 +136,7 @@ public final class SegmentScanner {
       BatchWindow.OlderMessage message = window.olderMessage(position);
       boolean endsLog = message.endPosition() == window.size() && nextSegment.isEmpty();
       if (endsLog || message.lastOffset() < nextOffset || message.lastOffset() >= limit) {
-        throw olderFormat(magic, nextOffset).asFailure();
+        throw olderFormat(magic, nextOffset).toException();
       }
       nextOffset = message.lastOffset() + 1;
       position = message.endPosition();

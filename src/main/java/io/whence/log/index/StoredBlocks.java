@@ -33,7 +33,7 @@ public final class StoredBlocks implements BlockSource {
   }
 
   @Override
-  public boolean isWhole() {
+  public boolean isIntact() {
     return true; // Corrupt segments have no index files.
   }
 

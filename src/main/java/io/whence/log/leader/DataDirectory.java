@@ -76,7 +76,7 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
               + "); open it read-only with --archive broker="
               + path);
     }
-    DirectoryLock processLock = DirectoryLock.take(path);
+    DirectoryLock processLock = DirectoryLock.acquire(path);
     try {
       return new DataDirectory(path, processLock);
     } catch (IOException | RuntimeException e) {

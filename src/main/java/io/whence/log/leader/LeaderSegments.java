@@ -42,7 +42,7 @@ final class LeaderSegments extends LogSegments {
   LeaderSegments(List<LogSegment> segments, List<Damage> damages, long logStartOffset) {
     super(segments, logStartOffset);
     this.damages = new ArrayList<>(damages);
-    sealed().forEach(LogSegment::settle);
+    sealed().forEach(LogSegment::closeForAppends);
     this.durable = active().view();
     trimToLogStart(Long.MAX_VALUE); // No limit is needed, because no append can be blocked yet.
   }
@@ -82,7 +82,7 @@ final class LeaderSegments extends LogSegments {
 
   /** Adds an empty segment after the active one, which must be fully fsynced. */
   void add(LogSegment next) {
-    active().settle();
+    active().closeForAppends();
     segments.add(next);
     durable = next.view();
     invalidateTable();
@@ -149,7 +149,7 @@ final class LeaderSegments extends LogSegments {
     boolean isUnchanged =
         firstSegment == active()
             && logStartOffset == snapshotLogStartOffset
-            && currentTimeline.knownFrom(snapshotLogStartOffset) == knownFrom;
+            && currentTimeline.firstExactOffset(snapshotLogStartOffset) == knownFrom;
     if (isUnchanged) {
       setFirstTimeline(
           firstSegment,
@@ -196,7 +196,7 @@ final class LeaderSegments extends LogSegments {
     long end = segments.get(i + 1).baseOffset();
     return !segment.isEmpty()
         && segment.nextOffset() == end
-        && segment.view().index().isWhole()
+        && segment.view().index().isIntact()
         && damages.stream().noneMatch(d -> d.range().intersects(segment.baseOffset(), end));
   }
 }

@@ -45,7 +45,7 @@ final class LogCompactor {
   long compact(RecordKeeper keeper) throws IOException {
     synchronized (compactionLock) {
       requireNotStopped();
-      cleaner.requireFinished();
+      cleaner.requireNoUnfinishedSwap();
       return SegmentCleaner.compact(
           intactSealed(),
           context.config(),

@@ -224,7 +224,7 @@ final class LogWriter {
       LogSegment full = segments.active();
       forceActive();
       LogSegment next = LogSegment.create(context, full.nextOffset());
-      full.settle();
+      full.closeForAppends();
       context.seal(full);
       segments.add(next);
       context.events().rolled(context.partition(), next.baseOffset());

@@ -145,7 +145,7 @@ public final class PartitionLog {
   }
 
   /** Applies time and size retention; passes the new log start to {@code store} first. */
-  public void retain(LogStartStore store) throws IOException {
+  public void applyRetention(LogStartStore store) throws IOException {
     try {
       synchronized (lock) {
         if (writer.isStopped()) {
@@ -228,7 +228,7 @@ public final class PartitionLog {
    */
   public void trimLoadedTimeline() {
     LogSnapshot current = snapshot();
-    Optional<SegmentView> firstSegment = LogStartTrim.due(current);
+    Optional<SegmentView> firstSegment = LogStartTrim.segmentNeedingTrim(current);
     if (firstSegment.isEmpty()) {
       return;
     }
@@ -245,7 +245,7 @@ public final class PartitionLog {
 
   private void trimActiveTimeline(SegmentView firstSegment, long logStartOffset) {
     long knownFrom =
-        firstSegment.timeline().orElse(SegmentTimeline.EMPTY).knownFrom(logStartOffset);
+        firstSegment.timeline().orElse(SegmentTimeline.EMPTY).firstExactOffset(logStartOffset);
     LogStartTrim.rereadRecords(firstSegment, logStartOffset, knownFrom)
         .ifPresent(
             rereadRecords -> {
@@ -283,7 +283,7 @@ public final class PartitionLog {
           segments.active().seal();
           writeEpoch();
         } finally {
-          segments.retire();
+          segments.closePermanently();
         }
       }
     } finally {
@@ -306,7 +306,7 @@ public final class PartitionLog {
     try {
       synchronized (lock) {
         writer.stop(ErrorReason.STALE_TOPIC);
-        segments.retire();
+        segments.closePermanently();
       }
     } finally {
       writer.notifyCompleted();

@@ -124,7 +124,7 @@ public final class PartitionLogLoader {
   private void recoverSealed(UncheckedSegment sealed, long logStartOffset) throws IOException {
     recoverTail(sealed.loaded(), sealed.acknowledgedEnd(), logStartOffset);
     LogSegment segment = sealed.loaded().segment();
-    segment.settle();
+    segment.closeForAppends();
     repairIndexes(segment);
     if (segment.releaseBlocks(context.environment().memory())) {
       segment.releaseTimeline(context.environment().memory());

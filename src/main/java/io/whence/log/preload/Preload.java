@@ -82,7 +82,7 @@ public final class Preload implements TimelineBudget {
   public Optional<String> warning() {
     PreloadStatus current = status;
     int unloaded = options.mode() == PreloadOptions.Mode.LAZY ? 0 : current.unloadedCount();
-    if (!current.settled() || unloaded + current.lookupOnlyCount() == 0) {
+    if (!current.initialLoadFinished() || unloaded + current.lookupOnlyCount() == 0) {
       return Optional.empty();
     }
     return Optional.of(
@@ -223,7 +223,7 @@ public final class Preload implements TimelineBudget {
           loads++;
         }
       }
-      publishStatus(plan, status.settled());
+      publishStatus(plan, status.initialLoadFinished());
       return loads == LOADS_PER_PASS;
     }
   }
@@ -239,7 +239,7 @@ public final class Preload implements TimelineBudget {
   private void trimTimelines() {
     for (PreloadSource source : sources) {
       for (PreloadSource.Log log : source.preloadedLogs()) {
-        if (!stopped && LogStartTrim.due(log.snapshot()).isPresent()) {
+        if (!stopped && LogStartTrim.segmentNeedingTrim(log.snapshot()).isPresent()) {
           log.trimFirstTimeline().run();
         }
       }

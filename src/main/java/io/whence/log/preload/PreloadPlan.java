@@ -86,7 +86,7 @@ record PreloadPlan(
     }
     inventory.candidates.sort(
         Comparator.comparingLong((Candidate candidate) -> candidate.newestMs(nowMs)).reversed());
-    return divide(inventory, options);
+    return allocateBudget(inventory, options);
   }
 
   private static final class Inventory {
@@ -111,7 +111,7 @@ record PreloadPlan(
     }
   }
 
-  private static PreloadPlan divide(Inventory inventory, PreloadOptions options) {
+  private static PreloadPlan allocateBudget(Inventory inventory, PreloadOptions options) {
     long capacity = options.memoryBytes() - inventory.fixedBytes;
     long free = capacity;
     List<Candidate> toKeep = new ArrayList<>();
@@ -132,10 +132,13 @@ record PreloadPlan(
       }
     }
     return new PreloadPlan(
-        inventory.fixedBytes, inventory.fixedCount, completeWithin(toKeep, free), toEvict);
+        inventory.fixedBytes,
+        inventory.fixedCount,
+        allocateCompleteTimelines(toKeep, free),
+        toEvict);
   }
 
-  private static List<Candidate> completeWithin(List<Candidate> toKeep, long freeBytes) {
+  private static List<Candidate> allocateCompleteTimelines(List<Candidate> toKeep, long freeBytes) {
     long free = freeBytes;
     List<Candidate> planned = new ArrayList<>(toKeep.size());
     for (Candidate candidate : toKeep) {

@@ -5,7 +5,7 @@ package io.whence.log.preload;
  *
  * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  *
- * @param settled whether the initial preload has finished
+ * @param initialLoadFinished whether the initial preload has finished
  * @param loadedCount the segments with a timeline in memory, including active ones
  * @param lookupOnlyCount the loaded segments whose timeline is reduced to the data for timestamp
  *     lookups, because the complete one exceeds the memory budget
@@ -14,7 +14,7 @@ package io.whence.log.preload;
  * @param failedCount the unloaded segments that are unreadable
  */
 public record PreloadStatus(
-    boolean settled,
+    boolean initialLoadFinished,
     int loadedCount,
     int lookupOnlyCount,
     int unloadedCount,

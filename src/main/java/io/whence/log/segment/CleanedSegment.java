@@ -56,7 +56,8 @@ public final class CleanedSegment {
    * @param isLast whether the segment is the last of its group. Its last batch is then kept, even
    *     if empty, so that recovery sees no offset gap before the next segment.
    */
-  void addKept(SegmentSurvey survey, boolean isLast, Cancellation cancellation) throws IOException {
+  void appendRetainedRecords(SegmentSurvey survey, boolean isLast, Cancellation cancellation)
+      throws IOException {
     SealedBatches batches = new SealedBatches(survey.segment().view(), cancellation);
     int firstRecordIndex = 0;
     while (batches.next()) {
@@ -69,7 +70,7 @@ public final class CleanedSegment {
         int firstOfBatch = firstRecordIndex;
         add(filter.filter(batch, i -> !survey.dropped().get(firstOfBatch + i)));
       } else if (isLast && batches.isLast()) {
-        add(BatchFilter.emptied(batch));
+        add(BatchFilter.emptyCopy(batch));
       }
       firstRecordIndex += count;
     }
@@ -140,7 +141,7 @@ public final class CleanedSegment {
   }
 
   void discard() throws IOException {
-    file.retire();
+    file.closePermanently();
     Files.deleteIfExists(file.path());
   }
 

@@ -51,7 +51,7 @@ public final class CompactionGroup {
   }
 
   /** Returns whether there are records to remove or segments to merge. */
-  public boolean isDue() {
+  public boolean needsRewrite() {
     return droppedCount > 0 || surveys.size() > 1;
   }
 

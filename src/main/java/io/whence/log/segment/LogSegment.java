@@ -63,7 +63,7 @@ public final class LogSegment {
   /** Set if a write failed and may have left a partial batch after the last complete batch. */
   private boolean mayHavePartialBatch;
 
-  private boolean settled;
+  private boolean closedForAppends;
 
   /**
    * Describes the index files that have been written for the segment.
@@ -134,7 +134,7 @@ public final class LogSegment {
 
   private static void discard(SegmentFile file, IOException cause) {
     try {
-      file.retire();
+      file.closePermanently();
       Files.deleteIfExists(file.path());
     } catch (IOException e) {
       cause.addSuppressed(
@@ -205,8 +205,8 @@ public final class LogSegment {
    * Marks the segment as closed for appends. Its timeline is converted to a compact form and may be
    * evicted from memory from now on.
    */
-  public void settle() {
-    settled = true;
+  public void closeForAppends() {
+    closedForAppends = true;
     if (builder != null) {
       SegmentView current = view();
       view =
@@ -217,8 +217,8 @@ public final class LogSegment {
   }
 
   /** Returns whether the segment is closed for appends. */
-  public boolean isSettled() {
-    return settled;
+  public boolean isClosedForAppends() {
+    return closedForAppends;
   }
 
   public int bytesSinceCheckpoint() {
@@ -324,7 +324,7 @@ public final class LogSegment {
    */
   public void writeCheckpoint() throws IOException {
     SegmentIndex index = view().index();
-    if (!index.isWhole()) {
+    if (!index.isIntact()) {
       checkpoint = new Checkpoint(index.sizeBytes(), Optional.empty(), false, timelineStart);
       return;
     }
@@ -406,7 +406,7 @@ public final class LogSegment {
     }
     deleteIndexes(directory, baseOffset());
     return () -> {
-      file.retire();
+      file.closePermanently();
       Files.deleteIfExists(log);
       if (blocks instanceof StoredBlocks stored) {
         stored.delete();
@@ -415,10 +415,10 @@ public final class LogSegment {
   }
 
   /** Closes the segment's files permanently. Later reads and writes fail. */
-  public void retire() throws IOException {
+  public void closePermanently() throws IOException {
     if (view != null && view.index().blocks() instanceof StoredBlocks stored) {
       stored.files().disableWrites();
     }
-    file.retire();
+    file.closePermanently();
   }
 }

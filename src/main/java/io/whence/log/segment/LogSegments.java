@@ -62,7 +62,7 @@ public abstract class LogSegments {
   public void replace(List<LogSegment> run, LogSegment replacement) {
     int from = segments.indexOf(run.get(0));
     segments.subList(from, from + run.size()).clear();
-    replacement.settle();
+    replacement.closeForAppends();
     segments.add(from, replacement);
     invalidateTable();
   }
@@ -87,11 +87,11 @@ public abstract class LogSegments {
   }
 
   /** Closes all files permanently, even if closing one of them fails. */
-  public final void retire() throws IOException {
+  public final void closePermanently() throws IOException {
     IOException failure = null;
     for (LogSegment segment : segments) {
       try {
-        segment.retire();
+        segment.closePermanently();
       } catch (IOException e) {
         failure = failure == null ? e : failure;
       }

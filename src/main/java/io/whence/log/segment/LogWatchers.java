@@ -81,7 +81,7 @@ public final class LogWatchers {
    * Causes listeners to be notified again for records from {@code fromOffset} on. Call this when
    * those offsets were truncated or have just become visible to some readers.
    */
-  public void forget(long fromOffset) {
+  public void renotifyFrom(long fromOffset) {
     notifiedOffset = Math.min(notifiedOffset, fromOffset);
   }
 

@@ -42,7 +42,7 @@ final class SealedBatches {
     position = end;
     Optional<BatchFault> fault = window.moveTo(position, previousLastOffset);
     if (fault.isPresent()) {
-      throw damaged(fault.get().expected(), fault.get().found());
+      throw reportCorruption(fault.get().expected(), fault.get().found());
     }
     previousLastOffset = window.batch().lastOffset();
     end += window.batch().sizeInBytes();
@@ -58,10 +58,10 @@ final class SealedBatches {
     return end == window.size();
   }
 
-  WhenceException damaged(String expected, String found) {
+  WhenceException reportCorruption(String expected, String found) {
     view.file().reportCorruption(position, expected, found);
     OffsetRange range = new OffsetRange(view.index().baseOffset(), view.index().nextOffset());
     String path = view.file().path().toString();
-    return new Damage(range, path, position, expected, found).asFailure();
+    return new Damage(range, path, position, expected, found).toException();
   }
 }

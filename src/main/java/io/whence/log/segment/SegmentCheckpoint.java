@@ -157,7 +157,7 @@ final class SegmentCheckpoint {
   private Optional<BlockIndexFile.Contents> readBlocks() {
     return blockIndexFile
         .read()
-        .filter(contents -> contents.index().isWhole())
+        .filter(contents -> contents.index().isIntact())
         .filter(contents -> matchesLogFile(contents.index(), summaryOf(contents)));
   }
 

@@ -84,11 +84,11 @@ public final class SegmentCleaner {
   }
 
   private static long rewrite(CompactionGroup group, Rewriter rewriter) throws IOException {
-    return group.isDue() ? rewriter.rewrite(group) : 0;
+    return group.needsRewrite() ? rewriter.rewrite(group) : 0;
   }
 
   /** Fails if an earlier swap is waiting for recovery. */
-  public void requireFinished() throws IOException {
+  public void requireNoUnfinishedSwap() throws IOException {
     if (hasUnfinishedSwap) {
       throw new IOException(
           context.partition()
@@ -107,7 +107,7 @@ public final class SegmentCleaner {
     try {
       int last = group.surveys().size() - 1;
       for (int i = 0; i <= last; i++) {
-        cleaned.addKept(group.surveys().get(i), i == last, cancellation);
+        cleaned.appendRetainedRecords(group.surveys().get(i), i == last, cancellation);
       }
       cleaned.finish();
     } catch (IOException | RuntimeException e) {

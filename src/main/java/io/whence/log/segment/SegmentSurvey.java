@@ -37,7 +37,8 @@ public record SegmentSurvey(LogSegment segment, BitSet dropped, long keptBytes) 
         records.reset(batch, cancellation);
         keptBytes += markDropped(batch, records, keeper, firstRecordIndex, dropped);
       } catch (InvalidBatchException e) {
-        throw batches.damaged("records matching the header", String.valueOf(e.getMessage()));
+        throw batches.reportCorruption(
+            "records matching the header", String.valueOf(e.getMessage()));
       } finally {
         records.release();
       }

@@ -99,7 +99,7 @@ public final class AccessControl {
         .orElseThrow(
             () ->
                 new CallAccess(request, Principal.ANONYMOUS, null, audit)
-                    .denied(
+                    .auditDenial(
                         WhenceException.of(
                             ErrorReason.UNAUTHENTICATED,
                             "the peer service accepts only current members of the same cluster and source")));
@@ -118,7 +118,7 @@ public final class AccessControl {
     return CompletableFuture.failedFuture(
         cause instanceof WhenceException whenceError
                 && whenceError.reason() == ErrorReason.UNAUTHENTICATED
-            ? new CallAccess(request, Principal.ANONYMOUS, null, audit).denied(whenceError)
+            ? new CallAccess(request, Principal.ANONYMOUS, null, audit).auditDenial(whenceError)
             : failure);
   }
 
@@ -128,16 +128,16 @@ public final class AccessControl {
       return access;
     }
     throw access.isAnonymous()
-        ? access.denied(
+        ? access.auditDenial(
             WhenceException.of(
                 ErrorReason.UNAUTHENTICATED,
                 "this call requires a bearer token or a client certificate"))
-        : access.lacks("any resource");
+        : access.permissionDenied("any resource");
   }
 
   private void checkReadOnly(AccessRequest request, CallAccess access) {
     if (readOnly && request.kind() == AccessRequest.Kind.MUTATION) {
-      throw access.denied(
+      throw access.auditDenial(
           WhenceException.of(
               ErrorReason.ACCESS_DENIED,
               "this server is read-only; send changes to a server without --read-only"));

@@ -88,7 +88,7 @@ public final class CallAccess {
       }
     }
     if (visible.isEmpty() && isRestricted()) {
-      throw lacks("any source of this server");
+      throw permissionDenied("any source of this server");
     }
     return new SourceCatalog(visible);
   }
@@ -121,7 +121,7 @@ public final class CallAccess {
    */
   public void requireNoHiddenOffsets(String source, String group) {
     if (partlyHiddenGroups.contains(Resource.group(source, group))) {
-      throw lacks("some topics of " + describe(Resource.group(source, group)));
+      throw permissionDenied("some topics of " + describe(Resource.group(source, group)));
     }
   }
 
@@ -169,8 +169,8 @@ public final class CallAccess {
     return Principal.ANONYMOUS.equals(principal);
   }
 
-  public boolean showsAll(Resource.Type type, String source) {
-    return entitlements == null || entitlements.grants().showsAll(type, source);
+  public boolean canSeeAll(Resource.Type type, String source) {
+    return entitlements == null || entitlements.grants().allowsLookupOnAll(type, source);
   }
 
   /**
@@ -179,7 +179,7 @@ public final class CallAccess {
    */
   List<String> redact(String source, List<String> warnings) {
     return warnings.isEmpty()
-            || (showsAll(Resource.Type.TOPIC, source) && showsAll(Resource.Type.GROUP, source))
+            || (canSeeAll(Resource.Type.TOPIC, source) && canSeeAll(Resource.Type.GROUP, source))
         ? warnings
         : List.of(
             "results may be incomplete; the details require 'lookup' on all topics and groups");
@@ -197,7 +197,7 @@ public final class CallAccess {
       return denials.computeIfAbsent(
           new Check(permission, resource),
           key ->
-              lacks(
+              permissionDenied(
                   permission,
                   describe(resource),
                   "source",
@@ -211,12 +211,12 @@ public final class CallAccess {
     return null;
   }
 
-  WhenceException lacks(String target) {
-    return lacks(request.permission(), target);
+  WhenceException permissionDenied(String target) {
+    return permissionDenied(request.permission(), target);
   }
 
-  WhenceException lacks(Permission permission, String target, String... metadata) {
-    return denied(
+  WhenceException permissionDenied(Permission permission, String target, String... metadata) {
+    return auditDenial(
         WhenceException.of(
             ErrorReason.ACCESS_DENIED,
             denialMessage(permission, target),
@@ -236,7 +236,7 @@ public final class CallAccess {
   }
 
   /** Audits a denial and returns it. */
-  WhenceException denied(WhenceException error) {
+  WhenceException auditDenial(WhenceException error) {
     log.writeDenial(
         principalName(),
         () -> {

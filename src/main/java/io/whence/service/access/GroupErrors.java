@@ -60,7 +60,7 @@ record GroupErrors(String source, CallAccess access) {
     CompletionStage<Void> durable = redact(reply.durable());
     return reply.hasResults()
         ? new CommitReply(results(reply), reply.replayed(), durable)
-        : CommitReply.later(durable.thenApply(done -> results(reply)), reply::replayed);
+        : CommitReply.deferred(durable.thenApply(done -> results(reply)), reply::replayed);
   }
 
   private List<CommitResult> results(CommitReply reply) {
@@ -76,6 +76,6 @@ record GroupErrors(String source, CallAccess access) {
   }
 
   private boolean hidesTopics() {
-    return !access.showsAll(Resource.Type.TOPIC, source);
+    return !access.canSeeAll(Resource.Type.TOPIC, source);
   }
 }

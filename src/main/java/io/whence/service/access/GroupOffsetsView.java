@@ -89,7 +89,7 @@ final class GroupOffsetsView implements GroupOffsets {
   @Override
   public Uni<DescribedGroups> describe(Collection<String> groups, BrokerWait wait) {
     return offsets
-        .describe(groups.stream().filter(this::showsGroup).toList(), wait)
+        .describe(groups.stream().filter(this::isGroupVisible).toList(), wait)
         .map(
             described ->
                 name -> {
@@ -106,20 +106,20 @@ final class GroupOffsetsView implements GroupOffsets {
   @Override
   public Uni<FetchedGroups> fetch(Collection<String> groups, BrokerWait wait) {
     return offsets
-        .fetch(groups.stream().filter(this::showsGroup).toList(), wait)
+        .fetch(groups.stream().filter(this::isGroupVisible).toList(), wait)
         .map(this::restrict);
   }
 
   @Override
   public Uni<FetchedShareGroups> fetchShareGroups(Collection<String> groups, BrokerWait wait) {
     return offsets
-        .fetchShareGroups(groups.stream().filter(this::showsGroup).toList(), wait)
+        .fetchShareGroups(groups.stream().filter(this::isGroupVisible).toList(), wait)
         .map(
             fetched ->
                 name -> {
                   access.require(Permission.LOOKUP, Resource.group(source, name));
                   return fetched.offsets(name).stream()
-                      .filter(offset -> showsTopic(offset.partition().topic()))
+                      .filter(offset -> isTopicVisible(offset.partition().topic()))
                       .toList();
                 });
   }
@@ -140,7 +140,7 @@ final class GroupOffsetsView implements GroupOffsets {
 
   @Override
   public GroupsRead groups(Predicate<String> wanted) {
-    GroupsRead read = offsets.groups(wanted.and(this::showsGroup));
+    GroupsRead read = offsets.groups(wanted.and(this::isGroupVisible));
     return new GroupsRead(
         visible(read.groups()), read.failures().stream().map(errors::redact).toList());
   }
@@ -188,7 +188,7 @@ final class GroupOffsetsView implements GroupOffsets {
                 .filter(entry -> !denied.containsKey(entry.partition()))
                 .toList());
     CommitReply reply = errors.redact(audit.commit(allowed, offsets.commit(allowed, cancellation)));
-    return CommitReply.later(
+    return CommitReply.deferred(
         reply.durable().thenApply(done -> merge(request, denied, reply.results().iterator())),
         reply::replayed);
   }
@@ -270,18 +270,20 @@ final class GroupOffsetsView implements GroupOffsets {
 
   private Collection<Group> visible(Collection<Group> groups) {
     return groups.stream()
-        .filter(group -> showsGroup(group.name()))
+        .filter(group -> isGroupVisible(group.name()))
         .flatMap(group -> withoutHiddenTopics(group).stream())
         .toList();
   }
 
   private Optional<Group> withoutHiddenTopics(Group group) {
-    if (group.topics().stream().allMatch(this::showsTopic)) {
+    if (group.topics().stream().allMatch(this::isTopicVisible)) {
       return Optional.of(group);
     }
     access.markOffsetsHidden(source, group.name());
     List<TopicPartition> hidden =
-        group.partitions().stream().filter(partition -> !showsTopic(partition.topic())).toList();
+        group.partitions().stream()
+            .filter(partition -> !isTopicVisible(partition.topic()))
+            .toList();
     return Optional.of(group.without(hidden)).filter(visibleGroup -> !visibleGroup.isEmpty());
   }
 
@@ -289,17 +291,19 @@ final class GroupOffsetsView implements GroupOffsets {
     List<Membership.Member> members = new ArrayList<>();
     for (Membership.Member member : membership.members()) {
       List<TopicPartition> visible =
-          member.assignment().stream().filter(partition -> showsTopic(partition.topic())).toList();
+          member.assignment().stream()
+              .filter(partition -> isTopicVisible(partition.topic()))
+              .toList();
       members.add(new Membership.Member(member.id(), member.clientId(), member.host(), visible));
     }
     return new Membership(membership.kind(), membership.state(), members);
   }
 
-  private boolean showsGroup(String group) {
+  private boolean isGroupVisible(String group) {
     return access.allows(Permission.LOOKUP, Resource.group(source, group));
   }
 
-  private boolean showsTopic(String topic) {
+  private boolean isTopicVisible(String topic) {
     return access.allows(Permission.LOOKUP, Resource.topic(source, topic));
   }
 }

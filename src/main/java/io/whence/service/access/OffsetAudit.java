@@ -45,7 +45,7 @@ record OffsetAudit(String source, CallAccess access) {
                 });
     return reply.hasResults()
         ? new CommitReply(reply.results(), reply.replayed(), audited)
-        : CommitReply.later(audited.thenApply(done -> reply.results()), reply::replayed);
+        : CommitReply.deferred(audited.thenApply(done -> reply.results()), reply::replayed);
   }
 
   private static boolean mayReset(CommitRequest request) {

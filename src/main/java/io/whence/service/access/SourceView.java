@@ -91,7 +91,7 @@ final class SourceView implements LogSource {
   @Override
   public SourceHealth health() {
     SourceHealth health = source.health();
-    return access.showsAll(Resource.Type.TOPIC, name())
+    return access.canSeeAll(Resource.Type.TOPIC, name())
         ? health
         : SourceHealth.of(health.state(), "");
   }
@@ -305,9 +305,10 @@ final class SourceView implements LogSource {
   private void requireRecords(String topic) {
     access.require(Permission.READ_RECORDS, resource(topic));
     if (topic.equals(OffsetsTopic.NAME)
-        && !(access.showsAll(Resource.Type.GROUP, name())
-            && access.showsAll(Resource.Type.TOPIC, name()))) {
-      throw access.lacks(Permission.LOOKUP, "some of the groups or topics stored in " + topic);
+        && !(access.canSeeAll(Resource.Type.GROUP, name())
+            && access.canSeeAll(Resource.Type.TOPIC, name()))) {
+      throw access.permissionDenied(
+          Permission.LOOKUP, "some of the groups or topics stored in " + topic);
     }
   }
 }

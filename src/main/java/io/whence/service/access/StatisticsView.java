@@ -19,7 +19,7 @@ record StatisticsView(String source, KafkaStatistics statistics, CallAccess acce
    */
   @Override
   public Map<DownloadPurpose, Long> lastDayBytes() {
-    return access.showsAll(Resource.Type.TOPIC, source) ? statistics.lastDayBytes() : Map.of();
+    return access.canSeeAll(Resource.Type.TOPIC, source) ? statistics.lastDayBytes() : Map.of();
   }
 
   @Override

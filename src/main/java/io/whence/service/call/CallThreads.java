@@ -19,7 +19,7 @@ public record CallThreads(
   void submit(WorkerPool pool, RequestContext context, Runnable task) {
     Connection connection = context.caller().connection();
     if (workers.expectedWaitNanos(pool, connection) > Math.max(0, context.remainingNanos())) {
-      throw new Overload.Rejection(Overload.TOO_LATE);
+      throw new Overload.Rejection(Overload.QUEUE_TIME_EXCEEDS_DEADLINE);
     }
     resume(pool, context, task);
   }

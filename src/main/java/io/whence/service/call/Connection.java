@@ -12,7 +12,7 @@ public final class Connection {
   private final AtomicLong serverUnreadBytes;
   private final AtomicLong serverHeldBytes;
   private final UnreadResponses unread;
-  private final RequestMemoryQuota held;
+  private final RequestMemoryQuota requestMemory;
   private final AtomicInteger callsInFlight = new AtomicInteger();
   private final AtomicInteger watches = new AtomicInteger();
   private final AtomicInteger watchedPartitions = new AtomicInteger();
@@ -27,7 +27,7 @@ public final class Connection {
     this.serverUnreadBytes = serverUnreadBytes;
     this.serverHeldBytes = serverHeldBytes;
     unread = new UnreadResponses(serverUnreadBytes);
-    held = new RequestMemoryQuota(serverHeldBytes);
+    requestMemory = new RequestMemoryQuota(serverHeldBytes);
   }
 
   /** Returns a new connection that shares this connection's server-wide counters. */
@@ -39,8 +39,8 @@ public final class Connection {
     return unread;
   }
 
-  public RequestMemoryQuota held() {
-    return held;
+  public RequestMemoryQuota requestMemory() {
+    return requestMemory;
   }
 
   public AtomicInteger callsInFlight() {

@@ -49,7 +49,7 @@ final class PendingTask {
   static <R> PendingTask start(
       SlicedTask<R> task, RequestContext context, UniEmitter<? super R> emitter, EventLoop loop) {
     PendingTask pending = new PendingTask(new Payload<>(task, emitter), context);
-    Optional<String> rejection = pending.owner().held().enter(pending.bytes);
+    Optional<String> rejection = pending.owner().requestMemory().enter(pending.bytes);
     if (rejection.isPresent()) {
       task.reset();
       throw new Overload.Rejection(rejection.get());
@@ -161,7 +161,7 @@ final class PendingTask {
     stopListening.run();
     stopTimer.run();
     release();
-    owner().held().leave(bytes);
+    owner().requestMemory().leave(bytes);
     if (failure == null) {
       ended.complete();
     } else {

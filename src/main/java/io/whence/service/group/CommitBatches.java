@@ -59,7 +59,7 @@ final class CommitBatches {
     if (count > limits.partitions()) {
       throw BadRequests.tooMany(entries, count, limits.partitions(), "entries");
     }
-    GroupChecks.requireShort(
+    GroupChecks.requireMaxLength(
         request.getRequestId(), MAX_REQUEST_ID_CHARS, FieldPath.of("request_id"));
     GroupChecks.requireWriter(request.getWriter());
     CommitBatches batches = new CommitBatches(request);
@@ -124,7 +124,7 @@ final class CommitBatches {
       throw BadRequests.missing(
           path(index, "group"), "specify a group on the entry or on the request");
     }
-    GroupChecks.requireShort(group, MAX_GROUP_CHARS, field);
+    GroupChecks.requireMaxLength(group, MAX_GROUP_CHARS, field);
   }
 
   private static void check(int index, io.whence.v1.CommitEntry entry) {
@@ -208,7 +208,7 @@ final class CommitBatches {
 
   private RuntimeException duplicate(int index, Batch batch, TopicPartition partition) {
     int first = 0;
-    while (batchOfEntry[first] != batch.number || !isOf(first, partition)) {
+    while (batchOfEntry[first] != batch.number || !entryHasPartition(first, partition)) {
       first++;
     }
     return BadRequests.invalid(
@@ -223,7 +223,7 @@ final class CommitBatches {
             + "]; specify each partition once per group");
   }
 
-  private boolean isOf(int index, TopicPartition partition) {
+  private boolean entryHasPartition(int index, TopicPartition partition) {
     io.whence.v1.CommitEntry entry = request.getEntries(index);
     return entry.getPartition() == partition.partition()
         && entry.getTopic().equals(partition.topic());

@@ -146,7 +146,7 @@ public final class CommitHandler {
   }
 
   private GroupCommitResult rejected(CommitBatches.Batch batch, Throwable failure) {
-    WhenceException rejection = known(batch, failure);
+    WhenceException rejection = toClientError(batch, failure);
     Optional<Group> current =
         SKIP_READ_BACK.contains(rejection.reason()) ? Optional.empty() : readBack(batch.group());
     return GroupCommitResult.rejected(batch.entries(), current, rejection);
@@ -166,7 +166,7 @@ public final class CommitHandler {
     }
   }
 
-  private WhenceException known(CommitBatches.Batch batch, Throwable failure) {
+  private WhenceException toClientError(CommitBatches.Batch batch, Throwable failure) {
     Throwable cause = Failures.unwrap(failure);
     if (cause instanceof WhenceException whenceError) {
       return whenceError;

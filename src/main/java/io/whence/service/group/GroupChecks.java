@@ -75,11 +75,11 @@ final class GroupChecks {
   }
 
   static void requireWriter(String writer) {
-    requireShort(writer, MAX_WRITER_CHARS, FieldPath.of("writer"));
+    requireMaxLength(writer, MAX_WRITER_CHARS, FieldPath.of("writer"));
   }
 
   /** Rejects text that is longer than {@code limit} UTF-16 code units. */
-  static void requireShort(String text, int limit, FieldPath field) {
+  static void requireMaxLength(String text, int limit, FieldPath field) {
     if (text.length() > limit) {
       throw BadRequests.invalid(
           field, text, "has " + text.length() + " characters; at most " + limit + " are allowed");

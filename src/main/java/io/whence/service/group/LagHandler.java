@@ -133,7 +133,7 @@ public final class LagHandler {
       return query.getGroup();
     }
 
-    boolean coversWhole(String topic) {
+    boolean coversAllPartitions(String topic) {
       return query.getTopicsCount() == 0
           || query.getTopicsList().stream()
               .anyMatch(named -> named.getTopic().equals(topic) && named.getPartitionsCount() == 0);
@@ -284,7 +284,7 @@ public final class LagHandler {
      * topics that the caller may not access.
      */
     private void addHistory(Selection selected, String topic, LagSum sum, GroupLag.Builder result) {
-      if (selected.coversWhole(topic)) {
+      if (selected.coversAllPartitions(topic)) {
         measurement.addToHistory(selected.name(), topic, sum);
       }
       if (request.getIncludeHistory()

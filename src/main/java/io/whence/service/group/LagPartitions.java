@@ -102,7 +102,7 @@ final class LagPartitions {
   private int partitionCount(String topic) {
     try {
       int count = logs.info(topic).partitionCount();
-      logs.topic(topic).requireList();
+      logs.topic(topic).requireFreshPartitionList();
       return count;
     } catch (WhenceException e) {
       if (e.reason() == ErrorReason.UNKNOWN_TOPIC || e.reason() == ErrorReason.ACCESS_DENIED) {

@@ -53,7 +53,7 @@ final class MirrorTopics {
   }
 
   private static void validate(ResetToSourceGroup request, Group group) {
-    GroupChecks.requireShort(
+    GroupChecks.requireMaxLength(
         request.getTopicPrefix(), TopicName.MAX_LENGTH, TARGET.child("topic_prefix"));
     Set<String> committed = Set.copyOf(group.topics());
     request
@@ -71,7 +71,7 @@ final class MirrorTopics {
               if (mirror.isEmpty()) {
                 throw BadRequests.missing(NAMES, "specify the mirror of topic '" + topic + "'");
               }
-              GroupChecks.requireShort(mirror, TopicName.MAX_LENGTH, NAMES);
+              GroupChecks.requireMaxLength(mirror, TopicName.MAX_LENGTH, NAMES);
             });
   }
 }

@@ -19,7 +19,7 @@ final class PlanAccess {
     List<String> topics =
         reset.partitions().stream().map(TopicPartition::topic).distinct().toList();
     access.requireOffsets(source, reset.group().name(), topics.stream());
-    if (!reset.named()) {
+    if (!reset.explicitPartitions()) {
       access.requireNoHiddenOffsets(source, reset.group().name());
       if (reset.target() instanceof ResetTarget.OfGroup origin) {
         access.requireNoHiddenOffsets(source, origin.group().name());
@@ -28,7 +28,8 @@ final class PlanAccess {
     // When copying from another source, fail the plan if the caller may not see one of the group's
     // topics there. Otherwise that topic would be skipped as if the group had no offsets for it.
     if (reset.target() instanceof ResetTarget.OfSourceGroup origin
-        && (!reset.named() || !Set.copyOf(origin.group().topics()).containsAll(topics))) {
+        && (!reset.explicitPartitions()
+            || !Set.copyOf(origin.group().topics()).containsAll(topics))) {
       access.requireNoHiddenOffsets(origin.source().name(), origin.group().name());
     }
   }

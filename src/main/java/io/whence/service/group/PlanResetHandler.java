@@ -65,7 +65,7 @@ public final class PlanResetHandler {
                           new ResetRequest(
                               group,
                               ResetPartitions.of(request, target, group, source, scope.limits()),
-                              ResetPartitions.areNamed(request, target),
+                              ResetPartitions.areExplicit(request, target),
                               target,
                               isolation))
                   .chain(
@@ -124,17 +124,17 @@ public final class PlanResetHandler {
             source,
             limits,
             scope.brokerWait(),
-            (partition, fault) -> internal(scope, partition, fault),
+            (partition, fault) -> reportInternalError(scope, partition, fault),
             PeerReplicas.pinned(scope.peers()))
         .invoke(planned -> report(planned, scope))
-        .map(planned -> plans.keep(source.name(), reset.group().name(), planned, wholeTopics))
+        .map(planned -> plans.store(source.name(), reset.group().name(), planned, wholeTopics))
         .call(
             new SharedPlans(plans, scope.groupOffsets(source).sharedState(), scope.brokerWait())
                 ::publish)
         .map(plan -> response(plan, reset.target(), source, scope));
   }
 
-  private static WhenceException internal(
+  private static WhenceException reportInternalError(
       CallScope scope, TopicPartition partition, RuntimeException fault) {
     var unused = PartitionGuard.error(scope, partition.topic(), partition.partition(), fault);
     return CallErrors.internal();

@@ -46,7 +46,7 @@ final class ResetPartitions {
   }
 
   /** Returns whether the request lists topics or partitions explicitly. */
-  static boolean areNamed(PlanResetRequest request, ResetTarget target) {
+  static boolean areExplicit(PlanResetRequest request, ResetTarget target) {
     return request.getTopicsCount() > 0 || target instanceof ResetTarget.Offsets;
   }
 

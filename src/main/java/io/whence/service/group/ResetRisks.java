@@ -47,7 +47,7 @@ final class ResetRisks {
    * topics.
    */
   private static List<String> omissions(ResetRequest reset, LogSource source) {
-    if (reset.named()) {
+    if (reset.explicitPartitions()) {
       return List.of();
     }
     List<String> internal = new ArrayList<>();
@@ -102,7 +102,7 @@ final class ResetRisks {
     PlanResetResponse.Builder plan = PlanResetResponse.newBuilder();
     Membership membership;
     try {
-      membership = described.membership(group.name()).orElseGet(() -> stored(group));
+      membership = described.membership(group.name()).orElseGet(() -> membershipFromOffsets(group));
     } catch (WhenceException e) {
       return plan.addWarnings("could not check the group's members and state: " + e.getMessage());
     }
@@ -127,7 +127,7 @@ final class ResetRisks {
    * Returns the membership for a source without a coordinator, where a group has no members and
    * exists only if it has offsets.
    */
-  private static Membership stored(Group group) {
+  private static Membership membershipFromOffsets(Group group) {
     return group.isEmpty()
         ? Membership.ABSENT
         : new Membership(group.state().kind(), Membership.State.EMPTY, List.of());

@@ -152,13 +152,14 @@ public final class OffsetHandler {
           () -> answers(index, query, results),
           error -> {
             tally.failed(PositionKind.POSITION_KIND_UNSPECIFIED);
-            return start(index, query).setError(error).build();
+            return resultBuilder(index, query).setError(error).build();
           });
     }
 
     private OffsetQueryResult answers(int index, OffsetQuery query, Results results) {
       OffsetQueryResult.Builder result =
-          start(index, query).setBounds(Protos.bounds(results.bounds().of(partition(query))));
+          resultBuilder(index, query)
+              .setBounds(Protos.bounds(results.bounds().of(partition(query))));
       for (long offset : query.getOffsetsList()) {
         OffsetAnswer answer = answer(results, query, offset);
         tally.count(
@@ -184,7 +185,7 @@ public final class OffsetHandler {
 
     private OffsetAnswer resolve(Lookup lookup, PartitionAccess log) {
       OffsetAnswer.Builder answer =
-          found(lookup.offset(), log.view().offset(resolver, lookup.offset()))
+          toAnswer(lookup.offset(), log.view().offset(resolver, lookup.offset()))
               .setStalenessMs(log.stalenessMs());
       Protos.setAge(log.compactionCheckAgeMs(), answer::setCompactionCheckAgeMs);
       return answer.build();
@@ -194,7 +195,7 @@ public final class OffsetHandler {
       return new TopicPartition(query.getTopic(), query.getPartition());
     }
 
-    private OffsetAnswer.Builder found(long offset, OffsetResolution resolution) {
+    private OffsetAnswer.Builder toAnswer(long offset, OffsetResolution resolution) {
       OffsetAnswer.Builder answer =
           OffsetAnswer.newBuilder()
               .setOffset(offset)
@@ -211,7 +212,7 @@ public final class OffsetHandler {
       return answer;
     }
 
-    private static OffsetQueryResult.Builder start(int index, OffsetQuery query) {
+    private static OffsetQueryResult.Builder resultBuilder(int index, OffsetQuery query) {
       return OffsetQueryResult.newBuilder()
           .setQueryIndex(index)
           .setTopic(query.getTopic())

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class RowBatch {
   private final PartitionResolver resolver;
   private final PartitionReads reads;
-  private final Workspace space;
+  private final Workspace workspace;
   private final TimestampResults results;
   private final IsolationLevel isolation;
   private final boolean distinct;
@@ -49,7 +49,7 @@ final class RowBatch {
       boolean distinct) {
     this.resolver = resolver;
     this.reads = reads;
-    this.space = workspace;
+    this.workspace = workspace;
     this.results = workspace.results();
     this.isolation = isolation;
     this.distinct = distinct;
@@ -75,7 +75,7 @@ final class RowBatch {
   }
 
   private void resolve(QueryRows query, int first, int count, @Nullable TimestampRouter router) {
-    SearchBatch batch = space.batch();
+    SearchBatch batch = workspace.batch();
     Position position = query.target().position();
     long maxFreshMs = reads.maxFreshMs(position);
     TopicReads topic = query.topic();
@@ -113,7 +113,7 @@ final class RowBatch {
    * {@link TimestampResults}.
    */
   @Nullable LogSnapshot snapshot(int row) {
-    return hasSnapshots && row >= start && row < end ? space.batch().log(row - start) : null;
+    return hasSnapshots && row >= start && row < end ? workspace.batch().log(row - start) : null;
   }
 
   /** Discards the batch, because its snapshots may be outdated after a confirmation. */

@@ -91,7 +91,7 @@ final class RowResolver {
     } catch (RuntimeException e) {
       if (!postpone(topic, partition)
           && (!reads.canFallBack(e) || !deferToBroker(query, partition))) {
-        fail(query, partition, row, topic.explain(e));
+        fail(query, partition, row, topic.translateFailure(e));
       }
       slice.checkNext();
     }
@@ -161,7 +161,8 @@ final class RowResolver {
   private void fail(QueryRows query, int partition, int row, RuntimeException failure) {
 
     PartitionError error =
-        PartitionGuard.errorUnlessExpired(scope, query.query().getTopic(), partition, failure);
+        PartitionGuard.errorUnlessDeadlineExceeded(
+            scope, query.query().getTopic(), partition, failure);
     results.set(row, TimestampProtos.failed(partition, error));
   }
 }

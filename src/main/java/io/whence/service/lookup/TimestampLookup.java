@@ -50,7 +50,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
    * A request with more rows than this needs tens of KiB of buffers. It yields before acquiring the
    * buffers, so that the scheduler can limit the number of concurrent large requests.
    */
-  static final int LARGE = 256;
+  static final int LARGE_REQUEST_ROWS = 256;
 
   private static final int MAX_CONFIRMED_ON_LOOP = 2_048;
 
@@ -141,7 +141,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     do {
       step = runPass(slice);
       if (step == Step.DONE) {
-        step = pass == Pass.ANTICIPATE ? endAnticipation(slice) : endResolution(slice);
+        step = pass == Pass.ANTICIPATE ? endPrediction(slice) : endResolution(slice);
       }
     } while (step == Step.DONE && writer == null);
     // Wait for a running confirmation before requesting a worker. The scheduler may reset a task
@@ -159,7 +159,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     return Step.DONE;
   }
 
-  private Step endAnticipation(TimeSlice slice) {
+  private Step endPrediction(TimeSlice slice) {
     if (reads().awaitsConfirmation()) {
       if (!mayConfirm(slice)) {
         return Step.NEEDS_IO;
@@ -207,9 +207,10 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   /** Returns false if the time slice ended before the response was complete. */
   private boolean write(TimeSlice slice) {
     if (writer == null) {
-      space().tally().clear();
-      space().encoder().begin(reads().source().name(), scope.serverTimeMs());
-      writer = new TimestampResponseWriter(space(), queries.planned(), request.getColumnar());
+      requireWorkspace().tally().clear();
+      requireWorkspace().encoder().begin(reads().source().name(), scope.serverTimeMs());
+      writer =
+          new TimestampResponseWriter(requireWorkspace(), queries.planned(), request.getColumnar());
     }
     return writer.write(scope, slice);
   }
@@ -238,7 +239,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
       return scope.brokerWait().after(awaited()).chain(this::finish);
     }
     if (router != null && router.hasPending()) {
-      return router.resolve(request, scope, space().results()).chain(this::finish);
+      return router.resolve(request, scope, requireWorkspace().results()).chain(this::finish);
     }
     return rows()
         .resolveOnBrokers(queries.lookups(reads()))
@@ -252,7 +253,8 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
    */
   private Uni<?> checkTopics() {
     MetadataCheck check = new MetadataCheck(options.maxStalenessMs(), true);
-    return PartitionLookups.open(reads().source(), options, check, queries.wholeTopics())
+    return PartitionLookups.open(
+            reads().source(), options, check, queries.topicsNeedingPartitionCount())
         .invoke(
             opened -> {
               reset();
@@ -263,8 +265,8 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
 
   @Override
   public EncodedMessage result() {
-    space().tally().report(scope, queries.partitionCount());
-    TimestampEncoder encoder = space().encoder();
+    requireWorkspace().tally().report(scope, queries.partitionCount());
+    TimestampEncoder encoder = requireWorkspace().encoder();
     if (reads().source().eventTime().isPresent()) {
       encoder.eventTimes(
           ClockFields.of(
@@ -302,16 +304,16 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
    * topic metadata must be refreshed first.
    */
   private Step prepare(TimeSlice slice) {
-    if (mustQueue(request.getQueriesCount())
+    if (mustYieldForLargeBuffers(request.getQueriesCount())
         || !queries.validate(slice)
         || !queries.countPartitions(reads(), slice)
-        || mustQueue(queries.partitionCount())) {
+        || mustYieldForLargeBuffers(queries.partitionCount())) {
       return Step.YIELD;
     }
-    if (queries.needsListCheck() && !topicsChecked) {
+    if (queries.needsPartitionListRefresh() && !topicsChecked) {
       return Step.NEEDS_IO;
     }
-    if (queries.partitionCount() > LARGE) {
+    if (queries.partitionCount() > LARGE_REQUEST_ROWS) {
       Optional<String> unread = scope.caller().connection().unread().rejection();
       if (unread.isPresent()) {
         throw Overload.error(unread.get(), 0);
@@ -319,18 +321,21 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     }
     workspace = workspaces.take();
     workspace.results().reset(queries.partitionCount());
-    reads().useTable(space().snapshots(), queries.partitionCount());
+    reads().useTable(requireWorkspace().snapshots(), queries.partitionCount());
     Cluster cluster = scope.peers().cluster(reads().source()).orElse(null);
     router = cluster == null ? null : new TimestampRouter(cluster, reads());
     IsolationLevel isolation = options.isolation();
-    batch = new RowBatch(resolver, reads(), space(), isolation, queries.areDistinct(reads()));
-    rows = new RowResolver(resolver, scope, lookups(), space().results(), isolation, batch);
+    batch =
+        new RowBatch(
+            resolver, reads(), requireWorkspace(), isolation, queries.areDistinct(reads()));
+    rows =
+        new RowResolver(resolver, scope, lookups(), requireWorkspace().results(), isolation, batch);
     beginPass(reads().usesBrokers() ? Pass.ANTICIPATE : Pass.RESOLVE);
     return Step.DONE;
   }
 
-  private boolean mustQueue(int size) {
-    boolean queue = size > LARGE && !mayUseLargeBuffers;
+  private boolean mustYieldForLargeBuffers(int size) {
+    boolean queue = size > LARGE_REQUEST_ROWS && !mayUseLargeBuffers;
     mayUseLargeBuffers |= queue;
     return queue;
   }
@@ -348,14 +353,14 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
       return Step.YIELD;
     }
     return switch (pass) {
-      case ANTICIPATE -> anticipate(query, slice);
+      case ANTICIPATE -> predictConfirmations(query, slice);
       case RESOLVE -> resolve(query, slice);
       case REPEAT -> repeat(query, slice);
     };
   }
 
-  private Step anticipate(QueryRows query, TimeSlice slice) {
-    int[] local = space().partitions();
+  private Step predictConfirmations(QueryRows query, TimeSlice slice) {
+    int[] local = requireWorkspace().partitions();
     while (nextIndex < query.count()) {
       int count = 0;
       for (int end = Math.min(query.count(), nextIndex + local.length);
@@ -364,7 +369,9 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
         local[count] = query.partition(nextIndex);
         count += router != null && router.forwards(query, local[count]) ? 0 : 1;
       }
-      query.topic().anticipate(local, count, query.target().position(), options.isolation());
+      query
+          .topic()
+          .deferIfConfirmationLikely(local, count, query.target().position(), options.isolation());
       if (nextIndex < query.count()) {
         slice.checkNext();
         if (scope.shouldYield(slice)) {
@@ -396,14 +403,14 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   /** Returns false if the next row needs a worker. */
   private boolean resolveRow(QueryRows query, TimeSlice slice) {
     int partition = query.partition(nextIndex);
-    return (router != null && router.claim(query, partition, query.firstRow() + nextIndex))
+    return (router != null && router.tryForward(query, partition, query.firstRow() + nextIndex))
         || query.topic().isOutdated(partition)
         || rows().resolve(query, nextIndex, onWorker, slice);
   }
 
   private Step repeat(QueryRows query, TimeSlice slice) {
     TopicReads topic = query.topic();
-    TimestampResults results = space().results();
+    TimestampResults results = requireWorkspace().results();
     for (; nextIndex < query.count(); nextIndex++) {
       if (scope.shouldYield(slice)) {
         return Step.YIELD;
@@ -440,13 +447,13 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     return lookups().reads();
   }
 
-  private Workspace space() {
+  private Workspace requireWorkspace() {
     return Objects.requireNonNull(workspace, "the response has not been started");
   }
 
   private void releaseWorkspace() {
     if (workspace != null) {
-      workspaces.give(workspace);
+      workspaces.release(workspace);
       workspace = null;
     }
   }

@@ -37,10 +37,10 @@ final class TimestampQueries {
   private Target[] targets = new Target[1];
   private final List<QueryRows> planned = new ArrayList<>(1);
   private int rowCount;
-  private int validated;
-  private int counted;
+  private int validatedQueries;
+  private int countedQueries;
   private boolean ascending = true;
-  private boolean needsListCheck;
+  private boolean needsPartitionListRefresh;
 
   TimestampQueries(ResolveTimestampRequest request, CallScope scope) {
     this.scope = scope;
@@ -56,18 +56,18 @@ final class TimestampQueries {
 
   /** Returns false if the slice ended before all queries were validated. */
   boolean validate(TimeSlice slice) {
-    for (; validated < queries.size(); validated++) {
+    for (; validatedQueries < queries.size(); validatedQueries++) {
       if (scope.shouldYield(slice)) {
         return false;
       }
-      TimestampQuery query = queries.get(validated);
-      FieldPath field = FieldPath.of("queries", validated);
+      TimestampQuery query = queries.get(validatedQueries);
+      FieldPath field = FieldPath.of("queries", validatedQueries);
       QueryChecks.requireTopic(query.getTopic(), field);
       requirePartitions(query, field);
-      if (validated == targets.length) {
-        targets = Arrays.copyOf(targets, Math.min(2 * validated, queries.size()));
+      if (validatedQueries == targets.length) {
+        targets = Arrays.copyOf(targets, Math.min(2 * validatedQueries, queries.size()));
       }
-      targets[validated] = Target.of(query.getPosition(), times, field.child("position"));
+      targets[validatedQueries] = Target.of(query.getPosition(), times, field.child("position"));
       if (query.getPartitionsCount() > MANY_PARTITIONS) {
         slice.checkNext();
       }
@@ -77,14 +77,14 @@ final class TimestampQueries {
 
   /** Returns false if the slice ended before all partitions were counted. */
   boolean countPartitions(PartitionReads reads, TimeSlice slice) {
-    for (; counted < queries.size(); counted++) {
+    for (; countedQueries < queries.size(); countedQueries++) {
       if (scope.shouldYield(slice)) {
         return false;
       }
-      TimestampQuery query = queries.get(counted);
+      TimestampQuery query = queries.get(countedQueries);
       TopicReads topic = reads.topic(query.getTopic());
-      budget.take(topic.cost(query.getPartitionsCount()), FieldPath.of("queries", counted));
-      needsListCheck |= usesPartitionList(query) && topic.needsListCheck();
+      budget.take(topic.cost(query.getPartitionsCount()), FieldPath.of("queries", countedQueries));
+      needsPartitionListRefresh |= usesPartitionList(query) && topic.needsPartitionListRefresh();
     }
     return true;
   }
@@ -97,12 +97,12 @@ final class TimestampQueries {
    * Returns whether a topic's cached partition list is too old and must be refreshed. Call it after
    * {@link #countPartitions}.
    */
-  boolean needsListCheck() {
-    return needsListCheck;
+  boolean needsPartitionListRefresh() {
+    return needsPartitionListRefresh;
   }
 
   /** Lists the topics whose partition count a query depends on. */
-  List<String> wholeTopics() {
+  List<String> topicsNeedingPartitionCount() {
     return queries.stream()
         .filter(TimestampQueries::usesPartitionList)
         .map(TimestampQuery::getTopic)

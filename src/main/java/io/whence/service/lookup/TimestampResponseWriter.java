@@ -14,14 +14,14 @@ final class TimestampResponseWriter {
   /** The number of partition results to encode between checks of the time slice. */
   private static final int ROWS_PER_UNIT = 8;
 
-  private final Workspace space;
+  private final Workspace workspace;
   private final List<QueryRows> queries;
   private final boolean columnar;
   private int nextQuery;
   private int nextIndex;
 
   TimestampResponseWriter(Workspace workspace, List<QueryRows> queries, boolean columnar) {
-    this.space = workspace;
+    this.workspace = workspace;
     this.queries = queries;
     this.columnar = columnar;
   }
@@ -43,9 +43,9 @@ final class TimestampResponseWriter {
       nextIndex = end;
       if (end == query.count()) {
         if (query.partitionCount().isPresent()) {
-          space.encoder().partitionListAge(query.topic().partitionListAgeMs());
+          workspace.encoder().partitionListAge(query.topic().partitionListAgeMs());
         }
-        space.encoder().endResult();
+        workspace.encoder().endResult();
         nextQuery++;
         nextIndex = 0;
       }
@@ -54,28 +54,28 @@ final class TimestampResponseWriter {
   }
 
   private void begin(QueryRows query) {
-    TimestampEncoder encoder = space.encoder();
+    TimestampEncoder encoder = workspace.encoder();
     encoder.beginResult(nextQuery, query.query().getTopic(), query.target());
     if (query.partitionCount().isPresent()) {
       encoder.partitionCount(query.partitionCount().getAsInt());
     }
     int end = query.firstRow() + query.count();
     boolean compacted =
-        space.results().setCompactionCheckAges(query.topic(), query.firstRow(), end);
+        workspace.results().setCompactionCheckAges(query.topic(), query.firstRow(), end);
     PartitionError error = query.error();
     if (error != null) {
       encoder.failedResult(error);
-      space.tally().failed(query.target().kind());
+      workspace.tally().failed(query.target().kind());
     } else if (columnar) {
-      encoder.columns(space.results(), query.firstRow(), end, query.target(), compacted);
+      encoder.columns(workspace.results(), query.firstRow(), end, query.target(), compacted);
     }
   }
 
   private void writeRows(Target target, int first, int end) {
-    TimestampResults rows = space.results();
-    space.tally().count(target.kind(), rows.outcome, rows.origin, first, end);
+    TimestampResults rows = workspace.results();
+    workspace.tally().count(target.kind(), rows.outcome, rows.origin, first, end);
     if (!columnar) {
-      TimestampEncoder encoder = space.encoder();
+      TimestampEncoder encoder = workspace.encoder();
       for (int row = first; row < end; row++) {
         encoder.answer(rows, row, target);
       }

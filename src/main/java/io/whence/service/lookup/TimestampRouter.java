@@ -52,7 +52,7 @@ final class TimestampRouter {
   }
 
   /** Queues a row for a peer and returns true, or returns false if this node must resolve it. */
-  boolean claim(QueryRows query, int partition, int row) {
+  boolean tryForward(QueryRows query, int partition, int row) {
     Partition remote = remote(query, partition);
     if (remote != null) {
       remote.rows().add(new Row(query, row));
@@ -89,7 +89,7 @@ final class TimestampRouter {
     try {
       TopicInfo topic = reads.info(query.query().getTopic());
       List<Member> replicas = cluster.replicas(topic.topicId().orElseThrow(), partition);
-      return PeerReplicas.isOnlySelf(cluster, replicas)
+      return PeerReplicas.isOnlyReplicaLocal(cluster, replicas)
           ? null
           : new Partition(topic, partition, replicas, new ArrayList<>(1));
     } catch (WhenceException e) {

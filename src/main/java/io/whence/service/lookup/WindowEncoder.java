@@ -35,7 +35,7 @@ final class WindowEncoder {
   private static final int TYPICAL_ANSWER_BYTES = 80;
 
   private final MessageBytes out = new MessageBytes();
-  private int result;
+  private int resultStart;
 
   WindowEncoder(String source, long serverTimeMs, int answers) {
     out.text(ResolveWindowResponse.SOURCE_FIELD_NUMBER, source);
@@ -51,7 +51,7 @@ final class WindowEncoder {
             .setFromMs(window.fromMs())
             .setToMs(window.toMs());
     partitionCount.ifPresent(header::setPartitionCount);
-    result = out.beginLong(ResolveWindowResponse.RESULTS_FIELD_NUMBER);
+    resultStart = out.beginLong(ResolveWindowResponse.RESULTS_FIELD_NUMBER);
     out.fields(header.build());
   }
 
@@ -158,7 +158,7 @@ final class WindowEncoder {
   }
 
   void endResult() {
-    out.endLong(result);
+    out.endLong(resultStart);
   }
 
   /** Writes the topics' event-time specs. Call it after the last result. */

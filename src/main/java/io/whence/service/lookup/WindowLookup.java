@@ -163,7 +163,8 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
     } catch (RuntimeException e) {
       encoder.failedAnswer(
           partition.partition(),
-          PartitionGuard.errorUnlessExpired(scope, partition.topic(), partition.partition(), e));
+          PartitionGuard.errorUnlessDeadlineExceeded(
+              scope, partition.topic(), partition.partition(), e));
       tally.failed(none);
     }
   }

@@ -24,7 +24,7 @@ public final class Workspaces {
   }
 
   /** Returns a workspace to the pool. */
-  public void give(Workspace workspace) {
+  public void release(Workspace workspace) {
     if (workspace.clear()) {
       int first = firstSlot();
       for (int i = 0; i < POOL_SIZE; i++) {

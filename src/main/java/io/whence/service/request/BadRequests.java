@@ -6,7 +6,7 @@ import io.whence.model.WhenceException;
 /** Creates validation errors that name the field and its value. */
 public final class BadRequests {
   /** Longer values are truncated, because clients limit trailers to 8 KiB. */
-  private static final int SHOWN_LENGTH = 100;
+  private static final int MAX_DISPLAY_LENGTH = 100;
 
   private BadRequests() {}
 
@@ -44,9 +44,9 @@ public final class BadRequests {
 
   /** Truncates client text for use in an error. */
   public static String shown(String text) {
-    return text.length() <= SHOWN_LENGTH
+    return text.length() <= MAX_DISPLAY_LENGTH
         ? text
-        : text.substring(0, SHOWN_LENGTH) + "… (" + text.length() + " characters)";
+        : text.substring(0, MAX_DISPLAY_LENGTH) + "… (" + text.length() + " characters)";
   }
 
   private static WhenceException failure(

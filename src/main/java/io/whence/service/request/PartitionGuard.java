@@ -28,12 +28,12 @@ public final class PartitionGuard {
     try {
       return work.get();
     } catch (RuntimeException e) {
-      return failed.apply(errorUnlessExpired(scope, topic, partition, e));
+      return failed.apply(errorUnlessDeadlineExceeded(scope, topic, partition, e));
     }
   }
 
   /** Like {@link #error}, but rethrows {@code DEADLINE_EXCEEDED}. */
-  public static PartitionError errorUnlessExpired(
+  public static PartitionError errorUnlessDeadlineExceeded(
       CallScope scope, String topic, int partition, RuntimeException failure) {
     if (failure instanceof WhenceException known
         && known.reason() == ErrorReason.DEADLINE_EXCEEDED) {

@@ -97,12 +97,12 @@ final class PeerLog {
    * Returns whether no peer could serve the partition in the first round, so that the Kafka brokers
    * must serve it.
    */
-  boolean isDeclined() {
+  boolean isUnservedByPeers() {
     return needsBrokers && firstReply == null;
   }
 
   /** Returns whether the peer's snapshot became unavailable after some of its results were used. */
-  boolean isLost() {
+  boolean isSnapshotLost() {
     return failure != null && firstReply != null;
   }
 

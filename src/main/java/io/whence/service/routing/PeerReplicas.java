@@ -96,7 +96,7 @@ public final class PeerReplicas implements PeerViews {
    * Returns whether this node has the partition's only replica. In that case there is no peer to
    * try, and the local error is reported.
    */
-  public static boolean isOnlySelf(Cluster cluster, List<Member> replicas) {
+  public static boolean isOnlyReplicaLocal(Cluster cluster, List<Member> replicas) {
     return replicas.size() == 1 && replicas.get(0).equals(cluster.self());
   }
 
@@ -115,13 +115,13 @@ public final class PeerReplicas implements PeerViews {
       TopicInfo topic = reads.info(partition.topic());
       List<Member> replicas =
           cluster.replicas(topic.topicId().orElseThrow(), partition.partition());
-      if (isOnlySelf(cluster, replicas)) {
+      if (isOnlyReplicaLocal(cluster, replicas)) {
         return Optional.empty();
       }
       log = new PeerLog(topic, partition, replicas, reads.usesBrokers(), mode == Mode.PER_SEARCH);
       sourceLogs.put(partition, log);
     }
-    return log.isDeclined()
+    return log.isUnservedByPeers()
         ? Optional.empty()
         : Optional.of(
             new PeerView(
@@ -131,7 +131,7 @@ public final class PeerReplicas implements PeerViews {
   @Override
   public long compactionCheckAgeMs(PartitionReads reads, TopicPartition partition) {
     PeerLog log = logs.getOrDefault(reads, Map.of()).get(partition);
-    return log == null || log.isDeclined() || !log.snapshot().hasCompactionCheckAgeMs()
+    return log == null || log.isUnservedByPeers() || !log.snapshot().hasCompactionCheckAgeMs()
         ? PartitionLogs.NO_AGE
         : log.snapshot().getCompactionCheckAgeMs();
   }
@@ -168,7 +168,7 @@ public final class PeerReplicas implements PeerViews {
   public boolean restartIfLost() {
     if (logs.values().stream()
         .flatMap(byPartition -> byPartition.values().stream())
-        .noneMatch(PeerLog::isLost)) {
+        .noneMatch(PeerLog::isSnapshotLost)) {
       return false;
     }
     logs.forEach(

@@ -131,7 +131,7 @@ public final class NodeListing {
    * can reveal information about other topics.
    */
   private static NodeDescription.Builder redact(NodeDescription.Builder node, CallScope scope) {
-    return scope.access().showsAll(Resource.Type.TOPIC, node.getSource())
+    return scope.access().canSeeAll(Resource.Type.TOPIC, node.getSource())
         ? node
         : node.clearReplicaCount()
             .clearWarmingReplicaCount()

@@ -60,7 +60,7 @@ final class TimestampReports {
             .setDisordered(proto(survey.disordered()))
             .setMaxDisorderMs(survey.maxDisorderMs());
     retention
-        .heldFrom(log.segments(), scope.serverTimeMs())
+        .firstBlockingOffset(log.segments(), scope.serverTimeMs())
         .ifPresent(
             offset ->
                 report
@@ -107,16 +107,16 @@ final class TimestampReports {
     }
 
     /** Returns the base offset of the first segment whose timestamps block retention. */
-    OptionalLong heldFrom(List<SegmentInfo> segments, long nowMs) {
+    OptionalLong firstBlockingOffset(List<SegmentInfo> segments, long nowMs) {
       return deletesByAge
           ? segments.stream()
-              .filter(segment -> isHeld(segment.timestamps(), nowMs))
+              .filter(segment -> blocksRetention(segment.timestamps(), nowMs))
               .mapToLong(SegmentInfo::baseOffset)
               .findFirst()
           : OptionalLong.empty();
     }
 
-    private boolean isHeld(TimestampHealth times, long nowMs) {
+    private boolean blocksRetention(TimestampHealth times, long nowMs) {
       return times.maxTimestampMs().isEmpty()
           ? times.recordCount() > 0
           : futureBlocks && times.maxMs() > nowMs;

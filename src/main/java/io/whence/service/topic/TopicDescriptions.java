@@ -3,7 +3,7 @@ package io.whence.service.topic;
 import io.smallrye.mutiny.Uni;
 import io.whence.log.LogSnapshot;
 import io.whence.log.SegmentInfo;
-import io.whence.log.UnfollowedHead;
+import io.whence.log.UnreplicatedPrefix;
 import io.whence.log.file.Damage;
 import io.whence.log.index.TimestampHealth;
 import io.whence.lookup.PartitionLookups;
@@ -176,11 +176,11 @@ public final class TopicDescriptions {
             .setSegmentCount(segments.size())
             .setTimestamps(health(health, serverTimeMs))
             .setPreload(preload(segments));
-    UnfollowedHead unreplicatedPrefix = log.head();
+    UnreplicatedPrefix unreplicatedPrefix = log.unreplicatedPrefix();
     if (unreplicatedPrefix != null && !segments.isEmpty()) {
       description.setFollowedFrom(log.firstOffset());
-      if (unreplicatedPrefix.belowMs() < Long.MAX_VALUE) {
-        description.getIndexBuilder().setCompleteFromMs(unreplicatedPrefix.belowMs());
+      if (unreplicatedPrefix.timestampBoundMs() < Long.MAX_VALUE) {
+        description.getIndexBuilder().setCompleteFromMs(unreplicatedPrefix.timestampBoundMs());
       }
     }
     log.damages().forEach(damage -> description.addDamages(damage(damage)));

@@ -95,7 +95,7 @@ public final class TopicHandlers {
    * Returns whether a source can list its topics. A Kafka source can do so even while it is not
    * ready because a new partition is catching up.
    */
-  private static boolean hasTopics(LogSource source) {
+  private static boolean canListTopics(LogSource source) {
     return source.isReady() || source.health().isServing();
   }
 
@@ -105,7 +105,7 @@ public final class TopicHandlers {
    */
   private static Uni<Void> refresh(
       LogSource source, ListTopicsResponse.Builder response, CallScope scope) {
-    if (!hasTopics(source)) {
+    if (!canListTopics(source)) {
       return Uni.createFrom().voidItem();
     }
     return source
@@ -128,7 +128,7 @@ public final class TopicHandlers {
       boolean withActivity,
       ListTopicsResponse.Builder response,
       CallScope scope) {
-    boolean ready = hasTopics(source);
+    boolean ready = canListTopics(source);
     response.addSources(info(source, source.health().isServing(), scope));
     if (!ready) {
       return Uni.createFrom().voidItem();

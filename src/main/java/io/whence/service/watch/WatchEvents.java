@@ -129,11 +129,11 @@ final class WatchEvents {
     if (started != null || !unsent.isEmpty()) {
       return true;
     }
-    return isBegun && (progressDue || waiting() == 0);
+    return isBegun && (progressDue || waitingCount() == 0);
   }
 
   @GuardedBy("lock")
-  private int waiting() {
+  private int waitingCount() {
     return targets.size() - reached - failed;
   }
 
@@ -148,7 +148,7 @@ final class WatchEvents {
     if (number >= 0) {
       return event().setPartition(partition(number)).build();
     }
-    if (waiting() > 0) {
+    if (waitingCount() > 0) {
       progressDue = false;
       return event().setProgress(progress()).build();
     }
@@ -180,7 +180,7 @@ final class WatchEvents {
     return WatchProgress.newBuilder()
         .setReachedCount(reached)
         .setFailedCount(failed)
-        .setWaitingCount(waiting())
+        .setWaitingCount(waitingCount())
         .build();
   }
 

@@ -2,7 +2,7 @@ package io.whence.service.watch;
 
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
-import io.whence.log.UnfollowedHead;
+import io.whence.log.UnreplicatedPrefix;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -118,14 +118,14 @@ final class WatchTarget {
    * notified in both cases.
    */
   private boolean isSearchable(LogSource source, LogSnapshot log) {
-    UnfollowedHead head = log.head();
+    UnreplicatedPrefix head = log.unreplicatedPrefix();
     if (head == null || source.isBackfillBlocked(partition)) {
       return true; // The search fails if it needs unreplicated records.
     }
     if (source.indexesOnDemand(target.timestampMs())) {
-      return !head.mayHave(target.timestampMs());
+      return !head.mayContainAtOrAfter(target.timestampMs());
     }
-    return head.belowMs() < Long.MAX_VALUE;
+    return head.timestampBoundMs() < Long.MAX_VALUE;
   }
 
   /** Registers the listener once, and returns the failure, if any. */

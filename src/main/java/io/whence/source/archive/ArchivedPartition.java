@@ -1,7 +1,7 @@
 package io.whence.source.archive;
 
 import io.whence.log.LogSnapshot;
-import io.whence.log.archive.ArchiveRules;
+import io.whence.log.archive.ArchiveLoadOptions;
 import io.whence.log.archive.ArchivedLog;
 import io.whence.log.file.CorruptFileException;
 import io.whence.log.file.PartitionMetadataFile;
@@ -34,7 +34,8 @@ record ArchivedPartition(
   /**
    * Loads a partition. An error is stored in the result's {@code failure} instead of being thrown.
    */
-  static ArchivedPartition load(TopicPartition partition, Path directory, ArchiveRules rules) {
+  static ArchivedPartition load(
+      TopicPartition partition, Path directory, ArchiveLoadOptions rules) {
     List<String> warnings = new ArrayList<>();
     TopicId topicId = topicIdIn(directory, warnings);
     try {

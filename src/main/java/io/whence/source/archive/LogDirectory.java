@@ -1,6 +1,6 @@
 package io.whence.source.archive;
 
-import io.whence.log.archive.ArchiveRules;
+import io.whence.log.archive.ArchiveLoadOptions;
 import io.whence.log.file.CleanShutdownMarker;
 import io.whence.log.file.CorruptFileException;
 import io.whence.log.file.OffsetCheckpoint;
@@ -202,9 +202,9 @@ final class LogDirectory {
    *
    * @param cacheDirectory where its indexes are cached; null to disable the cache
    */
-  ArchiveRules rules(
+  ArchiveLoadOptions rules(
       TopicPartition partition, ArchiveOptions options, @Nullable Path cacheDirectory) {
-    return new ArchiveRules(
+    return new ArchiveLoadOptions(
         cleanShutdown,
         logStartOffsets.get(partition),
         recoveryPoints.get(partition),

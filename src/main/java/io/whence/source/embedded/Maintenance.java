@@ -61,7 +61,7 @@ final class Maintenance {
   private void applyRetention() {
     for (PartitionLog log : logs.get()) {
       try {
-        log.retain(data);
+        log.applyRetention(data);
       } catch (IOException | RuntimeException e) {
         // Continue with the other logs. The next run retries this log.
         options.events().warned(log.partition(), "retention failed: " + e);

@@ -23,7 +23,7 @@ final class CleanupPolicies {
   private final PartitionAdminQueries queries;
   private final Duration interval;
   private final Set<FollowedPartition> polled = new HashSet<>();
-  private final Map<TopicId, Boolean> compacts = new ConcurrentHashMap<>();
+  private final Map<TopicId, Boolean> compactedByTopic = new ConcurrentHashMap<>();
 
   /** Why the policy of a topic could not be read. */
   private final Map<String, String> failures = new ConcurrentSkipListMap<>();
@@ -42,7 +42,7 @@ final class CleanupPolicies {
       fullPollNanos = nowNanos;
       polled.clear();
       failures.keySet().retainAll(names(replicas));
-      compacts
+      compactedByTopic
           .keySet()
           .retainAll(replicas.stream().map(FollowedPartition::topicId).collect(Collectors.toSet()));
     }
@@ -68,7 +68,7 @@ final class CleanupPolicies {
     String topic = replica.partition().topic();
     Boolean current = policies.compacts().get(topic);
     if (current != null) {
-      compacts.put(replica.topicId(), current);
+      compactedByTopic.put(replica.topicId(), current);
     } else if (!policies.failures().containsKey(topic)) {
       // The topic was deleted, or the responding broker does not have its metadata yet. The next
       // poll
@@ -76,19 +76,19 @@ final class CleanupPolicies {
       return;
     }
     polled.add(replica);
-    Boolean known = compacts.get(replica.topicId());
+    Boolean known = compactedByTopic.get(replica.topicId());
     if (known == null) {
-      replica.compaction().policyUnknown();
+      replica.compaction().markPolicyUnknown();
     } else if (known) {
-      replica.compaction().policyCompacts();
+      replica.compaction().markPolicyCompacted();
     } else if (current != null) {
-      replica.compaction().policyRetains(requestNanos);
+      replica.compaction().markPolicyNotCompacted(requestNanos);
     }
   }
 
   /** Returns whether the last known policy of a replica's topic excludes compaction. */
   boolean excludesCompaction(FollowedPartition replica) {
-    return !compacts.getOrDefault(replica.topicId(), true);
+    return !compactedByTopic.getOrDefault(replica.topicId(), true);
   }
 
   List<String> warnings() {

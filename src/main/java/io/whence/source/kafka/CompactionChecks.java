@@ -49,7 +49,7 @@ final class CompactionChecks {
   private final Leaders leaders;
   private final PartitionAdminQueries queries;
   private final CleanupPolicies policies;
-  private final CompactionFetcher reads;
+  private final CompactionFetcher fetcher;
   private final Duration interval;
   private final ObjLongConsumer<TopicPartition> onRemoved;
   private final long originNanos = System.nanoTime();
@@ -67,10 +67,10 @@ final class CompactionChecks {
     private boolean retrying;
 
     /** Whether compaction was already disabled at the last successful check. */
-    private boolean disabled;
+    private boolean compactionDisabled;
 
     /** The log size measured at the start of the last successful check. */
-    private @Nullable SizeMeasurement before;
+    private @Nullable SizeMeasurement previousSize;
 
     private volatile @Nullable String failure;
   }
@@ -92,7 +92,7 @@ final class CompactionChecks {
     this.leaders = leaders;
     this.queries = queries;
     this.policies = policies;
-    this.reads = fetcher;
+    this.fetcher = fetcher;
     this.interval = interval;
     this.onRemoved = onRemoved;
   }
@@ -120,14 +120,15 @@ final class CompactionChecks {
                 .map(Map.Entry::getKey)
                 .toList());
     while (!queue.isEmpty()) {
-      for (CompactionPass pass : reads.begin(queue, each -> of(checks, each).expectedBytes())) {
-        reads.cancellation().check();
-        reread(pass, of(checks, pass.replica()));
+      for (CompactionPass pass :
+          fetcher.begin(queue, each -> requireValue(checks, each).expectedBytes())) {
+        fetcher.cancellation().check();
+        reread(pass, requireValue(checks, pass.replica()));
       }
     }
   }
 
-  private static <V> V of(Map<FollowedPartition, V> values, FollowedPartition replica) {
+  private static <V> V requireValue(Map<FollowedPartition, V> values, FollowedPartition replica) {
     return Objects.requireNonNull(values.get(replica), "a replica in this round");
   }
 
@@ -155,29 +156,30 @@ final class CompactionChecks {
     Map<FollowedPartition, Fetched> fetched = new HashMap<>();
     Map<TopicPartition, Position> ends = new HashMap<>();
     for (FollowedPartition replica : due) {
-      of(states, replica).dueNanos = nextRound(roundNanos);
+      requireValue(states, replica).dueNanos = nextRound(roundNanos);
       fetched.put(replica, replica.fetchedSoFar());
       ends.put(replica.partition(), new Position.Latest());
     }
     PartitionAdminQueries.Sizes sizes = queries.describeSizes(ends.keySet());
     sizeFailure = sizes.failure();
-    var responses = leaders.listOffsets(ends, IsolationLevel.READ_UNCOMMITTED, reads.timeout());
+    var responses = leaders.listOffsets(ends, IsolationLevel.READ_UNCOMMITTED, fetcher.timeout());
     Map<FollowedPartition, SizeMeasurement> measures = new HashMap<>();
     for (FollowedPartition replica : due) {
       measures.put(
           replica,
           new SizeMeasurement(
               Optional.ofNullable(sizes.known().get(replica.partition())),
-              of(fetched, replica),
+              requireValue(fetched, replica),
               await(Objects.requireNonNull(responses.get(replica.partition())))));
     }
     boolean busy = measures.values().stream().anyMatch(SizeMeasurement::isBusy);
-    reads.sleep(busy ? IN_FLIGHT_MS : 0);
+    fetcher.sleep(busy ? IN_FLIGHT_MS : 0);
     Map<FollowedPartition, Check> checks = new HashMap<>();
     measures.forEach(
         (replica, measure) -> {
           long inFlight = busy ? replica.fetchedSoFar().bytes() - measure.fetched().bytes() : 0;
-          checks.put(replica, new Check(of(states, replica), measure, inFlight, roundNanos));
+          checks.put(
+              replica, new Check(requireValue(states, replica), measure, inFlight, roundNanos));
         });
     return checks;
   }
@@ -193,7 +195,7 @@ final class CompactionChecks {
 
   private long await(CompletableFuture<LeaderOffset> end) throws InterruptedException {
     try {
-      return end.get(reads.timeout().toMillis(), TimeUnit.MILLISECONDS).offset();
+      return end.get(fetcher.timeout().toMillis(), TimeUnit.MILLISECONDS).offset();
     } catch (ExecutionException | TimeoutException e) {
       return UNKNOWN_END;
     }
@@ -206,16 +208,16 @@ final class CompactionChecks {
     if (firstOffset < state.firstOffset) {
       // The replica has been extended to older offsets that the last reread did not cover, and
       // those records may have been compacted since they were fetched.
-      state.before = null;
+      state.previousSize = null;
     }
     state.firstOffset = firstOffset;
     if (state.deferrals + 1 < state.backoff.busyIntervals()
-        && check.measure().suggestsNothingRemovedSince(state.before, state.inFlightBytes)) {
+        && check.measure().suggestsNothingRemovedSince(state.previousSize, state.inFlightBytes)) {
       // A removal is unlikely but possible, so the time of the last check is not advanced.
       state.deferrals++;
       return true;
     }
-    if (!check.measure().provesNothingRemovedSince(state.before)) {
+    if (!check.measure().provesNothingRemovedSince(state.previousSize)) {
       return false;
     }
     recordSuccess(replica, check, check.roundNanos(), firstOffset);
@@ -227,15 +229,15 @@ final class CompactionChecks {
     State state = check.state();
     OptionalLong removed;
     try {
-      removed = replica.log().keepOnly(pass);
+      removed = replica.log().removeCompactedRecords(pass);
     } catch (IOException | RuntimeException e) {
-      reads.cancellation().check();
+      fetcher.cancellation().check();
       state.failure = String.valueOf(e.getMessage());
       removed = OptionalLong.empty();
     }
     if (removed.isEmpty()) {
       if (state.failure != null && state.retrying) {
-        state.dueNanos += (state.backoff.failed() - 1) * interval.toNanos();
+        state.dueNanos += (state.backoff.recordFailure() - 1) * interval.toNanos();
       }
       retry(state);
       return;
@@ -243,7 +245,7 @@ final class CompactionChecks {
     if (removed.getAsLong() > 0) {
       onRemoved.accept(replica.partition(), removed.getAsLong());
     }
-    state.backoff.reread(removed.getAsLong() > 0);
+    state.backoff.recordSuccess(removed.getAsLong() > 0);
     if (check.measure().size().isEmpty()) {
       state.dueNanos += (state.backoff.intervals() - 1) * interval.toNanos();
     }
@@ -261,24 +263,24 @@ final class CompactionChecks {
       state.dueNanos = earlyNanos;
     }
     state.retrying = true;
-    state.before = null;
+    state.previousSize = null;
   }
 
   private void recordSuccess(FollowedPartition replica, Check check, long nanos, long firstOffset) {
     State state = check.state();
-    state.before = check.measure();
+    state.previousSize = check.measure();
     state.inFlightBytes = check.inFlightBytes();
     state.deferrals = 0;
     state.retrying = false;
     state.failure = null;
     // Stop checking only after two checks with compaction disabled, because the log cleaner may
     // still have been running during the first one.
-    boolean wasDisabled = state.disabled;
-    state.disabled = policies.excludesCompaction(replica);
+    boolean wasDisabled = state.compactionDisabled;
+    state.compactionDisabled = policies.excludesCompaction(replica);
     try {
-      if (wasDisabled && state.disabled) {
-        replica.compaction().checkedFinally(nanos, firstOffset);
-      } else if (!replica.compaction().checked(nanos, firstOffset)) {
+      if (wasDisabled && state.compactionDisabled) {
+        replica.compaction().recordFinalCheck(nanos, firstOffset);
+      } else if (!replica.compaction().recordCheck(nanos, firstOffset)) {
         retry(state);
       }
     } catch (IOException e) {

@@ -22,7 +22,7 @@ final class CompactionPass implements LeaderRecords {
   private static final long EMPTY_FETCH_BACKOFF_MS = 50;
 
   private final FollowedPartition replica;
-  private final CompactionFetcher reads;
+  private final CompactionFetcher fetcher;
   private final RecordCursor cursor = new RecordCursor(RecordCursor.MAX_DECOMPRESSED_BYTES);
   private final long startNanos = System.nanoTime();
   private final long firstOffset;
@@ -33,7 +33,7 @@ final class CompactionPass implements LeaderRecords {
 
   CompactionPass(FollowedPartition replica, CompactionFetcher fetcher) {
     this.replica = replica;
-    this.reads = fetcher;
+    this.fetcher = fetcher;
     this.truncations = replica.truncations();
     this.firstOffset = replica.log().firstOffset();
   }
@@ -56,14 +56,14 @@ final class CompactionPass implements LeaderRecords {
 
   /** Queues the first fetch, so that it shares a request with those of other partitions. */
   CompletableFuture<FetchedBatches> prefetch(int maxBytes) {
-    CompletableFuture<FetchedBatches> response = reads.queue(replica, firstOffset, maxBytes);
+    CompletableFuture<FetchedBatches> response = fetcher.queue(replica, firstOffset, maxBytes);
     prefetched = response;
     return response;
   }
 
   @Override
   public boolean has(long offset, long timestampMs) {
-    Optional<RecordStamp> record = recordsAt(offset).at(offset, cursor, reads.cancellation());
+    Optional<RecordStamp> record = recordsAt(offset).at(offset, cursor, fetcher.cancellation());
     if (record.isPresent()
         && replica.hasRecordTimestamps()
         && record.get().timestampMs() != timestampMs) {
@@ -75,7 +75,7 @@ final class CompactionPass implements LeaderRecords {
 
   private FetchedRecords recordsAt(long offset) {
     if (prefetched != null) {
-      records = new FetchedRecords(reads.await(prefetched));
+      records = new FetchedRecords(fetcher.await(prefetched));
       prefetched = null;
     }
     if (records == null || !records.covers(offset)) {
@@ -91,24 +91,24 @@ final class CompactionPass implements LeaderRecords {
   private FetchedRecords fetch(long offset) {
     long sinceNanos = System.nanoTime();
     while (true) {
-      FetchedRecords fetched = new FetchedRecords(reads.fetch(replica, offset));
+      FetchedRecords fetched = new FetchedRecords(fetcher.fetch(replica, offset));
       if (fetched.covers(offset)) {
         return fetched;
       }
-      if (System.nanoTime() - sinceNanos > reads.timeout().toNanos()) {
+      if (System.nanoTime() - sinceNanos > fetcher.timeout().toNanos()) {
         throw replica.failure(
             ErrorReason.LEADER_UNAVAILABLE,
             "fetch from offset "
                 + offset
                 + " timed out after "
-                + Durations.format(reads.timeout()));
+                + Durations.format(fetcher.timeout()));
       }
-      reads.sleep(EMPTY_FETCH_BACKOFF_MS);
+      fetcher.sleep(EMPTY_FETCH_BACKOFF_MS);
     }
   }
 
   @Override
   public boolean isFromReplicatedLog() throws IOException {
-    return truncations == replica.truncations() && reads.isSameTopic(replica);
+    return truncations == replica.truncations() && fetcher.isSameTopic(replica);
   }
 }

@@ -31,7 +31,7 @@ final class Compactions implements AutoCloseable {
   private final Supplier<List<FollowedPartition>> replicas;
   private final KafkaEvents events;
   private final LeaderClient leaders;
-  private final CompactionFetcher reads;
+  private final CompactionFetcher fetcher;
   private final CleanupPolicies policies;
   private final CompactionChecks checks;
   private final DownloadLedger downloads;
@@ -63,7 +63,7 @@ final class Compactions implements AutoCloseable {
             0,
             options.resources().threads(),
             this::countReread);
-    this.reads = new CompactionFetcher(leaders, queries, bandwidth);
+    this.fetcher = new CompactionFetcher(leaders, queries, bandwidth);
     this.policies =
         new CleanupPolicies(queries, refresh.isZero() ? interval : min(interval, refresh));
     this.checks =
@@ -71,7 +71,7 @@ final class Compactions implements AutoCloseable {
             admin,
             queries,
             policies,
-            reads,
+            fetcher,
             interval,
             (partition, count) -> events.removed(source, partition, count));
     this.tick = min(interval, TICK);
@@ -141,7 +141,7 @@ final class Compactions implements AutoCloseable {
   public void close() {
     policyTask.stop();
     checkTask.stop();
-    reads.stop();
+    fetcher.stop();
     leaders.close();
     Deadline deadline = Deadline.in(CLOSE_LIMIT);
     checkTask.awaitStop(deadline);

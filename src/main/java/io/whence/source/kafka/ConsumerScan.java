@@ -184,7 +184,7 @@ final class ConsumerScan implements RecordScan {
       if (size > StoredRecord.LARGEST_BYTES) {
         throw StoredRecord.tooLarge(record.offset(), size, StoredRecord.LARGEST_BYTES);
       }
-      records.add(KafkaRecordReader.stored(record));
+      records.add(KafkaRecordReader.toStoredRecord(record));
     }
     chunks.add(new Chunk(cursor.rangeIndex(), records, Math.min(position, end)));
     if (position < end) {

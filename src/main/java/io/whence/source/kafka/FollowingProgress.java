@@ -28,7 +28,10 @@ final class FollowingProgress {
         new State(
             all.size(),
             (int) all.stream().filter(FollowedPartition::isCaughtUp).count(),
-            all.stream().flatMap(partition -> failing(partition).stream()).findFirst().orElse(""));
+            all.stream()
+                .flatMap(partition -> describeFault(partition).stream())
+                .findFirst()
+                .orElse(""));
     if (!current.equals(reported)) {
       reported = current;
       events.progressed(
@@ -37,7 +40,7 @@ final class FollowingProgress {
   }
 
   /** Describes a partition's fault, if it has one. */
-  static Optional<String> failing(FollowedPartition partition) {
+  static Optional<String> describeFault(FollowedPartition partition) {
     return partition.fault().map(fault -> partition.partition() + ": " + fault.message());
   }
 }

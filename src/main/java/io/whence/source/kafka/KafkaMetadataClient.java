@@ -141,7 +141,7 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
             .filter(Objects::nonNull)
             .forEach(leaders::add);
       } catch (ExecutionException e) {
-        if (!isInvisible(e.getCause())) {
+        if (!isUnknownOrUnauthorized(e.getCause())) {
           throw e;
         }
       }
@@ -245,7 +245,7 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
     return future.get(2L * timeoutMs, TimeUnit.MILLISECONDS); // The client times out first.
   }
 
-  private static boolean isInvisible(@Nullable Throwable failure) {
+  private static boolean isUnknownOrUnauthorized(@Nullable Throwable failure) {
     return failure instanceof UnknownTopicOrPartitionException
         || failure instanceof AuthorizationException;
   }

@@ -63,7 +63,7 @@ final class KafkaRecordReader {
    *     if the first record is too large, or {@code DRAINING} during shutdown
    */
   List<StoredRecord> read(ReadRange range, long endOffset, Cancellation cancellation) {
-    await(cancellation);
+    acquirePermit(cancellation);
     try {
       KafkaConsumer<byte[], byte[]> consumer = consumer(range);
       try {
@@ -84,7 +84,7 @@ final class KafkaRecordReader {
     }
   }
 
-  private void await(Cancellation cancellation) {
+  private void acquirePermit(Cancellation cancellation) {
     long waitNanos = Math.min(timeout.toNanos(), cancellation.remainingNanos());
     try {
       if (!readers.tryAcquire(waitNanos, TimeUnit.NANOSECONDS)) {
@@ -131,7 +131,7 @@ final class KafkaRecordReader {
         if (exceedsLimit || records.size() == range.maxRecords() || record.offset() >= endOffset) {
           return records;
         }
-        records.add(stored(record));
+        records.add(toStoredRecord(record));
       }
       cancellation.check();
       if (System.nanoTime() - endNanos > 0) {
@@ -175,7 +175,7 @@ final class KafkaRecordReader {
         range.offset());
   }
 
-  static StoredRecord stored(ConsumerRecord<byte[], byte[]> record) {
+  static StoredRecord toStoredRecord(ConsumerRecord<byte[], byte[]> record) {
     TimestampType type =
         record.timestampType() == org.apache.kafka.common.record.TimestampType.LOG_APPEND_TIME
             ? TimestampType.LOG_APPEND_TIME

@@ -381,7 +381,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
       return source;
     }
     Files.createDirectories(options.directory());
-    DirectoryLock processLock = DirectoryLock.take(options.directory());
+    DirectoryLock processLock = DirectoryLock.acquire(options.directory());
     try {
       if (eventIndex.isPresent()) {
         eventIndex.get().deleteOutdated(options.directory());
@@ -493,7 +493,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
       warnings.addAll(eventIndex.get().warnings(topics.all().keySet()));
     }
     for (FollowedPartition partition : topics.supportedPartitions()) {
-      FollowingProgress.failing(partition).ifPresent(warnings::add);
+      FollowingProgress.describeFault(partition).ifPresent(warnings::add);
     }
     warnings.addAll(compactions.warnings());
     warnings.addAll(indexer.warnings());

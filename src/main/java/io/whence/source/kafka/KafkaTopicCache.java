@@ -61,7 +61,7 @@ final class KafkaTopicCache implements Indexer.Topics {
    * How long the ID of a deleted or recreated topic is ignored. The period is longer than stale
    * metadata lasts, but is finite in case a topic was wrongly considered deleted.
    */
-  private static final Duration RETIREMENT = Duration.ofMinutes(2);
+  private static final Duration RETIRED_ID_TTL = Duration.ofMinutes(2);
 
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -76,7 +76,10 @@ final class KafkaTopicCache implements Indexer.Topics {
   /** The IDs of recently deleted or recreated topics, which stale metadata must not restore. */
   private final Set<TopicId> retiredIds =
       Collections.newSetFromMap(
-          CacheBuilder.newBuilder().expireAfterWrite(RETIREMENT).<TopicId, Boolean>build().asMap());
+          CacheBuilder.newBuilder()
+              .expireAfterWrite(RETIRED_ID_TTL)
+              .<TopicId, Boolean>build()
+              .asMap());
 
   private final ReleasedReplicas released;
   private volatile Roles roles = (topic, partition) -> Role.OWNER;
@@ -231,7 +234,8 @@ final class KafkaTopicCache implements Indexer.Topics {
     for (FollowedTopic topic : topics.values()) {
       if (!listing.containsKey(topic.name()) && recordAbsence(topic.name())) {
         publish(topic.name(), null);
-        runAndRecordFailure(newFailures, topic.name(), topic.id(), DELETE, () -> end(topic));
+        runAndRecordFailure(
+            newFailures, topic.name(), topic.id(), DELETE, () -> stopReplication(topic));
       }
     }
     listing.forEach((name, metadata) -> update(newFailures, name, metadata, closed));
@@ -369,7 +373,8 @@ final class KafkaTopicCache implements Indexer.Topics {
         .forEach(
             added -> released.find(added).ifPresentOrElse(hosted::add, () -> missing.add(added)));
     hosted.addAll(
-        follow(missing, metadata.id(), recreated ? previous.partitions() : List.of(), closed));
+        openAndFollow(
+            missing, metadata.id(), recreated ? previous.partitions() : List.of(), closed));
     hosted.forEach(released::remove);
     dropped.forEach(released::add);
     boolean unchanged = count == known.count() && hosted.equals(known.partitions());
@@ -387,7 +392,7 @@ final class KafkaTopicCache implements Indexer.Topics {
   }
 
   /** Opens and starts fetching all of the partitions, or none. */
-  private List<FollowedPartition> follow(
+  private List<FollowedPartition> openAndFollow(
       List<TopicPartition> partitions,
       TopicId id,
       List<FollowedPartition> replaced,
@@ -406,7 +411,8 @@ final class KafkaTopicCache implements Indexer.Topics {
       return added;
     } catch (IOException | RuntimeException e) {
       FirstFailure failures = new FirstFailure();
-      added.forEach(partition -> failures.run(() -> end(partition, FollowedLog::close)));
+      added.forEach(
+          partition -> failures.run(() -> stopReplication(partition, FollowedLog::close)));
       throw e;
     }
   }
@@ -423,11 +429,11 @@ final class KafkaTopicCache implements Indexer.Topics {
    * Closes a topic that the listing omits. Its files are kept, because the topic may still exist
    * with its DESCRIBE ACL revoked. {@link DeletedTopicCleaner} decides whether to delete them.
    */
-  private void end(FollowedTopic topic) throws IOException {
+  private void stopReplication(FollowedTopic topic) throws IOException {
     FirstFailure failures = new FirstFailure();
     failures.run(() -> released.closeTopic(topic.id()));
     for (FollowedPartition partition : topic.partitions()) {
-      failures.run(() -> end(partition, FollowedLog::abandon));
+      failures.run(() -> stopReplication(partition, FollowedLog::abandon));
     }
     failures.throwIfAny();
   }
@@ -438,20 +444,20 @@ final class KafkaTopicCache implements Indexer.Topics {
       return;
     }
     FirstFailure failures = new FirstFailure();
-    failures.run(() -> end(topic));
+    failures.run(() -> stopReplication(topic));
     failures.run(() -> ReplicaDirectories.delete(directory, topic.id()));
     failures.throwIfAny();
   }
 
-  private void end(FollowedPartition partition, LogEnd closer) throws IOException {
+  private void stopReplication(FollowedPartition partition, LogCloser closer) throws IOException {
     follower.unfollow(partition);
-    closer.of(partition.log());
+    closer.close(partition.log());
   }
 
   /** Closes or abandons a log. */
   @FunctionalInterface
-  private interface LogEnd {
-    void of(FollowedLog log) throws IOException;
+  private interface LogCloser {
+    void close(FollowedLog log) throws IOException;
   }
 
   /**

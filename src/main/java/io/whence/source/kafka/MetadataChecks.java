@@ -84,7 +84,7 @@ final class MetadataChecks implements AutoCloseable {
    * A topic that differs from the cache, and the checks that complete once the cache is updated.
    */
   private record Change(KafkaMetadataClient.Topic topic, List<CompletableFuture<Void>> checks) {
-    Change then(Change newer) {
+    Change merge(Change newer) {
       return new Change(
           newer.topic, Stream.concat(checks.stream(), newer.checks.stream()).toList());
     }
@@ -356,7 +356,7 @@ final class MetadataChecks implements AutoCloseable {
       check.complete(null);
     } else {
       invalidateIfRecreated(known, metadata.id());
-      changes.merge(name, new Change(metadata, List.of(check)), Change::then);
+      changes.merge(name, new Change(metadata, List.of(check)), Change::merge);
       updater.wakeUp();
     }
   }

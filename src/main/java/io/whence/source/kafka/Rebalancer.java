@@ -186,7 +186,7 @@ final class Rebalancer {
     if (topics.closeReleased(drainTime)) {
       nextCleanup = Deadline.in(Duration.ZERO);
     }
-    if (file.isPresent() && isPlaced() && nextCleanup != null && nextCleanup.isOver()) {
+    if (file.isPresent() && isPlaced() && nextCleanup != null && nextCleanup.isExpired()) {
       nextCleanup = Deadline.in(RETRY_DELAY);
       topics.deleteUnassigned(
           placementTask::isStopped); // Delete before writing, in case the disk is full.

@@ -25,12 +25,12 @@ final class RereadBackoff {
    * Records a failed reread and returns the delay until the next attempt. Failures back off too,
    * because each may have downloaded most of the partition.
    */
-  int failed() {
+  int recordFailure() {
     failureFactor = Math.min(Math.max(1, 2 * failureFactor), MAX_INTERVALS);
     return failureFactor;
   }
 
-  void reread(boolean removedRecords) {
+  void recordSuccess(boolean removedRecords) {
     failureFactor = 0;
     factor = removedRecords ? 1 : Math.min(2 * factor, MAX_INTERVALS);
   }

@@ -80,7 +80,7 @@ final class SourceStatistics implements KafkaStatistics {
 
   private synchronized CompletableFuture<Optional<SurveyResult>> recentSurvey() {
     if (lastSurvey.isDone()
-        && lastSurvey.join().filter(completed -> !completed.expiry().isOver()).isEmpty()) {
+        && lastSurvey.join().filter(completed -> !completed.expiry().isExpired()).isEmpty()) {
       List<FollowedTopic> all = List.copyOf(topics.all().values());
       Deadline expiry = Deadline.in(ACTIVITY_AGE);
       lastSurvey =

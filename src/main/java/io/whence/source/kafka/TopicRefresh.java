@@ -90,7 +90,7 @@ final class TopicRefresh implements AutoCloseable {
   private void run() throws InterruptedException {
     do {
       refresh();
-    } while (!listsOnce() && task.pause(pause()));
+    } while (!listsOnce() && task.pause(nextDelay()));
   }
 
   /**
@@ -102,7 +102,7 @@ final class TopicRefresh implements AutoCloseable {
   }
 
   /** Retries sooner until the first listing succeeds, unless access was denied. */
-  private Duration pause() {
+  private Duration nextDelay() {
     Duration refresh = options.timing().refresh();
     return listed || denied || refresh.compareTo(INITIAL_RETRY_DELAY) < 0
         ? refresh

@@ -57,7 +57,8 @@ class EventTimeSettingsTest {
       String settings, String expected) {
     WhenceConfig config = config(EVENTS + settings);
     assertThat(ConfigChecks.problems(config)).isEmpty();
-    assertThat(EventTimeSettings.commitName(config.kafka(), "e")).isEqualTo(expected);
+    assertThat(EventTimeSettings.transactionalIdSourceName(config.kafka(), "e"))
+        .isEqualTo(expected);
   }
 
   @Test

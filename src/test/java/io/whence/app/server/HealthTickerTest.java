@@ -38,7 +38,7 @@ class HealthTickerTest {
 
   @BeforeEach
   void begin() {
-    ticker.begin();
+    ticker.markStarting();
   }
 
   @AfterEach

@@ -58,7 +58,7 @@ class FairPoolTest {
 
     assertThatThrownBy(() -> submit("modest", "late"))
         .isInstanceOf(RejectedExecutionException.class);
-    assertThat(pool.waiting()).isEqualTo(CAPACITY);
+    assertThat(pool.queuedTaskCount()).isEqualTo(CAPACITY);
 
     unblockAndDrainPool();
     assertThat(completedTasks).hasSize(CAPACITY).doesNotContain("late");
@@ -91,7 +91,7 @@ class FairPoolTest {
       pool.execute("greedy", () -> blockOnKafka(waiting));
     }
     assertThat(waiting.await(60, TimeUnit.SECONDS)).isTrue();
-    assertThat(pool.busy()).isZero();
+    assertThat(pool.runningTaskCount()).isZero();
     assertThat(pool.expectedWaitNanos("other")).isZero();
 
     CountDownLatch completed = new CountDownLatch(1);
@@ -102,7 +102,7 @@ class FairPoolTest {
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
         .untilAsserted(() -> assertThat(completedTasks).hasSize(5));
-    Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> pool.busy() == 0);
+    Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> pool.runningTaskCount() == 0);
     submit("other", "later");
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
@@ -127,8 +127,8 @@ class FairPoolTest {
     }
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
-        .until(() -> rejected.get() == CALLS - MAX_WAITS && largePool.busy() == 0);
-    assertThat(largePool.waiting()).isZero();
+        .until(() -> rejected.get() == CALLS - MAX_WAITS && largePool.runningTaskCount() == 0);
+    assertThat(largePool.queuedTaskCount()).isZero();
 
     CountDownLatch completed = new CountDownLatch(1);
     largePool.execute("other", completed::countDown);
@@ -141,7 +141,7 @@ class FairPoolTest {
     largePool.execute("greedy", () -> blockOnKafka(new CountDownLatch(1)));
     largePool.stop(Duration.ofSeconds(10));
     assertThat(completedTasks).hasSize(MAX_WAITS + 1);
-    assertThat(largePool.busy()).isZero();
+    assertThat(largePool.runningTaskCount()).isZero();
   }
 
   private void blockOnKafka(CountDownLatch started) {
@@ -169,7 +169,7 @@ class FairPoolTest {
     unblockAndDrainPool();
 
     assertThat(completedTasks).containsExactly("next");
-    assertThat(pool.busy()).isZero();
+    assertThat(pool.runningTaskCount()).isZero();
   }
 
   @Test
@@ -177,7 +177,7 @@ class FairPoolTest {
     pool.stop(Duration.ofSeconds(1));
 
     assertThatThrownBy(() -> submit("a", "late")).isInstanceOf(RejectedExecutionException.class);
-    assertThat(pool.waiting()).isZero();
+    assertThat(pool.queuedTaskCount()).isZero();
   }
 
   /** Each task starts a new thread, which can race with the pool's shutdown. */
@@ -194,8 +194,8 @@ class FairPoolTest {
       stoppingPool.stop(Duration.ofSeconds(20));
 
       assertThat(accepted.get(10, TimeUnit.SECONDS)).isEqualTo(runCount.get());
-      assertThat(stoppingPool.waiting()).isZero();
-      assertThat(stoppingPool.busy()).isZero();
+      assertThat(stoppingPool.queuedTaskCount()).isZero();
+      assertThat(stoppingPool.runningTaskCount()).isZero();
     }
   }
 
@@ -250,7 +250,7 @@ class FairPoolTest {
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
         .dontCatchUncaughtExceptions()
-        .until(() -> pool.waiting() == 0 && pool.busy() == 0);
+        .until(() -> pool.queuedTaskCount() == 0 && pool.runningTaskCount() == 0);
   }
 
   private static void spin(long nanos) {

@@ -66,7 +66,7 @@ class GrpcTlsConfigurationTest {
     Files.copy(issued.key(), files.key(), StandardCopyOption.REPLACE_EXISTING);
   }
 
-  private GrpcTlsConfiguration open() throws TlsFault {
+  private GrpcTlsConfiguration open() throws TlsFileException {
     return GrpcTlsConfiguration.open(files, clock, failures::incrementAndGet);
   }
 
@@ -138,28 +138,30 @@ class GrpcTlsConfigurationTest {
         files.certificate(), validFor10Days.own() + Files.readString(sameNameAuthority.file()));
 
     assertThatThrownBy(this::open)
-        .isInstanceOf(TlsFault.class)
+        .isInstanceOf(TlsFileException.class)
         .hasMessageContaining("certificate 2 is not the issuer of certificate 1");
   }
 
   @Test
   void timeUntilCertificateExpiry_decreasesOverTimeAndUpdatesOnReload() throws Exception {
     GrpcTlsConfiguration configuration = open();
-    Duration initialValidity = configuration.validity();
+    Duration initialValidity = configuration.timeUntilExpiry();
     assertThat(initialValidity).isBetween(Duration.ofDays(9), Duration.ofDays(10));
     clock.advance(Duration.ofDays(11).toMillis());
-    assertThat(configuration.validity()).isEqualTo(initialValidity.minusDays(11)).isNegative();
+    assertThat(configuration.timeUntilExpiry())
+        .isEqualTo(initialValidity.minusDays(11))
+        .isNegative();
 
     installServerFiles(validFor20Days);
     assertThat(configuration.reload()).isTrue();
-    assertThat(configuration.validity()).isBetween(Duration.ofDays(8), Duration.ofDays(9));
+    assertThat(configuration.timeUntilExpiry()).isBetween(Duration.ofDays(8), Duration.ofDays(9));
   }
 
   @Test
   void issuerExpiresBeforeServerCertificate_validityUsesIssuerExpiry() throws Exception {
     // keytool gives a CA 90 days, and lets it sign certificates that outlive it.
     installServerFiles(validFor1000Days);
-    assertThat(open().validity()).isBetween(Duration.ofDays(88), Duration.ofDays(91));
+    assertThat(open().timeUntilExpiry()).isBetween(Duration.ofDays(88), Duration.ofDays(91));
   }
 
   /** Uses these certificates as client CAs. Only their validity periods matter here. */
@@ -181,7 +183,7 @@ class GrpcTlsConfigurationTest {
 
     assertThat(configuration.reload()).isFalse();
     assertThat(failures).as("the files are unchanged").hasValue(0);
-    assertThat(configuration.clientCaValidity().orElseThrow()).isNegative();
+    assertThat(configuration.timeUntilClientCaExpiry().orElseThrow()).isNegative();
 
     Files.writeString(files.certificate(), Files.readString(validFor10Days.certificate()) + "\n");
     assertThat(configuration.reload()).isFalse();
@@ -190,15 +192,15 @@ class GrpcTlsConfigurationTest {
 
   @Test
   void clientCaValidity_usesLatestCaExpiryAndUpdatesOnReload() throws Exception {
-    assertThat(open().clientCaValidity()).isEmpty();
+    assertThat(open().timeUntilClientCaExpiry()).isEmpty();
     useClientCas(validFor10Days);
     GrpcTlsConfiguration configuration = open();
-    assertThat(configuration.clientCaValidity().orElseThrow())
+    assertThat(configuration.timeUntilClientCaExpiry().orElseThrow())
         .isBetween(Duration.ofDays(9), Duration.ofDays(10));
 
     useClientCas(validFor10Days, validFor20Days);
     assertThat(configuration.reload()).isTrue();
-    assertThat(configuration.clientCaValidity().orElseThrow())
+    assertThat(configuration.timeUntilClientCaExpiry().orElseThrow())
         .isBetween(Duration.ofDays(19), Duration.ofDays(20));
   }
 
@@ -207,7 +209,7 @@ class GrpcTlsConfigurationTest {
     installServerFiles(validFor1000Days);
     useClientCas(validIn5Days);
     assertThatThrownBy(this::open)
-        .isInstanceOf(TlsFault.class)
+        .isInstanceOf(TlsFileException.class)
         .hasMessageContainingAll("client-ca", "none of its certificates is valid before 20");
 
     useClientCas(validIn5Days, validFor10Days);
@@ -220,7 +222,7 @@ class GrpcTlsConfigurationTest {
     assertThat(configuration.reload()).as("the CA has become valid").isTrue();
     clock.advance(Duration.ofDays(50).toMillis());
     assertThatThrownBy(this::open)
-        .isInstanceOf(TlsFault.class)
+        .isInstanceOf(TlsFileException.class)
         .hasMessageContainingAll("client-ca", "all its certificates have expired");
   }
 }

@@ -109,7 +109,7 @@ class SavedCsvTest {
         expected.add(row);
         lines.add(
             List.of(
-                header ? CsvCells.protect(row.group()) : row.group(),
+                header ? CsvCells.escapeFormula(row.group()) : row.group(),
                 row.topic(),
                 "" + partition,
                 "" + row.offset()));

@@ -37,11 +37,11 @@ class AppendQueueTest {
 
     queue.acknowledge(List.of(second));
     assertThat(state.remaining()).containsExactly(RANGE);
-    assertThat(queue.unsaved()).isOne();
+    assertThat(queue.recordsSinceCheckpoint()).isOne();
 
     queue.acknowledge(List.of(first));
     assertThat(state.remaining().get(0).getStartOffset()).isEqualTo(2);
-    assertThat(queue.unsaved()).isZero();
+    assertThat(queue.recordsSinceCheckpoint()).isZero();
   }
 
   @Test

@@ -104,15 +104,15 @@ class TlsOptionsTest {
   @Test
   void certificateWithoutKey_isRejected() {
     assertThat(run("--tls-cert", clientIdentity.certificate().toString()))
-        .isEqualTo(ExitCode.REFUSED);
+        .isEqualTo(ExitCode.REJECTED);
     assertThat(err.toString()).contains("--tls-key is missing");
   }
 
   @Test
   void missingCaOrKeyFile_errorNamesTheOptionAndFile() {
-    assertThat(run("--tls-ca", "nowhere.pem")).isEqualTo(ExitCode.REFUSED);
+    assertThat(run("--tls-ca", "nowhere.pem")).isEqualTo(ExitCode.REJECTED);
     assertThat(run("--tls-cert", clientIdentity.certificate().toString(), "--tls-key", "lost.key"))
-        .isEqualTo(ExitCode.REFUSED);
+        .isEqualTo(ExitCode.REJECTED);
     assertThat(err.toString())
         .contains("--tls-ca 'nowhere.pem' cannot be read")
         .contains("--tls-key 'lost.key' cannot be read");
@@ -136,7 +136,7 @@ class TlsOptionsTest {
       throws IOException {
     Path file = Files.writeString(directory.resolve(name), invalidPem(name));
 
-    assertThat(run(optionsWith(option, file.toString()))).isEqualTo(ExitCode.REFUSED);
+    assertThat(run(optionsWith(option, file.toString()))).isEqualTo(ExitCode.REJECTED);
     assertThat(err.toString())
         .contains(option + " '" + file + "' " + problem)
         .doesNotContain("report", "\tat ");

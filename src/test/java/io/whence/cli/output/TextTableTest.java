@@ -70,8 +70,8 @@ class TextTableTest {
 
   @Test
   void longText_isTruncatedToTheWidth() {
-    assertThat(DisplayText.cut("abcdef", 4)).isEqualTo("abc…");
-    assertThat(DisplayText.cut("订单订单", 5)).isEqualTo("订单…");
-    assertThat(DisplayText.cut("abcd", 4)).isEqualTo("abcd");
+    assertThat(DisplayText.truncate("abcdef", 4)).isEqualTo("abc…");
+    assertThat(DisplayText.truncate("订单订单", 5)).isEqualTo("订单…");
+    assertThat(DisplayText.truncate("abcd", 4)).isEqualTo("abcd");
   }
 }

@@ -67,7 +67,7 @@ public record LoggedChange(
             value.commitTimeMs(),
             value.expiryMs(),
             value.id(),
-            note.fence(),
+            note.highestWriterEpoch(),
             note.renewal() ? note.previousPosition() : position));
   }
 

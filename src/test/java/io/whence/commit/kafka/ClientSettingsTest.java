@@ -21,7 +21,7 @@ class ClientSettingsTest {
         InstantSource.system(),
         Runnable::run,
         KafkaGroupOptions.defaultTransactionPrefix("prod"),
-        new KafkaGroupOptions.RequestMemory(Duration.ofMinutes(1), 10));
+        new KafkaGroupOptions.RequestCacheLimits(Duration.ofMinutes(1), 10));
   }
 
   @Test
@@ -77,7 +77,7 @@ class ClientSettingsTest {
   void invalidSettings_areRejectedAtStartup() {
     assertThatThrownBy(() -> options(Duration.ZERO, Map.of()))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> new KafkaGroupOptions.RequestMemory(Duration.ofMinutes(1), 0))
+    assertThatThrownBy(() -> new KafkaGroupOptions.RequestCacheLimits(Duration.ofMinutes(1), 0))
         .isInstanceOf(IllegalArgumentException.class);
     KafkaGroupOptions bad = options(Duration.ofSeconds(1), Map.of("bootstrap.servers", "no port"));
     assertThatThrownBy(() -> KafkaGroupOffsets.open(bad))

@@ -332,7 +332,7 @@ class ClusterCommitsIT {
               null));
     }
     rows.add(new PlannedReset(start, PlanOutcome.MOVE, null, target, null, "", List.of(), null));
-    ResetPlan plan = plans().keep("cluster", "reset", rows, Set.of("t".repeat(100)));
+    ResetPlan plan = plans().store("cluster", "reset", rows, Set.of("t".repeat(100)));
     BrokerWait.block(
         Cancellation.NONE,
         wait -> new SharedPlans(plans(), owner.sharedState(), wait).publish(plan));

@@ -13,7 +13,7 @@ import io.whence.commit.CommitResult;
 import io.whence.commit.Expected;
 import io.whence.commit.Group;
 import io.whence.commit.GroupState;
-import io.whence.commit.rules.EntryFacts;
+import io.whence.commit.rules.EntryPrecheck;
 import io.whence.model.ErrorReason;
 import io.whence.model.LogBounds;
 import io.whence.model.TopicPartition;
@@ -47,9 +47,9 @@ class CommitDecisionTest {
     return CommitDecision.of(request, facts(request), before, 0);
   }
 
-  private static List<EntryFacts> facts(CommitRequest request) {
+  private static List<EntryPrecheck> facts(CommitRequest request) {
     return request.entries().stream()
-        .map(entry -> new EntryFacts(entry.partition(), null, new LogBounds(0, 100), null))
+        .map(entry -> new EntryPrecheck(entry.partition(), null, new LogBounds(0, 100), null))
         .toList();
   }
 
@@ -94,9 +94,9 @@ class CommitDecisionTest {
     CommitRequest request = request("g", write(0, 6), write(1, 4));
     CommitDecision decision = decide(request, group(Map.of(P0, at(5), P1, at(5))));
     assertThat(decision.partitions()).containsExactly(P0);
-    assertThat(decision.holdsFor(group(Map.of(P0, at(5), P1, at(9))))).isTrue();
-    assertThat(decision.holdsFor(group(Map.of(P0, at(9), P1, at(5))))).isFalse();
-    assertThat(decision.holdsFor(group(Map.of(P1, at(5))))).isFalse();
+    assertThat(decision.isStillValidFor(group(Map.of(P0, at(5), P1, at(9))))).isTrue();
+    assertThat(decision.isStillValidFor(group(Map.of(P0, at(9), P1, at(5))))).isFalse();
+    assertThat(decision.isStillValidFor(group(Map.of(P1, at(5))))).isFalse();
     assertThat(decision.isAppliedIn(group(Map.of(P0, at(6), P1, at(5))))).isTrue();
     assertThat(decision.isAppliedIn(group(Map.of(P0, at(5))))).isFalse();
   }
@@ -117,8 +117,8 @@ class CommitDecisionTest {
     assertThat(
             CommitDecision.readable(
                 List.of(
-                    EntryFacts.rejected(P0, WhenceException.of(ErrorReason.UNKNOWN_TOPIC, "u")),
-                    EntryFacts.rejected(P1, WhenceException.of(ErrorReason.STALE_TOPIC, "s")))))
+                    EntryPrecheck.rejected(P0, WhenceException.of(ErrorReason.UNKNOWN_TOPIC, "u")),
+                    EntryPrecheck.rejected(P1, WhenceException.of(ErrorReason.STALE_TOPIC, "s")))))
         .containsExactly(P1);
   }
 }

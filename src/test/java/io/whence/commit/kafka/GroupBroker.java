@@ -197,7 +197,7 @@ final class GroupBroker implements AutoCloseable {
                 clock,
                 workers,
                 transactionPrefix,
-                new KafkaGroupOptions.RequestMemory(Duration.ofMinutes(10), 100)),
+                new KafkaGroupOptions.RequestCacheLimits(Duration.ofMinutes(10), 100)),
             new ClientFactory(settings),
             sharing);
     opened.add(offsets);

@@ -37,7 +37,7 @@ class GroupMembersTest {
   @Test
   void activeGroupError_listsMembersWithClientHostAndTopics() {
     WhenceException failure =
-        GroupMembers.active("g", List.of(member("m1", "u", "t"), member("m2")));
+        GroupMembers.activeGroupError("g", List.of(member("m1", "u", "t"), member("m2")));
     assertThat(failure.reason()).isEqualTo(ErrorReason.GROUP_ACTIVE);
     assertThat(failure.metadata())
         .containsEntry("group", "g")
@@ -53,7 +53,7 @@ class GroupMembersTest {
         IntStream.range(0, 13)
             .mapToObj(i -> member("m" + i, "a", "b", "c", "d", "e", "f", "g"))
             .toList();
-    assertThat(GroupMembers.active("g", many).metadata().get("members"))
+    assertThat(GroupMembers.activeGroupError("g", many).metadata().get("members"))
         .contains("topics: a, b, c, d, e and 2 more", "m9 (")
         .doesNotContain("m10 (")
         .endsWith("; and 3 more");
@@ -61,7 +61,7 @@ class GroupMembersTest {
 
   @Test
   void unavailableMemberList_stillReportsAnActiveGroup() {
-    assertThat(GroupMembers.active("g", List.of()).metadata().get("members"))
+    assertThat(GroupMembers.activeGroupError("g", List.of()).metadata().get("members"))
         .isEqualTo("member list unavailable");
   }
 }

@@ -619,7 +619,7 @@ class KafkaGroupOffsetsIT {
     ResetPlans plans =
         new ResetPlans(
             new PlanLimits(Duration.ofMinutes(10), 10, 10), InstantSource.system(), new Random());
-    String planId = plans.keep("cluster", "replanned", rows, wholeTopics).id();
+    String planId = plans.store("cluster", "replanned", rows, wholeTopics).id();
     return await(
         new ResetApplier(plans)
             .apply(

@@ -76,7 +76,7 @@ class LostCoordinatorIT {
             InstantSource.system(),
             worker,
             KafkaGroupOptions.defaultTransactionPrefix("prod"),
-            new KafkaGroupOptions.RequestMemory(Duration.ofMinutes(10), 100)));
+            new KafkaGroupOptions.RequestCacheLimits(Duration.ofMinutes(10), 100)));
   }
 
   private static void commit(Admin admin, String group) {

@@ -28,7 +28,8 @@ class RequestIdCacheTest {
 
   private final ManualClock clock = new ManualClock(1_000);
   private final RequestIdCache requests =
-      new RequestIdCache(new KafkaGroupOptions.RequestMemory(Duration.ofSeconds(10), 2), clock);
+      new RequestIdCache(
+          new KafkaGroupOptions.RequestCacheLimits(Duration.ofSeconds(10), 2), clock);
   private final List<CompletableFuture<List<CommitResult>>> work = new ArrayList<>();
   private final List<CommitRequest> submitted = new ArrayList<>();
   private final List<Cancellation> cancellations = new ArrayList<>();

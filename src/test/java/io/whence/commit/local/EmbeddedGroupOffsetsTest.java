@@ -328,7 +328,7 @@ class EmbeddedGroupOffsetsTest {
     assertThat(dir.commit(first).replayed()).isTrue();
     dir.clock.advance(1);
     assertThat(dir.commit(first).replayed()).isFalse();
-    assertThat(dir.offsets.figures().requests()).isEqualTo(1);
+    assertThat(dir.offsets.offsetCounts().requests()).isEqualTo(1);
   }
 
   @Test
@@ -379,7 +379,7 @@ class EmbeddedGroupOffsetsTest {
     assertThat(dir.offsets.expiresAtMs(group, group.offset(TOPIC, 0).orElseThrow()))
         .hasValue(GroupsDir.START_MS + Duration.ofDays(7).toMillis());
     dir.clock.advance(Duration.ofDays(6).toMillis() - 1);
-    assertThat(dir.offsets.figures().expiringSoon()).isEqualTo(1);
+    assertThat(dir.offsets.offsetCounts().expiringSoon()).isEqualTo(1);
     assertThat(dir.offsets.expire().toCompletableFuture().join()).isZero();
     dir.clock.advance(1);
     assertThat(dir.offsets.expire().toCompletableFuture().join()).isEqualTo(1);
@@ -389,6 +389,6 @@ class EmbeddedGroupOffsetsTest {
     assertThat(dir.offsets.expire().toCompletableFuture().join()).isEqualTo(1);
     dir.reopen();
     assertThat(dir.offsets.groups()).isEmpty();
-    assertThat(dir.offsets.figures()).isEqualTo(new GroupOffsetCounts(0, 0, 0, 0));
+    assertThat(dir.offsets.offsetCounts()).isEqualTo(new GroupOffsetCounts(0, 0, 0, 0));
   }
 }

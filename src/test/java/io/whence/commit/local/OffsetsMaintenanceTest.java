@@ -131,7 +131,7 @@ class OffsetsMaintenanceTest {
       assertThat(dir.commit(request(GROUP, "now", entry(0, 2))).replayed()).isTrue();
       dir.clock.advance(Duration.ofMinutes(15).toMillis());
       dir.offsets.expire().toCompletableFuture().join();
-      assertThat(dir.offsets.figures().requests()).isZero();
+      assertThat(dir.offsets.offsetCounts().requests()).isZero();
     }
   }
 

@@ -65,7 +65,7 @@ final class FaultyGroupOffsets implements GroupOffsets {
   public CommitReply commit(CommitRequest request, Cancellation cancellation) {
     if (rejects) {
       rejects = false;
-      return CommitReply.later(CompletableFuture.failedFuture(unavailable()), false);
+      return CommitReply.deferred(CompletableFuture.failedFuture(unavailable()), false);
     }
     CommitReply reply =
         offsets.commit(
@@ -80,7 +80,7 @@ final class FaultyGroupOffsets implements GroupOffsets {
             cancellation);
     if (losesResponse) {
       losesResponse = false;
-      return CommitReply.later(CompletableFuture.failedFuture(lost()), false);
+      return CommitReply.deferred(CompletableFuture.failedFuture(lost()), false);
     }
     return reply;
   }

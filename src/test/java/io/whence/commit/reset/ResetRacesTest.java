@@ -49,7 +49,7 @@ class ResetRacesTest {
   }
 
   private ResetPlan plan(long offset) {
-    return plans.keep(
+    return plans.store(
         logs.source.name(), GROUP, logs.plan(new ResetTarget.Offset(offset), PARTITIONS));
   }
 

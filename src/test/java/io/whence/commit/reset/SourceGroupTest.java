@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.smallrye.mutiny.Uni;
 import io.whence.commit.Group;
 import io.whence.log.TestLogs;
-import io.whence.log.archive.ArchiveRules;
+import io.whence.log.archive.ArchiveLoadOptions;
 import io.whence.log.archive.ArchivedLog;
 import io.whence.log.file.EpochEntry;
 import io.whence.log.file.LeaderEpochCheckpoint;
@@ -308,8 +308,9 @@ class SourceGroupTest {
         BatchBuilder.batch(2).record(300).build());
     new LeaderEpochCheckpoint(partition.resolve(LeaderEpochCheckpoint.FILE_NAME))
         .write(List.of(new EpochEntry(0, 0)));
-    ArchiveRules rules =
-        new ArchiveRules(true, 0L, 3L, 3L, 0, false, null, LogMemory.defaults(), LogEvents.NOOP);
+    ArchiveLoadOptions rules =
+        new ArchiveLoadOptions(
+            true, 0L, 3L, 3L, 0, false, null, LogMemory.defaults(), LogEvents.NOOP);
     mirror.log(0, 5, "5:100 6:200 7:300");
     try (TestLogs.Loaded tiered = new TestLogs.Loaded(ArchivedLog.load(partition, rules).log())) {
       origin.source.put(ORDERS, tiered.log(), PlannerLogs.NEW_ID);

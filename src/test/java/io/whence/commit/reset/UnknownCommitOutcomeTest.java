@@ -42,7 +42,7 @@ class UnknownCommitOutcomeTest {
   }
 
   private ResetPlan plan(TopicPartition... partitions) {
-    return plans.keep(logs.source.name(), GROUP, logs.plan(new ResetTarget.Offset(2), partitions));
+    return plans.store(logs.source.name(), GROUP, logs.plan(new ResetTarget.Offset(2), partitions));
   }
 
   private List<AppliedReset> apply(ResetPlan plan) {

@@ -177,7 +177,7 @@ final class ManualClock implements Time {
     Deadline deadline = Deadline.in(SETTLE_TIMEOUT);
     notifyAll();
     while (!threads.stream().allMatch(thread -> isAsleep(sleepers.get(thread)))) {
-      if (deadline.isOver()) {
+      if (deadline.isExpired()) {
         throw new AssertionError("an I/O thread is blocked or spinning");
       }
       pause();

@@ -28,7 +28,7 @@ class SegmentFileTest {
 
   @AfterEach
   void close() throws IOException {
-    file.retire();
+    file.closePermanently();
   }
 
   @Test
@@ -79,7 +79,7 @@ class SegmentFileTest {
   void read_afterFileIsRetired_failsInsteadOfReopeningPath() throws IOException {
     file.close();
     assertThat(read(1)).containsExactly(1);
-    file.retire();
+    file.closePermanently();
     Files.write(path, new byte[] {7});
 
     assertThatThrownBy(() -> read(1))

@@ -2,7 +2,7 @@ package io.whence.log.follower;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whence.log.UnfollowedHead;
+import io.whence.log.UnreplicatedPrefix;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.IsolationLevel;
 import io.whence.testkit.BatchBuilder;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BackfillLogTest {
   private static final long REPLICA_START = 203;
   private static final long END = 208;
-  private static final FollowedEnds ENDS = new FollowedEnds(0, END, END);
+  private static final LeaderOffsets ENDS = new LeaderOffsets(0, END, END);
   private static final List<Long> COMMITTED =
       LongStream.concat(LongStream.rangeClosed(0, 200), LongStream.of(205)).boxed().toList();
 
@@ -117,7 +117,7 @@ class BackfillLogTest {
       Directories.copy(
           replicaDir, Files.createDirectory(directory.resolve(name)).resolve("replica"));
       try (Follower recovered = open(name + "/replica")) {
-        recovered.log().confirm(ENDS);
+        recovered.log().applyLeaderOffsets(ENDS);
         assertThat(recovered.log().firstOffset()).isEqualTo(REPLICA_START);
         assertThat(recovered.position()).isEqualTo(END);
         assertThat(recovered.log().prepend(stage(recovered, leaderBatches(1)))).isTrue();
@@ -148,7 +148,7 @@ class BackfillLogTest {
   void recordsDeletedDuringTheBackfill_stayDeleted() throws IOException {
     try (Follower replica = partialReplica()) {
       BackfillLog backfill = stage(replica, leaderBatches(1));
-      replica.log().confirm(new FollowedEnds(199, END, END));
+      replica.log().applyLeaderOffsets(new LeaderOffsets(199, END, END));
       assertThat(replica.log().prepend(backfill)).isTrue();
       assertThat(replica.offsets(IsolationLevel.READ_COMMITTED)).containsExactly(199L, 200L, 205L);
       assertThat(replica.reopen().offsets(IsolationLevel.READ_COMMITTED))
@@ -162,8 +162,8 @@ class BackfillLogTest {
       replica.log().expireBefore(150);
       long first = replica.log().firstOffset();
       assertThat(first).isBetween(100L, 152L);
-      assertThat(replica.log().snapshot().head())
-          .isEqualTo(new UnfollowedHead("prod", 0, first, first - 3));
+      assertThat(replica.log().snapshot().unreplicatedPrefix())
+          .isEqualTo(new UnreplicatedPrefix("prod", 0, first, first - 3));
       assertThat(replica.deletions).isNotEmpty();
       assertThat(replica.log().prepend(stage(replica, leaderBatches(1)))).isTrue();
       for (LogEnvironment.Deletion deletion : replica.deletions) {

@@ -69,7 +69,7 @@ class FollowedCompactionTest {
   }
 
   static OptionalLong compact(Follower follower, LongPredicate leaderHas) throws IOException {
-    return follower.log().keepOnly(leader(leaderHas, true));
+    return follower.log().removeCompactedRecords(leader(leaderHas, true));
   }
 
   static LeaderRecords leader(LongPredicate leaderHas, boolean isFromReplicatedLog) {
@@ -150,7 +150,7 @@ class FollowedCompactionTest {
     try (Follower follower = Follower.open(path(), 0)) {
       follower.append(batch(0, 1, 2, 3));
 
-      assertThat(follower.log().keepOnly(leader(offset -> false, false))).isEmpty();
+      assertThat(follower.log().removeCompactedRecords(leader(offset -> false, false))).isEmpty();
 
       assertThat(follower.offsets(READ_UNCOMMITTED)).containsExactly(0L, 1L, 2L);
     }
@@ -173,7 +173,7 @@ class FollowedCompactionTest {
             }
           };
 
-      assertThatThrownBy(() -> follower.log().keepOnly(unresponsiveLeader))
+      assertThatThrownBy(() -> follower.log().removeCompactedRecords(unresponsiveLeader))
           .isInstanceOf(IOException.class)
           .hasMessage("timed out");
 

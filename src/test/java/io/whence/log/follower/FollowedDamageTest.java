@@ -147,7 +147,7 @@ class FollowedDamageTest {
       assertThat(follower.offsets(READ_COMMITTED)).isEmpty();
       assertThat(follower.reopen().offsets(READ_COMMITTED)).isEmpty();
 
-      follower.log().confirm(new FollowedEnds(10, 12, 11));
+      follower.log().applyLeaderOffsets(new LeaderOffsets(10, 12, 11));
 
       assertThat(follower.offsets(READ_COMMITTED)).containsExactly(10L, 11L);
       assertThat(follower.reopen().offsets(READ_COMMITTED)).containsExactly(10L, 11L);
@@ -160,7 +160,7 @@ class FollowedDamageTest {
       follower.appendWith(0, transactional(0, 7, 1, 2));
       follower.appendWith(0, BatchBuilder.commit(2, 7, 1, 3));
       follower.appendWith(0, batch(3, 4));
-      follower.log().confirm(new FollowedEnds(0, 4, 0));
+      follower.log().applyLeaderOffsets(new LeaderOffsets(0, 4, 0));
 
       assertThat(follower.log().snapshot().lastStableOffset()).isEqualTo(4);
       assertThat(follower.offsets(READ_COMMITTED)).containsExactly(0L, 1L, 3L);
@@ -176,9 +176,9 @@ class FollowedDamageTest {
 
       // The marker at 3 was compacted away, and the leader reports all offsets as stable.
       follower.appendWith(5, batch(4, 5));
-      follower.log().confirm(new FollowedEnds(0, 5, 5));
+      follower.log().applyLeaderOffsets(new LeaderOffsets(0, 5, 5));
       assertThat(follower.log().snapshot().lastStableOffset()).isZero();
-      follower.log().confirm(new FollowedEnds(0, 5, 5));
+      follower.log().applyLeaderOffsets(new LeaderOffsets(0, 5, 5));
 
       assertThat(follower.log().snapshot().lastStableOffset()).isEqualTo(5);
       assertThat(unknownOutcomes(follower)).containsExactly(new OffsetRange(0, 5));
@@ -196,13 +196,13 @@ class FollowedDamageTest {
       follower.appendWith(0, transactional(0, 7, 1, 2), batch(2, 3, 4), transactional(4, 7, 5));
       follower.log().raiseStart(3);
       for (int i = 0; i < 3; i++) {
-        follower.log().confirm(new FollowedEnds(3, 5, 2));
+        follower.log().applyLeaderOffsets(new LeaderOffsets(3, 5, 2));
       }
       assertThat(follower.log().snapshot().lastStableOffset()).isEqualTo(3);
 
       follower
           .log()
-          .append(Follower.joined(BatchBuilder.commit(5, 7, 0, 6)), new FollowedEnds(3, 6, 6));
+          .append(Follower.joined(BatchBuilder.commit(5, 7, 0, 6)), new LeaderOffsets(3, 6, 6));
       assertThat(unknownOutcomes(follower)).isEmpty();
       assertThat(follower.offsets(READ_COMMITTED)).containsExactly(3L, 4L);
     }
@@ -211,12 +211,12 @@ class FollowedDamageTest {
   @Test
   void replicaStartsInsideOpenTransaction_hidesRecordsUntilCommit() throws IOException {
     try (Follower follower = Follower.open(directory, 2)) {
-      follower.log().append(Follower.joined(batch(2, 3, 4)), new FollowedEnds(2, 4, 2));
+      follower.log().append(Follower.joined(batch(2, 3, 4)), new LeaderOffsets(2, 4, 2));
       assertThat(follower.offsets(READ_COMMITTED)).isEmpty();
 
       follower
           .log()
-          .append(Follower.joined(BatchBuilder.commit(4, 7, 0, 6)), new FollowedEnds(2, 5, 5));
+          .append(Follower.joined(BatchBuilder.commit(4, 7, 0, 6)), new LeaderOffsets(2, 5, 5));
       assertThat(follower.offsets(READ_COMMITTED)).containsExactly(2L, 3L);
     }
   }
@@ -229,7 +229,7 @@ class FollowedDamageTest {
       follower.appendWith(3, transactional(3, 7, 4));
       follower.appendWith(3, BatchBuilder.abort(4, 7, 0, 5));
 
-      assertThat(follower.log().snapshot().isWhole(READ_COMMITTED)).isFalse();
+      assertThat(follower.log().snapshot().isCompleteAndIntact(READ_COMMITTED)).isFalse();
       assertThatThrownBy(() -> follower.log().snapshot().requireReadable(0, 2, READ_COMMITTED))
           .isInstanceOf(WhenceException.class);
       follower.log().snapshot().requireReadable(0, 2, READ_UNCOMMITTED);

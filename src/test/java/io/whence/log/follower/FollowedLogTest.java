@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class FollowedLogTest {
-  private static final FollowedEnds NOTHING_OPEN = new FollowedEnds(0, 100, 100);
+  private static final LeaderOffsets NOTHING_OPEN = new LeaderOffsets(0, 100, 100);
 
   @TempDir private Path directory;
 
@@ -302,14 +302,14 @@ class FollowedLogTest {
     FollowedLog log = follower.log();
     log.watch(100, () -> notifications.add(log.snapshot().lastStableOffset()));
     follower.appendWith(4, batch(5, 100));
-    log.confirm(new FollowedEnds(5, 6, 6));
+    log.applyLeaderOffsets(new LeaderOffsets(5, 6, 6));
     assertThat(notifications).containsExactly(5L, 6L);
 
     log.abandon();
 
     assertThat(notifications).hasSize(3);
     assertThat(log.watchCount()).isEqualTo(1);
-    assertThatThrownBy(() -> log.confirm(NOTHING_OPEN))
+    assertThatThrownBy(() -> log.applyLeaderOffsets(NOTHING_OPEN))
         .isInstanceOfSatisfying(
             WhenceException.class, e -> assertThat(e.reason()).isEqualTo(ErrorReason.STALE_TOPIC));
   }

@@ -90,7 +90,7 @@ public final class Follower implements AutoCloseable {
    */
   Follower appendWith(long lastStableOffset, byte[]... batches) throws IOException {
     log.append(
-        joined(batches), new FollowedEnds(log.firstOffset(), endOf(batches), lastStableOffset));
+        joined(batches), new LeaderOffsets(log.firstOffset(), endOf(batches), lastStableOffset));
     return this;
   }
 

@@ -74,11 +74,11 @@ class SegmentIndexBuilderTest {
 
     for (int from : new int[] {0, 1, 63, 64, 65, 127, 128, 150, 199}) {
       for (int block = 0; block < 200; block++) {
-        assertThat(blocks.firstReaching(from, block)).isEqualTo(Math.max(from, block));
-        assertThat(blocks.lastReachingDownTo(from, block)).isEqualTo(Math.min(from, block));
+        assertThat(blocks.firstAtOrAfter(from, block)).isEqualTo(Math.max(from, block));
+        assertThat(blocks.lastAtOrBefore(from, block)).isEqualTo(Math.min(from, block));
       }
-      assertThat(blocks.firstReaching(from, 200)).isEqualTo(BlockIndex.NO_BLOCK);
-      assertThat(blocks.lastReachingDownTo(from, -1)).isEqualTo(BlockIndex.NO_BLOCK);
+      assertThat(blocks.firstAtOrAfter(from, 200)).isEqualTo(BlockIndex.NO_BLOCK);
+      assertThat(blocks.lastAtOrBefore(from, -1)).isEqualTo(BlockIndex.NO_BLOCK);
     }
   }
 
@@ -91,10 +91,10 @@ class SegmentIndexBuilderTest {
     BlockIndex blocks = builder.build().blocks().load();
 
     for (int block = 0; block < 200; block++) {
-      assertThat(blocks.lastReachingDownTo(199, 1000 - block)).isEqualTo(199);
-      assertThat(blocks.firstReaching(0, 1000 - block)).isZero();
-      assertThat(blocks.firstReaching(block, 1000 - block)).isEqualTo(block);
-      assertThat(blocks.lastReachingDownTo(block, 1000 - block)).isEqualTo(block);
+      assertThat(blocks.lastAtOrBefore(199, 1000 - block)).isEqualTo(199);
+      assertThat(blocks.firstAtOrAfter(0, 1000 - block)).isZero();
+      assertThat(blocks.firstAtOrAfter(block, 1000 - block)).isEqualTo(block);
+      assertThat(blocks.lastAtOrBefore(block, 1000 - block)).isEqualTo(block);
     }
   }
 
@@ -238,11 +238,11 @@ class SegmentIndexBuilderTest {
       int from = random.nextInt(count);
       long timeMs = random.nextInt(1010) - 5;
       TimeWindow window = new TimeWindow(timeMs, timeMs + random.nextInt(100));
-      IntPredicate reaches = b -> blocks.hasTimes(b) && blocks.maxMs(b) >= timeMs;
-      IntPredicate reachesDown = b -> blocks.hasTimes(b) && blocks.minMs(b) <= timeMs;
+      IntPredicate reaches = b -> blocks.hasTimestamps(b) && blocks.maxMs(b) >= timeMs;
+      IntPredicate reachesDown = b -> blocks.hasTimestamps(b) && blocks.minMs(b) <= timeMs;
       IntPredicate overlaps = b -> reaches.test(b) && blocks.minMs(b) < window.toMs();
-      assertThat(blocks.firstReaching(from, timeMs)).isEqualTo(first(from, count, reaches));
-      assertThat(blocks.lastReachingDownTo(from, timeMs)).isEqualTo(last(from, reachesDown));
+      assertThat(blocks.firstAtOrAfter(from, timeMs)).isEqualTo(first(from, count, reaches));
+      assertThat(blocks.lastAtOrBefore(from, timeMs)).isEqualTo(last(from, reachesDown));
       assertThat(blocks.firstOverlapping(from, window)).isEqualTo(first(from, count, overlaps));
       assertThat(blocks.lastOverlapping(from, window)).isEqualTo(last(from, overlaps));
       long relative = random.nextInt(1000) - 5;
@@ -276,7 +276,7 @@ class SegmentIndexBuilderTest {
           List.of(
               List.of(blocks.position(block), index.endPosition(blocks, block)),
               List.of(index.startOffset(blocks, block), index.endOffset(blocks, block)),
-              List.of(blocks.relativeFirstLastOffset(block), blocks.headerMaxMs(block)),
+              List.of(blocks.firstBatchRelativeLastOffset(block), blocks.headerMaxMs(block)),
               List.of(blocks.relativeHeaderMaxOffset(block), blocks.isTransactional(block)),
               List.of(blocks.minMs(block), blocks.maxMs(block)),
               List.of(blocks.recordCount(block), blocks.timedCount(block))));

@@ -220,7 +220,7 @@ public final class LeaderLogFixture implements AutoCloseable {
 
   public void retain() {
     try {
-      log.retain((partition, offset) -> storedStart = offset);
+      log.applyRetention((partition, offset) -> storedStart = offset);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -293,7 +293,7 @@ public final class LeaderLogFixture implements AutoCloseable {
     }
 
     @Override
-    public void damaged(Path log, long position, String expected, String found) {
+    public void corruptionFound(Path log, long position, String expected, String found) {
       damages.add(log + " at byte " + position + ": expected " + expected + ", found " + found);
     }
   }

@@ -75,7 +75,7 @@ public final class ManualClockLog implements LogEvents, AutoCloseable {
   public void retainAfter(long ms) {
     clock.advance(ms);
     try {
-      log.retain((partition, logStartOffset) -> {});
+      log.applyRetention((partition, logStartOffset) -> {});
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -34,7 +34,7 @@ class PreloadTest extends PreloadFixture {
     Preload preload = open(loadAllOptions(1 << 20));
 
     PreloadStatus status = preload.status();
-    assertThat(status.settled()).isTrue();
+    assertThat(status.initialLoadFinished()).isTrue();
     assertThat(status.loadedCount()).isEqualTo(30);
     assertThat(status.unloadedCount()).isZero();
     assertThat(status.loadedBytes()).isEqualTo(bytesInMemory(logs));
@@ -105,7 +105,7 @@ class PreloadTest extends PreloadFixture {
     Preload preload = open(new PreloadOptions(1 << 20, PreloadOptions.Mode.LAZY, 0));
 
     assertThat(loadedBases(log)).hasSize(1);
-    assertThat(preload.status().settled()).isTrue();
+    assertThat(preload.status().initialLoadFinished()).isTrue();
     assertThat(preload.warning()).isEmpty();
     SegmentView segment = log.snapshot().views().get(4);
     long ms = segment.index().timestamps().minMs();
@@ -127,7 +127,7 @@ class PreloadTest extends PreloadFixture {
 
     assertThat(loadedBases(recent)).hasSize(5);
     assertThat(loadedBases(old)).as("only the active segment").hasSize(1);
-    assertThat(preload.status().settled()).isTrue();
+    assertThat(preload.status().initialLoadFinished()).isTrue();
     while (preload.loadNext(NOW_MS)) {}
     assertThat(loadedBases(old)).hasSize(5);
     closeAll();

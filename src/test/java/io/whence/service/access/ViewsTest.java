@@ -212,7 +212,7 @@ class ViewsTest {
             WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "timeout", "outcome", "unknown"))) {
       CommitReply reply =
           new OffsetAudit("a", access)
-              .commit(reset, CommitReply.later(CompletableFuture.failedFuture(failure), false));
+              .commit(reset, CommitReply.deferred(CompletableFuture.failedFuture(failure), false));
       assertThatThrownBy(reply.durable().toCompletableFuture()::join).hasCause(failure);
     }
     assertThat(lines)

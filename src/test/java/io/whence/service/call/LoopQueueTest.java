@@ -28,7 +28,9 @@ class LoopQueueTest extends TimestampLookupFixture {
   @AfterEach
   void assertAllResourcesReleased() {
     loop.runAll();
-    assertThat(List.of(busyConnection.held().bytes(), quietConnection.held().bytes()))
+    assertThat(
+            List.of(
+                busyConnection.requestMemory().bytes(), quietConnection.requestMemory().bytes()))
         .containsOnly(0L);
     assertThat(many.callsInFlight()).isZero();
     assertThat(loop.timers).isEmpty();
@@ -103,7 +105,7 @@ class LoopQueueTest extends TimestampLookupFixture {
     assertThat(fromMemory).isEqualTo(3 * 299);
     Workspace released = workspaces.take();
     assertThat(released.capacity()).isGreaterThan(299).isGreaterThan(workspaces.take().capacity());
-    workspaces.give(released);
+    workspaces.release(released);
 
     loop.runAll();
 

@@ -133,7 +133,7 @@ class CommitHandlerTest {
     Map<String, CompletableFuture<List<CommitResult>>> clusters =
         Map.of("a", new CompletableFuture<>(), "b", new CompletableFuture<>());
     CompletableFuture<CommitOffsetResponse> response =
-        commit(request -> CommitReply.later(clusters.get(request.group()), false), twoGroups());
+        commit(request -> CommitReply.deferred(clusters.get(request.group()), false), twoGroups());
     clusters
         .get("a")
         .completeExceptionally(WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "away"));
@@ -154,7 +154,7 @@ class CommitHandlerTest {
     ScriptedGroups groups =
         new ScriptedGroups(
             Map.of(),
-            request -> CommitReply.later(CompletableFuture.failedFuture(unavailable), false));
+            request -> CommitReply.deferred(CompletableFuture.failedFuture(unavailable), false));
     CompletableFuture<CommitOffsetResponse> response = commit(groups, twoGroups());
     assertThatThrownBy(response::join).hasCause(unavailable);
     assertThat(groups.reads).isEmpty();

@@ -146,7 +146,7 @@ class LagProgressTest {
     List<TopicLag> lags = poll().lags();
 
     assertThat(broker.fetchedBytes).isZero();
-    assertThat(lags).hasSize(18).allMatch(lag -> lag.waitingMs() == 4_000 + lag.offsets());
+    assertThat(lags).hasSize(18).allMatch(lag -> lag.timeLagMs() == 4_000 + lag.offsets());
     assertThat(source.requestedIndexes).isEmpty();
   }
 

@@ -6,8 +6,8 @@ import io.whence.commit.Commits;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.Group;
 import io.whence.log.file.LogEvents;
-import io.whence.log.follower.FollowedEnds;
 import io.whence.log.follower.FollowedLog;
+import io.whence.log.follower.LeaderOffsets;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.ErrorReason;
@@ -64,7 +64,7 @@ class OffsetProtosTest {
   private void append(int from, int end, int epoch) throws IOException {
     for (int offset = from; offset < end; offset++) {
       byte[] batch = BatchBuilder.batch(offset).leaderEpoch(epoch).record(offset).build();
-      log.append(ByteBuffer.wrap(batch), new FollowedEnds(0, offset + 1, Long.MAX_VALUE));
+      log.append(ByteBuffer.wrap(batch), new LeaderOffsets(0, offset + 1, Long.MAX_VALUE));
     }
   }
 

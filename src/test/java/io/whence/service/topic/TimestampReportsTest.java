@@ -21,21 +21,26 @@ class TimestampReportsTest {
 
   @Test
   void pastTimestamps_doNotBlockRetention() {
-    assertThat(DEFAULT_RULE.heldFrom(List.of(OLD, EMPTY), NOW_MS)).isEmpty();
-    assertThat(DEFAULT_RULE.heldFrom(List.of(FUTURE), 1_001)).isEmpty();
+    assertThat(DEFAULT_RULE.firstBlockingOffset(List.of(OLD, EMPTY), NOW_MS)).isEmpty();
+    assertThat(DEFAULT_RULE.firstBlockingOffset(List.of(FUTURE), 1_001)).isEmpty();
   }
 
   @Test
   void futureOrMissingTimestamps_blockRetentionFromTheFirstSuchSegment() {
-    assertThat(DEFAULT_RULE.heldFrom(List.of(OLD, FUTURE, UNTIMED), NOW_MS)).hasValue(5);
-    assertThat(DEFAULT_RULE.heldFrom(List.of(OLD, UNTIMED, FUTURE), NOW_MS)).hasValue(10);
+    assertThat(DEFAULT_RULE.firstBlockingOffset(List.of(OLD, FUTURE, UNTIMED), NOW_MS)).hasValue(5);
+    assertThat(DEFAULT_RULE.firstBlockingOffset(List.of(OLD, UNTIMED, FUTURE), NOW_MS))
+        .hasValue(10);
   }
 
   @Test
   void ignoredFutureTimestampsOrUnlimitedRetention_areNotReportedAsBlocking() {
-    assertThat(new RetentionRule(true, false).heldFrom(List.of(OLD, FUTURE, UNTIMED), NOW_MS))
+    assertThat(
+            new RetentionRule(true, false)
+                .firstBlockingOffset(List.of(OLD, FUTURE, UNTIMED), NOW_MS))
         .hasValue(10);
-    assertThat(new RetentionRule(false, true).heldFrom(List.of(OLD, FUTURE, UNTIMED), NOW_MS))
+    assertThat(
+            new RetentionRule(false, true)
+                .firstBlockingOffset(List.of(OLD, FUTURE, UNTIMED), NOW_MS))
         .isEmpty();
   }
 

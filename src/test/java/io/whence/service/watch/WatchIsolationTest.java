@@ -9,7 +9,7 @@ import io.whence.grpc.GrpcCalls;
 import io.whence.grpc.RecordingCall;
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
-import io.whence.log.archive.ArchiveRules;
+import io.whence.log.archive.ArchiveLoadOptions;
 import io.whence.log.archive.ArchivedLog;
 import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
@@ -138,7 +138,7 @@ class WatchIsolationTest {
     Files.write(partition.resolve("0".repeat(20) + ".log"), bytes.toByteArray());
     return ArchivedLog.load(
             partition,
-            new ArchiveRules(
+            new ArchiveLoadOptions(
                 true, null, null, null, 0, false, null, LogMemory.defaults(), LogEvents.NOOP))
         .log();
   }

@@ -255,12 +255,12 @@ class FollowingHealthTest {
   void severalCompactedPartitions_healthReportsAgeOfOldestCompactionCheck() throws IOException {
     assertThat(currentHealth().partitions().compactionCheckAgeMs()).isNegative();
 
-    partitions.get(0).compaction().policyCompacts();
-    partitions.get(0).compaction().checked(System.nanoTime() - TimeUnit.SECONDS.toNanos(50), 0);
+    partitions.get(0).compaction().markPolicyCompacted();
+    partitions.get(0).compaction().recordCheck(System.nanoTime() - TimeUnit.SECONDS.toNanos(50), 0);
     assertThat(currentHealth().partitions().compactionCheckAgeMs()).isBetween(50_000L, 60_000L);
 
-    partitions.get(1).compaction().policyCompacts();
-    partitions.get(1).compaction().checked(System.nanoTime() - TimeUnit.SECONDS.toNanos(90), 0);
+    partitions.get(1).compaction().markPolicyCompacted();
+    partitions.get(1).compaction().recordCheck(System.nanoTime() - TimeUnit.SECONDS.toNanos(90), 0);
     assertThat(currentHealth().partitions().compactionCheckAgeMs()).isBetween(90_000L, 100_000L);
   }
 }

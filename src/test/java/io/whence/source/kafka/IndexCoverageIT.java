@@ -279,7 +279,8 @@ class IndexCoverageIT {
 
     restart(new StartPoint.OnDemand(), IndexLimits.DEFAULT);
     awaitIndexFrom(200);
-    assertThat(source.snapshot(partition).head().mayHave(timeOf(200))).isFalse();
+    assertThat(source.snapshot(partition).unreplicatedPrefix().mayContainAtOrAfter(timeOf(200)))
+        .isFalse();
   }
 
   @Test
@@ -326,7 +327,8 @@ class IndexCoverageIT {
         new StartPoint.Earliest(),
         new IndexLimits(Optional.of(Duration.ofMinutes(1)), Optional.empty()));
     awaitIndexFrom(200); // The last segment stays until there is a newer record.
-    assertThat(source.snapshot(partition).head().mayHave(nowMs)).isFalse();
+    assertThat(source.snapshot(partition).unreplicatedPrefix().mayContainAtOrAfter(nowMs))
+        .isFalse();
     assertThat(fetchedBytes).hasValue(0);
     appendAndAwait(nowMs);
     restart(new StartPoint.Earliest(), retention(Duration.ofMinutes(10)));
@@ -372,7 +374,8 @@ class IndexCoverageIT {
             nowMs,
             () -> endSeen.set(source.preloadedLogs().get(0).snapshot().highWatermark()))) {
       awaitIndexFrom(RECORDS - 1);
-      assertThat(source.snapshot(partition).head().mayHave(nowMs)).isFalse();
+      assertThat(source.snapshot(partition).unreplicatedPrefix().mayContainAtOrAfter(nowMs))
+          .isFalse();
       send(0, nowMs, 1);
       await().atMost(LIMIT).until(() -> endSeen.get() == RECORDS + 101);
     }

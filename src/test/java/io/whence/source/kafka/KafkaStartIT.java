@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.whence.log.LogSnapshot;
-import io.whence.log.UnfollowedHead;
+import io.whence.log.UnreplicatedPrefix;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -127,7 +127,7 @@ class KafkaStartIT {
     return await().atMost(LIMIT).until(() -> followed(partition, end), Optional::isPresent).get();
   }
 
-  private long exactMs(TopicPartition partition, UnfollowedHead head) {
+  private long exactMs(TopicPartition partition, UnreplicatedPrefix head) {
     return records(partition).stream()
         .filter(r -> r.offset() >= head.startOffset() && r.offset() < head.endOffset())
         .mapToLong(r -> r.timestampMs() + 1)
@@ -135,7 +135,7 @@ class KafkaStartIT {
         .orElse(0);
   }
 
-  private long largestFollowedMs(TopicPartition partition, UnfollowedHead head) {
+  private long largestFollowedMs(TopicPartition partition, UnreplicatedPrefix head) {
     return records(partition).stream()
         .filter(r -> r.offset() >= head.endOffset())
         .mapToLong(OracleRecord::timestampMs)
@@ -148,7 +148,7 @@ class KafkaStartIT {
    * become exact if the replica has a newer record.
    */
   private void awaitTimestampBound(TopicPartition partition) {
-    UnfollowedHead head = awaitFollowed(partition).head();
+    UnreplicatedPrefix head = awaitFollowed(partition).unreplicatedPrefix();
     assertThat(head).as("%s, seed %d", partition, seed).isNotNull();
     long exactMs = exactMs(partition, head);
     long expected = largestFollowedMs(partition, head) >= exactMs ? exactMs : Long.MAX_VALUE;
@@ -156,12 +156,13 @@ class KafkaStartIT {
         .atMost(LIMIT)
         .untilAsserted(
             () -> {
-              UnfollowedHead currentHead = rig.source().snapshot(partition).head();
-              if (currentHead.belowMs() < exactMs) {
+              UnreplicatedPrefix currentHead =
+                  rig.source().snapshot(partition).unreplicatedPrefix();
+              if (currentHead.timestampBoundMs() < exactMs) {
                 throw new IllegalStateException(
                     "timestamp bound too low: " + currentHead + ", seed " + seed);
               }
-              assertThat(currentHead.belowMs())
+              assertThat(currentHead.timestampBoundMs())
                   .as("%s, seed %d", partition, seed)
                   .isEqualTo(expected);
             });
@@ -186,7 +187,7 @@ class KafkaStartIT {
     awaitTimestampBound(orders(1));
     awaitTimestampBound(orders(2));
     awaitTimestampBound(orders(3));
-    assertThat(awaitFollowed(orders(4)).head()).isNull();
+    assertThat(awaitFollowed(orders(4)).unreplicatedPrefix()).isNull();
 
     rig.close();
     burst("orders", nowMs - 40 * MINUTE_MS, 0, 3);
@@ -196,7 +197,8 @@ class KafkaStartIT {
     assertThat(awaitFollowed(orders(4)).firstOffset()).isZero();
     awaitTimestampBound(orders(0));
     awaitTimestampBound(orders(3));
-    assertThat(rig.source().snapshot(orders(3)).head().belowMs()).isLessThan(nowMs);
+    assertThat(rig.source().snapshot(orders(3)).unreplicatedPrefix().timestampBoundMs())
+        .isLessThan(nowMs);
   }
 
   @Test
@@ -213,7 +215,7 @@ class KafkaStartIT {
     for (TopicPartition partition : List.of(later, orders(PARTITIONS))) {
       LogSnapshot log = awaitFollowed(partition);
       assertThat(log.firstOffset()).isZero();
-      assertThat(log.head()).isNull();
+      assertThat(log.unreplicatedPrefix()).isNull();
     }
     assertThat(rig.source().snapshot(orders(0)).firstOffset()).isEqualTo(BURST);
   }
@@ -254,8 +256,8 @@ class KafkaStartIT {
     awaitTimestampBound(orders(0));
     for (int trimmed : new int[] {1, 3}) {
       TopicPartition partition = orders(trimmed);
-      UnfollowedHead head = rig.source().snapshot(partition).head();
-      assertThat(head.belowMs())
+      UnreplicatedPrefix head = rig.source().snapshot(partition).unreplicatedPrefix();
+      assertThat(head.timestampBoundMs())
           .as("seed %d", seed)
           .isBetween(exactMs(partition, head), nowMs - 59 * MINUTE_MS);
     }
@@ -313,6 +315,8 @@ class KafkaStartIT {
         .atMost(Duration.ofSeconds(60))
         .until(
             () -> rig.source().snapshot(partition),
-            log -> log.head() == null || !log.head().mayHave(fromMs));
+            log ->
+                log.unreplicatedPrefix() == null
+                    || !log.unreplicatedPrefix().mayContainAtOrAfter(fromMs));
   }
 }

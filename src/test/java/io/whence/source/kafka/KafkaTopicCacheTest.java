@@ -156,7 +156,7 @@ class KafkaTopicCacheTest {
 
   @Test
   void lockedDirectory_cannotBeOpened() throws IOException {
-    try (DirectoryLock taken = DirectoryLock.take(directory)) {
+    try (DirectoryLock taken = DirectoryLock.acquire(directory)) {
       assertThatThrownBy(() -> KafkaSourceRig.open(directory, "127.0.0.1:1"))
           .isInstanceOf(IOException.class)
           .hasMessageContaining(".lock");

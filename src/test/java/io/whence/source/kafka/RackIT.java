@@ -70,7 +70,7 @@ class RackIT {
       await()
           .atMost(LIMIT)
           .ignoreExceptions()
-          .until(() -> source.snapshot(PARTITION).head() == null);
+          .until(() -> source.snapshot(PARTITION).unreplicatedPrefix() == null);
       write(cluster);
       assertThat(
               source

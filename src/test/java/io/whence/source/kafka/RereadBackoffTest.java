@@ -15,7 +15,7 @@ class RereadBackoffTest {
   private int rereadsInOneDay(ToIntFunction<RereadBackoff> delay) {
     int rereads = 0;
     for (int at = 0; at < INTERVALS_PER_DAY; at += delay.applyAsInt(backoff)) {
-      backoff.reread(false);
+      backoff.recordSuccess(false);
       rereads++;
     }
     return rereads;
@@ -34,16 +34,16 @@ class RereadBackoffTest {
 
   @Test
   void repeatedFailures_backOffUntilARereadSucceeds() {
-    assertThat(IntStream.range(0, 8).map(unused -> backoff.failed()))
+    assertThat(IntStream.range(0, 8).map(unused -> backoff.recordFailure()))
         .containsExactly(1, 2, 4, 8, 16, 32, 64, 64);
-    backoff.reread(false);
-    assertThat(backoff.failed()).isOne();
+    backoff.recordSuccess(false);
+    assertThat(backoff.recordFailure()).isOne();
   }
 
   @Test
   void rereadThatFindsRemovedRecords_resetsTheBackoff() {
     rereadsInOneDay(RereadBackoff::intervals);
-    backoff.reread(true);
+    backoff.recordSuccess(true);
     assertThat(backoff.intervals()).isOne();
     assertThat(backoff.busyIntervals()).isEqualTo(12);
   }

@@ -51,8 +51,8 @@ final class FanOutMeasurement {
       FanOutMeasurement threeNodes = new FanOutMeasurement(topic, nodes.get(1));
       Deadline warmUp = Deadline.in(duration.multipliedBy(3).dividedBy(4));
       Deadline end = Deadline.in(duration);
-      while (!end.isOver() || singleNode.nanos.isEmpty()) {
-        boolean measured = warmUp.isOver();
+      while (!end.isExpired() || singleNode.nanos.isEmpty()) {
+        boolean measured = warmUp.isExpired();
         int offset = random.nextInt(topic.records());
         singleNode.call(offset, measured);
         threeNodes.call(offset, measured);

@@ -25,7 +25,7 @@ public record CommitCall(CommitRequest request, UUID id, boolean maybeDelivered)
    * Converts a failure to an "outcome unknown" error if the call may still succeed on another node.
    * Otherwise returns the failure unchanged.
    */
-  public Throwable qualify(Throwable failure) {
+  public Throwable markUnknownIfDelivered(Throwable failure) {
     if (!maybeDelivered
         || (failure instanceof WhenceException known
             && (known.isOutcomeUnknown() || known.reason() == ErrorReason.REQUEST_ID_REUSED))) {

@@ -76,7 +76,7 @@ public final class CommitForwarder {
   }
 
   public CompletableFuture<CommitCall.Result> commit(CommitCall call, Cancellation cancellation) {
-    unreachable.values().removeIf(Deadline::isOver);
+    unreachable.values().removeIf(Deadline::isExpired);
     Member owner =
         cluster.owners(call.request().group()).stream()
             .filter(
@@ -102,7 +102,7 @@ public final class CommitForwarder {
             failure -> {
               LOG.debugf(failure, "committing locally: owner=%s", owner.id());
               // A timeout caused by a client's short deadline does not mark the owner unreachable.
-              if (!expiry.isOver() || timeoutNanos == OWNER_TIMEOUT.toNanos()) {
+              if (!expiry.isExpired() || timeoutNanos == OWNER_TIMEOUT.toNanos()) {
                 unreachable.put(owner, Deadline.in(SKIP_AFTER_FAILURE));
               }
               return () -> takeOver(new CommitCall(call.request(), call.id(), true), cancellation);
@@ -114,7 +114,7 @@ public final class CommitForwarder {
       CommitCall call, Cancellation cancellation) {
     return runLocally(call, cancellation)
         .exceptionallyCompose(
-            e -> CompletableFuture.failedFuture(call.qualify(Failures.unwrap(e))));
+            e -> CompletableFuture.failedFuture(call.markUnknownIfDelivered(Failures.unwrap(e))));
   }
 
   /**

@@ -44,12 +44,12 @@ public final class ResultStore {
      * Returns how long a call's result is kept. The result must outlive any copy of the call that
      * was forwarded to another node, plus a margin for clock skew.
      */
-    private Duration ofCall() {
+    private Duration callResultTtl() {
       return CommitForwarder.MAX_AGE.multipliedBy(2).plus(requestTimeout.multipliedBy(3));
     }
 
     public Duration longest() {
-      return Collections.max(List.of(ofCall(), requestWindow, planTtl));
+      return Collections.max(List.of(callResultTtl(), requestWindow, planTtl));
     }
 
     private Duration of(CommitRequest request) {
@@ -57,8 +57,8 @@ public final class ResultStore {
         return longest();
       }
       return request.requestId().isEmpty()
-          ? ofCall()
-          : Collections.max(List.of(ofCall(), requestWindow));
+          ? callResultTtl()
+          : Collections.max(List.of(callResultTtl(), requestWindow));
     }
   }
 
@@ -110,7 +110,7 @@ public final class ResultStore {
     }
 
     /** Returns the error for a new request ID if the store is full. */
-    public Optional<WhenceException> overflow(CommitCall call) {
+    public Optional<WhenceException> capacityError(CommitCall call) {
       return call.request().requestId().isEmpty()
               || view.index().count(REQUEST) < limits.maxRequests()
           ? Optional.empty()

@@ -48,7 +48,7 @@ public final class StateTopic implements SharedState, AutoCloseable {
   private final InstantSource clock;
   private final Executor executor;
   private final Duration timeout;
-  private final BackgroundTask follower;
+  private final BackgroundTask backgroundReader;
 
   /** Guards the following three fields. */
   private final ReentrantLock readLock = new ReentrantLock();
@@ -80,25 +80,26 @@ public final class StateTopic implements SharedState, AutoCloseable {
     this.timeout = timeout;
     partition = new PartitionClient(client, setup.topic());
     index = new StateIndex(clock);
-    follower = new BackgroundTask(shared.threads(), () -> follow(shared.cluster()));
+    backgroundReader =
+        new BackgroundTask(shared.threads(), () -> refreshPeriodically(shared.cluster()));
   }
 
   public void start() {
-    follower.start();
+    backgroundReader.start();
   }
 
   /**
    * Reads the topic periodically until closed. It first waits for this node to join the Whence
    * cluster, which proves that enough brokers are running to create a replicated topic.
    */
-  private void follow(Cluster cluster) throws InterruptedException {
+  private void refreshPeriodically(Cluster cluster) throws InterruptedException {
     boolean joined = false;
     do {
       joined = joined || !cluster.members().isEmpty();
       if (joined) {
         refresh();
       }
-    } while (follower.pause(joined ? REFRESH : SHORT_WAIT));
+    } while (backgroundReader.pause(joined ? REFRESH : SHORT_WAIT));
   }
 
   private void refresh() {
@@ -106,7 +107,7 @@ public final class StateTopic implements SharedState, AutoCloseable {
       catchUp(Deadline.in(timeout));
       warnings = List.of();
     } catch (RuntimeException e) {
-      if (warnings.isEmpty() && !follower.isStopped()) {
+      if (warnings.isEmpty() && !backgroundReader.isStopped()) {
         LOG.warn(e.getMessage());
       }
       warnings = List.of(String.valueOf(e.getMessage()));
@@ -150,7 +151,7 @@ public final class StateTopic implements SharedState, AutoCloseable {
                 result.isDone()
                     ? Uni.createFrom().completionStage(result)
                     : Uni.createFrom()
-                        .failure(setup.explain(new TimeoutException("request timed out"))));
+                        .failure(setup.toClientError(new TimeoutException("request timed out"))));
   }
 
   View catchUp(Deadline deadline) {
@@ -241,7 +242,7 @@ public final class StateTopic implements SharedState, AutoCloseable {
       producer.send(partition, view.leader(), records, deadline);
     } catch (TopicAuthorizationException e) {
       verified = false;
-      throw setup.explain(e);
+      throw setup.toClientError(e);
     }
   }
 
@@ -265,7 +266,7 @@ public final class StateTopic implements SharedState, AutoCloseable {
       outage = null;
       return result;
     } catch (KafkaException e) {
-      WhenceException failure = setup.explain(e);
+      WhenceException failure = setup.toClientError(e);
       if (hadEnoughTime) {
         verified = false;
         outage = failure;
@@ -280,6 +281,6 @@ public final class StateTopic implements SharedState, AutoCloseable {
 
   @Override
   public void close() {
-    follower.stop();
+    backgroundReader.stop();
   }
 }

@@ -220,7 +220,7 @@ public final class StateTopicSetup {
     }
   }
 
-  WhenceException explain(KafkaException cause) {
+  WhenceException toClientError(KafkaException cause) {
     if (cause instanceof AuthorizationException) {
       return failure(
           ErrorReason.NOT_AUTHORIZED,

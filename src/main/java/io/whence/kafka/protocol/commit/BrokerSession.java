@@ -27,7 +27,7 @@ record BrokerSession(BrokerClient client, int requestTimeoutMs, BooleanSupplier 
   /** Returns a broker for requests that any broker can serve, preferring a connected one. */
   Node anyBroker(Deadline deadline) {
     while (true) {
-      requireTime(deadline);
+      checkDeadlineAndShutdown(deadline);
       Optional<Node> node = client.anyBroker();
       if (node.isPresent()) {
         return node.get();
@@ -54,7 +54,7 @@ record BrokerSession(BrokerClient client, int requestTimeoutMs, BooleanSupplier 
     boolean[] sent = new boolean[calls.size()];
     try {
       while (Arrays.asList(responses).contains(null)) {
-        requireTime(deadline);
+        checkDeadlineAndShutdown(deadline);
         for (int i = 0; i < sent.length; i++) {
           int index = i;
           sent[i] =
@@ -101,11 +101,11 @@ record BrokerSession(BrokerClient client, int requestTimeoutMs, BooleanSupplier 
     return response.responseBody();
   }
 
-  private void requireTime(Deadline deadline) {
+  private void checkDeadlineAndShutdown(Deadline deadline) {
     if (closed.getAsBoolean() || Thread.currentThread().isInterrupted()) {
       throw new TimeoutException("the source is shutting down");
     }
-    if (deadline.isOver()) {
+    if (deadline.isExpired()) {
       throw new TimeoutException("request timed out");
     }
   }

@@ -54,7 +54,7 @@ public final class GroupProducer {
 
   private String memberId = MEMBER_ID;
   private boolean initialized;
-  private boolean version2;
+  private boolean transactionV2;
   private long producerId;
   private short epoch;
   private int sequence;
@@ -108,8 +108,9 @@ public final class GroupProducer {
                       var responses =
                           session.exchange(
                               List.of(new BrokerSession.Call(endpoint.node(), request)), deadline);
-                      version2 = session.featureLevel(endpoint.node(), "transaction.version") >= 2;
-                      return ProtocolClient.checked(responses.get(0));
+                      transactionV2 =
+                          session.featureLevel(endpoint.node(), "transaction.version") >= 2;
+                      return ProtocolClient.throwIfError(responses.get(0));
                     }));
     var assigned = ((InitProducerIdResponse) response).data();
     startEpoch(assigned.producerId(), assigned.producerEpoch());
@@ -129,8 +130,8 @@ public final class GroupProducer {
    */
   public Map<TopicPartition, KafkaException> sendOffsets(
       List<Map<TopicPartition, OffsetAndMetadata>> commits, Deadline deadline) {
-    if (!version2) {
-      coordinate(
+    if (!transactionV2) {
+      sendToCoordinator(
           new AddOffsetsToTxnRequest.Builder(
               new AddOffsetsToTxnRequestData()
                   .setTransactionalId(transactionalId)
@@ -158,7 +159,7 @@ public final class GroupProducer {
                 .setGroupId(group)
                 .setMemberId(memberId)
                 .setTopics(topics(offsets)),
-            version2);
+            transactionV2);
     return retry(
         Route.group(group),
         deadline,
@@ -202,8 +203,8 @@ public final class GroupProducer {
    */
   public void send(
       PartitionClient partition, Endpoint leader, List<KeyValue> records, Deadline deadline) {
-    if (!version2) {
-      coordinate(
+    if (!transactionV2) {
+      sendToCoordinator(
           AddPartitionsToTxnRequest.Builder.forClient(
               transactionalId, producerId, epoch, List.of(partition.partition())),
           deadline);
@@ -214,7 +215,7 @@ public final class GroupProducer {
           MemoryRecords.withTransactionalRecords(
               Compression.NONE, producerId, epoch, sequence, batch),
           transactionalId,
-          version2,
+          transactionV2,
           deadline);
       sequence = (sequence + batch.length) & Integer.MAX_VALUE;
     }
@@ -255,7 +256,8 @@ public final class GroupProducer {
             .setProducerEpoch(epoch)
             .setCommitted(commit);
     var ended =
-        ((EndTxnResponse) coordinate(new EndTxnRequest.Builder(request, version2), deadline))
+        ((EndTxnResponse)
+                sendToCoordinator(new EndTxnRequest.Builder(request, transactionV2), deadline))
             .data();
     if (ended.producerId() >= 0) {
       startEpoch(ended.producerId(), ended.producerEpoch());
@@ -265,11 +267,12 @@ public final class GroupProducer {
     initialized = !resent;
   }
 
-  private AbstractResponse coordinate(AbstractRequest.Builder<?> request, Deadline deadline) {
+  private AbstractResponse sendToCoordinator(
+      AbstractRequest.Builder<?> request, Deadline deadline) {
     return retry(
         coordinator,
         deadline,
-        endpoint -> ProtocolClient.checked(client.send(endpoint, request, deadline)));
+        endpoint -> ProtocolClient.throwIfError(client.send(endpoint, request, deadline)));
   }
 
   private <T> T retry(Route route, Deadline deadline, Function<Endpoint, T> operation) {

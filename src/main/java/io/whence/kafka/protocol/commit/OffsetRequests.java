@@ -76,7 +76,7 @@ public final class OffsetRequests {
       List<TopicPartition> partitions,
       Map<Node, List<TopicPartition>> leaders,
       Deadline deadline) {
-    Deadline attempt = client.oneAttempt(deadline);
+    Deadline attempt = client.attemptDeadline(deadline);
     try {
       List<BrokerSession.Call> calls = new ArrayList<>();
       calls.add(
@@ -97,8 +97,8 @@ public final class OffsetRequests {
       Snapshot snapshot =
           new Snapshot(new HashMap<>(), new HashMap<>(), committed(group, responses.get(0)));
       for (int i = 1; i < responses.size(); i += 2) {
-        snapshot.starts().putAll(listed(responses.get(i)));
-        snapshot.ends().putAll(listed(responses.get(i + 1)));
+        snapshot.starts().putAll(parseListOffsets(responses.get(i)));
+        snapshot.ends().putAll(parseListOffsets(responses.get(i + 1)));
       }
       return Optional.of(snapshot);
     } catch (KafkaException e) {
@@ -231,7 +231,7 @@ public final class OffsetRequests {
         .setTargetTimes(ListOffsetsRequest.toListOffsetsTopics(requested));
   }
 
-  static Map<TopicPartition, Long> listed(AbstractResponse response) {
+  static Map<TopicPartition, Long> parseListOffsets(AbstractResponse response) {
     Map<TopicPartition, Long> offsets = new HashMap<>();
     for (var topic : ((ListOffsetsResponse) response).topics()) {
       for (var partition : topic.partitions()) {

@@ -84,8 +84,8 @@ public final class PartitionClient {
         client.send(
             leader,
             OffsetRequests.listOffsets(List.of(partition), timestamp),
-            client.oneAttempt(deadline));
-    return Objects.requireNonNull(OffsetRequests.listed(response).get(partition));
+            client.attemptDeadline(deadline));
+    return Objects.requireNonNull(OffsetRequests.parseListOffsets(response).get(partition));
   }
 
   /**
@@ -106,7 +106,8 @@ public final class PartitionClient {
             maxBytes,
             Optional.empty());
     var request = FetchRequest.Builder.forConsumer(version, 0, 0, Map.of(partition, range));
-    var response = (FetchResponse) ProtocolClient.checked(client.send(leader, request, deadline));
+    var response =
+        (FetchResponse) ProtocolClient.throwIfError(client.send(leader, request, deadline));
     long next = offset;
     for (var topic : response.data().responses()) {
       for (RecordBatch batch : FetchResponse.recordsOrFail(topic.partitions().get(0)).batches()) {
@@ -172,7 +173,7 @@ public final class PartitionClient {
                 : ProduceRequest.LAST_STABLE_VERSION_BEFORE_TRANSACTION_V2,
             data);
     try {
-      return ProtocolClient.checked(client.send(leader, request, deadline));
+      return ProtocolClient.throwIfError(client.send(leader, request, deadline));
     } catch (RetriableException e) {
       client.invalidate(route);
       throw e;

@@ -71,7 +71,7 @@ public final class ProtocolClient implements AutoCloseable {
   }
 
   /** Shortens a deadline so that time remains to try another broker. */
-  Deadline oneAttempt(Deadline deadline) {
+  Deadline attemptDeadline(Deadline deadline) {
     return deadline.within(attemptTimeout);
   }
 
@@ -90,7 +90,7 @@ public final class ProtocolClient implements AutoCloseable {
       } catch (RetriableException e) {
         invalidate(route);
         failures.pause(deadline);
-        if (deadline.isOver() || closed || Thread.currentThread().isInterrupted()) {
+        if (deadline.isExpired() || closed || Thread.currentThread().isInterrupted()) {
           throw new TimeoutException(e.getMessage(), e);
         }
       }
@@ -112,13 +112,14 @@ public final class ProtocolClient implements AutoCloseable {
         deadline,
         to ->
             parse.apply(
-                send(to, request, repeated.getAndSet(true) ? deadline : oneAttempt(deadline))));
+                send(
+                    to, request, repeated.getAndSet(true) ? deadline : attemptDeadline(deadline))));
   }
 
   Endpoint locate(Route route, Deadline deadline) {
     Endpoint endpoint = routes.getIfPresent(route);
     if (endpoint == null) {
-      Deadline attempt = oneAttempt(deadline);
+      Deadline attempt = attemptDeadline(deadline);
       endpoint =
           withSession(
               session -> {
@@ -141,7 +142,7 @@ public final class ProtocolClient implements AutoCloseable {
   }
 
   /** Throws the error of a response, if it has one. */
-  static AbstractResponse checked(AbstractResponse response) {
+  static AbstractResponse throwIfError(AbstractResponse response) {
     response.errorCounts().keySet().forEach(Errors::maybeThrow);
     return response;
   }
@@ -169,7 +170,7 @@ public final class ProtocolClient implements AutoCloseable {
   }
 
   private synchronized Optional<BrokerSession> takeIdle() {
-    while (!idle.isEmpty() && idle.getLast().expiry().isOver()) {
+    while (!idle.isEmpty() && idle.getLast().expiry().isExpired()) {
       idle.removeLast().session().client().close();
     }
     return Optional.ofNullable(idle.pollFirst()).map(Idle::session);

@@ -92,7 +92,7 @@ final class BrokerFetches {
   }
 
   /** Updates the broker's address from new metadata. */
-  void moveTo(Node address) {
+  void updateAddress(Node address) {
     node = address;
   }
 
@@ -247,7 +247,7 @@ final class BrokerFetches {
     expediteRequested = false;
     Map<TopicPartition, RequestedPartition> requestedPartitions = new LinkedHashMap<>();
     for (PartitionFetchState state : partitions) {
-      if (state.takeExpedite() && dueInMs(state, nowMs) == 0) {
+      if (state.pollExpediteRequest() && dueInMs(state, nowMs) == 0) {
         requestedPartitions.put(state.partition(), state.toRequestedPartition(this));
       }
     }
@@ -277,7 +277,7 @@ final class BrokerFetches {
       loginRejected(response.authenticationException(), nowMs);
     } else if (response.versionMismatch() != null) {
       fetch.handler().handleError(response.versionMismatch());
-      notBeforeMs = nowMs + context.limits().backoff().access().toMillis();
+      notBeforeMs = nowMs + context.limits().backoff().authFailureDelay().toMillis();
       fail(
           ErrorReason.UNSUPPORTED,
           name() + " is too old: Whence requires Fetch v12; upgrade to Kafka 2.8 or later");

@@ -72,7 +72,7 @@ final class FetchAssignment {
     find(feed)
         .ifPresent(
             state -> {
-              state.forgetPosition();
+              state.invalidatePosition();
               state.requestPosition();
             });
   }
@@ -137,7 +137,7 @@ final class FetchAssignment {
         brokers.computeIfAbsent(
             node.id(),
             id -> new BrokerFetches(context, client, node, follower -> broker(client, follower)));
-    broker.moveTo(node);
+    broker.updateAddress(node);
     return broker;
   }
 
@@ -170,7 +170,7 @@ final class FetchAssignment {
   void unassignAll() {
     for (PartitionFetchState state : partitions.values()) {
       state.unassign();
-      state.forgetPosition();
+      state.invalidatePosition();
     }
     brokers.clear();
     partitionsChanged = true;

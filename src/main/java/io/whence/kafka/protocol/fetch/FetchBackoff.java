@@ -10,19 +10,19 @@ import org.apache.kafka.common.utils.internals.ExponentialBackoff;
  *
  * @param first the delay before the first retry
  * @param longest the maximum delay
- * @param access the delay after an authorization failure, and the maximum delay after a rejected
- *     login
+ * @param authFailureDelay the delay after an authorization failure, and the maximum delay after a
+ *     rejected login
  */
-public record FetchBackoff(Duration first, Duration longest, Duration access) {
+public record FetchBackoff(Duration first, Duration longest, Duration authFailureDelay) {
   public static final FetchBackoff DEFAULT =
       new FetchBackoff(Duration.ofMillis(100), Duration.ofSeconds(10), Duration.ofMinutes(1));
 
   private static final double JITTER = 0.1;
 
   public FetchBackoff {
-    if (first.toMillis() < 1 || access.toMillis() < 1 || longest.compareTo(first) < 0) {
+    if (first.toMillis() < 1 || authFailureDelay.toMillis() < 1 || longest.compareTo(first) < 0) {
       throw new IllegalArgumentException(
-          "invalid backoff: " + first + " to " + longest + ", access " + access);
+          "invalid backoff: " + first + " to " + longest + ", access " + authFailureDelay);
     }
   }
 
@@ -36,6 +36,6 @@ public record FetchBackoff(Duration first, Duration longest, Duration access) {
 
   /** Returns the delay after the given number of consecutive rejected logins. */
   long loginMillis(int rejections) {
-    return Math.min(Connector.LOGIN_BACKOFF.backoff(rejections - 1L), access.toMillis());
+    return Math.min(Connector.LOGIN_BACKOFF.backoff(rejections - 1L), authFailureDelay.toMillis());
   }
 }

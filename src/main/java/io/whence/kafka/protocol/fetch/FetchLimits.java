@@ -113,7 +113,7 @@ public record FetchLimits(
         ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, requestTimeoutMillis(),
         // A newly granted ACL is detected only when the metadata is refreshed.
         ConsumerConfig.METADATA_MAX_AGE_CONFIG,
-            Math.min(MAX_METADATA_AGE_MS, backoff.access().toMillis()));
+            Math.min(MAX_METADATA_AGE_MS, backoff.authFailureDelay().toMillis()));
   }
 
   private static int size(AbstractConfig config, String key, int max) {

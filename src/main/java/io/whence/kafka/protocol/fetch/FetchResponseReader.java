@@ -180,7 +180,7 @@ final class FetchResponseReader {
   private void diverged(PartitionFetchState state, PartitionData data) {
     int epoch = data.divergingEpoch().epoch();
     long end = data.divergingEpoch().endOffset();
-    state.forgetPosition();
+    state.invalidatePosition();
     // Back off, so that a feed that fails to truncate its log does not cause a busy loop.
     state.delay(RetryDelay.QUICK, nowMs);
     deliver(state, feed -> feed.diverged(epoch, end));
@@ -191,7 +191,7 @@ final class FetchResponseReader {
     Recovery recovery = PartitionErrors.recoveryFor(error);
     state.fail(LeaderMetadata.fault(broker, error), recovery.retryDelay(), nowMs);
     if (recovery.action() == Action.RESET_OFFSET) {
-      state.forgetPosition();
+      state.invalidatePosition();
       deliver(state, PartitionFeed::outOfRange);
       requestPosition(state);
     } else if (recovery.action() == Action.FIND_LEADER) {
@@ -211,7 +211,7 @@ final class FetchResponseReader {
   }
 
   private void requestPosition(PartitionFetchState state) {
-    int generation = state.expectPosition();
+    int generation = state.markPositionRequested();
     deliveries.add(state.feed().position(generation));
   }
 

@@ -160,11 +160,11 @@ final class PartitionFetchState {
   }
 
   void requestPosition() {
-    feed.requestPosition(expectPosition());
+    feed.requestPosition(markPositionRequested());
   }
 
   /** Marks the position as requested, and returns the generation of that request. */
-  int expectPosition() {
+  int markPositionRequested() {
     positionRequested = true;
     return generation;
   }
@@ -177,7 +177,7 @@ final class PartitionFetchState {
   }
 
   /** Starts a new generation, whose position must be read from the feed. */
-  void forgetPosition() {
+  void invalidatePosition() {
     generation++;
     position = null;
     positionRequested = false;
@@ -187,7 +187,7 @@ final class PartitionFetchState {
   void feedFailed(
       int failedGeneration, int consecutiveFailures, RuntimeException failure, long nowMs) {
     if (failedGeneration == generation) {
-      forgetPosition();
+      invalidatePosition();
       boolean permanent =
           failure instanceof WhenceException whenceException
               && !whenceException.reason().isRetriable();
@@ -217,7 +217,7 @@ final class PartitionFetchState {
    * for records beyond the position. Returns true only once per awaited offset, so that a leader
    * that returns no records is not polled in a loop.
    */
-  boolean takeExpedite() {
+  boolean pollExpediteRequest() {
     long awaited = feed.awaitedOffset();
     if (awaited == expeditedOffset) {
       return false;
@@ -278,7 +278,7 @@ final class PartitionFetchState {
           case QUICK -> backoff.millis(failures - 1);
           case SLOW -> backoff.millis(failures);
           case SLOWEST -> backoff.longest().toMillis();
-          case ACCESS -> backoff.access().toMillis();
+          case ACCESS -> backoff.authFailureDelay().toMillis();
         };
     notBeforeMs = nowMs + millis;
   }

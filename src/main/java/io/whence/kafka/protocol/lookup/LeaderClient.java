@@ -61,7 +61,8 @@ public final class LeaderClient implements Brokers, AutoCloseable {
         timestampMs <= MAX_TIMESTAMP
             ? PartitionRequest.Api.SPECIAL_TIMESTAMP
             : PartitionRequest.Api.LIST_OFFSETS;
-    return queue(new PartitionRequest(target, api, timestampMs, 0, deadlineMs(timeout))).listed();
+    return queue(new PartitionRequest(target, api, timestampMs, 0, deadlineMs(timeout)))
+        .listOffsetsResult();
   }
 
   @Override
@@ -69,7 +70,7 @@ public final class LeaderClient implements Brokers, AutoCloseable {
       Brokers.Target target, long offset, int maxBytes, Duration timeout) {
     PartitionRequest.Api api = PartitionRequest.Api.FETCH;
     return queue(new PartitionRequest(target, api, offset, maxBytes, deadlineMs(timeout)))
-        .fetched();
+        .fetchResult();
   }
 
   private long deadlineMs(Duration timeout) {

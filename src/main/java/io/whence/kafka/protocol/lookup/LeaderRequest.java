@@ -133,7 +133,7 @@ final class LeaderRequest {
     if (response.versionMismatch() != null) {
       for (PartitionRequest request : requests()) {
         if (request.value() == Brokers.MAX_TIMESTAMP) {
-          request.listed().complete(Brokers.Listed.NONE);
+          request.listOffsetsResult().complete(Brokers.Listed.NONE);
         } else {
           request.fail(
               new KafkaFault(
@@ -162,7 +162,7 @@ final class LeaderRequest {
         if (request != null
             && succeededOrHandleError(request, Errors.forCode(partition.errorCode()))) {
           request
-              .listed()
+              .listOffsetsResult()
               .complete(
                   new Brokers.Listed(
                       partition.offset(), partition.timestamp(), partition.leaderEpoch()));
@@ -187,7 +187,7 @@ final class LeaderRequest {
           FetchResponseData.PartitionData data = partitions.get(name);
           if (data == null && response.throttleTimeMs() > 0) {
             // The request stays pending, and is sent again after the throttle time.
-            request.delayedBy(
+            request.setTimeoutCause(
                 KafkaFault.unavailable(
                     broker + " is throttling fetches; raise this client's quota"));
           } else if (data == null) {
@@ -196,7 +196,7 @@ final class LeaderRequest {
                     broker + " omitted the partition (" + response.error() + ")"),
                 router.nowMs());
           } else if (succeededOrHandleError(request, Errors.forCode(data.errorCode()))) {
-            request.fetched().complete(batches(request.value(), data, batchBytes));
+            request.fetchResult().complete(batches(request.value(), data, batchBytes));
           }
         });
     return bytes;

@@ -28,8 +28,8 @@ final class PartitionRequest implements LeaderRouter.Routable {
   private final Api api;
   private final long value;
   private final int maxBytes;
-  private final CompletableFuture<Brokers.Listed> listed = new CompletableFuture<>();
-  private final CompletableFuture<FetchedBatches> fetched = new CompletableFuture<>();
+  private final CompletableFuture<Brokers.Listed> listOffsetsResult = new CompletableFuture<>();
+  private final CompletableFuture<FetchedBatches> fetchResult = new CompletableFuture<>();
   private final long deadlineMs;
   private long retryUntilMs = Long.MAX_VALUE;
   private long notBeforeMs;
@@ -80,17 +80,17 @@ final class PartitionRequest implements LeaderRouter.Routable {
     return maxBytes;
   }
 
-  CompletableFuture<Brokers.Listed> listed() {
-    return listed;
+  CompletableFuture<Brokers.Listed> listOffsetsResult() {
+    return listOffsetsResult;
   }
 
-  CompletableFuture<FetchedBatches> fetched() {
-    return fetched;
+  CompletableFuture<FetchedBatches> fetchResult() {
+    return fetchResult;
   }
 
   /** Fails the request if its deadline has passed, and returns whether the request is complete. */
   boolean expire(long nowMs) {
-    boolean done = listed.isDone() || fetched.isDone();
+    boolean done = listOffsetsResult.isDone() || fetchResult.isDone();
     if (!done && nowMs >= deadlineMs) {
       fail(lastFault);
       return true;
@@ -103,7 +103,7 @@ final class PartitionRequest implements LeaderRouter.Routable {
   }
 
   /** Sets the error to report if the deadline passes. */
-  void delayedBy(KafkaFault cause) {
+  void setTimeoutCause(KafkaFault cause) {
     lastFault = cause;
   }
 
@@ -119,7 +119,7 @@ final class PartitionRequest implements LeaderRouter.Routable {
 
   void fail(KafkaFault cause) {
     WhenceException failure = WhenceException.of(cause.reason(), cause.message());
-    listed.completeExceptionally(failure);
-    fetched.completeExceptionally(failure);
+    listOffsetsResult.completeExceptionally(failure);
+    fetchResult.completeExceptionally(failure);
   }
 }

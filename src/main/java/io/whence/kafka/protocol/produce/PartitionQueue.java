@@ -39,7 +39,7 @@ final class PartitionQueue implements LeaderRouter.Routable {
 
   private int sequence;
   private boolean inFlight;
-  private boolean mayBeWritten;
+  private boolean mayHaveBeenWritten;
   private long notBeforeMs;
   private long acknowledgedMs;
   private KafkaFault lastFault = TIMED_OUT;
@@ -116,7 +116,7 @@ final class PartitionQueue implements LeaderRouter.Routable {
 
   void responseLost(KafkaFault cause, long nowMs) {
     inFlight = false;
-    mayBeWritten = true;
+    mayHaveBeenWritten = true;
     retry(cause, nowMs);
   }
 
@@ -142,7 +142,7 @@ final class PartitionQueue implements LeaderRouter.Routable {
           retry(unavailable, nowMs);
       case UNKNOWN_PRODUCER_ID, OUT_OF_ORDER_SEQUENCE_NUMBER -> {
         producer = null;
-        if (mayBeWritten) {
+        if (mayHaveBeenWritten) {
           fail(unavailable);
         } else {
           retry(unavailable, nowMs);
@@ -173,7 +173,7 @@ final class PartitionQueue implements LeaderRouter.Routable {
   private void acknowledge(long baseOffset, long nowMs) {
     PendingBatch batch = batches.remove();
     sequence = (sequence + batch.recordCount()) & Integer.MAX_VALUE;
-    mayBeWritten = false;
+    mayHaveBeenWritten = false;
     lastFault = TIMED_OUT;
     acknowledgedMs = nowMs;
     batch.result().complete(new OffsetRange(baseOffset, baseOffset + batch.recordCount()));
@@ -195,7 +195,7 @@ final class PartitionQueue implements LeaderRouter.Routable {
   }
 
   void failAll(KafkaFault cause) {
-    mayBeWritten |= inFlight;
+    mayHaveBeenWritten |= inFlight;
     inFlight = false;
     while (!isEmpty()) {
       fail(cause);
@@ -204,11 +204,11 @@ final class PartitionQueue implements LeaderRouter.Routable {
 
   private void fail(KafkaFault cause, Object... errorMetadata) {
     PendingBatch batch = batches.remove();
-    if (mayBeWritten) {
+    if (mayHaveBeenWritten) {
       // Discard the producer ID. Otherwise, the broker could treat the next batch as a duplicate of
       // this one.
       producer = null;
-      mayBeWritten = false;
+      mayHaveBeenWritten = false;
       batch.fail(
           KafkaFault.unavailable(
               cause.message() + "; the batch may have been written, so check before retrying"),

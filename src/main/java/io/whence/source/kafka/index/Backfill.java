@@ -8,7 +8,7 @@ import io.whence.kafka.protocol.fetch.PartitionFeed;
 import io.whence.log.file.StorageFailures;
 import io.whence.log.follower.BackfillLog;
 import io.whence.log.follower.FollowPosition;
-import io.whence.log.follower.FollowedEnds;
+import io.whence.log.follower.LeaderOffsets;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -132,7 +132,7 @@ final class Backfill implements PartitionFeed {
     try {
       log.append(
           replica.withStoredTimestamps(batches),
-          new FollowedEnds(
+          new LeaderOffsets(
               bounds.logStartOffset(), bounds.highWatermark(), bounds.lastStableOffset()));
     } catch (IOException e) {
       throw recordProblem(

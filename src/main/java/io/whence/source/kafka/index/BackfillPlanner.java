@@ -2,7 +2,7 @@ package io.whence.source.kafka.index;
 
 import io.whence.kafka.KafkaFault;
 import io.whence.log.LogSnapshot;
-import io.whence.log.UnfollowedHead;
+import io.whence.log.UnreplicatedPrefix;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TopicId;
@@ -60,7 +60,8 @@ public final class BackfillPlanner {
 
   private record Retry(long atNanos, String problem) {}
 
-  private record Lookup(FollowedPartition partition, Goal goal, UnfollowedHead head, long fromMs) {}
+  private record Lookup(
+      FollowedPartition partition, Goal goal, UnreplicatedPrefix head, long fromMs) {}
 
   public BackfillPlanner(IndexDemand demand, Leaders leaders, Duration timeout) {
     this.demand = demand;
@@ -80,7 +81,8 @@ public final class BackfillPlanner {
   /** Returns whether the partition may still lack records that should be indexed. */
   boolean isPending(FollowedPartition partition) {
     return (isUnchecked(partition) || isPlanned(partition))
-        && mayLackRecords(partition.log().snapshot().head(), demand.fromMs(partition.topicId()));
+        && mayLackRecords(
+            partition.log().snapshot().unreplicatedPrefix(), demand.fromMs(partition.topicId()));
   }
 
   private boolean isUnchecked(FollowedPartition partition) {
@@ -104,8 +106,10 @@ public final class BackfillPlanner {
     checks.remove(partition);
   }
 
-  private static boolean mayLackRecords(@Nullable UnfollowedHead head, long fromMs) {
-    return head != null && fromMs != IndexDemand.LOG_END && (fromMs == 0 || head.mayHave(fromMs));
+  private static boolean mayLackRecords(@Nullable UnreplicatedPrefix head, long fromMs) {
+    return head != null
+        && fromMs != IndexDemand.LOG_END
+        && (fromMs == 0 || head.mayContainAtOrAfter(fromMs));
   }
 
   boolean isDue(FollowedPartition partition) {
@@ -128,7 +132,7 @@ public final class BackfillPlanner {
       retries.remove(partition);
       Goal goal = goal(partition);
       long fromMs = demand.fromMs(partition.topicId());
-      UnfollowedHead head = partition.log().snapshot().head();
+      UnreplicatedPrefix head = partition.log().snapshot().unreplicatedPrefix();
       if (head == null || !mayLackRecords(head, fromMs)) {
         plan.put(partition, markFinished(partition, goal, Result.REACHED));
       } else if (!partition.log().canPrepend()) {
@@ -242,7 +246,7 @@ public final class BackfillPlanner {
 
   private OptionalLong storeTimestampBound(Lookup lookup) {
     if (lookup.goal().truncations() == lookup.partition().truncations()) {
-      lookup.partition().log().setHeadTimestampBound(lookup.head().endOffset(), lookup.fromMs());
+      lookup.partition().log().setPrefixTimestampBound(lookup.head().endOffset(), lookup.fromMs());
     }
     return markFinished(lookup.partition(), lookup.goal(), Result.REACHED);
   }

@@ -2,7 +2,7 @@ package io.whence.source.kafka.index;
 
 import io.whence.kafka.Bandwidth;
 import io.whence.kafka.protocol.fetch.ReplicaFetcher;
-import io.whence.log.UnfollowedHead;
+import io.whence.log.UnreplicatedPrefix;
 import io.whence.log.follower.BackfillLog;
 import io.whence.model.WhenceException;
 import io.whence.source.IndexProgress;
@@ -135,7 +135,7 @@ public final class Backfills {
 
   private void start(FollowedPartition partition, Runnable onComplete) {
     BackfillRange range = Objects.requireNonNull(ranges.get(partition));
-    UnfollowedHead head = partition.log().snapshot().head();
+    UnreplicatedPrefix head = partition.log().snapshot().unreplicatedPrefix();
     if (head == null) {
       planner.replan(partition); // The leader deleted the range while it was queued.
       return;

@@ -118,16 +118,16 @@ public final class Indexer {
   private void run() throws InterruptedException {
     try {
       do {
-        attempt(this::update);
+        runAndReportFailure(this::update);
       } while (task.pause(INTERVAL));
     } finally {
-      attempt(backfills::close);
+      runAndReportFailure(backfills::close);
     }
   }
 
   private void update() {
     if (demand.isOnDemand()) {
-      if (onDemand.update(this::attempt, task::isStopped)) {
+      if (onDemand.update(this::runAndReportFailure, task::isStopped)) {
         onOpened.run();
       }
       watches.update(topics, demand, onDemand.queries());
@@ -156,7 +156,7 @@ public final class Indexer {
         && elapsedMs >= retention.toMillis() / CHECKS_PER_RETENTION
         && !backfills.isActive(partition)) {
       cutoffs.put(partition, cutoffMs);
-      attempt(
+      runAndReportFailure(
           () -> {
             long firstOffset = partition.log().firstOffset();
             partition.log().expireBefore(cutoffMs);
@@ -173,7 +173,7 @@ public final class Indexer {
     void run() throws IOException;
   }
 
-  private void attempt(Step step) {
+  private void runAndReportFailure(Step step) {
     try {
       step.run();
     } catch (IOException e) {

@@ -51,7 +51,7 @@ public final class OnDemandTopics {
   private final Map<TopicId, Stored> saved = new HashMap<>();
 
   @GuardedBy("this")
-  private Map<TopicId, Long> savedPrimes = Map.of();
+  private Map<TopicId, Long> savedPrimedTimes = Map.of();
 
   /**
    * The start times of the pinned indexes. They are keyed by topic name, so that a pin survives the
@@ -81,8 +81,8 @@ public final class OnDemandTopics {
   }
 
   synchronized void restore() {
-    savedPrimes = demand.files().readPrimed();
-    savedPrimes.forEach(history::prime);
+    savedPrimedTimes = demand.files().readPrimed();
+    savedPrimedTimes.forEach(history::prime);
     savedPins = demand.files().readPinned();
   }
 
@@ -114,7 +114,7 @@ public final class OnDemandTopics {
     savePins(pins);
     queries.forget(topic);
     release(topic.name(), topic.id());
-    savePrimes();
+    savePrimedTimes();
     onChange.run();
   }
 
@@ -147,7 +147,7 @@ public final class OnDemandTopics {
       }
     }
     demand.all().forEach(topic -> attempt.accept(() -> saveIfOutdated(topic)));
-    attempt.accept(this::savePrimes);
+    attempt.accept(this::savePrimedTimes);
     demand.dropped().keySet().forEach(id -> attempt.accept(() -> deleteIfDrained(id)));
     return opened;
   }
@@ -243,13 +243,13 @@ public final class OnDemandTopics {
     saved.put(topic.id, now);
   }
 
-  private synchronized void savePrimes() throws IOException {
-    if (!history.primed().equals(savedPrimes)) {
+  private synchronized void savePrimedTimes() throws IOException {
+    if (!history.primed().equals(savedPrimedTimes)) {
       Collection<FollowedTopic> known = topics.all().values();
       history.retain(known.stream().map(FollowedTopic::id).collect(Collectors.toSet()));
       Map<TopicId, Long> primed = history.primed();
       demand.files().writePrimed(primed);
-      savedPrimes = primed;
+      savedPrimedTimes = primed;
     }
   }
 

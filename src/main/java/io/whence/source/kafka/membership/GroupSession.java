@@ -135,7 +135,7 @@ final class GroupSession {
         lastCount = count;
         heartbeatDeadline = Deadline.in(heartbeatTimeout);
         listener.heartbeat();
-      } else if (heartbeatDeadline.isOver()) {
+      } else if (heartbeatDeadline.isExpired()) {
         listener.failed(
             "the coordinator of group '"
                 + group

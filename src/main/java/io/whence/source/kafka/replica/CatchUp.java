@@ -43,14 +43,14 @@ public final class CatchUp {
    * A topic's requests. The arrays are indexed by batch entry.
    *
    * @param replicas finds a replica by partition number
-   * @param knownEnds the high watermarks last fetched before ListOffsets was sent
+   * @param fetchedHighWatermarks the high watermarks last fetched before ListOffsets was sent
    */
   @SuppressWarnings("ArrayRecordComponent")
   private record PendingTopic(
       LogEndBatch batch,
       IntFunction<FollowedPartition> replicas,
       ReplicaState[] states,
-      long[] knownEnds) {
+      long[] fetchedHighWatermarks) {
     FollowedPartition replica(int entry) {
       return replicas.apply(batch.partition(entry));
     }
@@ -113,7 +113,7 @@ public final class CatchUp {
       FetchedBounds bounds = Objects.requireNonNull(state.bounds(), "a Fetch response");
       int entry = pending.batch.add(partition, bounds.leaderEpoch());
       pending.states[entry] = state;
-      pending.knownEnds[entry] = bounds.highWatermark();
+      pending.fetchedHighWatermarks[entry] = bounds.highWatermark();
     } else {
       fail(
           pending.replicas.apply(partition),
@@ -191,7 +191,8 @@ public final class CatchUp {
     int knownEpoch = batch.knownEpoch(entry);
     // A log's leader epoch never decreases, nor does its high watermark within an epoch.
     if (epoch >= 0
-        && (epoch < knownEpoch || (epoch == knownEpoch && offset < pending.knownEnds[entry]))) {
+        && (epoch < knownEpoch
+            || (epoch == knownEpoch && offset < pending.fetchedHighWatermarks[entry]))) {
       fail(
           pending.replica(entry),
           ErrorReason.LEADER_UNAVAILABLE,

@@ -98,7 +98,7 @@ public final class CompactionStatus {
   }
 
   /** Records that the topic's {@code cleanup.policy} includes {@code compact}. */
-  public synchronized void policyCompacts() throws IOException {
+  public synchronized void markPolicyCompacted() throws IOException {
     wasCompacted = true;
     state.mayBeCompacted = true;
     if (!hasMarker) {
@@ -111,7 +111,7 @@ public final class CompactionStatus {
    * Records that {@code cleanup.policy} did not include {@code compact} at the given time. If the
    * policy included it earlier, a final check is still needed.
    */
-  public synchronized void policyRetains(long nanos) {
+  public synchronized void markPolicyNotCompacted(long nanos) {
     if (!needsChecks()) {
       checkedNanos = nanos;
       state.mayBeCompacted = false;
@@ -119,7 +119,7 @@ public final class CompactionStatus {
   }
 
   /** Records that the cleanup policy could not be read, so the topic may be compacted. */
-  public synchronized void policyUnknown() {
+  public synchronized void markPolicyUnknown() {
     state.mayBeCompacted = true;
   }
 
@@ -130,7 +130,7 @@ public final class CompactionStatus {
    * @param firstOffset the replica's first offset before the check
    * @return whether the check covers the whole replica
    */
-  public synchronized boolean checked(long nanos, long firstOffset) {
+  public synchronized boolean recordCheck(long nanos, long firstOffset) {
     if (log.firstOffset() < firstOffset) {
       return false;
     }
@@ -140,9 +140,9 @@ public final class CompactionStatus {
     return true;
   }
 
-  /** Like {@link #checked}, for the final check after compaction was disabled. */
-  public synchronized void checkedFinally(long nanos, long firstOffset) throws IOException {
-    if (checked(nanos, firstOffset)) {
+  /** Like {@link #recordCheck}, for the final check after compaction was disabled. */
+  public synchronized void recordFinalCheck(long nanos, long firstOffset) throws IOException {
+    if (recordCheck(nanos, firstOffset)) {
       Files.deleteIfExists(marker());
       hasMarker = false;
       state.mayBeCompacted = false;
@@ -161,7 +161,7 @@ public final class CompactionStatus {
         && (fetchedSinceNanos == BEFORE_STARTUP || fetchedSinceNanos - checkedNanos < 0)) {
       checkedNanos = fetchedSinceNanos;
       if (wasCompacted) {
-        policyCompacts(); // A final check has not covered these records.
+        markPolicyCompacted(); // A final check has not covered these records.
       }
     }
     return log.prepend(older);

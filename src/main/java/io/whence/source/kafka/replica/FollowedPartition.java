@@ -8,8 +8,8 @@ import io.whence.kafka.protocol.fetch.PartitionFeed;
 import io.whence.log.LogSnapshot;
 import io.whence.log.file.StorageFailures;
 import io.whence.log.follower.FollowPosition;
-import io.whence.log.follower.FollowedEnds;
 import io.whence.log.follower.FollowedLog;
+import io.whence.log.follower.LeaderOffsets;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
@@ -60,7 +60,7 @@ public final class FollowedPartition implements PartitionFeed {
   private volatile Runnable fetcherWakeup = () -> {};
 
   /** The first high watermark seen since startup. */
-  private volatile long backlogEnd = Long.MAX_VALUE;
+  private volatile long initialHighWatermark = Long.MAX_VALUE;
 
   private volatile Fetched fetchedSoFar = new Fetched(0, 0);
 
@@ -114,7 +114,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   @Override
   public Bandwidth bandwidth() {
-    return isCaughtUp() || (backlogOnly && endOffset() >= backlogEnd)
+    return isCaughtUp() || (backlogOnly && endOffset() >= initialHighWatermark)
         ? Bandwidth.UNLIMITED
         : catchUpLimit;
   }
@@ -207,7 +207,7 @@ public final class FollowedPartition implements PartitionFeed {
           currentFault == null || currentFault.reason().isRetriable()
               ? ErrorReason.NOT_READY
               : currentFault.reason(),
-          "has not caught up with the leader since startup" + progress());
+          "has not caught up with the leader since startup" + describeProgress());
     }
     long stalenessMs = state.stalenessMs(nowNanos);
     if (stalenessMs > state.maxStalenessMs()) {
@@ -218,7 +218,7 @@ public final class FollowedPartition implements PartitionFeed {
               + " ms ago, exceeding max-staleness ("
               + state.maxStalenessMs()
               + " ms)"
-              + (currentFault == null ? progress() : ": " + currentFault.message()));
+              + (currentFault == null ? describeProgress() : ": " + currentFault.message()));
     }
   }
 
@@ -227,7 +227,7 @@ public final class FollowedPartition implements PartitionFeed {
     return state.truncations();
   }
 
-  private String progress() {
+  private String describeProgress() {
     FetchedBounds lastBounds = state.bounds();
     KafkaFault currentFault = state.fault;
     if (currentFault != null) {
@@ -268,7 +268,9 @@ public final class FollowedPartition implements PartitionFeed {
    * configured to start at the earliest offset.
    */
   boolean needsStartOffset() {
-    return !start.rule().isEarliest() && log.firstOffset() == 0 && log.position().nextOffset() == 0;
+    return !start.startOffsets().isEarliest()
+        && log.firstOffset() == 0
+        && log.position().nextOffset() == 0;
   }
 
   /** Sets the start offset before the first fetch, and returns whether it could be stored. */
@@ -286,9 +288,11 @@ public final class FollowedPartition implements PartitionFeed {
     if (startPosition.offset() != log.firstOffset()
         || startPosition.offset() != log.position().nextOffset()) {
       state.countTruncation();
-      run(() -> log.restartAt(startPosition.offset()));
+      applyChange(() -> log.restartAt(startPosition.offset()));
     }
-    startPosition.provenMs().ifPresent(ms -> log.setHeadTimestampBound(startPosition.offset(), ms));
+    startPosition
+        .timestampBoundMs()
+        .ifPresent(ms -> log.setPrefixTimestampBound(startPosition.offset(), ms));
   }
 
   @Override
@@ -297,9 +301,9 @@ public final class FollowedPartition implements PartitionFeed {
     if (change != null) {
       // The replica may have been marked as caught up since the change was scheduled, but that does
       // not apply to the truncated log.
-      state.lost();
+      state.markNotCaughtUp();
       state.countTruncation();
-      run(change);
+      applyChange(change);
     }
     FollowPosition position = log.position();
     return new FetchPosition(position.nextOffset(), position.lastEpoch());
@@ -307,7 +311,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   @Override
   public void fetched(ByteBuffer batches, FetchedBounds fetched) {
-    run(
+    applyChange(
         () -> {
           log.raiseStart(Math.min(fetched.logStartOffset(), log.position().nextOffset()));
           log.append(withStoredTimestamps(batches), ends(fetched));
@@ -320,13 +324,14 @@ public final class FollowedPartition implements PartitionFeed {
   @Override
   public void unchanged(FetchedBounds lastBounds) {
     if (isRecentlyApplied(lastBounds)) {
-      if (state.reached(lastBounds.asOfNanos())) {
+      if (state.markCaughtUp(lastBounds.asOfNanos())) {
         log.notifyWatchers();
       }
       return;
     }
-    run(() -> log.raiseStart(Math.min(lastBounds.logStartOffset(), log.position().nextOffset())));
-    log.confirm(ends(lastBounds));
+    applyChange(
+        () -> log.raiseStart(Math.min(lastBounds.logStartOffset(), log.position().nextOffset())));
+    log.applyLeaderOffsets(ends(lastBounds));
     applyBounds(lastBounds);
   }
 
@@ -389,10 +394,10 @@ public final class FollowedPartition implements PartitionFeed {
 
   private void applyBounds(FetchedBounds bounds) {
     state.setBounds(bounds);
-    backlogEnd = Math.min(backlogEnd, bounds.highWatermark());
+    initialHighWatermark = Math.min(initialHighWatermark, bounds.highWatermark());
     throttled = false;
     state.fault = null;
-    if (endOffset() >= bounds.highWatermark() && state.reached(bounds.asOfNanos())) {
+    if (endOffset() >= bounds.highWatermark() && state.markCaughtUp(bounds.asOfNanos())) {
       log.notifyWatchers(); // Their earlier lookups were rejected as stale.
     }
     awaitedEnds.forEach(this::completeIfReached);
@@ -406,8 +411,8 @@ public final class FollowedPartition implements PartitionFeed {
     }
   }
 
-  private static FollowedEnds ends(FetchedBounds bounds) {
-    return new FollowedEnds(
+  private static LeaderOffsets ends(FetchedBounds bounds) {
+    return new LeaderOffsets(
         bounds.logStartOffset(), bounds.highWatermark(), bounds.lastStableOffset());
   }
 
@@ -419,13 +424,13 @@ public final class FollowedPartition implements PartitionFeed {
   @Override
   public void diverged(int leaderEpoch, long endOffset) {
     state.countTruncation();
-    run(() -> log.truncateTo(Math.min(endOffset, log.endOffset(leaderEpoch))));
+    applyChange(() -> log.truncateTo(Math.min(endOffset, log.endOffset(leaderEpoch))));
   }
 
   /** Resets the replica because its fetch offset is outside the leader's log range. */
   @Override
   public void outOfRange() {
-    state.lost();
+    state.markNotCaughtUp();
     start.lookUp(this, startPosition -> pendingChange.set(() -> moveTo(startPosition)));
   }
 
@@ -447,7 +452,7 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   /** Records a write failure as the fault and rethrows it, so that the fetcher backs off. */
-  private void run(LogChange change) {
+  private void applyChange(LogChange change) {
     try {
       change.apply();
     } catch (IOException e) {

@@ -2,7 +2,7 @@ package io.whence.source.kafka.replica;
 
 import io.whence.log.LogSnapshot;
 import io.whence.log.StoredRecord;
-import io.whence.log.UnfollowedHead;
+import io.whence.log.UnreplicatedPrefix;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
@@ -24,12 +24,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Finds an upper bound for the timestamps in the {@link UnfollowedHead} (the head) of every replica
- * that starts after the leader's log start. The head consists of the leader's records before the
- * replica's first offset. Lookups of later times can then ignore those records. Each call to {@link
- * #check} starts a pass, which runs the {@link HeadSearch} of each replica in rounds. Each round
- * sends one ListOffsets request per leader for all its partitions. Confined to the executor's
- * single thread.
+ * Finds an upper bound for the timestamps in the {@link UnreplicatedPrefix} (the head) of every
+ * replica that starts after the leader's log start. The head consists of the leader's records
+ * before the replica's first offset. Lookups of later times can then ignore those records. Each
+ * call to {@link #check} starts a pass, which runs the {@link HeadSearch} of each replica in
+ * rounds. Each round sends one ListOffsets request per leader for all its partitions. Confined to
+ * the executor's single thread.
  */
 public final class HeadBoundProber {
   /** More rounds than any search needs, provided that the replica does not grow. */
@@ -85,7 +85,7 @@ public final class HeadBoundProber {
     for (FollowedPartition partition : partitions.get()) {
       int truncations = partition.truncations();
       LogSnapshot log = partition.log().snapshot();
-      UnfollowedHead head = log.head();
+      UnreplicatedPrefix head = log.unreplicatedPrefix();
       if (head != null && partition.isCaughtUp()) {
         long largestMs = log.largestTimestampMs(head.endOffset());
         searchOf(partition, log, head, largestMs)
@@ -98,22 +98,23 @@ public final class HeadBoundProber {
 
   /** Continues or starts a search. Returns empty if no replicated record has a timestamp yet. */
   private Optional<HeadSearch> searchOf(
-      FollowedPartition partition, LogSnapshot log, UnfollowedHead head, long largestMs) {
+      FollowedPartition partition, LogSnapshot log, UnreplicatedPrefix head, long largestMs) {
     Pass previous = searches.get(partition);
     if (previous != null
         && previous.truncations() == partition.truncations()
         && previous.search().endOffset() == head.endOffset()) {
       HeadSearch search = previous.search();
       search.nextPass();
-      search.proven(head.belowMs());
-      if (search.provenMs() < head.belowMs()) {
-        partition.log().setHeadTimestampBound(search.endOffset(), search.provenMs());
+      search.adoptBound(head.timestampBoundMs());
+      if (search.timestampBoundMs() < head.timestampBoundMs()) {
+        partition.log().setPrefixTimestampBound(search.endOffset(), search.timestampBoundMs());
       }
       return Optional.of(search);
     }
     return largestMs < 0
         ? Optional.empty()
-        : Optional.of(new HeadSearch(head.endOffset(), head.belowMs(), firstMs(log, largestMs)));
+        : Optional.of(
+            new HeadSearch(head.endOffset(), head.timestampBoundMs(), firstMs(log, largestMs)));
   }
 
   /**
@@ -141,7 +142,7 @@ public final class HeadBoundProber {
     Map<TopicPartition, CompletableFuture<LeaderOffset>> responses =
         leaders.listOffsets(positions, IsolationLevel.READ_UNCOMMITTED, timeout);
     inFlight = true;
-    StartOffsets.ended(responses.values())
+    StartOffsets.whenAllDone(responses.values())
         .thenRun(() -> executor.execute(() -> apply(probes, responses)));
   }
 
@@ -176,12 +177,15 @@ public final class HeadBoundProber {
   private static void apply(Probe probe, LeaderOffset response) {
     HeadSearch search = probe.pass().search();
     search.record(probe.ms(), response, probe.pass().largestMs());
-    UnfollowedHead head = probe.partition().log().snapshot().head();
+    UnreplicatedPrefix head = probe.partition().log().snapshot().unreplicatedPrefix();
     if (head != null
         && probe.pass().truncations() == probe.partition().truncations()
         && head.endOffset() == search.endOffset()
-        && search.provenMs() < head.belowMs()) {
-      probe.partition().log().setHeadTimestampBound(search.endOffset(), search.provenMs());
+        && search.timestampBoundMs() < head.timestampBoundMs()) {
+      probe
+          .partition()
+          .log()
+          .setPrefixTimestampBound(search.endOffset(), search.timestampBoundMs());
     }
   }
 }

@@ -32,7 +32,7 @@ final class HeadSearch {
   private long lowMs;
 
   /** The lowest proven timestamp, or {@link Long#MAX_VALUE}. */
-  private long provenMs;
+  private long timestampBoundMs;
 
   /** The last timestamp for which ListOffsets returned no record. */
   private long emptyMs = Long.MAX_VALUE;
@@ -62,7 +62,7 @@ final class HeadSearch {
    */
   HeadSearch(long endOffset, long initialBoundMs, long firstMs) {
     this.endOffset = endOffset;
-    this.provenMs = initialBoundMs;
+    this.timestampBoundMs = initialBoundMs;
     this.firstMs = firstMs;
   }
 
@@ -71,22 +71,22 @@ final class HeadSearch {
   }
 
   /** Returns the lowest proven timestamp, or {@link Long#MAX_VALUE}. */
-  long provenMs() {
-    return provenMs;
+  long timestampBoundMs() {
+    return timestampBoundMs;
   }
 
-  private boolean isProven() {
-    return provenMs != Long.MAX_VALUE;
+  private boolean hasBound() {
+    return timestampBoundMs != Long.MAX_VALUE;
   }
 
   /** Returns whether no lower time can be proven. */
   boolean isExact() {
-    return isProven() && lowMs >= provenMs;
+    return hasBound() && lowMs >= timestampBoundMs;
   }
 
   /** Adopts a bound that was proven outside this search, for example by a backfill. */
-  void proven(long ms) {
-    provenMs = Math.min(provenMs, ms);
+  void adoptBound(long ms) {
+    timestampBoundMs = Math.min(timestampBoundMs, ms);
   }
 
   /** Starts another pass, by which time the replica may have grown. */
@@ -104,11 +104,11 @@ final class HeadSearch {
     if (largestMs > largestAtEmptyMs && passesToWait == 0) {
       emptyMs = Long.MAX_VALUE;
     }
-    long topMs = isProven() ? provenMs - 1 : Math.min(largestMs, emptyMs - 1);
+    long topMs = hasBound() ? timestampBoundMs - 1 : Math.min(largestMs, emptyMs - 1);
     if (topMs < lowMs) {
       return OptionalLong.empty();
     }
-    long ms = isProven() ? tighterMs() : looseMs(topMs);
+    long ms = hasBound() ? tighterMs() : looseMs(topMs);
     return OptionalLong.of(Math.max(lowMs, Math.min(ms, topMs)));
   }
 
@@ -120,7 +120,7 @@ final class HeadSearch {
   }
 
   private long tighterMs() {
-    return bracketed ? middle(provenMs) : provenMs - stepMs;
+    return bracketed ? middle(timestampBoundMs) : timestampBoundMs - stepMs;
   }
 
   private long middle(long endMs) {
@@ -135,12 +135,12 @@ final class HeadSearch {
   void record(long ms, LeaderOffset result, long largestMs) {
     rounds++;
     if (result.isFound() && result.offset() >= endOffset) {
-      provenMs = Math.min(provenMs, ms);
+      timestampBoundMs = Math.min(timestampBoundMs, ms);
       stepMs *= STEP_GROWTH_FACTOR;
     } else if (result.isFound()) {
       lowMs = Math.max(lowMs, Math.max(ms, result.timestampMs()) + 1);
       bracketed = true;
-    } else if (isProven()) {
+    } else if (hasBound()) {
       lowMs = Math.max(lowMs, ms + 1);
       bracketed = true;
     } else {

@@ -14,17 +14,17 @@ public final class ReplicaFetchers implements Follower, AutoCloseable {
 
   @Override
   public void follow(FollowedPartition partition) {
-    of(partition).follow(partition);
+    fetcherFor(partition).follow(partition);
   }
 
   /** See {@link ReplicaFetcher#reposition}. */
   public void reposition(FollowedPartition partition) {
-    of(partition).reposition(partition);
+    fetcherFor(partition).reposition(partition);
   }
 
   @Override
   public void unfollow(FollowedPartition partition) {
-    of(partition).unfollow(partition).toCompletableFuture().join();
+    fetcherFor(partition).unfollow(partition).toCompletableFuture().join();
   }
 
   /** Returns whether a connected broker cannot fetch by topic ID. */
@@ -35,7 +35,7 @@ public final class ReplicaFetchers implements Follower, AutoCloseable {
   /**
    * Returns a partition's fetcher. The mapping is fixed, so no partition is ever on two fetchers.
    */
-  private ReplicaFetcher of(FollowedPartition partition) {
+  private ReplicaFetcher fetcherFor(FollowedPartition partition) {
     int hash = Objects.hash(partition.topicId(), partition.partition().partition());
     return fetchers.get(Math.floorMod(hash, fetchers.size()));
   }

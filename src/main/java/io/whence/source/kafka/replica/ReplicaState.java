@@ -113,7 +113,7 @@ final class ReplicaState {
 
   /**
    * Returns whether the replica has reached the leader's end since startup, or since the last call
-   * to {@link #lost}.
+   * to {@link #markNotCaughtUp}.
    */
   boolean isCaughtUp() {
     return caughtUp;
@@ -132,7 +132,7 @@ final class ReplicaState {
   }
 
   /** Records that the replica has to catch up again. */
-  void lost() {
+  void markNotCaughtUp() {
     caughtUp = false;
   }
 
@@ -142,7 +142,7 @@ final class ReplicaState {
    *
    * @return whether readers may have rejected the replica until now
    */
-  boolean reached(long nanos) {
+  boolean markCaughtUp(long nanos) {
     if (caughtUp) {
       return wasTooStale(confirm(nanos), System.nanoTime());
     }
@@ -152,8 +152,8 @@ final class ReplicaState {
   }
 
   /**
-   * Like {@link #reached}, but may be called from any thread. It has no effect before the replica
-   * has caught up, or if a later time is known.
+   * Like {@link #markCaughtUp}, but may be called from any thread. It has no effect before the
+   * replica has caught up, or if a later time is known.
    *
    * @return the replaced time, or {@code nanos} if nothing changed
    */

@@ -12,17 +12,17 @@ import java.util.function.Consumer;
  * setting as a new replica, and has at most one request in flight. Thread-safe.
  */
 public final class ResetOffsetLookup {
-  private final StartOffsets rule;
+  private final StartOffsets startOffsets;
   private final ReplicaFetchers fetchers;
   private final AtomicBoolean inFlight = new AtomicBoolean();
 
-  public ResetOffsetLookup(StartOffsets rule, ReplicaFetchers fetchers) {
-    this.rule = rule;
+  public ResetOffsetLookup(StartOffsets startOffsets, ReplicaFetchers fetchers) {
+    this.startOffsets = startOffsets;
     this.fetchers = fetchers;
   }
 
-  StartOffsets rule() {
-    return rule;
+  StartOffsets startOffsets() {
+    return startOffsets;
   }
 
   /**
@@ -35,7 +35,8 @@ public final class ResetOffsetLookup {
       return;
     }
     CompletionStage<StartPosition> response =
-        Objects.requireNonNull(rule.of(List.of(partition.partition())).get(partition.partition()));
+        Objects.requireNonNull(
+            startOffsets.of(List.of(partition.partition())).get(partition.partition()));
     response.whenComplete(
         (startPosition, failure) -> {
           inFlight.set(false);

@@ -87,7 +87,7 @@ public final class StartOffsetResolver implements Follower {
     Map<String, CompletableFuture<Map<Integer, Integer>>> nodes =
         leaders.nodes(
             batch.stream().map(each -> each.partition().topic()).collect(Collectors.toSet()));
-    StartOffsets.ended(nodes.values())
+    StartOffsets.whenAllDone(nodes.values())
         .thenRun(() -> groupByLeader(batch, nodes))
         .whenComplete(
             (done, failure) -> {

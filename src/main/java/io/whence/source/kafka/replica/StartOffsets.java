@@ -31,10 +31,10 @@ public final class StartOffsets {
   /**
    * The first offset of a replica.
    *
-   * @param provenMs a timestamp that is greater than that of every record below {@code offset}, if
-   *     one is known
+   * @param timestampBoundMs a timestamp that is greater than that of every record below {@code
+   *     offset}, if one is known
    */
-  record StartPosition(long offset, OptionalLong provenMs) {}
+  record StartPosition(long offset, OptionalLong timestampBoundMs) {}
 
   boolean isEarliest() {
     return point instanceof StartPoint.Earliest;
@@ -43,7 +43,8 @@ public final class StartOffsets {
   /** Lists the start offsets, with the partitions of each leader in one request. */
   Map<TopicPartition, CompletableFuture<StartPosition>> of(Collection<TopicPartition> partitions) {
     if (point instanceof StartPoint.Ago ago) {
-      return since(partitions, Math.max(0, clock.instant().minus(ago.span()).toEpochMilli()));
+      return startPositionsSince(
+          partitions, Math.max(0, clock.instant().minus(ago.span()).toEpochMilli()));
     }
     Position position = isEarliest() ? new Position.Earliest() : new Position.Latest();
     Map<TopicPartition, CompletableFuture<StartPosition>> startPositions = new HashMap<>();
@@ -61,12 +62,12 @@ public final class StartOffsets {
    * Finds the first record at or after a time, falling back to the log end. The log end offsets are
    * listed first, so that a record written between the two requests is not skipped.
    */
-  private Map<TopicPartition, CompletableFuture<StartPosition>> since(
+  private Map<TopicPartition, CompletableFuture<StartPosition>> startPositionsSince(
       Collection<TopicPartition> partitions, long sinceMs) {
     Map<TopicPartition, CompletableFuture<LeaderOffset>> ends =
         list(partitions, new Position.Latest());
     CompletionStage<Map<TopicPartition, CompletableFuture<LeaderOffset>>> timeOffsets =
-        ended(ends.values())
+        whenAllDone(ends.values())
             .thenApply(
                 done ->
                     list(
@@ -109,7 +110,7 @@ public final class StartOffsets {
   }
 
   /** Completes when all futures have succeeded or failed. */
-  static CompletionStage<Void> ended(Collection<? extends CompletableFuture<?>> all) {
+  static CompletionStage<Void> whenAllDone(Collection<? extends CompletableFuture<?>> all) {
     return CompletableFuture.allOf(
         all.stream()
             .map(each -> each.handle((value, failure) -> true))

@@ -25,7 +25,7 @@ public final class ChangeWait {
       topics.created(created.topic(), created.id(), created.partitionCount());
       // The first Fetch requests can fail while the metadata propagates to the brokers. Wait, so
       // that lookups do not report those failures.
-      until(
+      waitUntil(
           deadline,
           () ->
               topics.find(created.topic()).stream()
@@ -37,7 +37,8 @@ public final class ChangeWait {
       trimmed
           .logStarts()
           .forEach(
-              (partition, start) -> until(deadline, () -> !servesBelow(topics, partition, start)));
+              (partition, start) ->
+                  waitUntil(deadline, () -> !servesBelow(topics, partition, start)));
     }
   }
 
@@ -52,9 +53,9 @@ public final class ChangeWait {
         .isPresent();
   }
 
-  private static void until(Deadline deadline, BooleanSupplier condition) {
+  private static void waitUntil(Deadline deadline, BooleanSupplier condition) {
     while (!condition.getAsBoolean()
-        && !deadline.isOver()
+        && !deadline.isExpired()
         && !Thread.currentThread().isInterrupted()) {
       deadline.pause(POLL_NANOS);
     }

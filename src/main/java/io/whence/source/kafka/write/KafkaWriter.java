@@ -110,7 +110,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
 
   @Override
   public TopicInfo deleteTopic(String name, Optional<TopicId> expected) {
-    FollowedTopic topic = writable(name);
+    FollowedTopic topic = requireWritable(name);
     if (expected.isPresent() && !expected.get().equals(topic.id())) {
       throw WhenceException.of(
           ErrorReason.STALE_TOPIC,
@@ -138,7 +138,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
 
   @Override
   public Map<String, String> appendSettings(String topic) {
-    writable(topic);
+    requireWritable(topic);
     try (KafkaWait unused = KafkaWait.begin()) {
       return admin.appendSettings(topic);
     } catch (TopicAuthorizationException e) {
@@ -168,7 +168,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
       for (Trim trim : trims) {
         try {
           cancellation.check();
-          FollowedTopic topic = writable(trim.partition().topic());
+          FollowedTopic topic = requireWritable(trim.partition().topic());
           topic.identify(trim.partition().partition());
           if (!verified.contains(topic.name())) {
             requireCurrent(topic);
@@ -216,10 +216,10 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
   }
 
   private TopicId topicId(TopicPartition partition) {
-    return writable(partition.topic()).identify(partition.partition()).topicId();
+    return requireWritable(partition.topic()).identify(partition.partition()).topicId();
   }
 
-  private FollowedTopic writable(String topic) {
+  private FollowedTopic requireWritable(String topic) {
     rejectInternal(topic);
     return topics.require(topic);
   }

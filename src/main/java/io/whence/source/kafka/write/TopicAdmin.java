@@ -179,7 +179,7 @@ final class TopicAdmin {
       try {
         return get(request.get());
       } catch (UnknownTopicOrPartitionException e) {
-        if (deadline.isOver()) {
+        if (deadline.isExpired()) {
           throw new KafkaException("the brokers have no metadata for the topic yet", e);
         }
         deadline.pause(RETRY_NANOS);

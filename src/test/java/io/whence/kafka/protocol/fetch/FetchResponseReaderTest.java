@@ -65,7 +65,7 @@ class FetchResponseReaderTest {
   @BeforeEach
   void follow() {
     state = new PartitionFetchState(new FeedHandle(feed, worker, new ImmediateListener()), context);
-    state.feed().position(state.expectPosition()).run();
+    state.feed().position(state.markPositionRequested()).run();
   }
 
   @AfterEach
@@ -119,7 +119,7 @@ class FetchResponseReaderTest {
   }
 
   private long backoffAfter(RuntimeException failure) {
-    state.feed().position(state.expectPosition()).run();
+    state.feed().position(state.markPositionRequested()).run();
     feed.onRecords(
         any -> {
           throw failure;
@@ -156,8 +156,8 @@ class FetchResponseReaderTest {
   @Test
   void responseForOutdatedFetchPosition_onlyUpdatesCachedLogOffsets() {
     RequestedPartition outdatedRequest = state.toRequestedPartition();
-    state.forgetPosition();
-    state.feed().position(state.expectPosition()).run();
+    state.invalidatePosition();
+    state.feed().position(state.markPositionRequested()).run();
 
     reader.read(outdatedRequest, data(Errors.NONE).setRecords(records(4)));
     reader.read(outdatedRequest, data(Errors.TOPIC_AUTHORIZATION_FAILED));

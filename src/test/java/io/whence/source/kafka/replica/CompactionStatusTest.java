@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.log.file.LogEvents;
 import io.whence.log.follower.BackfillLog;
-import io.whence.log.follower.FollowedEnds;
 import io.whence.log.follower.FollowedLog;
+import io.whence.log.follower.LeaderOffsets;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.TopicPartition;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** In every test, the leader has offsets 0 and 1, and the replica starts at offset 1. */
 class CompactionStatusTest {
-  private static final FollowedEnds ENDS = new FollowedEnds(0, 2, 2);
+  private static final LeaderOffsets ENDS = new LeaderOffsets(0, 2, 2);
 
   @TempDir private Path directory;
   private final long originNanos = System.nanoTime();
@@ -48,28 +48,28 @@ class CompactionStatusTest {
   @Test
   void newReplicaOfACompactedTopic_measuresTheCheckAgeFromItsCreation() throws IOException {
     assertThat(status.ageMs(at(0))).isEqualTo(NOT_COMPACTED);
-    status.policyCompacts();
+    status.markPolicyCompacted();
     assertThat(status.ageMs(at(3_600))).isBetween(3_000_000L, 3_600_000L);
   }
 
   @Test
   void compactionEnabledLater_checkAgeStartsWhenTopicWasLastSeenUncompacted() throws IOException {
-    status.policyRetains(at(10));
-    status.policyCompacts();
+    status.markPolicyNotCompacted(at(10));
+    status.markPolicyCompacted();
     assertThat(status.ageMs(at(40))).isEqualTo(30_000);
   }
 
   @Test
   void formerlyCompactedReplicaAfterRestart_isUncheckedUntilFinalCompactionCheck()
       throws IOException {
-    status.policyCompacts();
-    status.checked(at(10), 1);
+    status.markPolicyCompacted();
+    status.recordCheck(at(10), 1);
     restart();
     assertThat(status.ageMs(at(20))).isEqualTo(UNCHECKED);
-    status.policyRetains(at(20));
+    status.markPolicyNotCompacted(at(20));
     assertThat(status.ageMs(at(20))).isEqualTo(UNCHECKED);
 
-    status.checkedFinally(at(30), 1);
+    status.recordFinalCheck(at(30), 1);
     assertThat(status.ageMs(at(30))).isEqualTo(NOT_COMPACTED);
     restart();
     assertThat(status.ageMs(at(40))).isEqualTo(NOT_COMPACTED);
@@ -78,21 +78,21 @@ class CompactionStatusTest {
   @Test
   void backfill_rewindsCompactionCheckTimeAndInvalidatesCheckThatMissedAddedRecords()
       throws IOException {
-    status.policyCompacts();
-    status.checked(at(20), 1);
+    status.markPolicyCompacted();
+    status.recordCheck(at(20), 1);
     backfill(at(10));
     assertThat(status.ageMs(at(30))).isEqualTo(20_000);
 
-    assertThat(status.checked(at(25), 1)).isFalse();
+    assertThat(status.recordCheck(at(25), 1)).isFalse();
     assertThat(status.ageMs(at(30))).isEqualTo(20_000);
-    assertThat(status.checked(at(25), 0)).isTrue();
+    assertThat(status.recordCheck(at(25), 0)).isTrue();
     assertThat(status.ageMs(at(30))).isEqualTo(5_000);
   }
 
   @Test
   void backfillDownloadedBeforeRestart_requiresAnotherCompactionCheck() throws IOException {
-    status.policyCompacts();
-    status.checkedFinally(at(20), 1);
+    status.markPolicyCompacted();
+    status.recordFinalCheck(at(20), 1);
     backfill(BEFORE_STARTUP);
     assertThat(status.ageMs(at(30))).isEqualTo(UNCHECKED);
     assertThat(status.needsChecks()).isTrue();

@@ -55,7 +55,8 @@ class HeadBoundProberTest {
   }
 
   private static long belowMs(FollowedPartition partition) {
-    return Objects.requireNonNull(partition.log().snapshot().head()).belowMs();
+    return Objects.requireNonNull(partition.log().snapshot().unreplicatedPrefix())
+        .timestampBoundMs();
   }
 
   @Test

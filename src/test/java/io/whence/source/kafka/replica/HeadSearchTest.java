@@ -18,11 +18,11 @@ class HeadSearchTest {
     }
     SearchRun run = new SearchRun(log, 50);
     run.step();
-    assertThat(run.search.provenMs()).isBetween(BASE_MS + 49_001, BASE_MS + 65_000);
+    assertThat(run.search.timestampBoundMs()).isBetween(BASE_MS + 49_001, BASE_MS + 65_000);
 
     run.runToCompletion();
     assertThat(run.search.isExact()).isTrue();
-    assertThat(run.search.provenMs()).isEqualTo(BASE_MS + 49_001);
+    assertThat(run.search.timestampBoundMs()).isEqualTo(BASE_MS + 49_001);
     assertThat(run.rounds).isLessThan(30);
   }
 
@@ -31,7 +31,7 @@ class HeadSearchTest {
     FakeLeaders.Log log = new FakeLeaders.Log().add(1_000, 9_000, 2_000, 3_000);
     SearchRun run = new SearchRun(log, 2);
     run.runToCompletion();
-    assertThat(run.search.provenMs()).isEqualTo(NOT_PROVEN);
+    assertThat(run.search.timestampBoundMs()).isEqualTo(NOT_PROVEN);
     int before = run.rounds;
     run.runToCompletion();
     assertThat(run.rounds).as("no further probes").isEqualTo(before);
@@ -41,7 +41,7 @@ class HeadSearchTest {
     assertThat(run.rounds).as("not late enough").isEqualTo(before);
     log.add(9_500);
     run.runToCompletion();
-    assertThat(run.search.provenMs()).isEqualTo(9_001);
+    assertThat(run.search.timestampBoundMs()).isEqualTo(9_001);
     assertThat(run.search.isExact()).isTrue();
   }
 
@@ -50,7 +50,7 @@ class HeadSearchTest {
     FakeLeaders.Log log = new FakeLeaders.Log().add(-1, -1, 5_000, 6_000);
     SearchRun run = new SearchRun(log, 2);
     run.runToCompletion();
-    assertThat(run.search.provenMs()).isZero();
+    assertThat(run.search.timestampBoundMs()).isZero();
     assertThat(run.search.isExact()).isTrue();
   }
 
@@ -58,9 +58,9 @@ class HeadSearchTest {
   void approximateTimestampBound_isTightenedToTheExactBound() {
     FakeLeaders.Log log = new FakeLeaders.Log().add(1_000, 1_500, 2_000, 90_000);
     SearchRun run = new SearchRun(log, 2);
-    run.search.proven(1_800);
+    run.search.adoptBound(1_800);
     run.runToCompletion();
-    assertThat(run.search.provenMs()).isEqualTo(1_501);
+    assertThat(run.search.timestampBoundMs()).isEqualTo(1_501);
   }
 
   @Test
@@ -70,7 +70,7 @@ class HeadSearchTest {
     SearchRun run = new SearchRun(log, 2);
     run.largestMs = 1_000_000;
     run.runToCompletion();
-    assertThat(run.search.provenMs()).isEqualTo(2_001);
+    assertThat(run.search.timestampBoundMs()).isEqualTo(2_001);
   }
 
   @Test
@@ -90,12 +90,14 @@ class HeadSearchTest {
       run.random = random;
       run.runToCompletion();
       long exactMs = run.exactMs();
-      assertThat(run.search.provenMs())
+      assertThat(run.search.timestampBoundMs())
           .as("seed %d round %d", seed, round)
           .isGreaterThanOrEqualTo(exactMs);
       if (run.emptyResultRate == 0) {
         long expected = run.largestFollowedMs() >= exactMs ? exactMs : NOT_PROVEN;
-        assertThat(run.search.provenMs()).as("seed %d round %d", seed, round).isEqualTo(expected);
+        assertThat(run.search.timestampBoundMs())
+            .as("seed %d round %d", seed, round)
+            .isEqualTo(expected);
       }
       assertThat(run.rounds).as("seed %d round %d", seed, round).isLessThan(120);
     }
@@ -132,7 +134,7 @@ class HeadSearchTest {
 
     void runToCompletion() {
       for (int i = 0; i < 200 && step(); i++) {
-        assertThat(search.provenMs()).isGreaterThanOrEqualTo(exactMs());
+        assertThat(search.timestampBoundMs()).isGreaterThanOrEqualTo(exactMs());
       }
     }
 
@@ -142,7 +144,7 @@ class HeadSearchTest {
       next.ifPresent(
           ms -> {
             rounds++;
-            assertThat(ms).isBetween(0L, Math.max(maxProbeMs, search.provenMs() - 1));
+            assertThat(ms).isBetween(0L, Math.max(maxProbeMs, search.timestampBoundMs() - 1));
             search.record(ms, find(ms), maxProbeMs);
           });
       return next.isPresent();

@@ -111,7 +111,7 @@ class StartOffsetResolverTest {
         .extracting(request -> request.get(A))
         .containsExactly(new Position.Latest(), new Position.AtOrAfter(90_000));
     TestPartitions.catchUp(a, leaders.log(A));
-    assertThat(a.log().snapshot().head().belowMs()).isEqualTo(90_000);
+    assertThat(a.log().snapshot().unreplicatedPrefix().timestampBoundMs()).isEqualTo(90_000);
   }
 
   @Test

@@ -21,13 +21,13 @@ import picocli.CommandLine.Model.CommandSpec;
  * observes every response that the client receives, so that no command can omit the note.
  * Thread-safe.
  */
-public final class ClockNotes {
+public final class EventTimeNotes {
   private static final int MAX_LISTED_TOPICS = 5;
 
   private final CommandSpec command;
   private final Set<String> announced = new HashSet<>();
 
-  public ClockNotes(CommandSpec command) {
+  public EventTimeNotes(CommandSpec command) {
     this.command = command;
   }
 
@@ -66,7 +66,7 @@ public final class ClockNotes {
             output -> {
               output.useEventTime();
               if (!output.json()) {
-                output.echo(note);
+                output.info(note);
               }
             },
             () -> OutputOptions.defaults(command).warn(note));

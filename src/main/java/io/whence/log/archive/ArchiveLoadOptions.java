@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param memory the caches and budgets shared by all logs
  * @param events notified of corruption that readers find
  */
-public record ArchiveRules(
+public record ArchiveLoadOptions(
     boolean cleanShutdown,
     @Nullable Long checkpointedLogStartOffset,
     @Nullable Long checkpointedRecoveryPoint,

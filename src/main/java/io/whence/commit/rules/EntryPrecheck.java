@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param rejection the error that rejects the entry regardless of the committed offset; null for
  *     none
  */
-public record EntryFacts(
+public record EntryPrecheck(
     TopicPartition partition,
     @Nullable TopicId id,
     LogBounds bounds,
@@ -24,7 +24,7 @@ public record EntryFacts(
   private static final LogBounds NO_BOUNDS = new LogBounds(0, 0);
 
   /** Returns the result for an entry that is rejected regardless of the committed offset. */
-  public static EntryFacts rejected(TopicPartition partition, WhenceException rejection) {
-    return new EntryFacts(partition, null, NO_BOUNDS, rejection);
+  public static EntryPrecheck rejected(TopicPartition partition, WhenceException rejection) {
+    return new EntryPrecheck(partition, null, NO_BOUNDS, rejection);
   }
 }

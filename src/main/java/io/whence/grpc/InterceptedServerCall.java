@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * also dropped when the deadline is about to pass, because gRPC then sends RST_STREAM and no frame
  * may follow it. Thread-safe.
  */
-final class EndableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
+final class InterceptedServerCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
   /**
    * The safety margin between checking the deadline and writing. This is best effort, because the
    * thread may be paused for longer than the margin.
@@ -32,7 +32,7 @@ final class EndableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
    * Wraps a call. {@code deadline} is the time at which gRPC resets the stream, or null if the call
    * has no deadline.
    */
-  EndableCall(ServerCall<Q, R> call, Context context, @Nullable Deadline deadline) {
+  InterceptedServerCall(ServerCall<Q, R> call, Context context, @Nullable Deadline deadline) {
     super(call);
     this.context = context;
     this.deadline = deadline;
@@ -42,7 +42,7 @@ final class EndableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
    * Closes the call with an error, unless it is already closed or gRPC is about to reset the
    * stream.
    */
-  synchronized void end(WhenceException failure) {
+  synchronized void closeWithError(WhenceException failure) {
     if (isOpen()) {
       closedByInterceptor = true;
       StatusRuntimeException status = GrpcErrors.status(failure);
@@ -57,7 +57,7 @@ final class EndableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         && (deadline == null || deadline.timeRemaining(TimeUnit.NANOSECONDS) > WRITE_MARGIN_NANOS);
   }
 
-  /** Returns whether {@link #end} closed the call. */
+  /** Returns whether {@link #closeWithError} closed the call. */
   synchronized boolean isClosedByInterceptor() {
     return closedByInterceptor;
   }

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param source the source name, for messages
  * @param results the store of commit results; present only when Whence runs as a cluster
  */
-record GuardedCommits(
+record GuardedCommitContext(
     String source,
     OffsetReads reads,
     GroupProducers producers,

@@ -8,19 +8,20 @@ import io.whence.model.WhenceException;
  * server has not replicated. The local replica begins at {@code endOffset}. Immutable.
  *
  * @param source the source name, for error messages
- * @param belowMs an exclusive upper bound on the timestamps in the range; {@link Long#MAX_VALUE} if
- *     no bound is known
+ * @param timestampBoundMs an exclusive upper bound on the timestamps in the range; {@link
+ *     Long#MAX_VALUE} if no bound is known
  */
-public record UnfollowedHead(String source, long startOffset, long endOffset, long belowMs) {
-  public UnfollowedHead {
+public record UnreplicatedPrefix(
+    String source, long startOffset, long endOffset, long timestampBoundMs) {
+  public UnreplicatedPrefix {
     if (startOffset >= endOffset) {
       throw new IllegalArgumentException("empty range [" + startOffset + ", " + endOffset + ")");
     }
   }
 
   /** Returns whether the range may contain a record at or after a time. */
-  public boolean mayHave(long timestampMs) {
-    return timestampMs < belowMs || belowMs == Long.MAX_VALUE;
+  public boolean mayContainAtOrAfter(long timestampMs) {
+    return timestampMs < timestampBoundMs || timestampBoundMs == Long.MAX_VALUE;
   }
 
   WhenceException asFailure() {

@@ -1,6 +1,6 @@
 package io.whence.log.follower;
 
-import io.whence.log.UnfollowedHead;
+import io.whence.log.UnreplicatedPrefix;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * replica. It also holds a verified upper bound on their timestamps, so that lookups of later
  * timestamps need only the replica. Not thread-safe; callers hold the log's lock.
  */
-final class LeaderHead {
+final class UnreplicatedPrefixTracker {
   private static final long UNKNOWN = -1;
 
   private final String source;
@@ -21,7 +21,7 @@ final class LeaderHead {
 
   private long timestampBoundMs = Long.MAX_VALUE;
 
-  LeaderHead(String source) {
+  UnreplicatedPrefixTracker(String source) {
     this.source = source;
   }
 
@@ -39,7 +39,7 @@ final class LeaderHead {
    *
    * @return whether the bound changed
    */
-  boolean prove(long endOffset, long upperBoundMs) {
+  boolean updateTimestampBound(long endOffset, long upperBoundMs) {
     boolean changed =
         endOffset > boundEndOffset
             || (endOffset == boundEndOffset && upperBoundMs < timestampBoundMs);
@@ -62,7 +62,7 @@ final class LeaderHead {
    * Discards the timestamp bound, because the leader's log may now hold different records at those
    * offsets.
    */
-  void forgetProof() {
+  void clearTimestampBound() {
     boundEndOffset = 0;
     timestampBoundMs = Long.MAX_VALUE;
   }
@@ -71,13 +71,13 @@ final class LeaderHead {
    * Returns the leader's offset range below the replica's first offset, or null if that range is
    * empty or unknown.
    */
-  @Nullable UnfollowedHead before(long firstOffset) {
+  @Nullable UnreplicatedPrefix prefixBefore(long firstOffset) {
     if (startOffset == UNKNOWN || startOffset >= firstOffset) {
       return null;
     }
     // The bound stays valid until the replica restarts, because earlier records can only be
     // removed.
     long upperBoundMs = firstOffset <= boundEndOffset ? timestampBoundMs : Long.MAX_VALUE;
-    return new UnfollowedHead(source, startOffset, firstOffset, upperBoundMs);
+    return new UnreplicatedPrefix(source, startOffset, firstOffset, upperBoundMs);
   }
 }

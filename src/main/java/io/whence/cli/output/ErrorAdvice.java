@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * Rewrites the advice in server errors so that it refers to the running command's options instead
  * of request fields.
  */
-record Remedies(CommandSpec command) {
+record ErrorAdvice(CommandSpec command) {
   private static final Pattern POSITION =
       Pattern.compile(
           "; (to start at the log start|for Kafka's special value), use (?:the position )?(earliest|latest|max_timestamp)");
@@ -38,7 +38,7 @@ record Remedies(CommandSpec command) {
    * If the text suggests running another command, returns a reminder to pass it the same connection
    * options.
    */
-  Optional<String> sameConnection(String text) {
+  Optional<String> connectionOptionsReminder(String text) {
     List<String> options =
         givenOptions("--server", "--bootstrap-server", "--command-config", "--dir");
     return options.isEmpty() || !text.matches("(?s).*'whence (topics|groups|nodes|describe)'.*")

@@ -5,9 +5,9 @@ package io.whence.log.follower;
  *
  * @param lastStableOffset may be outdated compared with the high watermark
  */
-public record FollowedEnds(long logStartOffset, long highWatermark, long lastStableOffset) {
+public record LeaderOffsets(long logStartOffset, long highWatermark, long lastStableOffset) {
   /** Rejects negative offsets, which mean that the leader reported none. */
-  public FollowedEnds {
+  public LeaderOffsets {
     if (logStartOffset < 0 || highWatermark < 0 || lastStableOffset < 0) {
       throw new IllegalArgumentException(
           "log start "
