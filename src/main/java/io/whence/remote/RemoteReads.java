@@ -32,14 +32,14 @@ public final class RemoteReads {
   private static final long SLOW_ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * A counting scan may always fetch the budget divided by this value. After that, it is abandoned
-   * if its estimated size is too large.
+   * A counting scan may use 1/16 of the budget unconditionally. Beyond that, it stops if its
+   * estimated size exceeds the budget.
    */
   private static final int SAMPLE_DIVISOR = 16;
 
   /**
-   * A search for late records may fetch the budget divided by this value even if it cannot finish,
-   * because most late records are stored shortly after their time window's offset range.
+   * A search for late records may use 1/32 of the budget even if it cannot finish, because most
+   * late records have offsets just past the window's offset range.
    */
   private static final int NEARBY_DIVISOR = 32;
 
@@ -162,8 +162,8 @@ public final class RemoteReads {
   }
 
   /**
-   * Selects the probes for a round. A lag poll has a byte limit for probes, so it serves the
-   * partitions with the largest lag first.
+   * Selects the probes for a round. During lag polling, probe bytes are capped, so the partitions
+   * with the largest lag are probed first.
    */
   private List<PendingScan> probes(List<PendingScan> pendingScans) {
     Stream<PendingScan> budgetExempt =

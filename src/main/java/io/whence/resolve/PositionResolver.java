@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves a {@link Position} to an offset with a {@link RecordSearch}. Each instance serves one
- * lookup. A result's {@code startCut} flag means that records deleted from the start of the log
- * could have changed it.
+ * lookup. A result's {@code startCut} flag is set if the result might differ had earlier records
+ * not been deleted.
  */
 final class PositionResolver {
   private final RecordSearch search;

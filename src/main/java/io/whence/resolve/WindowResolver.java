@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * Resolves a time window to an offset range. Each instance serves one lookup. A result's {@code
- * startCut} flag means that records deleted from the start of the log could have changed it.
+ * startCut} flag is set if the result might differ had earlier records not been deleted.
  */
 final class WindowResolver {
   private final RangeSearch search;

@@ -121,7 +121,7 @@ class LagGaugesTest {
   }
 
   @Test
-  void overflowSeries_includesGroupWithBacklogAndNoCommit_omitsCatchUpTime() {
+  void groupWithBacklogButNoCommit_isAddedToOverflowSeriesWithoutCatchUpTime() {
     update(
         new LagGauges("prod", 1, registry),
         lagWithForecast("a", LagTrend.CATCHING_UP, OptionalLong.of(51_000), 1),

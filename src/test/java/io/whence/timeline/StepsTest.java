@@ -39,7 +39,7 @@ class StepsTest {
   }
 
   @Test
-  void timestampsUpToLongMaxValue_searchMatchesBinarySearch() {
+  void timestampsUpToLongMaxValue_lookupMatchesReferenceBinarySearch() {
     long[] times = new long[ROWS];
     for (int row = 0; row < ROWS; row++) {
       times[row] = Long.MAX_VALUE - ROWS + 1 + row;

@@ -77,7 +77,10 @@ public record PartitionLag(
             : Math.max(0, logBounds.endOffset() - Math.max(committed, logBounds.logStartOffset())));
   }
 
-  /** Returns the number of offsets in the log; empty unless the group has no committed offset. */
+  /**
+   * If the group has no committed offset, returns the number of offsets in the log; otherwise
+   * empty.
+   */
   public OptionalLong backlogOffsets() {
     return logBounds != null && status == LagStatus.NO_OFFSET
         ? OptionalLong.of(logBounds.endOffset() - logBounds.logStartOffset())

@@ -93,7 +93,7 @@ public final class ApplyResetHandler {
   }
 
   private static void authorize(ResetPlan plan, LogSource source, CallScope scope) {
-    PlanAccess.requireToApply(plan, scope.access());
+    PlanAccess.authorizeApply(plan, scope.access());
     if (!plan.source().equals(source.name())) {
       throw WhenceException.of(
           ErrorReason.UNKNOWN_PLAN,

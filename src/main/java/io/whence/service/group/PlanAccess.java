@@ -15,7 +15,7 @@ import java.util.Set;
 final class PlanAccess {
   private PlanAccess() {}
 
-  static void requireToPlan(ResetRequest reset, String source, CallAccess access) {
+  static void authorizePlan(ResetRequest reset, String source, CallAccess access) {
     List<String> topics =
         reset.partitions().stream().map(TopicPartition::topic).distinct().toList();
     access.requireOffsets(source, reset.group().name(), topics.stream());
@@ -38,7 +38,7 @@ final class PlanAccess {
    * Requires the reset permission. The error omits the plan's group and topics, so that a plan ID
    * does not reveal them.
    */
-  static void requireToApply(ResetPlan plan, CallAccess access) {
+  static void authorizeApply(ResetPlan plan, CallAccess access) {
     try {
       access.requireOffsets(
           plan.source(),

@@ -104,7 +104,7 @@ public final class PlanResetHandler {
       LogSource source,
       ScanLimits limits,
       CallScope scope) {
-    PlanAccess.requireToPlan(reset, source.name(), scope.access());
+    PlanAccess.authorizePlan(reset, source.name(), scope.access());
     return ResetRisks.check(reset, source, scope)
         .chain(
             risks ->

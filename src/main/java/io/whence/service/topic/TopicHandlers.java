@@ -92,8 +92,8 @@ public final class TopicHandlers {
   }
 
   /**
-   * Returns whether a source can list its topics. A Kafka source can do so even while it is not
-   * ready because a new partition is catching up.
+   * Returns whether a source can list its topics. A Kafka source reports that it is not ready while
+   * a new partition catches up, but it can still list topics.
    */
   private static boolean canListTopics(LogSource source) {
     return source.isReady() || source.health().isServing();

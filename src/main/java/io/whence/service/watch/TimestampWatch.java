@@ -49,17 +49,17 @@ final class TimestampWatch implements WatchRouter.Owner {
   private final AtomicBoolean ended = new AtomicBoolean();
   private final AtomicBoolean healthCheckDue = new AtomicBoolean();
   private final AtomicBoolean released = new AtomicBoolean();
-  private final PositionResult memory = new PositionResult();
+  private final PositionResult inMemoryResult = new PositionResult();
   private volatile @Nullable WatchPlan plan;
 
   /** Routes partitions to Whence nodes. Null if the source is not shared by a Whence cluster. */
   private volatile @Nullable WatchRouter router;
 
   // Confined to the timer thread.
-  private boolean ticked;
+  private boolean progressTimerStarted;
   private OptionalLong lastHealthCheckNanos = OptionalLong.empty();
   private long nextProgressNanos;
-  private long blockedAtSent = WatchEvents.NOT_BLOCKED;
+  private long sentCountWhenBlocked = WatchEvents.NOT_BLOCKED;
   private long blockedSinceNanos;
 
   TimestampWatch(
@@ -253,13 +253,14 @@ final class TimestampWatch implements WatchRouter.Owner {
     boolean resolvedInMemory =
         watches
             .resolver()
-            .resolveFromMemory(log, target.target().position(), current.isolation(), memory);
-    if (resolvedInMemory && memory.outcome() != Outcome.FOUND) {
+            .resolveFromMemory(
+                log, target.target().position(), current.isolation(), inMemoryResult);
+    if (resolvedInMemory && inMemoryResult.outcome() != Outcome.FOUND) {
       return Optional.empty();
     }
     Resolution resolution =
         resolvedInMemory
-            ? memory.toResolution()
+            ? inMemoryResult.toResolution()
             : watches
                 .resolver()
                 .resolveFromLog(
@@ -290,8 +291,8 @@ final class TimestampWatch implements WatchRouter.Owner {
       tickProgress(nowNanos, current.progressNanos());
     }
     long sent = events.sentUntilBlocked();
-    if (sent == WatchEvents.NOT_BLOCKED || sent != blockedAtSent) {
-      blockedAtSent = sent;
+    if (sent == WatchEvents.NOT_BLOCKED || sent != sentCountWhenBlocked) {
+      sentCountWhenBlocked = sent;
       blockedSinceNanos = nowNanos;
     } else if (nowNanos - blockedSinceNanos >= watches.limits().stall().toNanos()) {
       fail(
@@ -314,12 +315,12 @@ final class TimestampWatch implements WatchRouter.Owner {
   }
 
   private void tickProgress(long nowNanos, long intervalNanos) {
-    if (!ticked || nowNanos - nextProgressNanos >= 0) {
-      if (ticked) {
+    if (!progressTimerStarted || nowNanos - nextProgressNanos >= 0) {
+      if (progressTimerStarted) {
         events.addProgress();
         task.schedule();
       }
-      ticked = true;
+      progressTimerStarted = true;
       nextProgressNanos = nowNanos + intervalNanos;
     }
   }

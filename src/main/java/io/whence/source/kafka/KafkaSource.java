@@ -399,7 +399,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     KafkaEvents events = options.resources().events();
     HeadBoundProber headProber =
         new HeadBoundProber(admin, topics::partitions, tasks, options.timing().request());
-    FollowingProgress progress = new FollowingProgress(name, topics::supportedPartitions, events);
+    ReplicationProgressReporter progress =
+        new ReplicationProgressReporter(name, topics::supportedPartitions, events);
     CorruptionRepair repair = new CorruptionRepair(name, topics::partitions, fetchers, events);
     indexer.start();
     rebalancer.ifPresent(Rebalancer::start);
@@ -493,7 +494,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
       warnings.addAll(eventIndex.get().warnings(topics.all().keySet()));
     }
     for (FollowedPartition partition : topics.supportedPartitions()) {
-      FollowingProgress.describeFault(partition).ifPresent(warnings::add);
+      ReplicationProgressReporter.describeFault(partition).ifPresent(warnings::add);
     }
     warnings.addAll(compactions.warnings());
     warnings.addAll(indexer.warnings());

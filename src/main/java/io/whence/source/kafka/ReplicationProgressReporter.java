@@ -6,21 +6,21 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Reports changes in the progress of replication. Not thread-safe. */
-final class FollowingProgress {
+final class ReplicationProgressReporter {
   private final String source;
   private final Supplier<List<FollowedPartition>> partitions;
   private final KafkaEvents events;
   private State reported = new State(0, 0, "");
 
-  FollowingProgress(
+  ReplicationProgressReporter(
       String source, Supplier<List<FollowedPartition>> partitions, KafkaEvents events) {
     this.source = source;
     this.partitions = partitions;
     this.events = events;
   }
 
-  /** {@code failing} describes the fault of one partition, or is empty. */
-  private record State(int partitionCount, int caughtUpCount, String failing) {}
+  /** {@code firstFault} describes the fault of one partition, or is empty. */
+  private record State(int partitionCount, int caughtUpCount, String firstFault) {}
 
   void report() {
     List<FollowedPartition> all = partitions.get();
@@ -35,7 +35,7 @@ final class FollowingProgress {
     if (!current.equals(reported)) {
       reported = current;
       events.progressed(
-          source, current.partitionCount(), current.caughtUpCount(), current.failing());
+          source, current.partitionCount(), current.caughtUpCount(), current.firstFault());
     }
   }
 

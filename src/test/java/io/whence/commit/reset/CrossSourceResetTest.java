@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests resetting a group to the position of a group in another source. The offset is translated by
  * the timestamps of the unread records.
  */
-class SourceGroupTest {
+class CrossSourceResetTest {
   private static final TopicPartition ORDERS = PlannerLogs.partition(0);
 
   private final PlannerLogs origin = new PlannerLogs();

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Regression tests for lookup problems that users of other projects have reported. */
-class ReportedLookupProblemsTest extends WrittenLogFixture {
+class LookupRegressionTest extends WrittenLogFixture {
   private static final long DAY_MS = 86_400_000;
 
   @ParameterizedTest
@@ -46,7 +46,7 @@ class ReportedLookupProblemsTest extends WrittenLogFixture {
 
   @ParameterizedTest
   @EnumSource(CompressionCodec.class)
-  void atOrAfterWithAnyCodec_returnsSameRecord(CompressionCodec codec) {
+  void atOrAfterLookup_returnsTheSameRecordForEveryCompressionCodec(CompressionCodec codec) {
     LogSnapshot log = load(empty().codec(codec).write("0:100 1:200 2:300"));
 
     assertFound(resolve(log, new AtOrAfter(150)), 1, 200);
