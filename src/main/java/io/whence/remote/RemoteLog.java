@@ -74,6 +74,9 @@ public final class RemoteLog {
    */
   private @Nullable Chunk chunk;
 
+  /** Whether the leader has answered a ListOffsets request by timestamp since the last fetch. */
+  private boolean searchedByTime;
+
   private int minFetchBytes = FIRST_FETCH_BYTES;
   private int probes;
   private long sampledBytes;
@@ -206,6 +209,7 @@ public final class RemoteLog {
           result -> {
             pendingTimestamps.remove(timestampMs);
             listedOffsets.put(timestampMs, result);
+            searchedByTime |= timestampMs >= 0;
           });
     }
     Brokers.Listed end = listedOffsets.get(Brokers.LATEST);
@@ -292,6 +296,7 @@ public final class RemoteLog {
    * records for any partition.
    */
   boolean processFetchResponse(Scan scan, FetchedBatches fetched) {
+    requireUnchangedLogStart(fetched);
     Chunk batches = new Chunk(fetched);
     if (batches.offsetCount() == 0 && fetched.batchBytesHint() == 0) {
       recordEmptyResponse(scan);
@@ -317,6 +322,18 @@ public final class RemoteLog {
     chunk = batches;
     scans.values().forEach(this::feed);
     return true;
+  }
+
+  /**
+   * ListOffsets skips deleted records. If records were deleted after the bounds were read, its
+   * result may not be the first match within those bounds.
+   */
+  private void requireUnchangedLogStart(FetchedBatches fetched) {
+    if (searchedByTime && fetched.logStartOffset() > bounds().logStartOffset()) {
+      throw WhenceException.of(
+          ErrorReason.LEADER_UNAVAILABLE, "records were deleted during the lookup; retry");
+    }
+    searchedByTime = false;
   }
 
   private void recordEmptyResponse(Scan scan) {

@@ -40,6 +40,9 @@ public final class FakeBrokers implements Brokers {
   /** Denies Fetch but not ListOffsets, as Kafka does with only the Describe ACL. */
   public boolean deniesFetch;
 
+  /** A log start offset that takes effect just before the next ListOffsets by timestamp. */
+  public long startAtNextSearch;
+
   public int leaderEpoch;
   public long fetchedBytes;
   public int rounds;
@@ -50,7 +53,7 @@ public final class FakeBrokers implements Brokers {
   private final List<List<RecordBatch>> segments;
   private final List<RecordBatch> batches;
   private final LeaderHistory history;
-  private final long start;
+  private long start;
   private final Map<FetchedBatches.Aborted, Long> abortMarkers = new HashMap<>();
   private int leadingBatchBytes;
 
@@ -134,6 +137,7 @@ public final class FakeBrokers implements Brokers {
    * timestamps always qualifies.
    */
   private Listed search(long timestampMs) {
+    start = Math.max(start, startAtNextSearch);
     for (List<RecordBatch> segment : segments) {
       long maxMs = segment.stream().mapToLong(RecordBatch::maxTimestampMs).max().orElse(-1);
       long end = segment.stream().mapToLong(RecordBatch::nextOffset).max().orElse(0);

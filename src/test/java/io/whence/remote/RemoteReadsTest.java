@@ -72,6 +72,15 @@ class RemoteReadsTest {
   }
 
   @Test
+  void matchDeletedAfterTheBoundsWereRead_failsRetriablyInsteadOfReturningALaterRecord() {
+    broker.startAtNextSearch = 900;
+    Function<LogView, Long> lookup = log -> offsetAt(log, T + 777);
+
+    assertFails(() -> run(0, false, lookup).apply(ALL.get(0)), ErrorReason.LEADER_UNAVAILABLE);
+    assertThat(run(0, false, lookup).apply(ALL.get(0))).isEqualTo(900);
+  }
+
+  @Test
   void lagLookupWithinScanBudget_returnsExactRecordCount() {
     assertThat(ALL.stream().map(run(20_000_000, false, log -> log.unread(1000).recordCount())))
         .containsOnly(1000L);
