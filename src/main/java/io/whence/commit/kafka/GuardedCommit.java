@@ -211,7 +211,7 @@ final class GuardedCommit {
   /**
    * Infers from the committed offsets whether a transaction with a lost response succeeded. If an
    * entry has an expected offset, the outcome stays unknown: another client may have made the same
-   * change, and only one of the two clients may be told that it succeeded.
+   * change, and only one of the two clients may receive a success response.
    */
   private void inferOutcome(CommitDecision unresolved, Group now) {
     boolean hasExpectedOffset =
