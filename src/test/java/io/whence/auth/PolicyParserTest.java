@@ -70,7 +70,7 @@ class PolicyParserTest {
       '# extra' | trusted-proxies: [127.0.0.1/33]                    | line 7: trusted-proxies: expected
       '# extra' | rate-limits: {requests-per-second: 0}              | line 7: requests-per-second: expected
       """)
-  void invalidPolicy_failsWithLineNumberAndWithoutQuotingValues(
+  void invalidPolicy_errorHasLineNumberAndDoesNotLeakSecrets(
       String from, String to, String message) {
     assertThatThrownBy(() -> PolicyParser.parse(VALID.replace(from, to).getBytes(UTF_8)))
         .isInstanceOf(InvalidPolicyException.class)
@@ -112,7 +112,7 @@ class PolicyParserTest {
   }
 
   @Test
-  void consoleSection_addsOpenidScopeAndListsIssuerAndTokenEndpointOrigins() {
+  void webConsoleOidcConfig_addsOpenidScopeAndAllowsIssuerAndTokenEndpointOrigins() {
     String oidc =
         """
         oidc:
@@ -139,7 +139,7 @@ class PolicyParserTest {
   }
 
   @Test
-  void documentedPolicyWithTwoIssuers_appliesEachGrantToOneIssuerOnly() throws IOException {
+  void docsExamplePolicyWithTwoOidcIssuers_appliesEachGrantToOneIssuerOnly() throws IOException {
     String example =
         Files.readString(Path.of("docs/security.md")).split("```yaml")[2].split("```")[0];
     Policy policy = PolicyParser.parse(example.getBytes(UTF_8));
@@ -156,7 +156,7 @@ class PolicyParserTest {
   }
 
   @Test
-  void examplePolicyInDocs_grantsResetToSreWhileBasePolicyGrantsNothing() throws IOException {
+  void docsExamplePolicy_allowsSreRoleToReset_andDefaultKubernetesPolicyDeniesLookups() throws IOException {
     String example =
         Files.readString(Path.of("docs/security.md")).split("```yaml")[1].split("```")[0];
     Principal sre = new Principal("oidc:a", List.of("role:sre"), 0);

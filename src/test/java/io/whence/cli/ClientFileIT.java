@@ -200,7 +200,7 @@ class ClientFileIT {
   }
 
   @Test
-  void histogramWithBootstrapServer_isRejectedAndSuggestsWindow() throws IOException {
+  void histogramCommandWithBootstrapServer_isRejectedAndSuggestsWindowCommand() throws IOException {
     assertThat(run("histogram ledger --from -6h", "OPEN", "")).isEqualTo(2);
 
     assertThat(out.toString()).isEmpty();
@@ -226,7 +226,7 @@ class ClientFileIT {
   }
 
   @Test
-  void plaintextToTlsListenerWithSmallHeap_reportsMissingTlsInsteadOfOutOfMemory()
+  void plaintextConnectionToTlsListener_reportsMissingTlsInsteadOfOutOfMemory()
       throws IOException {
     assertThat(launch("KAFKA_HEAP_OPTS=-Xmx128M", arguments("topics", "MUTUAL", "")))
         .contains("security.protocol=SSL")

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 class CommandsTest extends CommandFixture {
   @Test
-  void resolveWithSomeMatches_exits0AndShowsTimeInUtcAndZone() {
+  void resolve_onlySomePartitionsMatch_exits0AndPrintsTimeInUtcAndRequestedZone() {
     server.answer(
         Answers.timestamps(
             TimestampAnswer.newBuilder()
@@ -60,7 +60,7 @@ class CommandsTest extends CommandFixture {
   }
 
   @Test
-  void resolve_resultsServedByBrokers_marksEachRowAsFromTheBroker() {
+  void resolve_resultFetchedFromBroker_isLabeledAsFromTheBroker() {
     server.answer(
         Answers.timestamps(
             Answers.found(0, 42).setOrigin(Origin.ORIGIN_BROKER),
@@ -119,7 +119,7 @@ class CommandsTest extends CommandFixture {
   }
 
   @Test
-  void resolveWithUnitOption_printsTheInterpretedTime() {
+  void resolveWithEpochSecondsAndUnitOption_printsTheEquivalentUtcTime() {
     server.answer(Answers.timestamps(Answers.found(0, 1)));
 
     run("resolve", "--topic", "t", "--at-or-after", "1622505600", "--unit", "s");
@@ -128,7 +128,7 @@ class CommandsTest extends CommandFixture {
   }
 
   @Test
-  void windowWithinOneDay_printsRecordTotalsAndTimesWithoutDate() {
+  void windowCommand_rangeWithinOneDay_printsRecordTotalsAndOmitsDateFromRows() {
     server.answer(
         ResolveWindowResponse.newBuilder()
             .setSource("embedded")
@@ -166,7 +166,7 @@ class CommandsTest extends CommandFixture {
   }
 
   @Test
-  void offsetTimeCommand_sendsOffsetsInOrderAndNotesWhenALaterRecordIsShown() {
+  void offsetTimeCommand_noRecordAtOffset_printsTimestampOfNextVisibleRecord() {
     server.answer(
         ResolveOffsetResponse.newBuilder()
             .addResults(

@@ -86,7 +86,7 @@ class ExitCodesTest extends CommandFixture {
   }
 
   @Test
-  void connectionRefused_exits3AndSuggestsServe() throws IOException {
+  void connectionRefused_exits3AndSuggestsStartingTheServer() throws IOException {
     int port;
     try (ServerSocket socket = new ServerSocket(0)) {
       port = socket.getLocalPort();
@@ -140,7 +140,7 @@ class ExitCodesTest extends CommandFixture {
   }
 
   @Test
-  void readWithoutRecords_exits4() {
+  void readCommand_noRecordsReturned_exits4() {
     server.answer(ReadResponse.getDefaultInstance());
 
     assertThat(run("read", "--topic", "t", "--partition", "0")).isEqualTo(4);

@@ -123,7 +123,7 @@ class GrammarTest extends CommandFixture {
   }
 
   @Test
-  void inputLines_preservesBytesAndRejectsAnOversizedLine() throws IOException {
+  void readingInputLines_preservesRawBytesAndRejectsAnOversizedLine() throws IOException {
     InputLines lines =
         new InputLines(
             new ByteArrayInputStream(

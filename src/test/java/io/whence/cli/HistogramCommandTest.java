@@ -108,7 +108,7 @@ class HistogramCommandTest {
 
   @ParameterizedTest
   @CsvSource({"5m, 15000", "24h, 3600000", "30d, 172800000", "5m --buckets 24, 12500"})
-  void bucketWidth_isRoundedUnlessBucketCountIsGiven(String period, long widthMs)
+  void bucketWidth_defaultsToARoundDurationUnlessBucketCountIsGiven(String period, long widthMs)
       throws IOException {
     run("t --format json --from now-" + period);
     GetHistogramResponse.Builder response = GetHistogramResponse.newBuilder();
@@ -133,7 +133,7 @@ class HistogramCommandTest {
     "--zone Asia/Kolkata, :00:00.000",
     "--bucket 1d --zone Asia/Tokyo, 00:00:00.000"
   })
-  void relativeStartTime_alignsBucketsToRoundTimes(String options, String suffix)
+  void startTimeRelativeToNow_alignsBucketBoundariesToRoundClockTimes(String options, String suffix)
       throws IOException {
     run("t --from now-13h " + options);
 
@@ -143,7 +143,7 @@ class HistogramCommandTest {
   }
 
   @Test
-  void histogram_aligningBucketsWouldExceedBucketLimit_stillSucceeds() throws IOException {
+  void rangeWithMaximumBucketCount_isNotRejectedBecauseOfBucketAlignment() throws IOException {
     assertThat(run("t --from now-10000s --bucket 1s")).as("%s", err).isEqualTo(4);
   }
 

@@ -55,7 +55,7 @@ class LauncherTest {
   }
 
   @Test
-  void repeatedLaunch_createsClassArchiveInBackgroundAndUsesItOnceComplete() throws IOException {
+  void repeatedLaunch_createsCdsArchiveInBackgroundAndUsesItOnceComplete() throws IOException {
     for (int i = 0; i < 3; i++) {
       launch("", "topics --bootstrap-server b");
     }
@@ -71,7 +71,7 @@ class LauncherTest {
   }
 
   @Test
-  void failedClassArchiveDump_leavesNoArchiveFile() throws IOException {
+  void failedCdsArchiveDump_leavesNoArchiveFile() throws IOException {
     launch("", "topics --bootstrap-server b");
     launch("", "topics --bootstrap-server b");
     finishDump(1);
@@ -107,7 +107,7 @@ class LauncherTest {
   }
 
   @Test
-  void serveWithKafkaOpts_warnsThatItIsIgnored() throws IOException {
+  void serveCommand_warnsThatKafkaOptsIsIgnored() throws IOException {
     assertThat(launch("KAFKA_OPTS=-Da=b", "serve")).contains("KAFKA_OPTS", "WHENCE_JAVA_OPTS");
     assertThat(calls().get(0)).doesNotContain("-Da=b");
   }

@@ -41,7 +41,7 @@ class LookupOutputTest extends CommandFixture {
           kafka | orders:0:17/
           spark | {"startingOffsets":{"orders":{"0":17,"1":99,"2":3}}}/
           """)
-  void partitionWithoutMatch_isOmittedInKafkaFormatAndUsesLogStartOrEndInSparkFormat(
+  void partitionWithoutMatch_kafkaFormatOmitsItAndSparkFormatPrintsLogStartOrEndOffset(
       String format, String expected) {
     server.answer(
         Answers.timestamps(
@@ -62,7 +62,7 @@ class LookupOutputTest extends CommandFixture {
   }
 
   @Test
-  void windowInSparkFormat_includesPartitionsWithoutMatch() {
+  void windowCommandInSparkFormat_includesPartitionsWithoutMatchingRecords() {
     respond(
         Answers.window(0, 10, 20, 10, 2),
         WindowAnswer.newBuilder()
@@ -100,7 +100,7 @@ class LookupOutputTest extends CommandFixture {
   }
 
   @Test
-  void scanBudgetErrors_areMergedAndSuggestTheExactOption() {
+  void scanBudgetExceededInSeveralPartitions_printsOneErrorSuggestingTheExactFlag() {
     respond(
         IntStream.range(0, 2)
             .mapToObj(
@@ -145,7 +145,7 @@ class LookupOutputTest extends CommandFixture {
   }
 
   @Test
-  void windowWithExactOption_resumesIncompleteScansWithAbsoluteTimes() {
+  void windowCommandWithExactFlag_incompleteScan_isResumedWithTheSameTimeRange() {
     System.setProperty("whence.progress", "true");
     respond(Answers.window(0, 1, 2, 1, 0), bounded(1, 80));
     respond(bounded(1, 40));
@@ -164,7 +164,7 @@ class LookupOutputTest extends CommandFixture {
   }
 
   @Test
-  void resolveAtOrBeforeWithExactOption_resumesScanWithSameTargetPosition() {
+  void resolveCommandWithExactFlag_incompleteScan_isResumedWithTheSameTimestamp() {
     server.answer(Answers.timestamps(Answers.found(0, 19).setBounded(bounded(0, 80).getBounded())));
     server.answer(Answers.timestamps(Answers.found(0, 94)));
 
@@ -184,7 +184,7 @@ class LookupOutputTest extends CommandFixture {
   }
 
   @Test
-  void exactScanWithoutProgress_exits5AndPrintsNoResult() {
+  void resumedScanMakesNoProgress_exits5AndPrintsNoResult() {
     IntStream.range(0, 6).forEach(step -> respond(bounded(0, 80)));
 
     assertThat(window("--exact")).isEqualTo(5);
@@ -193,7 +193,7 @@ class LookupOutputTest extends CommandFixture {
   }
 
   @Test
-  void windowWithExactOption_scanBudgetExceeded_retriesWithMaximumBudget() {
+  void windowCommandWithExactFlag_scanBudgetExceeded_retriesWithMaximumBudget() {
     WindowAnswer.Builder failed =
         WindowAnswer.newBuilder()
             .setError(PartitionError.newBuilder().putMetadata("unscanned_offsets", "9"));
@@ -212,7 +212,7 @@ class LookupOutputTest extends CommandFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"csv", "kafka", "spark"})
-  void matchesPossiblyDeletedByRetention_warnsOnStderr(String format) {
+  void retentionMayHaveDeletedMatchingRecords_warnsOnStderr(String format) {
     respond(Answers.window(2, 1, 2, 1, 0).toBuilder().setStartCut(true).build());
     server.answer(Answers.timestamps(Answers.found(0, 19).setStartCut(true)));
 
@@ -224,7 +224,7 @@ class LookupOutputTest extends CommandFixture {
   }
 
   @Test
-  void windowWithBlankPartitionsOption_selectsAllPartitions() {
+  void windowCommandWithBlankPartitionsOption_selectsAllPartitions() {
     respond(Answers.window(0, 1, 2, 1, 0));
 
     assertThat(window("--partitions=")).isZero();

@@ -195,7 +195,7 @@ class OptionEffectsTest extends CommandFixture {
   }
 
   @Test
-  void offsetsCommandWithUnusedPartitionsOption_warns() {
+  void offsetsCommandWithPartitionArgument_warnsThatPartitionsOptionHasNoEffect() {
     server.answer(FetchOffsetResponse.getDefaultInstance());
 
     run("offsets", "g", "t:0", "--partitions", "1");

@@ -72,7 +72,7 @@ class RunningGroupsIT {
   }
 
   @Test
-  void lagOfMemberWithoutCommit_showsItsBacklogAndHost() {
+  void lagCommand_consumerHasNeverCommitted_showsItsBacklogAndHost() {
     try (var unused = join("fresh")) {
       assertThat(output("lag --all-groups --topic fresh"))
           .containsPattern("fresh +stable +1 +1 .*1 no commit \\(backlog 10\\)");
@@ -112,7 +112,7 @@ class RunningGroupsIT {
   }
 
   @Test
-  void resetWithWait_appliesANewPlanAfterTheMemberLeaves() throws Exception {
+  void resetWithWaitOption_afterConsumerLeaves_shiftsFromItsLastCommittedOffset() throws Exception {
     CompletableFuture<String> reset;
     try (var consumer = join("rewound")) {
       commit(consumer, "rewound", 4);
@@ -128,7 +128,7 @@ class RunningGroupsIT {
   }
 
   @Test
-  void resetWithWaitOption_timesOut_leavesOffsetsAndGroupMemberUnchanged() throws Exception {
+  void resetWithWaitOption_consumerKeepsRunning_timesOutWithoutChangingOffsets() throws Exception {
     try (var consumer = join("busy")) {
       commit(consumer, "busy", 4);
 

@@ -52,7 +52,7 @@ class ServerMessagesTest extends CommandFixture {
   }
 
   @Test
-  void partitionError_translatesFieldsAndDurationsButNotUserData() {
+  void partitionError_rewritesFieldNamesAndDurationsInCliSyntaxButKeepsUserValues() {
     String data = "dry_run topic_id 'set allow_rewind' /data/request_id $1 plan_id";
     PartitionError.Builder error =
         PartitionError.newBuilder()
@@ -112,7 +112,7 @@ class ServerMessagesTest extends CommandFixture {
     "window t --from 1 --to 2 --exact, Raise --scan-budget",
     "reset g --to-max-timestamp, Raise --scan-budget"
   })
-  void scanBudgetError_suggestsExactOptionOnlyIfSupportedAndNotAlreadySet(
+  void scanBudgetError_suggestsExactFlagOnlyIfCommandSupportsItAndItIsNotSet(
       String line, String remedy) {
     reject("source", "Raise scan.max_bytes, set scan.allow_bounded for a window or at_or_before");
 

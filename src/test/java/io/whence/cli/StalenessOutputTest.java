@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StalenessOutputTest extends CommandFixture {
   @ParameterizedTest
   @ValueSource(strings = {"table", "csv"})
-  void lookupOnCompactedPartitions_warnsWithAgeOfOldestCompactionCheck(String format) {
+  void lookupOnCompactedPartitions_warnsHowLongAgoCompactionWasLastChecked(String format) {
     server.answer(
         Answers.timestamps(
             Answers.found(0, 1).setCompactionCheckAgeMs(45_000),

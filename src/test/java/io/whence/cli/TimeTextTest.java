@@ -47,7 +47,7 @@ class TimeTextTest {
     "2024-03-09, 2024-03-09",
     "2024-03-09T14:00:00.5, 2024-03-09T14:00:00.500"
   })
-  void localTime_isSentWithZoneAndDstDisambiguationOption(String text, String expected) {
+  void localTime_isSentWithTimeZoneAndChoiceForAmbiguousDstTimes(String text, String expected) {
     TimePoint point = point(text, "--zone", "Asia/Shanghai", "--on-clock-change", "later");
 
     assertThat(point.getLocalTime().getDateTime()).isEqualTo(expected);
@@ -99,7 +99,7 @@ class TimeTextTest {
     "ns, 1622505600123456789, 1622505600, 123456789, nanoseconds",
     "ns, -1, -1, 999999999, nanoseconds"
   })
-  void numberWithUnit_isConvertedExactlyAndExplainedInANote(
+  void epochTimeWithUnitOption_isConvertedWithoutRoundingAndShownAsUtcTime(
       String unit, String digits, long seconds, int nanos, String plural) {
     TimeText time = TimeText.parse("--from", digits, options("--unit", unit));
 
@@ -156,7 +156,7 @@ class TimeTextTest {
     "2024-03-31T02:30, earlier, 2024-03-31T00:30:00Z",
     "2024-03-31T02:30, later, 2024-03-31T01:30:00Z"
   })
-  void timestampDuringDstChange_requiresOnClockChangeOption(
+  void localTimeDuringDstTransition_isRejectedUnlessEarlierOrLaterIsChosen(
       String text, String choice, Instant expected) {
     assertThatThrownBy(
             () -> ClientTime.epochMs("--timestamp", text, options("--zone", "Europe/Berlin"), NOW))
@@ -168,7 +168,7 @@ class TimeTextTest {
   }
 
   @Test
-  void timestampInEpochSeconds_isRejectedWithoutAllowUnusualTime() {
+  void timestampThatLooksLikeEpochSeconds_isRejectedUnlessUnusualTimesAreAllowed() {
     assertThatThrownBy(() -> ClientTime.epochMs("--timestamp", "1622505600", options(), NOW))
         .isInstanceOf(BadInputException.class)
         .hasMessageContaining("--unit");

@@ -7,7 +7,7 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 
 /**
- * Converts Kafka's exceptions to client errors that name their group, topic or partition.
+ * Converts Kafka's exceptions to the errors that Whence returns to its clients. Each error message names the affected group, topic or partition.
  * Immutable.
  */
 final class GroupFailures {
@@ -79,8 +79,8 @@ final class GroupFailures {
 
   private static WhenceException of(Throwable failure, String subject, Object... metadata) {
     Throwable cause = KafkaErrors.cause(failure);
-    if (cause instanceof WhenceException known) {
-      return known;
+    if (cause instanceof WhenceException whenceError) {
+      return whenceError;
     }
     ErrorReason reason = KafkaErrors.GROUP.reason(cause);
     String message = subject + ": " + advice(reason) + " (" + KafkaFailureText.of(cause) + ")";
@@ -99,7 +99,7 @@ final class GroupFailures {
       case GROUP_ACTIVE -> "the group has active members; stop the consumers first";
       case UNKNOWN_GROUP -> "not found in the cluster";
       case INVALID_ARGUMENT -> "the broker rejected the group ID as invalid";
-      case UNSUPPORTED -> "the brokers are too old for this request, or the service lacks it";
+      case UNSUPPORTED -> "the brokers are too old for this request, or this Kafka service does not support it";
       default -> "the broker rejected the request";
     };
   }

@@ -21,17 +21,13 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /**
- * Reads all offsets of several groups with batched OffsetFetch requests. With {@code
- * requireStable}, the result omits partitions with a pending transactional commit. A group with
- * such a partition is retried briefly, and then reported with its offsets from before the
- * transaction. Not thread-safe.
+ * Reads all offsets of several groups with batched OffsetFetch requests. Each group is fetched both with and without {@code requireStable}. A partition that is missing only from the stable response has a pending transactional commit. In that case the fetch is retried for a short time. If the transaction is still open after that, the group is reported with the offsets that it had before the transaction. Not thread-safe.
  */
 final class GroupFetch {
   private static final int GROUPS_PER_REQUEST = 100;
 
   /**
-   * Bounds memory use during the fetch. The API's limit on partitions per call cannot do so,
-   * because it is checked only afterwards.
+   * The maximum number of offsets to fetch, which bounds memory use. Whence's API also limits the partitions per call, but that limit is checked only after the offsets have been fetched.
    */
   private static final int MAX_OFFSETS = 500_000;
 
@@ -68,17 +64,17 @@ final class GroupFetch {
     }
     int count = Math.min(names.size(), GROUPS_PER_REQUEST);
     Deadline deadline = Deadline.in(timeout);
-    Uni<GroupFetch> first =
+    Uni<GroupFetch> firstBatch =
         fetch(
             names.subList(0, count), deadline, deadline.within(OffsetReads.OPEN_TRANSACTION_WAIT));
     return count == names.size()
-        ? first
-        : first.chain(() -> run(names.subList(count, names.size())));
+        ? firstBatch
+        : firstBatch.chain(() -> run(names.subList(count, names.size())));
   }
 
   private Uni<GroupFetch> fetch(List<String> names, Deadline deadline, Deadline stableDeadline) {
     return AdminCalls.send(
-            wait, deadline, () -> send(names, deadline), sent -> names.stream().flatMap(sent::of))
+            wait, deadline, () -> send(names, deadline), responses -> names.stream().flatMap(responses::of))
         .map(responses -> names.stream().filter(name -> !read(name, responses)).toList())
         .onFailure(BrokerWait::isOverloaded)
         .recoverWithItem(
@@ -94,7 +90,7 @@ final class GroupFetch {
                         .chain(() -> fetch(pending, deadline, stableDeadline)));
   }
 
-  /** Returns a group, or throws its failure. */
+  /** Returns the fetched offsets of a group, or throws the error with which its fetch failed. */
   Group group(String name) {
     RuntimeException failure = failures.get(name);
     if (failure != null) {
@@ -112,7 +108,7 @@ final class GroupFetch {
         client.listConsumerGroupOffsets(specs, OffsetReads.options(false, deadline)));
   }
 
-  /** Stores a group's result, and returns false if a transaction is pending. */
+  /** Stores a group's offsets or error. Returns false if the group has a pending transactional commit and should be fetched again. */
   private boolean read(String name, Responses responses) {
     try {
       Group latest = offsets(name, responses.latest());

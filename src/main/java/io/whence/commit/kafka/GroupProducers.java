@@ -7,7 +7,7 @@ import io.whence.kafka.protocol.commit.ProtocolClient;
 
 /**
  * Caches one transactional producer per group for reuse across commits. Every Whence release uses
- * the transactional ID {@code PREFIX + GROUP}, so servers of different releases fence each other.
+ * the transactional ID {@code PREFIX + GROUP}, so two Whence servers that commit for the same group fence each other even if they run different releases.
  * Thread-safe.
  */
 final class GroupProducers {
@@ -24,7 +24,7 @@ final class GroupProducers {
     this.prefix = prefix;
   }
 
-  /** Call this only from a task in the group's queue. */
+  /** Returns the group's producer. The producer is not thread-safe, so call this only from a task that {@link GroupQueues} runs for that group. */
   GroupProducer of(String group) {
     GroupProducer producer =
         producers
@@ -36,7 +36,7 @@ final class GroupProducers {
     return producer;
   }
 
-  /** Applies {@link GroupProducer#omitMemberId} to the later commits of all groups. */
+  /** Makes the producers of all groups send no member ID from now on; see {@link GroupProducer#omitMemberId}. */
   void omitMemberIds() {
     omitMemberIds = true;
   }

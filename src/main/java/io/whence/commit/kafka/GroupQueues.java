@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the tasks of each group sequentially in order, and those of different groups concurrently.
+ * Keeps one task queue per consumer group. The tasks of one group run one at a time in submission order, while tasks of different groups run concurrently.
  * An idle group uses no memory. Thread-safe.
  */
 final class GroupQueues implements AutoCloseable {
@@ -45,7 +45,7 @@ final class GroupQueues implements AutoCloseable {
   private record Task<T>(Supplier<T> work, CompletableFuture<T> result) {
     /**
      * Runs the work and returns an action that completes the future. The caller runs that action
-     * after releasing the group, so that callbacks do not block the group's queue.
+     * after it has advanced the group's queue, so that the future's callbacks do not block the group's queue.
      */
     Runnable run() {
       try {
@@ -64,7 +64,7 @@ final class GroupQueues implements AutoCloseable {
   /**
    * Queues a task.
    *
-   * @return completes on a thread of the executor
+   * @return a future for the task's result, which completes on a thread of the executor
    * @throws WhenceException {@code OVERLOADED} if too many tasks are queued, or {@code DRAINING}
    *     after {@link #close}
    */
@@ -90,17 +90,16 @@ final class GroupQueues implements AutoCloseable {
   }
 
   /**
-   * Tries to merge more work into the group's last queued task. {@code accepts} performs the merge
-   * under the queue lock, so the task cannot start in the meantime.
+   * Tries to merge more work into the group's last queued task. {@code tryMerge} receives that task's work, performs the merge if possible, and returns whether it did. It runs under the queue lock, so the task cannot start in the meantime.
    *
-   * @return that task's future, or empty if no task is queued or {@code accepts} returned false
+   * @return that task's future, or empty if no task is queued or {@code tryMerge} returned false
    */
-  Optional<CompletableFuture<?>> merge(String group, Predicate<Supplier<?>> accepts) {
+  Optional<CompletableFuture<?>> merge(String group, Predicate<Supplier<?>> tryMerge) {
     synchronized (lock) {
       requireOpen();
       Deque<Task<?>> queue = queues.get(group);
       Task<?> last = queue == null ? null : queue.peekLast();
-      return last != null && accepts.test(last.work())
+      return last != null && tryMerge.test(last.work())
           ? Optional.of(last.result())
           : Optional.empty();
     }
@@ -122,7 +121,7 @@ final class GroupQueues implements AutoCloseable {
   }
 
   /**
-   * Releases a group whose first task the executor rejected, and fails the tasks queued behind it.
+   * Removes a group's queue and fails all tasks in it. Called when the executor has rejected the group's first task.
    */
   private void reject(String group) {
     List<Task<?>> rejected = new ArrayList<>();

@@ -7,8 +7,8 @@ import java.util.Set;
 /**
  * The result of an OffsetFetch request with {@code requireStable} set. Immutable.
  *
- * @param pending partitions with an open transactional commit. They are missing from {@code group},
- *     although they may have an offset.
+ * @param group the group's stable committed offsets
+ * @param pending the partitions with an open transactional commit. These partitions are omitted from {@code group}, even if they have a committed offset.
  */
 record GroupRead(Group group, Set<TopicPartition> pending) {
   GroupRead {

@@ -28,19 +28,16 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs commits of one group as a compare-and-set: read, check the guards (preconditions such as an
- * expected offset), write in a transaction, read again, and commit only if nothing changed. The
+ * Runs offset commits of one group as a compare-and-set. Each attempt reads the committed offsets, checks the guards (preconditions such as an expected offset), and writes the new offsets in a transaction. It then reads the committed offsets again, and commits the transaction only if they have not changed. The
  * second read detects concurrent non-transactional commits, and the producer epoch fences other
  * Whence servers.
  *
- * <p>Invariant: each commit takes effect at most once, and only if the offsets that it replaces
- * were unchanged when its records were written. docs/group-offsets.md lists the remaining races.
+ * <p>Invariant: each commit takes effect at most once, and only if the committed offsets did not change between the first read and the transactional write. docs/group-offsets.md lists the race conditions that this class cannot prevent.
  * Blocking; not thread-safe.
  */
 final class GuardedCommit {
   /**
-   * How long to wait for another server's open transaction. A running server finishes sooner, so an
-   * older transaction is assumed to be abandoned and is aborted by fencing.
+   * How long to wait for another server's open transaction. A healthy server completes its transaction within this time. A transaction that stays open longer is assumed to be abandoned, and is aborted by fencing its producer.
    */
   private static final Duration FENCE_AFTER = Duration.ofMillis(50);
 
@@ -57,7 +54,7 @@ final class GuardedCommit {
   private final Backoff failureBackoff = Backoff.forFailures();
   private final Backoff fencedBackoff = Backoff.forFencing();
 
-  /** The decision for each commit in the latest attempt. */
+  /** For each commit, the results and the offsets to write that the latest attempt computed. */
   private final List<CommitDecision> decisions = new ArrayList<>();
 
   private Map<org.apache.kafka.common.TopicPartition, KafkaException> rejected = Map.of();
@@ -80,7 +77,7 @@ final class GuardedCommit {
   /**
    * Completes the commits, unless the coordinator rejects individual partitions.
    *
-   * @param prefetched stable offsets that were read by the same task of the group's queue
+   * @param prefetched the group's stable offsets, if the caller has just read them and this server has run no other commit for the group since
    * @return the rejected partitions; if there are any, nothing was written
    * @throws KafkaException if nothing was committed because the brokers deny or do not support
    *     transactions
@@ -128,8 +125,7 @@ final class GuardedCommit {
   }
 
   /**
-   * Completes each commit whose result an earlier attempt already stored, and returns the result
-   * store session. Returns null if the attempt must restart.
+   * Looks up each commit in the result store, and completes the commits for which an earlier attempt has already stored a result. Returns the session that was opened on the store. Returns null if the attempt must restart.
    */
   private ResultStore.@Nullable Session deduplicate(ResultStore results) {
     ResultStore.Session store =
@@ -137,10 +133,10 @@ final class GuardedCommit {
                 () ->
                     Optional.of(results.open(deadline))
                         .filter(
-                            read ->
+                            session ->
                                 commits.stream()
                                     .map(PendingCommit::call)
-                                    .noneMatch(read::isPending)),
+                                    .noneMatch(session::isPending)),
                 () -> "the result of an earlier attempt")
             .orElse(null);
     if (store != null) {
@@ -154,20 +150,18 @@ final class GuardedCommit {
 
   private Optional<Group> readStable() {
     List<TopicPartition> partitions = partitions(commits);
-    AtomicReference<TopicPartition> blocked = new AtomicReference<>();
+    AtomicReference<TopicPartition> blockedPartition = new AtomicReference<>();
     return awaitTransaction(
         () -> {
           GroupRead read = context.reads().stable(group, partitions, deadline);
-          read.pending().stream().findFirst().ifPresent(blocked::set);
+          read.pending().stream().findFirst().ifPresent(blockedPartition::set);
           return Optional.of(read).filter(GroupRead::isStable).map(GroupRead::group);
         },
-        () -> "the committed offset of " + blocked.get());
+        () -> "the committed offset of " + blockedPartition.get());
   }
 
   /**
-   * Retries a read while an open transaction blocks it. After {@link #FENCE_AFTER}, this fences the
-   * group's other producers and keeps waiting. It then returns empty to restart the attempt,
-   * because all reads of an attempt must happen after the fence.
+   * Retries a read while an open transaction blocks it. If the read is still blocked after {@link #FENCE_AFTER}, this method fences the group's other producers and keeps waiting. Once it has fenced them, it returns empty instead of the value so that the caller restarts the attempt, because all reads of an attempt must happen after the fencing.
    */
   private <T> Optional<T> awaitTransaction(Supplier<Optional<T>> read, Supplier<String> subject) {
     Deadline fenceAt = deadline.within(FENCE_AFTER);
@@ -213,12 +207,12 @@ final class GuardedCommit {
    * entry has an expected offset, the outcome stays unknown: another client may have made the same
    * change, and only one of the two clients may receive a success response.
    */
-  private void inferOutcome(CommitDecision unresolved, Group now) {
+  private void inferOutcome(CommitDecision unresolved, Group current) {
     boolean hasExpectedOffset =
         decisions.stream()
             .flatMap(decision -> decision.writes().values().stream())
             .anyMatch(entry -> !(entry.expected() instanceof Expected.Anything));
-    if (hasExpectedOffset || !unresolved.isAppliedIn(now)) {
+    if (hasExpectedOffset || !unresolved.isAppliedIn(current)) {
       throw new TimeoutException("the response was lost");
     }
     succeed();
@@ -239,7 +233,8 @@ final class GuardedCommit {
             producer.sendOffsets(
                 decisions.stream().map(CommitDecision::offsets).toList(), deadline);
         if (producer.omitsMemberId()) {
-          // A consumer that joins after this check waits in OffsetFetch for the transaction.
+          // A consumer that joins after this check cannot read the old offsets, because its
+          // OffsetFetch waits until this transaction has completed.
           context.members().requireNoMembers(group, deadline);
         }
       }
@@ -273,16 +268,16 @@ final class GuardedCommit {
    * detected from API versions, so a second rejection switches to commits without a member ID.
    */
   private void handleMembershipError() {
-    Optional<WhenceException> explained = context.members().explainRejection(group, deadline);
-    if (explained.isPresent()) {
-      throw explained.get();
+    Optional<WhenceException> clientError = context.members().explainRejection(group, deadline);
+    if (clientError.isPresent()) {
+      throw clientError.get();
     }
     rejectionsWhileEmpty++;
     if (rejectionsWhileEmpty == 2) {
       producer.omitMemberId();
       context.producers().omitMemberIds();
     } else if (rejectionsWhileEmpty > 2) {
-      throw new UnsupportedVersionException("the coordinator accepts them only from group members");
+      throw new UnsupportedVersionException("the coordinator accepts transactional commits only from group members");
     }
   }
 
@@ -303,14 +298,14 @@ final class GuardedCommit {
       return;
     }
     committed = true;
-    // The coordinator applies the marker to all of the group's offsets atomically.
+    // Checking one partition is enough, because the coordinator applies the commit marker to all
+    // of the group's offsets atomically.
     awaitVisible(combined.partitions().stream().limit(1).toList());
     succeed();
   }
 
   /**
-   * Waits for the commit marker to reach the group coordinator, which gives clients
-   * read-your-writes.
+   * Waits for the commit marker to reach the group coordinator, so that a client sees its own commit in its next read.
    */
   private void awaitVisible(Collection<TopicPartition> partitions) {
     try {
@@ -320,7 +315,7 @@ final class GuardedCommit {
     }
   }
 
-  /** Rethrows a failed write unless another attempt may succeed. */
+  /** Handles an exception from the transactional write. Returns normally if another attempt may succeed, and throws otherwise. */
   private void recover(RuntimeException failure) {
     ErrorReason reason = KafkaErrors.GROUP.reason(failure);
     if (isFenced(failure)) {
@@ -333,14 +328,14 @@ final class GuardedCommit {
         && deadline.remainingMs() > MIN_RETRY_TIME_MS) {
       failureBackoff.pause(deadline);
     } else if (reason != ErrorReason.INTERNAL || ++failureCount > MAX_FAILURES) {
-      // Unclassified errors usually concern the producer's state, such as an expired ID.
+      // Only unclassified (INTERNAL) errors are retried, up to MAX_FAILURES times. They usually
+      // come from stale producer state, such as an expired producer ID.
       throw failure;
     }
   }
 
   /**
-   * Returns whether another producer has fenced this one. A coordinator that has just aborted the
-   * transaction for that reason returns INVALID_TXN_STATE.
+   * Returns whether another producer has fenced this one. INVALID_TXN_STATE also counts as fencing, because the coordinator returns it just after it has aborted a fenced producer's transaction.
    */
   private static boolean isFenced(Throwable failure) {
     return failure instanceof ProducerFencedException

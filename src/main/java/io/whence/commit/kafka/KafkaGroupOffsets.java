@@ -43,17 +43,15 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * The group offsets of a Kafka cluster. Every read goes to the group's coordinator, so nothing is
- * cached. Commits and deletions of one group run sequentially on the executor, in call order. Every
+ * Reads, commits and deletes the consumer group offsets of a Kafka cluster. Offsets are not cached; every read goes to the group's coordinator. Commits and deletions of one group run sequentially on the executor, in call order. Every
  * wait is bounded by the request timeout, and work that is cancelled while queued never starts.
  *
- * <p>A guarded commit is a compare-and-set in a Kafka transaction; see {@link GuardedCommit}. A
+ * <p>A guarded commit is a commit with preconditions, such as an expected offset. It runs as a compare-and-set in a Kafka transaction; see {@link GuardedCommit}. A
  * transaction of another application that stays open during the whole commit can still overwrite
  * the new offsets. If the brokers deny transactions, a guarded commit can also overwrite a
- * concurrent commit, which {@link #warnings} reports.
+ * concurrent commit; {@link #warnings} then reports this risk.
  *
- * <p>The coordinator does not report an offset's commit time, topic ID, writer or expiry, so these
- * are absent. Results of requests with an ID are cached in memory, or, when Whence runs as a
+ * <p>The coordinator does not report an offset's commit time, topic ID, committing client or expiry time, so the returned offsets lack these fields. Results of requests with an ID are cached in memory, or, when Whence runs as a
  * cluster, in a Kafka topic that all nodes share (the state topic). In that mode, guarded commits
  * never fall back to non-transactional commits.
  *
@@ -95,8 +93,8 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
             readAdmin, failures, new OffsetsLeaders(readAdmin, failures, options.source()));
     client = new ProtocolClient(clients, ClientSettings.commits(options), options.requestTimeout());
     OffsetRequests requests = new OffsetRequests(client);
-    state = cluster.map(shared -> stateTopic(options, shared, commitAdmin, client));
-    forwarder = cluster.map(shared -> forwarder(options, shared, this::enqueue));
+    state = cluster.map(sharing -> stateTopic(options, sharing, commitAdmin, client));
+    forwarder = cluster.map(sharing -> forwarder(options, sharing, this::enqueue));
     transactions = new TransactionSupport(options.source(), options.transactionPrefix());
     GuardedCommitContext guarded =
         new GuardedCommitContext(
@@ -129,7 +127,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
    * Creates the clients without waiting for the brokers.
    *
    * @param clients the source's client factory, which caches the broker addresses
-   * @param cluster present in cluster mode
+   * @param cluster the settings for sharing state with other Whence nodes; empty for a standalone server
    * @throws IllegalArgumentException if a client setting is invalid
    */
   public static KafkaGroupOffsets open(
@@ -151,30 +149,30 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
 
   private static StateTopic stateTopic(
       KafkaGroupOptions options,
-      SharingOptions shared,
+      SharingOptions sharing,
       ReconnectingAdmin admin,
       ProtocolClient client) {
     StateTopicSetup setup =
         new StateTopicSetup(
             admin,
             options.source(),
-            shared.cluster().stateTopic(),
-            limits(options, shared).longest());
+            sharing.cluster().stateTopic(),
+            limits(options, sharing).longest());
     return new StateTopic(
-        setup, client, options.clock(), options.executor(), options.requestTimeout(), shared);
+        setup, client, options.clock(), options.executor(), options.requestTimeout(), sharing);
   }
 
   private static CommitForwarder forwarder(
-      KafkaGroupOptions options, SharingOptions shared, CommitForwarder.Local local) {
+      KafkaGroupOptions options, SharingOptions sharing, CommitForwarder.Local local) {
     return new CommitForwarder(
-        shared.cluster(), shared.transport(), local, options.clock(), options.executor());
+        sharing.cluster(), sharing.transport(), local, options.clock(), options.executor());
   }
 
-  private static ResultStore.Limits limits(KafkaGroupOptions options, SharingOptions shared) {
+  private static ResultStore.Limits limits(KafkaGroupOptions options, SharingOptions sharing) {
     return new ResultStore.Limits(
         options.requests().window(),
         options.requests().limit(),
-        shared.planTtl(),
+        sharing.planTtl(),
         options.requestTimeout());
   }
 
@@ -284,17 +282,17 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
    * @throws WhenceException {@code LEADER_UNAVAILABLE} if the groups cannot be listed
    */
   @Override
-  public GroupsRead groups(Predicate<String> wanted) {
-    return BrokerWait.block(Cancellation.NONE, wait -> directory.groups(wanted, deadline(), wait));
+  public GroupsRead groups(Predicate<String> groupFilter) {
+    return BrokerWait.block(Cancellation.NONE, wait -> directory.groups(groupFilter, deadline(), wait));
   }
 
-  /** Kafka does not report expiry times. */
+  /** Always returns empty, because Kafka does not report when an offset expires. */
   @Override
   public OptionalLong expiresAtMs(Group group, CommittedOffset offset) {
     return OptionalLong.empty();
   }
 
-  /** Use {@link #histories} for several partitions, which then share one read. */
+  /** Reads the commit history of one partition. For several partitions, use {@link #histories}, which reads the offsets topic only once. */
   @Override
   public List<OffsetChange> history(
       String group, TopicPartition partition, int limit, Cancellation cancellation) {
@@ -302,8 +300,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   }
 
   /**
-   * Reads the group's entire partition of the offsets topic once. The history lacks the writer, and
-   * the changes that compaction removed.
+   * Reads the commit history of all of a group's partitions, in one pass over the {@code __consumer_offsets} partition that stores the group. The history does not show which client committed, and omits the commits that compaction has removed.
    *
    * @throws WhenceException {@code NOT_AUTHORIZED} without the Read ACL on that topic, {@code
    *     LEADER_UNAVAILABLE}, or {@code OVERLOADED} if too many histories are being read
@@ -350,8 +347,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   }
 
   /**
-   * Queues a deletion. It fails with {@code GROUP_ACTIVE} if the group subscribes to one of the
-   * topics, but still deletes the offsets of the others.
+   * Queues the deletion of committed offsets. If the group subscribes to one of the topics, the deletion fails with {@code GROUP_ACTIVE}, but the offsets of the other topics are still deleted.
    */
   @Override
   public CompletionStage<List<DeletedOffset>> deleteOffsets(
@@ -370,16 +366,16 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   }
 
   /**
-   * Queues work with its own timeout. Cancellation applies only until it starts, so that no change
+   * Queues work with its own timeout. The work can be cancelled only until it starts, so that no change
    * is left half done.
    */
   private <T> CompletableFuture<T> runQueued(
       String group, Cancellation cancellation, Function<Deadline, T> work) {
-    Cancellation queued = withQueueTimeout(group, cancellation);
+    Cancellation queueCancellation = withQueueTimeout(group, cancellation);
     return queues.run(
         group,
         () -> {
-          queued.check();
+          queueCancellation.check();
           return work.apply(deadline());
         });
   }

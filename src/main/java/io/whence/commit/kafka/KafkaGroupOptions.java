@@ -10,11 +10,10 @@ import java.util.concurrent.Executor;
  *
  * @param source the source name, for messages
  * @param clientConfig Kafka client settings, which override this package's defaults
- * @param requestTimeout the timeout of a read, or of a commit from the time that it leaves the
- *     queue
- * @param executor runs blocking broker requests. A commit holds one thread, so the pool size limits
+ * @param requestTimeout the timeout of each offset read or commit. For a commit, the timeout starts when the commit leaves its group's queue.
+ * @param executor runs blocking broker requests. A commit occupies one thread, so the pool size limits
  *     how many groups commit concurrently.
- * @param transactionPrefix precedes the group ID in transactional IDs, and must be the same on all
+ * @param transactionPrefix the prefix that is prepended to a group ID to form a transactional ID. It must be the same on all
  *     servers. An empty prefix disables transactions; conditional commits are then protected only
  *     against other commits made through this server.
  */
@@ -28,15 +27,15 @@ public record KafkaGroupOptions(
     RequestCacheLimits requests) {
 
   /**
-   * Limits the cache of request results.
+   * The limits of the cache that stores commit results by request ID, so that retried requests can be deduplicated.
    *
-   * @param window how long a result is kept; positive
-   * @param limit the maximum number of results; positive
+   * @param window how long a result is kept; must be positive
+   * @param limit the maximum number of results; must be positive
    */
   public record RequestCacheLimits(Duration window, int limit) {
     public RequestCacheLimits {
       if (window.isNegative() || window.isZero() || limit < 1) {
-        throw new IllegalArgumentException(limit + " requests in " + window + ": must be positive");
+        throw new IllegalArgumentException("the request cache limit (" + limit + ") and window (" + window + ") must be positive");
       }
     }
   }

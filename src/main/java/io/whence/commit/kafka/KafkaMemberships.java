@@ -20,7 +20,7 @@ import org.apache.kafka.clients.admin.StreamsGroupSubtopologyDescription;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 
-/** Converts the AdminClient's group descriptions. */
+/** Converts the AdminClient's group descriptions to {@link Membership} objects. */
 final class KafkaMemberships {
   private KafkaMemberships() {}
 

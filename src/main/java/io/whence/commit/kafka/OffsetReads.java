@@ -24,7 +24,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /**
- * Reads committed offsets from group coordinators. Blocks, and throws Kafka's exceptions.
+ * Reads committed offsets from group coordinators. Methods block until the coordinator responds, and throw Kafka's exceptions unconverted.
  * Thread-safe.
  */
 final class OffsetReads {
@@ -36,7 +36,7 @@ final class OffsetReads {
 
   static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /** The membership is left unknown, because it needs a separate, slow request. */
+  /** A placeholder group state. Reading the real membership would need a separate, slow request. */
   private static final GroupState UNKNOWN_MEMBERS =
       new GroupState(GroupState.SIMPLE.kind(), -1, -1);
 
@@ -76,7 +76,7 @@ final class OffsetReads {
   }
 
   /**
-   * Reads stable offsets. If a transaction stays open, returns the offsets from before it instead.
+   * Reads stable offsets. If a transaction stays open, returns the offsets that were committed before that transaction instead.
    */
   Group stableOrLatest(String group, Collection<TopicPartition> partitions, Deadline deadline) {
     Deadline stableDeadline = deadline.within(OPEN_TRANSACTION_WAIT);

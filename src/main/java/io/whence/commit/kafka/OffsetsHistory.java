@@ -116,32 +116,32 @@ final class OffsetsHistory {
   private OffsetChanges read(
       KafkaConsumer<byte[], byte[]> consumer, String group, int limit, Cancellation cancellation) {
     OffsetChanges changes = new OffsetChanges(group, limit);
-    int count = consumer.partitionsFor(TOPIC, timeout(cancellation)).size();
-    if (count == 0) {
+    int partitionCount = consumer.partitionsFor(TOPIC, timeout(cancellation)).size();
+    if (partitionCount == 0) {
       return changes; // No group has committed yet.
     }
-    TopicPartition partition = new TopicPartition(TOPIC, partitionOf(group, count));
-    long end = end(partition, Deadline.in(timeout(cancellation)));
-    long stableEnd =
+    TopicPartition partition = new TopicPartition(TOPIC, partitionOf(group, partitionCount));
+    long highWatermark = end(partition, Deadline.in(timeout(cancellation)));
+    long lastStableOffset =
         Objects.requireNonNull(
             consumer.endOffsets(List.of(partition), timeout(cancellation)).get(partition),
-            "an end");
+            "the last stable offset");
     consumer.assign(List.of(partition));
     consumer.seekToBeginning(List.of(partition));
     Deadline stableDeadline = Deadline.in(OPEN_TRANSACTION_WAIT);
     Deadline progressDeadline = Deadline.in(options.requestTimeout());
-    for (long position = 0; position < end; ) {
+    for (long position = 0; position < highWatermark; ) {
       cancellation.check();
       for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL).records(partition)) {
         changes.add(KafkaTypes.partition(partition), record.offset(), record.key(), record.value());
       }
-      long before = position;
+      long previousPosition = position;
       position = consumer.position(partition, timeout(cancellation));
-      if (position > before) {
+      if (position > previousPosition) {
         stableDeadline = Deadline.in(OPEN_TRANSACTION_WAIT);
         progressDeadline = Deadline.in(options.requestTimeout());
-      } else if (position >= stableEnd && stableDeadline.isExpired()) {
-        return changes; // The rest is blocked by an open transaction.
+      } else if (position >= lastStableOffset && stableDeadline.isExpired()) {
+        return changes; // An open transaction blocks the remaining records.
       } else if (progressDeadline.isExpired()) {
         throw new TimeoutException("timed out fetching " + partition + " from offset " + position);
       }
@@ -155,7 +155,7 @@ final class OffsetsHistory {
     return Duration.ofNanos(Math.min(remainingNanos, options.requestTimeout().toNanos()));
   }
 
-  /** Returns the high watermark, because the last stable offset can lag an acknowledged commit. */
+  /** Returns the partition's high watermark. The history is read up to this offset, because the last stable offset can still be below a commit that was already acknowledged. */
   private long end(TopicPartition partition, Deadline deadline) {
     ListOffsetsOptions listOptions = new ListOffsetsOptions().timeoutMs(deadline.remainingMs());
     return AdminFutures.await(
@@ -167,9 +167,9 @@ final class OffsetsHistory {
         .offset();
   }
 
-  /** Matches the brokers' assignment of groups to partitions of the offsets topic. */
-  static int partitionOf(String group, int count) {
+  /** Returns the partition of the offsets topic that stores a group, using the same formula as the brokers. */
+  static int partitionOf(String group, int partitionCount) {
     int hash = group.hashCode();
-    return (hash == Integer.MIN_VALUE ? 0 : Math.abs(hash)) % count;
+    return (hash == Integer.MIN_VALUE ? 0 : Math.abs(hash)) % partitionCount;
   }
 }

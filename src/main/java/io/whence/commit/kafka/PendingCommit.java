@@ -60,7 +60,7 @@ final class PendingCommit {
     return result != null || failure != null;
   }
 
-  /** Returns false, and fails the commit, if it was cancelled while queued. */
+  /** Returns whether the commit should run. If the commit was cancelled while queued, marks it as failed and returns false. */
   boolean start() {
     try {
       cancellation.check();
@@ -71,9 +71,7 @@ final class PendingCommit {
   }
 
   /**
-   * Looks for a result that any Whence node has stored for this request. As in {@link
-   * RequestIdCache}, a final result is replayed, a partly applied request reruns only its retriable
-   * entries, and reuse of the ID for a different request fails.
+   * Looks for a result that any Whence node has stored for this request. The rules are the same as in {@link RequestIdCache}. If the stored result is final, it becomes the result of this commit. If the request was partly applied, only the entries that failed with a retriable error run again. If the request ID was used for a different request, this commit fails.
    */
   void deduplicate(ResultStore.Session store) {
     ResultStore.Stored stored = store.find(call).orElse(null);
@@ -96,20 +94,19 @@ final class PendingCommit {
   }
 
   /**
-   * Checks the commit's preconditions, such as expected offsets. The results cover all entries,
-   * including those of an earlier call.
+   * Checks the commit's preconditions, such as expected offsets. The returned decision has a result for every entry, including the entries that an earlier call already completed.
    */
   CommitDecision checkGuards(Group before, long nowMs) {
     if (earlierResults.isEmpty()) {
       return CommitDecision.of(request(), prechecks, before, nowMs);
     }
-    CommitDecision rest =
+    CommitDecision retryDecision =
         CommitDecision.of(
             request().withEntries(retriable(request().entries())),
             retriable(prechecks),
             before,
             nowMs);
-    return new CommitDecision(before, merged(rest.results().iterator()::next), rest.writes());
+    return new CommitDecision(before, merged(retryDecision.results().iterator()::next), retryDecision.writes());
   }
 
   private <T> List<T> retriable(List<T> perEntry) {
@@ -119,9 +116,9 @@ final class PendingCommit {
         .toList();
   }
 
-  private List<CommitResult> merged(Supplier<CommitResult> retried) {
+  private List<CommitResult> merged(Supplier<CommitResult> nextRetryResult) {
     return earlierResults.stream()
-        .map(entry -> entry.isRetriable() ? retried.get() : entry)
+        .map(entry -> entry.isRetriable() ? nextRetryResult.get() : entry)
         .toList();
   }
 
@@ -138,14 +135,14 @@ final class PendingCommit {
       return;
     }
     if (!earlierResults.isEmpty()
-        && call.markUnknownIfDelivered(cause) instanceof WhenceException known) {
-      succeed(merged(() -> new CommitResult(CommitOutcome.FAILED, -1, -1, known)));
+        && call.markUnknownIfDelivered(cause) instanceof WhenceException whenceError) {
+      succeed(merged(() -> new CommitResult(CommitOutcome.FAILED, -1, -1, whenceError)));
     } else {
       failure = cause;
     }
   }
 
-  /** Reports the outcome once the commit's batch has finished. */
+  /** Returns a future that completes with this commit's outcome once the batch of commits that contains it has finished. */
   CompletableFuture<CommitCall.Result> outcomeAfter(CompletableFuture<?> batch) {
     return batch.handle(
         (ignored, thrown) -> {

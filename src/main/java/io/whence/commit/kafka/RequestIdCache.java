@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The results of recent requests by group and request ID, in memory only. Requests that fail
+ * Caches the results of recent commit requests in memory, by group and request ID, so that a retried request is not applied twice. Requests that fail
  * entirely with retriable errors are not cached. A retry of a partly applied request runs only the
  * entries with a retriable error.
  *
@@ -36,12 +36,12 @@ final class RequestIdCache {
   private final KafkaGroupOptions.RequestCacheLimits memory;
   private final InstantSource clock;
 
-  /** Oldest first. */
+  /** The cached requests, oldest first. */
   @GuardedBy("lock")
   private final Map<Key, CachedRequest> requests = new LinkedHashMap<>();
 
-  RequestIdCache(KafkaGroupOptions.RequestCacheLimits memory, InstantSource clock) {
-    this.memory = memory;
+  RequestIdCache(KafkaGroupOptions.RequestCacheLimits limits, InstantSource clock) {
+    this.memory = limits;
     this.clock = clock;
   }
 
@@ -66,13 +66,13 @@ final class RequestIdCache {
     Key key = new Key(request.group(), request.requestId());
     long fingerprint = CommitRules.fingerprint(request);
     CachedRequest cached;
-    boolean known;
+    boolean isRetry;
     boolean startsAttempt;
     CompletableFuture<List<CommitResult>> results;
     synchronized (lock) {
       evictExpired();
-      known = requests.containsKey(key);
-      if (!known && requests.size() >= memory.limit()) {
+      isRetry = requests.containsKey(key);
+      if (!isRetry && requests.size() >= memory.limit()) {
         throw CommitFailures.tooManyRequests(memory.limit());
       }
       cached =
@@ -86,12 +86,11 @@ final class RequestIdCache {
     if (startsAttempt) {
       cached.begin(request, work);
     }
-    return CommitReply.deferred(results.copy(), known);
+    return CommitReply.deferred(results.copy(), isRetry);
   }
 
   /**
-   * The results of one request ID, and the calls that wait for its running attempt. State changes
-   * under the cache's lock. Thread-safe.
+   * The results of one request ID, and the calls that wait for its running attempt. An attempt is one execution of the request. The fields are modified only while the cache's lock is held. Thread-safe.
    */
   private final class CachedRequest implements Cancellation {
     private final Key key;
@@ -133,7 +132,7 @@ final class RequestIdCache {
     }
 
     /**
-     * Adds a call and returns whether that call must start an attempt. The caller holds the lock.
+     * Registers a call as waiting for the results, and returns whether that call must start a new attempt. The caller must hold the cache's lock.
      */
     boolean join(Cancellation call) {
       boolean startsAttempt =
@@ -200,7 +199,7 @@ final class RequestIdCache {
     }
 
     /**
-     * Merges an attempt into the earlier results. Returns an empty list if the first attempt
+     * Merges the outcome of an attempt into the results of earlier attempts. Returns an empty list if the first attempt
      * failed.
      */
     private List<CommitResult> merged(
@@ -217,7 +216,7 @@ final class RequestIdCache {
 
     private List<CommitResult> replacingRetriable(Supplier<CommitResult> next) {
       return lastResults.stream()
-          .map(before -> before.isRetriable() ? next.get() : before)
+          .map(previous -> previous.isRetriable() ? next.get() : previous)
           .toList();
     }
   }
@@ -225,13 +224,13 @@ final class RequestIdCache {
   @GuardedBy("lock")
   private void evictExpired() {
     long nowMs = clock.millis();
-    for (Iterator<CachedRequest> oldest = requests.values().iterator(); oldest.hasNext(); ) {
-      CachedRequest cached = oldest.next();
-      boolean old = nowMs - cached.receivedMs >= memory.window().toMillis();
-      if (!old || cached.running) {
+    for (Iterator<CachedRequest> oldestFirst = requests.values().iterator(); oldestFirst.hasNext(); ) {
+      CachedRequest cached = oldestFirst.next();
+      boolean expired = nowMs - cached.receivedMs >= memory.window().toMillis();
+      if (!expired || cached.running) {
         return;
       }
-      oldest.remove();
+      oldestFirst.remove();
     }
   }
 }

@@ -32,7 +32,7 @@ record ShareGroupFetch(ReconnectingAdmin admin, GroupFailures failures) {
             wait,
             deadline,
             () -> admin.client().listShareGroupOffsets(specs, options),
-            sent -> groups.stream().map(sent::partitionsToOffsetInfo))
+            responses -> groups.stream().map(responses::partitionsToOffsetInfo))
         .map(responses -> group -> read(responses, group));
   }
 

@@ -39,16 +39,16 @@ import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /**
- * Checks commit entries against the brokers, because Whence's local replicas can be behind or
- * incomplete. Log bounds are never cached. An entry is never rejected on the basis of a cached
- * topic description. Accepting an entry on that basis is safe, because the coordinator checks the
+ * Validates the entries of an offset commit (one entry per partition) against topic metadata and log start and end offsets. This data is requested from the brokers, because Whence's local replicas can be behind or incomplete.
+ *
+ * <p>Only topic descriptions are cached. If an entry fails a check against a cached description, it is checked again against a fresh description. Accepting an entry based on a cached description is safe, because the coordinator checks the
  * topic's existence and Read ACL again on every write. Blocking and thread-safe.
  */
 final class TopicChecks {
   /** The default of the brokers' offset.metadata.max.bytes. */
   static final int METADATA_MAX_CHARS = 4096;
 
-  /** The bounds of an entry whose range is not checked. */
+  /** The placeholder log bounds for an entry whose offset may be outside the log. */
   private static final LogBounds UNBOUNDED = new LogBounds(0, Long.MAX_VALUE);
 
   private static final int MAX_CACHED_TOPICS = 2_000;
@@ -62,8 +62,7 @@ final class TopicChecks {
   /**
    * The topic ID, log bounds or rejection of each entry, in order.
    *
-   * @param committed the group's stable offsets; present if and only if cached descriptions were
-   *     used
+   * @param committed the group's stable offsets; present only if cached topic descriptions were used, because the offsets are then fetched together with the log bounds
    */
   record Checked(List<EntryPrecheck> prechecks, Optional<Group> committed) {}
 
@@ -85,7 +84,7 @@ final class TopicChecks {
   private Optional<Checked> fromCache(String group, List<CommitEntry> entries, Deadline deadline) {
     List<EntryPrecheck> prechecks = new ArrayList<>(entries.size());
     Map<Node, List<org.apache.kafka.common.TopicPartition>> leaders = new HashMap<>();
-    Set<org.apache.kafka.common.TopicPartition> distinct = new LinkedHashSet<>(2 * entries.size());
+    Set<org.apache.kafka.common.TopicPartition> distinctPartitions = new LinkedHashSet<>(2 * entries.size());
     TopicDescription topic = null;
     for (CommitEntry entry : entries) {
       if (topic == null || !topic.name().equals(entry.partition().topic())) {
@@ -94,33 +93,31 @@ final class TopicChecks {
       if (topic == null || needsFreshDescription(entry)) {
         return Optional.empty();
       }
-      EntryPrecheck known = precheck(entry, topic);
-      if (known.rejection() != null) {
+      EntryPrecheck precheck = precheck(entry, topic);
+      if (precheck.rejection() != null) {
         return Optional.empty();
       }
-      prechecks.add(known);
+      prechecks.add(precheck);
       var partition = KafkaTypes.kafka(entry.partition());
-      distinct.add(partition);
+      distinctPartitions.add(partition);
       if (!entry.allowOutOfRange()) {
         Node leader = topic.partitions().get(partition.partition()).leader();
         leaders.computeIfAbsent(leader, node -> new ArrayList<>()).add(partition);
       }
     }
-    var partitions = List.copyOf(distinct);
+    var partitions = List.copyOf(distinctPartitions);
     return requests
         .trySnapshot(group, partitions, leaders, deadline)
         .filter(snapshot -> snapshot.committed().size() == partitions.size())
         .map(
             snapshot ->
                 new Checked(
-                    prechecks.stream().map(known -> withBounds(known, snapshot)).toList(),
+                    prechecks.stream().map(precheck -> withBounds(precheck, snapshot)).toList(),
                     Optional.of(OffsetReads.group(group, snapshot.committed()))));
   }
 
   /**
-   * Returns whether an entry must bypass the cache. This applies to an entry with a topic ID,
-   * because no later request verifies that ID. It also applies to an entry with an expected offset
-   * and no range check, because a deleted topic would otherwise be reported as a conflict.
+   * Returns whether an entry must bypass the cache. An entry with a topic ID must bypass it, because no later request verifies that ID. An entry that has an expected offset and allows out-of-range offsets must also bypass it. Otherwise, a deleted topic would be reported as a mismatch of the expected offset.
    */
   private static boolean needsFreshDescription(CommitEntry entry) {
     return entry.topicId() != null
@@ -146,16 +143,16 @@ final class TopicChecks {
     List<CommitEntry> entries = request.entries();
     Topics topics = topics(entries, deadline);
     List<EntryPrecheck> prechecks = new ArrayList<>(entries.size());
-    List<TopicPartition> bounded = new ArrayList<>();
+    List<TopicPartition> rangeCheckedPartitions = new ArrayList<>();
     for (CommitEntry entry : entries) {
-      EntryPrecheck known = precheck(entry, topics, request.partitionCounts());
-      prechecks.add(known);
-      if (known.rejection() == null && !entry.allowOutOfRange()) {
-        bounded.add(known.partition());
+      EntryPrecheck precheck = precheck(entry, topics, request.partitionCounts());
+      prechecks.add(precheck);
+      if (precheck.rejection() == null && !entry.allowOutOfRange()) {
+        rangeCheckedPartitions.add(precheck.partition());
       }
     }
-    if (!bounded.isEmpty()) {
-      Bounds bounds = new Bounds(bounded, deadline);
+    if (!rangeCheckedPartitions.isEmpty()) {
+      Bounds bounds = new Bounds(rangeCheckedPartitions, deadline);
       for (int i = 0; i < prechecks.size(); i++) {
         if (prechecks.get(i).rejection() == null && !entries.get(i).allowOutOfRange()) {
           prechecks.set(i, bounds.addTo(prechecks.get(i)));
@@ -196,7 +193,7 @@ final class TopicChecks {
     return topics;
   }
 
-  /** Fails the whole request if no topic is reachable, so that clients retry on the gRPC status. */
+  /** Fails the whole request if every topic failed with {@code LEADER_UNAVAILABLE}. The client then receives a retriable gRPC status instead of one error per entry. */
   private static void requireReachable(Topics topics) {
     boolean unavailable =
         topics.described().isEmpty()
@@ -207,7 +204,7 @@ final class TopicChecks {
     }
   }
 
-  private EntryPrecheck precheck(CommitEntry entry, Topics topics, Map<String, Integer> counts) {
+  private EntryPrecheck precheck(CommitEntry entry, Topics topics, Map<String, Integer> expectedPartitionCounts) {
     TopicPartition partition = entry.partition();
     TopicDescription topic = topics.described().get(partition.topic());
     if (topic == null) {
@@ -216,7 +213,7 @@ final class TopicChecks {
     }
     EntryPrecheck precheck = precheck(entry, topic);
     int count = topic.partitions().size();
-    int expected = counts.getOrDefault(topic.name(), count);
+    int expected = expectedPartitionCounts.getOrDefault(topic.name(), count);
     if (precheck.rejection() != null || expected == count) {
       return precheck;
     }
@@ -247,8 +244,7 @@ final class TopicChecks {
   }
 
   /**
-   * Enforces Kafka's default metadata limit. The setting whence.groups.metadata-max-chars applies
-   * only to the embedded source.
+   * Enforces Kafka's default metadata limit. The setting whence.groups.metadata-max-chars applies only to offsets that Whence stores itself (the embedded source).
    */
   private static void requireMetadataLength(CommitEntry entry) {
     int length = entry.metadata().length();
@@ -310,15 +306,14 @@ final class TopicChecks {
     }
   }
 
-  /** Checks the Read ACL in advance, because one denied entry would abort the whole transaction. */
+  /** Returns whether the ACLs may allow reading the topic. This is checked before the commit, because one denied entry would abort the whole transaction. */
   private static boolean mayRead(TopicDescription topic) {
     Set<AclOperation> allowed = topic.authorizedOperations();
     return allowed == null || allowed.isEmpty() || allowed.contains(AclOperation.READ);
   }
 
   /**
-   * Detects a missing leader in advance, because AdminClient would retry ListOffsets without
-   * backoff.
+   * Returns whether a partition has no leader. This is checked before ListOffsets is sent, because AdminClient would retry the request for a leaderless partition without backoff.
    */
   private static boolean hasNoLeader(TopicDescription topic, int partition) {
     Node leader = topic.partitions().get(partition).leader();

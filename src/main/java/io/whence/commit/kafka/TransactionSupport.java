@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks whether guarded (compare-and-set) commits can use transactions. After the brokers reject a
- * transaction, transactions are retried once a minute, which detects new ACLs and broker upgrades.
+ * transaction, Whence tries transactions again once a minute, so that it notices newly granted ACLs and broker upgrades.
  * Thread-safe.
  */
 final class TransactionSupport {
@@ -28,13 +28,13 @@ final class TransactionSupport {
   private final String source;
   private final String prefix;
 
-  /** When to try transactions again; null unless the latest one was rejected. */
+  /** When to try transactions again; null unless the brokers rejected the most recent transaction. */
   private volatile @Nullable Deadline retryAt;
 
   private volatile Deadline warnUntil = Deadline.in(Duration.ZERO);
   private volatile String warning;
 
-  /** {@code prefix} starts every transactional ID; an empty prefix disables transactions. */
+  /** Creates a tracker. {@code prefix} is the transactional ID prefix; an empty prefix disables transactions. */
   TransactionSupport(String source, String prefix) {
     this.source = source;
     this.prefix = prefix;
@@ -65,7 +65,7 @@ final class TransactionSupport {
                 + "'"
                 + EFFECT
                 + "; grant WRITE on these transactional IDs"
-            : "the brokers do not support transactional commit guards"
+            : "the brokers do not support transactional offset commits"
                 + EFFECT
                 + " ("
                 + cause.getMessage()
@@ -86,8 +86,7 @@ final class TransactionSupport {
   }
 
   /**
-   * Returns the error for a rejected transaction in cluster mode, which never falls back to plain
-   * commits.
+   * Returns the client error for a transaction that the brokers rejected while Whence runs as a cluster. In that mode, Whence never falls back to non-transactional commits.
    */
   WhenceException transactionsRequiredError(KafkaException failure) {
     return failure instanceof TransactionalIdAuthorizationException

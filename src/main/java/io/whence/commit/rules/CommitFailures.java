@@ -10,25 +10,25 @@ import java.util.stream.Stream;
 public final class CommitFailures {
   private CommitFailures() {}
 
-  /** Translates a failed append into the error for the committing client. */
+  /** Converts a failure to append to the offsets topic into the error that is returned to the committing client. */
   public static RuntimeException reasonOf(Throwable failure) {
     Throwable cause = Failures.unwrap(failure);
-    if (cause instanceof WhenceException known && known.reason() == ErrorReason.CONFLICT) {
+    if (cause instanceof WhenceException error && error.reason() == ErrorReason.CONFLICT) {
       return WhenceException.of(
           ErrorReason.STORAGE_ERROR,
           "an earlier commit that this one depends on could not be written; retry",
           "path",
           OffsetsTopic.NAME);
     }
-    if (cause instanceof WhenceException known && known.reason() == ErrorReason.RECORD_TOO_LARGE) {
+    if (cause instanceof WhenceException error && error.reason() == ErrorReason.RECORD_TOO_LARGE) {
       return WhenceException.of(
           ErrorReason.RECORD_TOO_LARGE,
           "entries: the commit exceeds the batch size limit; send fewer entries",
-          known.metadata().entrySet().stream()
+          error.metadata().entrySet().stream()
               .flatMap(pair -> Stream.of(pair.getKey(), pair.getValue()))
               .toArray());
     }
-    return cause instanceof RuntimeException known ? known : new IllegalStateException(cause);
+    return cause instanceof RuntimeException error ? error : new IllegalStateException(cause);
   }
 
   public static WhenceException unknownGroup(String group) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class CommitGuards {
   private CommitGuards() {}
 
-  /** Returns the error that rejects a commit; null if it is allowed. */
+  /** Returns the error for the first precondition that the entry violates, or null if the entry may be committed. */
   static @Nullable WhenceException check(
       CommitEntry entry, EntryPrecheck precheck, Optional<CommittedOffset> stored) {
     WhenceException precheckError = precheck.rejection();
@@ -27,7 +27,7 @@ final class CommitGuards {
         stored.isPresent() && stored.get().isStaleFor(Optional.ofNullable(precheck.id()));
     if (stale && entry.topicId() == null) {
       return EntryChecks.stale(
-          entry.partition(), precheck.id(), "has a different ID than the stored offset");
+          entry.partition(), precheck.id(), "has a different topic ID than the one stored with the committed offset");
     }
     // An offset of a deleted topic does not constrain commits to the recreated one.
     Optional<CommittedOffset> current = stale ? Optional.empty() : stored;
@@ -50,11 +50,11 @@ final class CommitGuards {
     if (entry.writerEpoch() >= highestEpoch) {
       return null;
     }
-    String given = entry.writerEpoch() < 0 ? "not set" : Long.toString(entry.writerEpoch());
+    String requestEpoch = entry.writerEpoch() < 0 ? "not set" : Long.toString(entry.writerEpoch());
     return WhenceException.of(
         ErrorReason.FENCED,
         "writer_epoch: "
-            + given
+            + requestEpoch
             + ", but a writer with epoch "
             + highestEpoch
             + " has committed; commits require that epoch or a higher one",
@@ -67,8 +67,7 @@ final class CommitGuards {
   }
 
   /**
-   * Returns whether the entry belongs to an offset reset. A reset is exempt from fencing: it
-   * identifies the exact commit that it replaces, so it cannot overwrite a newer commit.
+   * Returns whether the entry belongs to an offset reset. A reset is exempt from the writer epoch check, which fences outdated clients. The check is unnecessary because a reset identifies the exact commit that it replaces, and therefore cannot overwrite a newer commit.
    */
   private static boolean isReset(CommitEntry entry) {
     return entry.expected() instanceof Expected.Change;
@@ -87,9 +86,9 @@ final class CommitGuards {
       boolean matches = current.isPresent() && current.get().nextOffset() == offset.offset();
       return matches ? null : conflict(entry, Long.toString(offset.offset()), current);
     }
-    CommittedOffset change = ((Expected.Change) expected).committed();
-    boolean matches = current.isPresent() && current.get().isSameChange(change);
-    return matches ? null : conflict(entry, "the unchanged offset " + change.nextOffset(), current);
+    CommittedOffset expectedCommit = ((Expected.Change) expected).committed();
+    boolean matches = current.isPresent() && current.get().isSameChange(expectedCommit);
+    return matches ? null : conflict(entry, "offset " + expectedCommit.nextOffset() + " to be unchanged", current);
   }
 
   private static WhenceException conflict(
@@ -116,8 +115,8 @@ final class CommitGuards {
 
   private static @Nullable WhenceException outOfRange(CommitEntry entry, LogBounds bounds) {
     long offset = entry.nextOffset();
-    boolean inside = bounds.logStartOffset() <= offset && offset <= bounds.endOffset();
-    if (inside || entry.allowOutOfRange()) {
+    boolean inRange = bounds.logStartOffset() <= offset && offset <= bounds.endOffset();
+    if (inRange || entry.allowOutOfRange()) {
       return null;
     }
     return WhenceException.of(
@@ -126,7 +125,7 @@ final class CommitGuards {
             + offset
             + (offset < bounds.logStartOffset()
                 ? " is below the log start " + bounds.logStartOffset()
-                : " is above the end " + bounds.endOffset())
+                : " is above the log end " + bounds.endOffset())
             + "; set allow_out_of_range to commit it anyway",
         "offset",
         offset,

@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exposes the commit validation rules to offset stores other than the embedded one, such as Kafka.
+ * Exposes the rules for validating offset commits, so that commits to a Kafka cluster are validated in the same way as commits to Whence's own offset store.
  * Stateless.
  */
 public final class CommitRules {
@@ -32,7 +32,7 @@ public final class CommitRules {
   /**
    * Validates a request without writing anything.
    *
-   * @param prechecks one per entry
+   * @param prechecks the result of the topic and partition checks for each entry of the request
    * @param before the group's current state
    * @param nowMs the current time, in epoch milliseconds
    * @return one result per entry, in order; the caller writes the entries whose result is {@code

@@ -16,9 +16,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcome of validating a request against a group's offsets: one result per entry, and the
- * records to write. A renewal is a commit that repeats the stored offset, leader epoch and
- * metadata: it is written to refresh the commit time, and reported as unchanged. Not thread-safe.
+ * The outcome of validating an offset commit request against a group's committed offsets: one result per entry of the request, and the records to write to the offsets topic. A renewal is a commit that repeats the stored offset, leader epoch and
+ * metadata. A renewal is written to refresh the commit time, and reported as unchanged. Not thread-safe.
  */
 public final class CommitValidation {
   private final CommitRequest request;
@@ -27,7 +26,7 @@ public final class CommitValidation {
   private final List<CommitResult> results;
   private final List<Write> writes = new ArrayList<>();
 
-  /** An offset record to write, with the note for its header. */
+  /** An offset commit record to write. {@code note} is the audit data that is stored in a record header. */
   public record Write(TopicPartition partition, CommittedOffset committed, ChangeNote note) {}
 
   private CommitValidation(CommitRequest request, Group before, long nowMs) {
@@ -40,10 +39,10 @@ public final class CommitValidation {
   /**
    * Validates a request.
    *
-   * @param prechecks one per entry
+   * @param prechecks the result of the topic and partition checks for each entry of the request
    * @param before the group's current state
    * @param nowMs the current time, in epoch milliseconds
-   * @param basePosition the log offset that the first written record will get
+   * @param basePosition the position (log offset) in the offsets topic at which the first record will be written
    */
   public static CommitValidation of(
       CommitRequest request,

@@ -15,8 +15,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the checks of one commit request that do not depend on the committed offsets. Looks up each
- * topic once. Not thread-safe.
+ * Validates the entries of one offset commit request against their topics and partitions. These checks do not depend on the committed offsets. Each topic is looked up only once. Not thread-safe.
  */
 public final class EntryChecks {
   private final LogSource source;
@@ -34,33 +33,34 @@ public final class EntryChecks {
   public EntryPrecheck check(CommitEntry entry) {
     TopicPartition partition = entry.partition();
     try {
-      Topic found = topic(partition.topic());
-      TopicInfo topic = found.info();
-      TopicPartition known = new TopicPartition(topic.name(), partition.partition());
-      LogSnapshot log = found.logs().snapshot(partition.partition());
+      Topic cached = topic(partition.topic());
+      TopicInfo topic = cached.info();
+      // Reuse the source's String instance of the topic name instead of the request's copy.
+      TopicPartition canonicalPartition = new TopicPartition(topic.name(), partition.partition());
+      LogSnapshot log = cached.logs().snapshot(partition.partition());
       requireTopicId(entry, topic.id());
       requireMetadataLength(entry, metadataMaxChars);
       return new EntryPrecheck(
-          known, topic.id(), log.bounds(IsolationLevel.READ_UNCOMMITTED), null);
+          canonicalPartition, topic.id(), log.bounds(IsolationLevel.READ_UNCOMMITTED), null);
     } catch (WhenceException e) {
       return EntryPrecheck.rejected(partition, e);
     }
   }
 
   private Topic topic(String name) {
-    Topic known = topics.get(name);
-    if (known == null) {
-      known = new Topic(source.topic(name), source.logs(name));
-      topics.put(name, known);
+    Topic cached = topics.get(name);
+    if (cached == null) {
+      cached = new Topic(source.topic(name), source.logs(name));
+      topics.put(name, cached);
     }
-    return known;
+    return cached;
   }
 
-  /** Fails with {@code STALE_TOPIC} if the entry has a different topic ID. */
+  /** Fails with {@code STALE_TOPIC} if the entry specifies a topic ID that differs from {@code id}. */
   static void requireTopicId(CommitEntry entry, @Nullable TopicId id) {
-    TopicId wanted = entry.topicId();
-    if (wanted != null && !wanted.equals(id)) {
-      throw stale(entry.partition(), id, "has ID " + id + ", not " + wanted);
+    TopicId expectedId = entry.topicId();
+    if (expectedId != null && !expectedId.equals(id)) {
+      throw stale(entry.partition(), id, "has ID " + id + ", not " + expectedId);
     }
   }
 

@@ -10,11 +10,10 @@ import org.jspecify.annotations.Nullable;
  * The result of checking a commit entry against its topic and partition, before the committed
  * offsets are considered. Immutable.
  *
- * @param partition the partition; it reuses the source's String instance of the topic name
- * @param id the topic ID; null if it has none
- * @param bounds the log bounds
- * @param rejection the error that rejects the entry regardless of the committed offset; null for
- *     none
+ * @param partition the partition that the entry commits an offset for
+ * @param id the topic ID; null if the topic has no ID
+ * @param bounds the partition's log start and end offsets
+ * @param rejection the error if the entry failed these checks; null if it passed
  */
 public record EntryPrecheck(
     TopicPartition partition,

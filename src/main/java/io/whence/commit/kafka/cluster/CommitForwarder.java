@@ -28,10 +28,7 @@ import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
 /**
- * Sends a group's transactional commits to the Whence node that owns the group, so that nodes do
- * not keep fencing each other. If the owner does not respond, the call runs locally. The forwarded
- * and the local run have the same call ID, so whichever runs later finds the other's result in the
- * {@link ResultStore}. Thread-safe; no method blocks.
+ * Sends a group's transactional commits to the Whence node that owns the group, so that nodes do not keep fencing each other's transactional producers. If the owner does not respond, the call runs locally. The commit is still applied at most once: both nodes use the same call ID, so the node that runs the call second finds the first node's result in the {@link ResultStore}. Thread-safe; no method blocks.
  */
 public final class CommitForwarder {
   /**
@@ -90,7 +87,7 @@ public final class CommitForwarder {
     }
     cancellation.check();
     long timeoutNanos = Math.min(OWNER_TIMEOUT.toNanos(), cancellation.remainingNanos() / 2);
-    Deadline expiry = Deadline.in(Duration.ofNanos(timeoutNanos));
+    Deadline ownerDeadline = Deadline.in(Duration.ofNanos(timeoutNanos));
     BytesWriter message =
         new BytesWriter(256).writeShort(VERSION).writeLong(clock.millis()).writeUuid(call.id());
     writeRequest(call.request(), message);
@@ -102,7 +99,7 @@ public final class CommitForwarder {
             failure -> {
               LOG.debugf(failure, "committing locally: owner=%s", owner.id());
               // A timeout caused by a client's short deadline does not mark the owner unreachable.
-              if (!expiry.isExpired() || timeoutNanos == OWNER_TIMEOUT.toNanos()) {
+              if (!ownerDeadline.isExpired() || timeoutNanos == OWNER_TIMEOUT.toNanos()) {
                 unreachable.put(owner, Deadline.in(SKIP_AFTER_FAILURE));
               }
               return () -> takeOver(new CommitCall(call.request(), call.id(), true), cancellation);
@@ -118,7 +115,7 @@ public final class CommitForwarder {
   }
 
   /**
-   * Returns an action that yields the owner's result or rejection. If the owner failed with a
+   * Decodes the owner's response into an action that returns the owner's result or error. If the owner failed with a
    * retriable error, the action runs the call locally.
    */
   private Supplier<CompletableFuture<CommitCall.Result>> decode(
@@ -137,7 +134,7 @@ public final class CommitForwarder {
     return () -> CompletableFuture.failedFuture(failure);
   }
 
-  /** Runs a forwarded call, which the sending node has authorized. Never forwards it again. */
+  /** Runs a call that another node forwarded to this one. The sending node has already authorized the call. The call is never forwarded a second time. */
   public CompletionStage<byte[]> serve(byte[] message, Cancellation cancellation) {
     BytesReader in = new BytesReader(message, "forwarded commit");
     if (in.readShort() != VERSION) {
@@ -145,7 +142,7 @@ public final class CommitForwarder {
     }
     long sentMs = in.readLong();
     UUID id = in.readUuid();
-    Cancellation expiry =
+    Cancellation cancelledOrExpired =
         () -> {
           cancellation.check();
           if (Math.abs(clock.millis() - sentMs) > MAX_AGE.toMillis()) {
@@ -153,12 +150,12 @@ public final class CommitForwarder {
                 ErrorReason.DEADLINE_EXCEEDED, "the forwarded commit has expired");
           }
         };
-    return runLocally(new CommitCall(readRequest(in), id, false), expiry)
+    return runLocally(new CommitCall(readRequest(in), id, false), cancelledOrExpired)
         .thenApply(CommitForwarder::encode)
         .exceptionally(CommitForwarder::encodeFailure);
   }
 
-  /** Writes the partition counts after the request, so that nodes of older releases ignore them. */
+  /** Serializes a request. The expected partition counts are written last, so that nodes running an older release can ignore them. */
   private static void writeRequest(CommitRequest request, BytesWriter out) {
     CommitCodec.writeRequest(request, out);
     out.writeList(
@@ -168,13 +165,13 @@ public final class CommitForwarder {
 
   private static CommitRequest readRequest(BytesReader in) {
     CommitRequest request = CommitCodec.readRequest(in);
-    byte[] rest = in.readRemaining();
-    if (rest.length == 0) {
+    byte[] trailingBytes = in.readRemaining();
+    if (trailingBytes.length == 0) {
       return request;
     }
     return request.withPartitionCounts(
         ImmutableMap.copyOf(
-            new BytesReader(rest, "forwarded commit")
+            new BytesReader(trailingBytes, "forwarded commit")
                 .readList(from -> Map.entry(from.readCompactString(), from.readInt()))));
   }
 
@@ -187,11 +184,11 @@ public final class CommitForwarder {
   }
 
   private static byte[] encodeFailure(Throwable failure) {
-    if (!(Failures.unwrap(failure) instanceof WhenceException known)) {
+    if (!(Failures.unwrap(failure) instanceof WhenceException whenceError)) {
       throw new CompletionException(Failures.unwrap(failure));
     }
     BytesWriter out = new BytesWriter(256).writeBoolean(false);
-    CommitCodec.writeFailure(known, out);
+    CommitCodec.writeFailure(whenceError, out);
     return out.toBytes();
   }
 

@@ -23,8 +23,7 @@ import java.util.UUID;
 
 /**
  * Stores commit results in the state topic, a Kafka topic that all Whence nodes share. A result is
- * written in the same transaction as its offsets, so it exists if and only if the commit took
- * effect. Blocking and thread-safe.
+ * written in the same transaction as its offsets, so it exists if and only if the commit took effect. A call is one client RPC; a client that retries a request makes several calls with the same request ID. Blocking and thread-safe.
  */
 public final class ResultStore {
   private static final String REQUEST = "request";
@@ -34,15 +33,14 @@ public final class ResultStore {
   private final InstantSource clock;
   private final Limits limits;
 
-  /** The result of the last call that ran a request. */
+  /** The stored result of the most recent call for a request. {@code fingerprint} is a hash of the request's contents. */
   public record Stored(UUID callId, long fingerprint, List<CommitResult> entries) {}
 
   /** The settings that determine how many results are kept, and for how long. */
   public record Limits(
       Duration requestWindow, int maxRequests, Duration planTtl, Duration requestTimeout) {
     /**
-     * Returns how long a call's result is kept. The result must outlive any copy of the call that
-     * was forwarded to another node, plus a margin for clock skew.
+     * Returns how long a call's result is kept. The result must remain available for as long as another node could still run the forwarded call. The duration includes a margin for clock skew.
      */
     private Duration callResultTtl() {
       return CommitForwarder.MAX_AGE.multipliedBy(2).plus(requestTimeout.multipliedBy(3));
@@ -94,7 +92,7 @@ public final class ResultStore {
     }
 
     /**
-     * Returns whether an incomplete transaction has written a result. Check this before {@link
+     * Returns whether a transaction that is still open has written a result for the call. Check this before {@link
      * #find}.
      */
     public boolean isPending(CommitCall call) {
@@ -109,7 +107,7 @@ public final class ResultStore {
               in -> new Stored(in.readUuid(), in.readLong(), in.readList(CommitCodec::readResult)));
     }
 
-    /** Returns the error for a new request ID if the store is full. */
+    /** Returns an error if the call has a request ID and the store has reached its limit of request IDs. */
     public Optional<WhenceException> capacityError(CommitCall call) {
       return call.request().requestId().isEmpty()
               || view.index().count(REQUEST) < limits.maxRequests()

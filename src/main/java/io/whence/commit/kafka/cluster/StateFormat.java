@@ -24,7 +24,7 @@ import java.util.function.Function;
 final class StateFormat {
   private static final short VERSION = 0;
 
-  /** The size of the int16 version and the int64 expiry, which every future version must keep. */
+  /** The size of a value's header: an int16 format version and an int64 expiry time. Every future format version must start with this header. */
   private static final int HEADER_BYTES = 10;
 
   private static final int CHUNK_BYTES = PartitionClient.BATCH_BYTES;
@@ -45,26 +45,25 @@ final class StateFormat {
   }
 
   /**
-   * Splits a payload into a linked list of records. The head of the list is written last, so a
-   * partial write stays invisible.
+   * Splits a payload into chunks, one per record. Each record contains the key of the next chunk. The record with the first chunk is written last, so readers never find a partly written payload.
    */
   static List<KeyValue> encode(String key, byte[] payload, long nowMs, long expiresAtMs) {
     List<KeyValue> records = new ArrayList<>();
-    String next = "";
+    String nextKey = "";
     for (int from = (payload.length - 1) / CHUNK_BYTES * CHUNK_BYTES;
         from >= 0;
         from -= CHUNK_BYTES) {
       byte[] chunk =
           Arrays.copyOfRange(payload, from, Math.min(payload.length, from + CHUNK_BYTES));
       byte[] value =
-          new BytesWriter(HEADER_BYTES + 1 + next.length() + chunk.length)
+          new BytesWriter(HEADER_BYTES + 1 + nextKey.length() + chunk.length)
               .writeShort(VERSION)
               .writeLong(expiresAtMs)
-              .writeCompactString(next)
+              .writeCompactString(nextKey)
               .writeBytes(chunk)
               .toBytes();
-      next = from == 0 ? key : key("chunk", UUID.randomUUID().toString());
-      records.add(new KeyValue(next, value, nowMs));
+      nextKey = from == 0 ? key : key("chunk", UUID.randomUUID().toString());
+      records.add(new KeyValue(nextKey, value, nowMs));
     }
     return records;
   }
@@ -73,19 +72,19 @@ final class StateFormat {
   static Optional<byte[]> decode(String key, Function<String, Optional<byte[]>> values) {
     ByteArrayOutputStream payload = new ByteArrayOutputStream();
     Set<String> visited = new HashSet<>();
-    for (String next = key; !next.isEmpty(); ) {
-      Optional<byte[]> value = values.apply(next);
+    for (String nextKey = key; !nextKey.isEmpty(); ) {
+      Optional<byte[]> value = values.apply(nextKey);
       if (value.isEmpty()) {
         return Optional.empty();
       }
       BytesReader in = new BytesReader(value.get(), "state record");
-      if (in.readShort() != VERSION || !visited.add(next)) {
+      if (in.readShort() != VERSION || !visited.add(nextKey)) {
         throw WhenceException.of(
             ErrorReason.UNSUPPORTED_FORMAT,
             "a record in the state topic is corrupt or from a newer version; upgrade this node");
       }
       in.readLong();
-      next = in.readCompactString();
+      nextKey = in.readCompactString();
       payload.writeBytes(in.readRemaining());
     }
     return Optional.of(payload.toByteArray());

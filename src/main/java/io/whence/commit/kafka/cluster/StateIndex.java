@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 final class StateIndex implements PartitionClient.Listener {
   private final InstantSource clock;
 
-  /** The committed entries by kind and key, in commit order. */
+  /** The committed entries by kind and key, in commit order. The kind is the key's prefix, such as "request". */
   private final Map<String, Map<String, Entry>> committed = new HashMap<>();
 
   /** The entries of open transactions, by producer ID and key. */
@@ -72,9 +72,9 @@ final class StateIndex implements PartitionClient.Listener {
   /** Removes expired entries of each kind, oldest first, stopping at the first unexpired one. */
   synchronized void expire() {
     for (Map<String, Entry> entries : committed.values()) {
-      Iterator<Entry> oldest = entries.values().iterator();
-      while (oldest.hasNext() && !isLive(oldest.next())) {
-        oldest.remove();
+      Iterator<Entry> oldestFirst = entries.values().iterator();
+      while (oldestFirst.hasNext() && !isLive(oldestFirst.next())) {
+        oldestFirst.remove();
       }
     }
     pending.values().removeIf(entries -> entries.values().stream().noneMatch(this::isLive));

@@ -33,9 +33,8 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The compacted topic through which Whence nodes share request results and plans. Only keys and
- * offsets stay in memory. Every lookup first reads to the end of the topic. A background thread
- * also reads it periodically, so that lookups have little to catch up on. Thread-safe.
+ * Reads and writes the compacted Kafka topic through which Whence nodes share offset commit results and offset reset plans. Only an index from keys to offsets is kept in memory. Every lookup first reads to the end of the topic. A background thread
+ * also reads the topic periodically, so that a lookup has only a few new records to read. Thread-safe.
  */
 public final class StateTopic implements SharedState, AutoCloseable {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
@@ -73,7 +72,7 @@ public final class StateTopic implements SharedState, AutoCloseable {
       InstantSource clock,
       Executor executor,
       Duration timeout,
-      SharingOptions shared) {
+      SharingOptions sharing) {
     this.setup = setup;
     this.clock = clock;
     this.executor = executor;
@@ -81,7 +80,7 @@ public final class StateTopic implements SharedState, AutoCloseable {
     partition = new PartitionClient(client, setup.topic());
     index = new StateIndex(clock);
     backgroundReader =
-        new BackgroundTask(shared.threads(), () -> refreshPeriodically(shared.cluster()));
+        new BackgroundTask(sharing.threads(), () -> refreshPeriodically(sharing.cluster()));
   }
 
   public void start() {
@@ -89,8 +88,7 @@ public final class StateTopic implements SharedState, AutoCloseable {
   }
 
   /**
-   * Reads the topic periodically until closed. It first waits for this node to join the Whence
-   * cluster, which proves that enough brokers are running to create a replicated topic.
+   * Reads the topic periodically until closed. The first read, which may create the topic, is delayed until this node has joined the Whence cluster. A successful join shows that enough brokers are running to create a replicated topic.
    */
   private void refreshPeriodically(Cluster cluster) throws InterruptedException {
     boolean joined = false;
@@ -160,24 +158,24 @@ public final class StateTopic implements SharedState, AutoCloseable {
   }
 
   private View catchUp(Endpoint leader, Deadline deadline) {
-    long known = position;
+    long previousPosition = position;
     long end = partition.endOffset(leader, deadline);
     if (!tryLock(readLock, deadline.remainingMs())) {
-      throw new TimeoutException("still loading");
+      throw new TimeoutException("the state topic is still loading");
     }
     try {
-      if (end < known || !leader.hasSameTopicAs(indexedLeader)) {
+      if (end < previousPosition || !leader.hasSameTopicAs(indexedLeader)) {
         // The topic is new, or an unclean election truncated it.
         long oldestLiveMs =
             clock.millis() - setup.lifetime().plus(CommitForwarder.MAX_AGE).toMillis();
-        long first = partition.listOffset(leader, Math.max(0, oldestLiveMs), deadline);
+        long firstLiveOffset = partition.listOffset(leader, Math.max(0, oldestLiveMs), deadline);
         index = new StateIndex(clock);
         indexedLeader = leader;
-        position = first < 0 ? end : first;
+        position = firstLiveOffset < 0 ? end : firstLiveOffset;
       }
-      if (position == known) {
+      if (position == previousPosition) {
         // Fetch even at the log end, because ListOffsets does not verify the topic ID.
-        position = fetchFrom(known, leader, deadline);
+        position = fetchFrom(previousPosition, leader, deadline);
       }
       while (position < end) {
         position = fetchFrom(position, leader, deadline);
@@ -224,7 +222,7 @@ public final class StateTopic implements SharedState, AutoCloseable {
         leader -> {
           Map<Long, KeyValue> batch = new HashMap<>();
           partition.fetch(
-              leader, offset, 1, (at, producerId, record) -> batch.put(at, record), deadline);
+              leader, offset, 1, (recordOffset, producerId, record) -> batch.put(recordOffset, record), deadline);
           KeyValue found = batch.get(offset);
           if (found == null || !found.key().equals(key)) {
             // A throttled Fetch returns no records.
@@ -235,7 +233,7 @@ public final class StateTopic implements SharedState, AutoCloseable {
   }
 
   /**
-   * Adds records to the producer's transaction. Fails if the leader has changed since {@code view}.
+   * Adds records to the producer's transaction. Fails if the leader has changed since {@code view} was created.
    */
   void write(GroupProducer producer, View view, List<KeyValue> records, Deadline deadline) {
     try {
@@ -248,14 +246,15 @@ public final class StateTopic implements SharedState, AutoCloseable {
 
   /**
    * Runs an operation on the topic. During an outage, only one thread tries to reach the topic and
-   * the others fail immediately, so that worker threads remain free for plain commits.
+   * the others fail immediately, so that worker threads remain free for non-transactional commits, which do not need this topic.
    */
   private <T> T access(Deadline deadline, Supplier<T> work) {
     boolean holdsProbeLock = outage != null && tryLock(probeLock, SHORT_WAIT.toMillis());
-    WhenceException known = outage;
-    if (known != null && !holdsProbeLock) {
-      throw known;
+    WhenceException currentOutage = outage;
+    if (currentOutage != null && !holdsProbeLock) {
+      throw currentOutage;
     }
+    // A failure counts as an outage only if the operation had at least half of the usual timeout.
     boolean hadEnoughTime = deadline.remainingMs() > timeout.toMillis() / 2;
     try {
       if (!verified) {

@@ -51,7 +51,7 @@ public final class StateTopicSetup {
   private final Duration lifetime;
   private final AtomicBoolean replicasChecked = new AtomicBoolean();
 
-  /** {@code lifetime} is the longest time that a value must remain readable. */
+  /** Creates an instance. {@code lifetime} is the longest time for which a record in the topic must remain readable. */
   public StateTopicSetup(ReconnectingAdmin admin, String source, String topic, Duration lifetime) {
     this.admin = admin;
     this.source = source;
@@ -68,21 +68,21 @@ public final class StateTopicSetup {
   }
 
   void run(Deadline deadline) {
-    TopicDescription described;
+    TopicDescription description;
     try {
-      described = describe(topic, deadline);
+      description = describe(topic, deadline);
     } catch (UnknownTopicOrPartitionException e) {
       create(deadline);
       return;
     } catch (InvalidTopicException e) {
       throw cannotCreate(e);
     }
-    if (!replicasChecked.getAndSet(true) && replicas(described) < wantedReplicas(deadline)) {
+    if (!replicasChecked.getAndSet(true) && replicas(description) < wantedReplicas(deadline)) {
       LOG.warnf(
-          "the state topic has too few replicas, so a broker outage can block commits; add some with kafka-reassign-partitions.sh: source=%s topic=%s",
+          "the state topic has too few replicas, so a broker outage can block commits; add replicas with kafka-reassign-partitions.sh: source=%s topic=%s",
           source, topic);
     }
-    Set<AclOperation> allowed = described.authorizedOperations();
+    Set<AclOperation> allowed = description.authorizedOperations();
     if (allowed != null
         && !allowed.isEmpty()
         && !allowed.containsAll(Set.of(AclOperation.READ, AclOperation.WRITE))) {
@@ -95,8 +95,7 @@ public final class StateTopicSetup {
 
   /**
    * Creates the topic. Managed services restrict topic settings and the replication factor, and
-   * only retention.ms is required for correctness. A rejected request is therefore retried with
-   * only that setting, and then also with the default replication factor.
+   * only retention.ms is required for correctness. If the brokers reject the request, it is therefore retried with retention.ms as the only setting. If that fails too, it is retried once more with the brokers' default replication factor.
    */
   private void create(Deadline deadline) {
     short replicas = (short) wantedReplicas(deadline);
@@ -118,10 +117,10 @@ public final class StateTopicSetup {
     throw cannotCreate(rejection.get());
   }
 
-  /** Returns the brokers' rejection of the name or the settings, and throws other failures. */
-  private Optional<KafkaException> tryCreate(NewTopic wanted, Deadline deadline) {
+  /** Tries to create the topic. Returns empty if the topic now exists, or the exception if the brokers rejected the topic's name or settings. Any other failure is thrown. */
+  private Optional<KafkaException> tryCreate(NewTopic newTopic, Deadline deadline) {
     try {
-      AdminFutures.await(admin.client().createTopics(List.of(wanted)).all(), deadline);
+      AdminFutures.await(admin.client().createTopics(List.of(newTopic)).all(), deadline);
       return Optional.empty();
     } catch (TopicExistsException e) {
       return Optional.empty(); // Another node created it first.
@@ -178,8 +177,8 @@ public final class StateTopicSetup {
     return Math.min(REPLICATION_FACTOR, brokers);
   }
 
-  private static int replicas(TopicDescription described) {
-    return described.partitions().get(0).replicas().size();
+  private static int replicas(TopicDescription description) {
+    return description.partitions().get(0).replicas().size();
   }
 
   private TopicDescription describe(String name, Deadline deadline) {
@@ -215,7 +214,7 @@ public final class StateTopicSetup {
     if (retentionMs >= 0 && retentionMs < lifetime.toMillis()) {
       throw failure(
           ErrorReason.UNSUPPORTED,
-          "would delete request IDs and plans early; set its retention.ms to at least "
+          "would delete commit results and reset plans before they expire; set its retention.ms to at least "
               + lifetime.toMillis());
     }
   }
@@ -224,12 +223,12 @@ public final class StateTopicSetup {
     if (cause instanceof AuthorizationException) {
       return failure(
           ErrorReason.NOT_AUTHORIZED,
-          "is not accessible; grant Read and Write on it, and Create unless it exists");
+          "is not accessible; grant Read and Write on the topic, and also Create if it does not exist yet");
     }
     if (cause instanceof UnsupportedVersionException) {
       return failure(
           ErrorReason.UNSUPPORTED,
-          "needs a request that the brokers lack ("
+          "requires a Kafka API that the brokers do not support ("
               + KafkaFailureText.of(cause)
               + "); use a server without --cluster");
     }

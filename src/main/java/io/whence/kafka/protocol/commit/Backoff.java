@@ -4,7 +4,7 @@ import io.whence.kafka.Deadline;
 import java.util.function.LongUnaryOperator;
 import org.apache.kafka.common.utils.internals.ExponentialBackoff;
 
-/** The pauses between the retries of one blocking operation. Not thread-safe. */
+/** Pauses the calling thread for a growing interval between the retries of one blocking operation. Not thread-safe. */
 public final class Backoff {
   private static final long MAX_NANOS = 100_000_000;
   private static final ExponentialBackoff FAILURES =

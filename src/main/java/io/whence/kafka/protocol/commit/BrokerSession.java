@@ -41,7 +41,7 @@ record BrokerSession(BrokerClient client, int requestTimeoutMs, BooleanSupplier 
   int featureLevel(Node node, String feature) {
     return client
         .versions(node)
-        .map(known -> known.finalizedFeatures().get(feature))
+        .map(versions -> versions.finalizedFeatures().get(feature))
         .orElse((short) 0);
   }
 
@@ -65,7 +65,8 @@ record BrokerSession(BrokerClient client, int requestTimeoutMs, BooleanSupplier 
     } finally {
       for (int i = 0; i < responses.length; i++) {
         if (responses[i] == null) {
-          // An abandoned request must not be sent later or delay the next caller.
+          // Disconnect, so that the abandoned request is not sent later and does not delay the
+          // next caller.
           client.disconnect(calls.get(i).node());
         }
       }

@@ -4,7 +4,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** A coordinator or partition leader. Immutable. */
+/** The broker to which a request is sent: a coordinator or a partition leader. For a partition leader, the endpoint also holds the topic ID. Immutable. */
 public final class Endpoint {
   private final Node node;
   private final Uuid topicId;
@@ -23,8 +23,8 @@ public final class Endpoint {
     return topicId;
   }
 
-  /** Returns whether {@code earlier} is present and has the same topic ID as this endpoint. */
-  public boolean hasSameTopicAs(@Nullable Endpoint earlier) {
-    return earlier != null && topicId.equals(earlier.topicId);
+  /** Returns whether {@code other} is not null and has the same topic ID as this endpoint. */
+  public boolean hasSameTopicAs(@Nullable Endpoint other) {
+    return other != null && topicId.equals(other.topicId);
   }
 }

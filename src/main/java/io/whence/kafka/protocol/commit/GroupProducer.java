@@ -32,7 +32,7 @@ import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 import org.apache.kafka.common.requests.TxnOffsetCommitResponse;
 
 /**
- * The transactional producer of one consumer group. Unlike KafkaProducer, it has no thread or
+ * A transactional producer that commits the offsets of one consumer group. Unlike KafkaProducer, it has no thread or
  * connection of its own, only a producer ID and epoch. It uses transaction version 2 (KIP-890)
  * where the cluster has enabled it.
  *
@@ -112,8 +112,8 @@ public final class GroupProducer {
                           session.featureLevel(endpoint.node(), "transaction.version") >= 2;
                       return ProtocolClient.throwIfError(responses.get(0));
                     }));
-    var assigned = ((InitProducerIdResponse) response).data();
-    startEpoch(assigned.producerId(), assigned.producerEpoch());
+    var responseData = ((InitProducerIdResponse) response).data();
+    startEpoch(responseData.producerId(), responseData.producerEpoch());
     initialized = true;
   }
 
@@ -197,9 +197,7 @@ public final class GroupProducer {
   }
 
   /**
-   * Adds records to the transaction. Every call must name the same partition. The request is not
-   * retried after a leader change, so success proves that earlier reads from {@code leader} did not
-   * come from a broker that had already lost its leadership.
+   * Adds records to the transaction. Every call must use the same partition. The Produce request is not retried after a leader change. A successful call therefore proves that {@code leader} was still the partition's leader when the caller read from it earlier.
    */
   public void send(
       PartitionClient partition, Endpoint leader, List<KeyValue> records, Deadline deadline) {
@@ -234,9 +232,7 @@ public final class GroupProducer {
   }
 
   /**
-   * Aborts the transaction and invalidates the producer. The epoch in the response is never used,
-   * because the coordinator can mistake a fenced producer's abort request for a retry and accept
-   * it.
+   * Aborts the transaction and invalidates the producer. The producer epoch in the EndTxn response is never used, because a successful response does not prove that this producer still owns the transactional ID: the coordinator can mistake a fenced producer's abort request for a retry and accept it.
    */
   public void abort(Deadline deadline) {
     try {
@@ -255,15 +251,15 @@ public final class GroupProducer {
             .setProducerId(producerId)
             .setProducerEpoch(epoch)
             .setCommitted(commit);
-    var ended =
+    var response =
         ((EndTxnResponse)
                 sendToCoordinator(new EndTxnRequest.Builder(request, transactionV2), deadline))
             .data();
-    if (ended.producerId() >= 0) {
-      startEpoch(ended.producerId(), ended.producerEpoch());
+    if (response.producerId() >= 0) {
+      startEpoch(response.producerId(), response.producerEpoch());
     }
-    // After a retry, require init(): its new epoch keeps a delayed request out of the next
-    // transaction.
+    // If a request was retried, its first attempt may still reach the broker. Require another
+    // init(), which bumps the epoch, so that the delayed request cannot join the next transaction.
     initialized = !resent;
   }
 

@@ -17,7 +17,7 @@ public final class OffsetBatches {
   /** Half of the brokers' default message size limit. */
   public static final int MAX_BYTES = 512 << 10;
 
-  /** The record header and the fixed fields of the key and value. */
+  /** The size in bytes of the record header and of the fixed-size fields of the key and value. */
   private static final int RECORD_OVERHEAD = 80;
 
   private OffsetBatches() {}
@@ -29,11 +29,11 @@ public final class OffsetBatches {
     return RECORD_OVERHEAD + Utils.utf8Length(group) + topic.length() + Utils.utf8Length(metadata);
   }
 
-  /** Passes the offsets to {@code request} in order, and stops at its first failure. */
+  /** Splits the offsets into batches and passes them to {@code sender} in order. A batch that the broker rejects as too large is split further; any other failure is thrown immediately. */
   static void send(
       String group,
       List<Map.Entry<TopicPartition, OffsetAndMetadata>> offsets,
-      Consumer<List<Map.Entry<TopicPartition, OffsetAndMetadata>>> request) {
+      Consumer<List<Map.Entry<TopicPartition, OffsetAndMetadata>>> sender) {
     int limit = MAX_BYTES;
     for (int from = 0; from < offsets.size(); ) {
       int to = from;
@@ -42,7 +42,7 @@ public final class OffsetBatches {
         bytes += recordBytes(group, offsets.get(to++));
       } while (to < offsets.size() && bytes + recordBytes(group, offsets.get(to)) <= limit);
       try {
-        request.accept(offsets.subList(from, to));
+        sender.accept(offsets.subList(from, to));
         from = to;
       } catch (UnknownServerException | InvalidCommitOffsetSizeException e) {
         // The broker's limit may be below the default. Nothing was written, so halve the batch.

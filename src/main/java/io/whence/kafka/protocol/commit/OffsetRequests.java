@@ -30,7 +30,7 @@ import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.RequestUtils;
 
-/** The OffsetFetch, OffsetCommit and ListOffsets requests of a commit. Blocking and thread-safe. */
+/** Sends the OffsetFetch, OffsetCommit and ListOffsets requests that Whence needs to validate and commit group offsets. Blocking and thread-safe. */
 public final class OffsetRequests {
   private static final Set<Errors> PARTITION_ERRORS =
       Set.of(
@@ -76,12 +76,12 @@ public final class OffsetRequests {
       List<TopicPartition> partitions,
       Map<Node, List<TopicPartition>> leaders,
       Deadline deadline) {
-    Deadline attempt = client.attemptDeadline(deadline);
+    Deadline attemptDeadline = client.attemptDeadline(deadline);
     try {
       List<BrokerSession.Call> calls = new ArrayList<>();
       calls.add(
           new BrokerSession.Call(
-              client.locate(Route.group(group), attempt).node(),
+              client.locate(Route.group(group), attemptDeadline).node(),
               offsetFetch(group, partitions, true)));
       leaders.forEach(
           (leader, leaderPartitions) -> {
@@ -93,7 +93,7 @@ public final class OffsetRequests {
                     leader, listOffsets(leaderPartitions, ListOffsetsRequest.LATEST_TIMESTAMP)));
           });
       List<AbstractResponse> responses =
-          client.withSession(session -> session.exchange(calls, attempt));
+          client.withSession(session -> session.exchange(calls, attemptDeadline));
       Snapshot snapshot =
           new Snapshot(new HashMap<>(), new HashMap<>(), committed(group, responses.get(0)));
       for (int i = 1; i < responses.size(); i += 2) {
@@ -108,8 +108,7 @@ public final class OffsetRequests {
   }
 
   /**
-   * Commits without a transaction, and returns partition-level errors. A group-level error is
-   * thrown if nothing was committed yet. Otherwise it is returned for each remaining partition.
+   * Commits without a transaction, and returns partition-level errors. The offsets may be split over several requests. A group-level error in the first request is thrown. A group-level error in a later request is returned as the error of each partition that has not been committed yet.
    */
   public Map<TopicPartition, KafkaException> commit(
       String group, Map<TopicPartition, OffsetAndMetadata> offsets, Deadline deadline) {
