@@ -11,8 +11,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Translates the options of {@code whence serve} to settings. If a setting is given twice, the last
- * value wins.
+ * Translates the options of {@code whence serve} to settings. If a setting is given twice, the last value wins.
+ *
+ * <p>A <i>source</i> is a named set of topics: a Kafka cluster, an <i>archive</i> (a broker's log directories, opened read-only), or the <i>embedded</i> source, whose logs this server stores itself.
  */
 @Command(
     name = "whence serve",
@@ -82,7 +83,7 @@ public final class ServeOptions {
   @Option(
       names = "--kafka",
       paramLabel = "NAME=HOST:PORT[,HOST:PORT]",
-      description = "Follow a Kafka cluster as source NAME. Repeatable.")
+      description = "Index a Kafka cluster as source NAME. Repeatable.")
   void kafka(String value) {
     addSource("kafka", "bootstrap", "HOST:PORT", value);
   }
@@ -106,7 +107,7 @@ public final class ServeOptions {
   @Option(
       names = "--salvage",
       paramLabel = "NAME",
-      description = "Keep the records after a corrupt batch in archive NAME. Repeatable.")
+      description = "Skip corrupt batches in archive NAME and keep the later records. Repeatable.")
   void salvage(String value) {
     settings.accept("whence.archive." + sourceName("--salvage", value) + ".salvage", "true");
   }
@@ -185,7 +186,8 @@ public final class ServeOptions {
     settings.accept("whence.embedded.enabled", String.valueOf(!value));
   }
 
-  // Described in the footer, because picocli would print it as -D=KEY=VALUE.
+  // This option is hidden and documented in the help footer instead, because picocli would print it
+  // as -D=KEY=VALUE.
   @Option(names = "-D", paramLabel = "KEY=VALUE", hidden = true)
   void property(String value) {
     String[] parts = value.split("=", 2);

@@ -37,7 +37,7 @@ class TopicCommandsTest extends CommandFixture {
   private static final long FUTURE_MS = 1_709_967_600_000L;
 
   @Test
-  void create_sendsPartitionCountAndConfig() {
+  void createTopic_sendsPartitionCountAndConfig() {
     server.answer(CreateTopicResponse.newBuilder().setTopic(ORDERS).build());
 
     int exitCode =
@@ -126,7 +126,7 @@ class TopicCommandsTest extends CommandFixture {
   }
 
   @Test
-  void trimWithYes_sendsOffsetAndPrintsNewLogStartOffset() {
+  void trimLogWithYesOption_sendsOffsetAndPrintsNewLogStartOffset() {
     server.answer(
         TrimLogResponse.newBuilder()
             .addResults(TrimResult.newBuilder().setPartition(3).setLogStartOffset(42))
@@ -188,7 +188,7 @@ class TopicCommandsTest extends CommandFixture {
   }
 
   @Test
-  void describeWithTimestamps_listsFutureAndMissingTimestampsWithTheirEffects() {
+  void describeWithTimestampsOption_reportsRecordsWithFutureOrMissingTimestamps() {
     server.answer(
         DescribeTopicResponse.newBuilder()
             .setTopic(ORDERS)

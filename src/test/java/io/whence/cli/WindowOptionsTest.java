@@ -48,7 +48,7 @@ class WindowOptionsTest {
     "--from 2024-03-09T10:30 --zone Asia/Shanghai --for PT1H, 2, 4",
     "--to 2024-03-09T03:00Z --for 30m, 2, 3"
   })
-  void fromToAndForOptions_selectTheExpectedOffsetRange(String options, long start, long end)
+  void windowGivenByStartEndOrDuration_resolvesToTheMatchingOffsetRange(String options, long start, long end)
       throws IOException {
     WindowAnswer answer = resolve(options).getAnswers(0);
 
@@ -68,7 +68,7 @@ class WindowOptionsTest {
         "--from 2018-11-04 --zone America/Sao_Paulo",
         "--from 2024-10-27T02:30 --zone Europe/Berlin --on-clock-change earlier"
       })
-  void forOption_givesExactWindowLengthWithRelativeAndLocalTimes(String end) throws IOException {
+  void oneHourDurationWithRelativeOrLocalTime_resolvesToWindowOfExactlyOneHour(String end) throws IOException {
     WindowQueryResult result = resolve(end + " --for 1h");
 
     assertThat(result.getToMs() - result.getFromMs()).isEqualTo(3_600_000);
@@ -90,13 +90,13 @@ class WindowOptionsTest {
     "--from now --for 1M, minutes or months",
     "--from now --for 9999999d, 9999"
   })
-  void invalidWindow_isRejectedWithAdvice(String options, String advice) {
+  void invalidWindowOptions_exit2WithASuggestedFix(String options, String advice) {
     assertThat(run(options)).isEqualTo(2);
     assertThat(err.toString()).contains(advice);
   }
 
   @Test
-  void toOptionWithPlusDuration_isRelativeToNowAndSuggestsForOption() {
+  void endTimeGivenAsPlusOneHour_isRelativeToNowAndPrintsAHint() {
     assertThat(run("--from 2024-03-09T02:00Z --to +1h --format csv")).isZero();
 
     assertThat(out.toString()).contains("t,0,1,4,");

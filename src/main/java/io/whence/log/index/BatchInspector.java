@@ -4,14 +4,14 @@ import io.whence.record.ControlMarker;
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
 
-/** Extracts the indexed properties of batches. Not thread-safe. */
+/** Extracts the offsets, timestamps and transaction details of record batches for indexing. Not thread-safe. */
 public final class BatchInspector {
   private final RecordCursor records = new RecordCursor(RecordCursor.MAX_DECOMPRESSED_BYTES);
 
   /**
-   * Decodes a batch's records.
+   * Decodes a batch's records and returns the statistics that the index stores for the batch.
    *
-   * @throws io.whence.record.InvalidBatchException if they do not match the header
+   * @throws io.whence.record.InvalidBatchException if the records do not match the batch header
    */
   public BatchStats statsOf(RecordBatch batch) {
     BatchStats.Timestamps timestamps =
@@ -39,7 +39,7 @@ public final class BatchInspector {
     }
   }
 
-  /** Returns a batch's transaction event. Decodes only control records. */
+  /** Returns whether a batch contains transactional data, a commit marker or an abort marker. Records are decoded only if the batch is a control batch. */
   public TransactionEvent eventOf(RecordBatch batch) {
     if (!batch.isTransactional()) {
       return TransactionEvent.NONE;

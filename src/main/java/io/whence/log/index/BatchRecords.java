@@ -5,9 +5,7 @@ import io.whence.timeline.SegmentTimelineBuilder;
 import java.util.Arrays;
 
 /**
- * Offsets and timestamps of the data records of one batch, for the timeline. Not thread-safe.
- *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ * Collects the offsets and timestamps of one batch's data records, so that they can be added to the segment's <i>timeline</i> (its exact timestamp-to-offset index). Not thread-safe.
  */
 final class BatchRecords {
   private static final int INITIAL_CAPACITY = 16;
@@ -30,13 +28,13 @@ final class BatchRecords {
   }
 
   /** Adds a record whose offset is relative to the base offset of the batch. */
-  void add(int relativeOffset, long recordMs) {
+  void add(int relativeOffset, long recordTimestampMs) {
     if (count == timestampMs.length) {
       relativeOffsets = Arrays.copyOf(relativeOffsets, Math.max(INITIAL_CAPACITY, 2 * count));
       timestampMs = Arrays.copyOf(timestampMs, Math.max(INITIAL_CAPACITY, 2 * count));
     }
     relativeOffsets[count] = relativeOffset;
-    timestampMs[count] = recordMs;
+    timestampMs[count] = recordTimestampMs;
     count++;
   }
 

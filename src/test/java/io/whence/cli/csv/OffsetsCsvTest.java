@@ -77,7 +77,7 @@ class OffsetsCsvTest {
   }
 
   @Test
-  void changingColumnCount_isRejected() {
+  void rowsWithDifferentColumnCounts_areRejected() {
     assertThatThrownBy(() -> parse("orders,0,1", "g,orders,1,1"))
         .hasMessageContaining(
             "f.csv, line 2, column 4: the line has 4 columns, but there are 3 in the preceding");

@@ -47,7 +47,7 @@ class SavedCsvTest {
   }
 
   @Test
-  void csvWithTitleLineExtraColumnAndCommentedRow_skipsThemWithWarnings() throws IOException {
+  void titleLineExtraColumnAndCommentedOutRow_areSkippedWithWarnings() throws IOException {
     assertThat(
             read("Für Freitag\ntopic,partition,offset,owner\n#t,0,1\nt,1,2,Jörg", "ISO-8859-1")
                 .rows())
@@ -78,7 +78,7 @@ class SavedCsvTest {
   }
 
   @Test
-  void oversizedFile_isRejectedWithTheExceededLimit() {
+  void oversizedFile_isRejectedWithErrorNamingTheLimit() {
     assertThatThrownBy(() -> read("x".repeat(9 << 20), "UTF-8"))
         .hasMessageContaining("limit of 8 MiB");
     assertThatThrownBy(() -> read("x".repeat(70_000), "UTF-8"))

@@ -19,7 +19,7 @@ class SampleArchiveTest {
   @TempDir private Path directory;
 
   @Test
-  void brokerDirectory_isUnpackedWithModificationTimes() throws IOException {
+  void unpack_extractsBrokerFilesAndPreservesModificationTimes() throws IOException {
     Path data = SampleArchive.unpack(FIXTURE, directory.resolve("to"));
 
     Path log = data.resolve("jitter-0/00000000000000000000.log");
@@ -29,7 +29,7 @@ class SampleArchiveTest {
   }
 
   @Test
-  void entryOutsideTheTarget_isRejected() throws IOException {
+  void archiveEntryOutsideTheTargetDirectory_isRejected() throws IOException {
     Path escapingArchive = archive("../evil", '0');
 
     assertThatThrownBy(() -> SampleArchive.unpack(escapingArchive, directory.resolve("to")))

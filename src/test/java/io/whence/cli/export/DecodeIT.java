@@ -142,7 +142,7 @@ class DecodeIT {
   }
 
   @Test
-  void exportOfBinaryData_followsBase64AndKeyFormatOptions() {
+  void exportOfBinaryData_isEncodedAccordingToBase64AndKeyFormatOptions() {
     assertThat(run("export accounts").out()).contains("\"value\":\"\\u0001\\u0002\"");
     CliRun typed = run("export accounts --decode --key-format long");
     assertThat(typed.out())
@@ -183,7 +183,7 @@ class DecodeIT {
   }
 
   @Test
-  void describeWithEventTime_decodesWithTheRegistryOption() throws IOException {
+  void describeWithEventTimeField_decodesRecordsUsingTheGivenSchemaRegistry() throws IOException {
     Path tokenOnly = Files.writeString(directory.resolve("token"), "bearer.auth.token=s3cret");
     String describe = "describe mixed --event-time value:/placed_at --format json";
     String serverless =
@@ -217,7 +217,7 @@ class DecodeIT {
   }
 
   @Test
-  void readLargerThanOneResponse_paginatesInJsonlFormatAndWarnsInTableFormat() {
+  void readExceedingResponseSizeLimit_jsonlFetchesAllPagesButTablePrintsAWarning() {
     assertThat(run("read large:0 --max 4 --format jsonl --base64").offsets())
         .containsExactly(0L, 1L, 2L, 3L);
     run("read large:0").assertFailed(0, "continue with --offset 1");

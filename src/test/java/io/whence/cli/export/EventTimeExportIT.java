@@ -125,7 +125,7 @@ class EventTimeExportIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"header:at", "value:/at"})
-  void exportByEventTime_matchesBruteForceAndPrintsBothTimes(String field) {
+  void exportByEventTime_printsAllRecordsInWindowWithEventAndRecordTimestamps(String field) {
     String decoding = field.startsWith("value") ? " --schema-registry " + registry.url() : "";
     CliRun run = serverless("export changes --event-time " + field + decoding + window());
 
@@ -137,7 +137,7 @@ class EventTimeExportIT {
   }
 
   @Test
-  void exportWithMaxLateness_searchesBothSidesOfWindowAndReportsPartialScan() {
+  void exportWithMaxLateness_scansOnlyThatFarBeforeAndAfterWindowAndPrintsAWarning() {
     CliRun run = serverless("export changes --event-time header:at --max-lateness 1h" + window());
 
     assertThat(keysAndTimes(run))
@@ -165,7 +165,7 @@ class EventTimeExportIT {
   }
 
   @Test
-  void replayByEventTime_copiesCommittedMatchesWithOriginalTimestamps() {
+  void replayByEventTime_copiesCommittedRecordsInWindowWithOriginalTimestamps() {
     cluster.create("replayed", 3, Map.of());
 
     CliRun run =
@@ -178,7 +178,7 @@ class EventTimeExportIT {
   }
 
   @Test
-  void resumedReplayWithMaxLateness_stillReportsPartialScan() {
+  void resumedReplayWithMaxLateness_stillWarnsThatSomeOffsetsWereNotScanned() {
     cluster.create("resumed", 3, Map.of());
     String replay =
         "replay changes --event-time header:at --max-lateness 1h --to-topic resumed --apply --resume "
@@ -228,7 +228,7 @@ class EventTimeExportIT {
   }
 
   @Test
-  void describeWithAWrongEventTimeField_listsTheFieldsOfARecord() {
+  void describeWithNonexistentEventTimeField_listsTheAvailableFields() {
     cluster.create("fields", 2, Map.of());
     byte[] json = "{\"source\":{\"ts/ms\":1,\"ok\":true}}".getBytes(UTF_8);
     byte[] avro = {0, 0, 0, 0, SCHEMA_ID, 2};
@@ -249,7 +249,7 @@ class EventTimeExportIT {
   }
 
   @Test
-  void exportFromEventTimeSource_usesItsIndexAndPrintsBothTimes() {
+  void exportFromTopicIndexedByEventTime_usesTheIndexInsteadOfAFullScan() {
     cluster.create("served", 3, Map.of());
     try (ServerProcess server =
         ServerProcess.start(

@@ -23,7 +23,7 @@ import picocli.CommandLine;
 
 class ExportPlannerTest extends CommandFixture {
   @Test
-  void exportPlan_partialWindowScan_includesUnsearchedOffsetsBeforeAndAfterRange() {
+  void lookupLeftOffsetsUnsearched_exportPlanIncludesThoseOffsets() {
     WindowAnswer answer =
         found(0)
             .setBounded(
@@ -40,7 +40,7 @@ class ExportPlannerTest extends CommandFixture {
   }
 
   @Test
-  void failedPartitions_areRetriedWithTheSameWindowUntilNoRetrySucceeds()
+  void failedPartitionLookups_areRetriedWithTheSameWindowWhileRetriesMakeProgress()
       throws InterruptedException {
     server.answer(DescribeTopicResponse.getDefaultInstance());
     respond(found(0), failed(1), failed(2));
@@ -58,7 +58,7 @@ class ExportPlannerTest extends CommandFixture {
   }
 
   @Test
-  void exportPlanWithMaxLateness_extendsWindowEndWithoutSettingLocalOnly() throws Exception {
+  void exportPlanWithMaxLateness_extendsTheQueriedWindowByTheMaxLateness() throws Exception {
     server.answer(DescribeTopicResponse.getDefaultInstance());
     respond(failed(Integer.MAX_VALUE));
     respond(found(0));

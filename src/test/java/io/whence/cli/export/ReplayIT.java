@@ -138,7 +138,7 @@ class ReplayIT {
   }
 
   @Test
-  void resumeAfterOriginOrDestinationIsRecreated_isRejected() throws Exception {
+  void resumeAfterSourceOrDestinationTopicIsRecreated_isRejected() throws Exception {
     for (String topic : List.of("origin", "target")) {
       cluster.create(topic, 1, Map.of());
     }
@@ -193,7 +193,7 @@ class ReplayIT {
   }
 
   @Test
-  void previewWithUnsuitableDestinationSettings_warnsOrFails() {
+  void dryRunWithIncompatibleDestinationTopicConfig_printsWarningOrError() {
     assertPreview(Map.of("retention.ms", "3600000"), 0, "retention.ms=3600000");
     assertPreview(
         Map.of("message.timestamp.type", "LogAppendTime"), 0, "overwrites the original timestamps");
@@ -210,7 +210,7 @@ class ReplayIT {
   }
 
   @Test
-  void openTransaction_stopsTheReplayBeforeItWrites() {
+  void openTransactionInSourceTopic_failsTheReplayBeforeAnyWrite() {
     cluster.create("open", 1, Map.of());
     try (var producer = cluster.producer(Map.of("transactional.id", "open"))) {
       producer.initTransactions();
@@ -319,7 +319,7 @@ class ReplayIT {
   }
 
   @Test
-  void replayResumedAfterKills_copiesAllRecordsInOrderApartFromDuplicates() throws Exception {
+  void replayKilledAndResumedRepeatedly_copiesEveryRecordAtLeastOnceInOrder() throws Exception {
     cluster.create("killed", PARTITIONS, Map.of());
     Path state = directory.resolve("killed.json");
     String replay = "replay orders --to-topic killed --apply --resume " + state;
@@ -346,7 +346,7 @@ class ReplayIT {
   }
 
   @Test
-  void replayThroughAServer_copiesBetweenSourcesAndIsAudited() {
+  void replayViaServer_copiesBetweenKafkaAndEmbeddedTopicsAndWritesAuditLog() {
     cluster.create("served", PARTITIONS, Map.of());
     try (ServerProcess server =
         ServerProcess.start(

@@ -96,7 +96,7 @@ class ScanCostIT {
   }
 
   @Test
-  void windowWhoseScanExceedsTheBudget_downloadsUnderThreePercentOfTheTopic() {
+  void windowLookupExceedingScanByteLimit_downloadsUnderThreePercentOfTheTopic() {
     assertThat(run("window", BUDGET, 3).out()).contains("bounded result", "MB)", "--exact");
   }
 
@@ -117,7 +117,7 @@ class ScanCostIT {
   }
 
   @Test
-  void maxLatenessWithoutAUnitOrWithExact_isRejected() {
+  void maxLatenessWithoutTimeUnitOrCombinedWithExactOption_isRejected() {
     run("export", " --max-lateness 10", 1).assertFailed(2, "--max-lateness '10'", "such as 10m");
     run("window", " --max-lateness 1h --exact", 1).assertFailed(2, "mutually exclusive");
   }

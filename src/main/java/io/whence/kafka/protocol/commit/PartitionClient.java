@@ -71,8 +71,7 @@ public final class PartitionClient {
   }
 
   /**
-   * Returns the end offset from ListOffsets. Unlike the high watermark in a Fetch response, it
-   * never moves backwards after a clean election.
+   * Returns the end offset from ListOffsets. Unlike the high watermark in a Fetch response, this offset never moves backwards after a clean leader election.
    */
   public long endOffset(Endpoint leader, Deadline deadline) {
     return listOffset(leader, ListOffsetsRequest.LATEST_TIMESTAMP, deadline);
@@ -98,14 +97,14 @@ public final class PartitionClient {
         leader.topicId().equals(Uuid.ZERO_UUID)
             ? LAST_VERSION_BY_NAME
             : ProtocolVersions.newest(ApiKeys.FETCH);
-    var range =
+    var partitionData =
         new FetchRequest.PartitionData(
             leader.topicId(),
             offset,
             FetchRequest.INVALID_LOG_START_OFFSET,
             maxBytes,
             Optional.empty());
-    var request = FetchRequest.Builder.forConsumer(version, 0, 0, Map.of(partition, range));
+    var request = FetchRequest.Builder.forConsumer(version, 0, 0, Map.of(partition, partitionData));
     var response =
         (FetchResponse) ProtocolClient.throwIfError(client.send(leader, request, deadline));
     long next = offset;

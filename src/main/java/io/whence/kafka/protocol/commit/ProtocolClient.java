@@ -26,8 +26,7 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 
 /**
- * Sends Kafka requests on the calling thread and caches coordinators, which AdminClient looks up
- * for every call. It keeps one set of connections per concurrent caller. Thread-safe.
+ * Sends Kafka requests on the calling thread. Unlike AdminClient, which looks up the coordinator for every call, this client caches coordinators and leaders. Each concurrent caller borrows its own <i>session</i> (a set of broker connections) from a pool. Thread-safe.
  */
 public final class ProtocolClient implements AutoCloseable {
   private static final int MAX_ROUTES = 40_000;
@@ -80,16 +79,16 @@ public final class ProtocolClient implements AutoCloseable {
    * deadline.
    */
   <T> T retry(Route route, Deadline deadline, Function<Endpoint, T> operation) {
-    Backoff markers = Backoff.forMarkers();
-    Backoff failures = Backoff.forFailures();
+    Backoff concurrentTransactionsBackoff = Backoff.forMarkers();
+    Backoff errorBackoff = Backoff.forFailures();
     while (true) {
       try {
         return operation.apply(locate(route, deadline));
       } catch (ConcurrentTransactionsException e) {
-        markers.pause(deadline);
+        concurrentTransactionsBackoff.pause(deadline);
       } catch (RetriableException e) {
         invalidate(route);
-        failures.pause(deadline);
+        errorBackoff.pause(deadline);
         if (deadline.isExpired() || closed || Thread.currentThread().isInterrupted()) {
           throw new TimeoutException(e.getMessage(), e);
         }
@@ -106,14 +105,14 @@ public final class ProtocolClient implements AutoCloseable {
       AbstractRequest.Builder<?> request,
       Deadline deadline,
       Function<AbstractResponse, T> parse) {
-    AtomicBoolean repeated = new AtomicBoolean();
+    AtomicBoolean alreadyAttempted = new AtomicBoolean();
     return retry(
         route,
         deadline,
-        to ->
+        endpoint ->
             parse.apply(
                 send(
-                    to, request, repeated.getAndSet(true) ? deadline : attemptDeadline(deadline))));
+                    endpoint, request, alreadyAttempted.getAndSet(true) ? deadline : attemptDeadline(deadline))));
   }
 
   Endpoint locate(Route route, Deadline deadline) {
@@ -135,10 +134,10 @@ public final class ProtocolClient implements AutoCloseable {
     routes.invalidate(route);
   }
 
-  AbstractResponse send(Endpoint to, AbstractRequest.Builder<?> request, Deadline deadline) {
+  AbstractResponse send(Endpoint endpoint, AbstractRequest.Builder<?> request, Deadline deadline) {
     return withSession(
         session ->
-            session.exchange(List.of(new BrokerSession.Call(to.node(), request)), deadline).get(0));
+            session.exchange(List.of(new BrokerSession.Call(endpoint.node(), request)), deadline).get(0));
   }
 
   /** Throws the error of a response, if it has one. */
@@ -153,8 +152,10 @@ public final class ProtocolClient implements AutoCloseable {
     try {
       return work.apply(session);
     } catch (TimeoutException | AuthenticationException e) {
-      // Close all idle sessions. After a timeout, a load balancer may have dropped their
-      // connections too. After a rejected login, only new sessions apply the login backoff.
+      // Close all idle sessions. A timeout can mean that a load balancer dropped this connection,
+      // and it may have dropped the idle connections too. After an authentication failure, idle
+      // sessions must not be reused, because only newly opened sessions back off before they
+      // authenticate again.
       closeAllIdle = true;
       throw e;
     } finally {
@@ -188,7 +189,7 @@ public final class ProtocolClient implements AutoCloseable {
     idle.clear();
   }
 
-  /** Fails the requests in flight. */
+  /** Closes the client. Any requests in flight fail. */
   @Override
   public synchronized void close() {
     closed = true;

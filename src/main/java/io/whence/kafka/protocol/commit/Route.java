@@ -36,8 +36,8 @@ record Route(Kind kind, String name) {
   }
 
   Endpoint endpoint(AbstractResponse response) {
-    if (response instanceof FindCoordinatorResponse found) {
-      var coordinator = found.coordinators().get(0);
+    if (response instanceof FindCoordinatorResponse coordinatorResponse) {
+      var coordinator = coordinatorResponse.coordinators().get(0);
       Errors.forCode(coordinator.errorCode()).maybeThrow();
       return new Endpoint(
           new Node(coordinator.nodeId(), coordinator.host(), coordinator.port()), Uuid.ZERO_UUID);

@@ -25,8 +25,8 @@ final class BatchHeaderScanner {
   /**
    * Advances past the last complete batch, or up to the first corrupt header.
    *
-   * @param buffer batches from position 0 to its limit; the last may be incomplete
-   * @param from the position that was fetched
+   * @param buffer contains record batches from position 0 to its limit; the last batch may be incomplete
+   * @param from the fetch position that was sent in the request
    */
   void scan(ByteBuffer buffer, FetchPosition from) {
     end = 0;

@@ -29,9 +29,7 @@ import org.jspecify.annotations.Nullable;
  * ReadReplica}. At most one request is in flight, and no request is sent while two responses are
  * still waiting to be processed by the worker thread. Confined to the I/O thread.
  *
- * <p>After a small response, the next Fetch is delayed briefly. If a client's lookup is waiting for
- * a partition's records during that delay, an <i>expedited</i> Fetch is sent immediately. It is a
- * sessionless request that lists only the partitions that lookups are waiting for.
+ * <p>After a small response, the next Fetch is delayed briefly. If a client's offset lookup needs a partition's latest records during that delay, an <i>expedited</i> Fetch is sent immediately. An expedited Fetch is a sessionless request that includes only the partitions that such lookups need.
  */
 final class BrokerFetches {
   private static final long NO_TIMEOUT_MS = Long.MAX_VALUE;
@@ -261,7 +259,8 @@ final class BrokerFetches {
         .anyMatch(requested -> requested.state().isStalled())) {
       return context.limits().stalledWaitMillis();
     }
-    // Do not long-poll if a partition is new to the session: its log bounds are needed immediately.
+    // Do not long-poll if a partition is new to the session: its log bounds (log start offset and
+    // high watermark) are needed immediately.
     return sessionBounds.keySet().containsAll(requestedPartitions.keySet())
         ? context.limits().maxWaitMillis()
         : 0;
@@ -291,8 +290,8 @@ final class BrokerFetches {
 
   private void disconnected(ClientResponse response, long nowMs) {
     retryLater(nowMs);
-    // A single disconnect is not reported to the partitions. It is normal during a broker restart,
-    // which moves them to new leaders.
+    // A single disconnect is not reported to the partitions. Disconnects are normal during a
+    // broker restart, when the partitions move to new leaders.
     if (response.wasTimedOut()) {
       fail(
           ErrorReason.LEADER_UNAVAILABLE,
@@ -321,8 +320,8 @@ final class BrokerFetches {
       FetchPacer.throttled(fetch.requestedPartitions().values());
     }
     // When a byte or request quota is exceeded, the broker omits all partitions, even those that
-    // changed. It keeps the session and its cached bounds, so the next unthrottled response reports
-    // the changes.
+    // changed. The broker keeps the session and its cached log bounds, so the next unthrottled
+    // response reports the changes.
     boolean emptyDueToQuota = body.throttleTimeMs() > 0 && body.data().responses().isEmpty();
     if (!fetch.handler().handleResponse(body, version)
         && !(emptyDueToQuota && body.error() == Errors.NONE)) {
@@ -357,7 +356,9 @@ final class BrokerFetches {
 
   private void publish(
       FetchResponseReader reader, FetchResponse body, long latencyNanos, long nowMs) {
-    deliver(reader.deliveries()); // Deliver first: the fetch positions have already advanced.
+    // Queue the records before any step that could throw, because the fetch positions have already
+    // advanced past them.
+    deliver(reader.deliveries());
     context
         .events()
         .fetchCompleted(context.name(), node.id(), reader.records(), reader.bytes(), latencyNanos);

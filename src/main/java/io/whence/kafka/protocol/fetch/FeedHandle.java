@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The I/O thread's proxy for a {@link PartitionFeed}, the callback that receives a partition's
- * fetched records. It runs each call on the {@link FeedWorker}. Only the I/O thread uses it, except
- * for {@link #remove}.
+ * fetched records. The proxy runs each call to the feed on the {@link FeedWorker} thread. All methods except {@link #remove} must be called from the I/O thread.
  *
  * <p>Invariants: the feed is not called after its removal. Each call has a <i>generation</i>, a
  * number that is incremented whenever the fetch position is reset. After a call throws, the
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * that only the latest is delivered.
  */
 final class FeedHandle {
-  /** Matches no generation, so an exception while reporting a fault does not skip any delivery. */
+  /** The generation that is passed to the listener when the feed throws while receiving a fault report. It never equals a real generation, so the exception does not reset the fetch position. */
   private static final int NO_GENERATION = -1;
 
   private final PartitionFeed feed;
@@ -31,10 +30,11 @@ final class FeedHandle {
   private volatile boolean removed;
 
   /**
-   * Calls up to this generation are skipped. This field and the next are confined to the worker.
+   * Calls with this generation or an earlier one are skipped. Confined to the worker thread.
    */
   private int skippedGeneration = -1;
 
+  /** The number of consecutive feed calls that threw. Confined to the worker thread. */
   private int consecutiveFailures;
 
   /** The fault report at the end of the queue, or null. Confined to the I/O thread. */
@@ -111,8 +111,7 @@ final class FeedHandle {
   }
 
   /**
-   * Queues a fault report. It is ordered with the deliveries, because a later delivery clears the
-   * fault.
+   * Queues a fault report. Reports and fetch results share one queue to preserve their order, because the feed treats a later fetch result as recovery from the fault.
    */
   void failed(KafkaFault fault) {
     if (lastFault == null || !lastFault.replace(fault)) {

@@ -6,11 +6,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * Runs the {@link PartitionFeed} callbacks, which process fetched records, on a separate thread, so
- * that the I/O thread can continue fetching. Tasks run in order, and no task starts after {@link
- * #stop}. The queue has no capacity limit, because its callers limit what they queue: at most two
- * Fetch responses per broker, one request for the fetch position per partition, and no two
- * consecutive error reports for a partition. Thread-safe.
+ * The worker thread that passes fetched records to the {@link PartitionFeed} callbacks. It is separate from the I/O thread so that fetching can continue while records are processed. Tasks run in order, and no task starts after {@link
+ * #stop}. The queue has no capacity limit, because the callers limit the number of tasks. They queue at most two Fetch responses per broker and one fetch position request per partition, and they merge consecutive error reports for a partition. Thread-safe.
  */
 final class FeedWorker implements Runnable {
   private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
@@ -33,12 +30,12 @@ final class FeedWorker implements Runnable {
 
   /** Completes when all earlier tasks have run or been dropped. */
   CompletionStage<Void> barrier() {
-    CompletableFuture<Void> reached = new CompletableFuture<>();
+    CompletableFuture<Void> completion = new CompletableFuture<>();
     submit(
         new Task() {
           @Override
           public void run() {
-            reached.complete(null);
+            completion.complete(null);
           }
 
           @Override
@@ -46,7 +43,7 @@ final class FeedWorker implements Runnable {
             run();
           }
         });
-    return reached;
+    return completion;
   }
 
   /** Stops after the current task. */

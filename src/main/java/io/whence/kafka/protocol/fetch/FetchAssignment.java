@@ -19,8 +19,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Assigns a fetcher's partitions to brokers. A partition is fetched only from its leader according
- * to the latest metadata, and from its {@link ReadReplica} if it has one. Confined to the I/O
+ * Assigns a fetcher's partitions to brokers. Each partition is assigned to the leader named in the latest metadata, and also to its preferred {@link ReadReplica} if it has one. Each partition has a <i>feed</i>, the callback that receives its fetched records. Confined to the I/O
  * thread.
  */
 final class FetchAssignment {
@@ -65,7 +64,7 @@ final class FetchAssignment {
   }
 
   /**
-   * Rereads the fetch position from a partition's feed (the callback that receives its records),
+   * Rereads the fetch position from a partition's feed,
    * and discards any in-flight responses for the old position.
    */
   void reposition(FeedHandle feed) {
@@ -87,7 +86,7 @@ final class FetchAssignment {
         .ifPresent(state -> state.feedFailed(generation, consecutiveFailures, failure, nowMs));
   }
 
-  /** Reassigns the partitions if they or the metadata have changed. */
+  /** Reassigns the partitions if the set of partitions or the metadata has changed. */
   void assign(BrokerClient client, long nowMs) {
     LeaderMetadata metadata = client.metadata();
     if (partitionsChanged) {
@@ -164,7 +163,7 @@ final class FetchAssignment {
   }
 
   /**
-   * Unassigns all partitions when the client is replaced. Their positions are read from the feeds
+   * Unassigns all partitions when the network client is replaced. Their positions are read from the feeds
    * again, because some fetched responses may not have been delivered.
    */
   void unassignAll() {

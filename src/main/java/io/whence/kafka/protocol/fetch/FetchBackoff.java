@@ -22,11 +22,11 @@ public record FetchBackoff(Duration first, Duration longest, Duration authFailur
   public FetchBackoff {
     if (first.toMillis() < 1 || authFailureDelay.toMillis() < 1 || longest.compareTo(first) < 0) {
       throw new IllegalArgumentException(
-          "invalid backoff: " + first + " to " + longest + ", access " + authFailureDelay);
+          "invalid backoff: " + first + " to " + longest + ", auth failure delay " + authFailureDelay);
     }
   }
 
-  /** Returns the delay before the given retry, counted from 1. Returns 0 for lower numbers. */
+  /** Returns the delay before the given retry. The first retry is number 1; if {@code retry} is less than 1, the delay is 0. */
   long millis(int retry) {
     return retry <= 0
         ? 0

@@ -12,9 +12,9 @@ import org.apache.kafka.common.config.AbstractConfig;
  * The memory and time limits of a fetcher. At most two responses per broker are in memory.
  *
  * @param maxBytes the maximum record bytes per response; a single larger batch is still returned
- * @param partitionMaxBytes the same limit per partition
+ * @param partitionMaxBytes the maximum record bytes per partition in one response
  * @param maxWait how long a broker may wait for new records
- * @param pause the shortest pause after a response of less than 64 KiB
+ * @param pause the minimum delay before the next Fetch after a small response (less than 64 KiB)
  * @param timeout how long to wait for a response beyond {@code maxWait}
  */
 public record FetchLimits(
@@ -81,8 +81,7 @@ public record FetchLimits(
   }
 
   /**
-   * Applies a source's client settings to the defaults. The settings can only lower the size
-   * limits, which bound memory use, and only raise the timeout.
+   * Returns the default limits, adjusted by the configured Kafka client settings. The settings can lower the size limits but cannot raise them, because these limits bound memory use. The settings can raise the timeout but cannot lower it.
    *
    * @throws IllegalArgumentException if a client setting is invalid
    */

@@ -13,8 +13,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The I/O thread of a fetcher: it assigns partitions to leaders, sends Fetch requests and passes
- * the responses to the worker. An unexpected failure replaces the whole client after a backoff.
+ * The I/O thread of a fetcher: it assigns partitions to leaders, sends Fetch requests and passes the responses to the worker thread. After an unexpected failure, the loop closes the network client and creates a new one after a backoff.
  * Other threads may call only {@link #stop}, {@link #expedite} and {@link #fetchesByName}.
  */
 final class FetchLoop implements Runnable {
@@ -40,7 +39,7 @@ final class FetchLoop implements Runnable {
     return assignment;
   }
 
-  /** Returns whether a connected broker cannot fetch by topic ID. */
+  /** Returns whether any connected broker is too old to support topic IDs in Fetch requests. */
   boolean fetchesByName() {
     BrokerClient current = client;
     return current != null
@@ -56,7 +55,7 @@ final class FetchLoop implements Runnable {
     wakeup();
   }
 
-  /** Wakes the I/O thread to check for partitions whose records a lookup is waiting for. */
+  /** Wakes the I/O thread so that it immediately fetches any partition whose latest records are needed by a client's offset lookup. */
   void expedite() {
     expediteRequested.set(true);
     wakeup();

@@ -4,8 +4,7 @@ import io.whence.kafka.Bandwidth;
 import java.util.Collection;
 
 /**
- * Applies the bandwidth limit to one broker's fetches. During a pause, rate-limited partitions are
- * omitted from requests, while the other partitions are still fetched. Used by the I/O thread only.
+ * Applies the bandwidth limit to one broker's fetches. When the limit is exceeded, rate-limited partitions are temporarily omitted from requests. Partitions without a limit are still fetched. Used by the I/O thread only.
  */
 final class FetchPacer {
   private long resumeMs;

@@ -49,9 +49,7 @@ final class FetchResponseReader {
    * Creates a reader.
    *
    * @param broker the broker's name in error messages
-   * @param sessionBounds each partition's log start offset, high watermark and last stable offset
-   *     as last sent in this Fetch session; incremental responses omit unchanged partitions. The
-   *     reader updates this map
+   * @param sessionBounds the log bounds (log start offset, high watermark and last stable offset) that the broker last reported for each partition in this Fetch session. They are cached because incremental responses omit unchanged partitions. The reader updates this map
    * @param sentNanos when the request was sent
    */
   FetchResponseReader(
@@ -86,8 +84,8 @@ final class FetchResponseReader {
             data.lastStableOffset(),
             requested.leaderEpoch(),
             sentNanos);
-    // The broker's session caches these bounds even if it reports divergence, and does not send
-    // them again after the local log is truncated.
+    // Cache the bounds even if the response reports divergence. The broker's Fetch session treats
+    // them as already sent, and does not repeat them after the local log is truncated.
     sessionBounds.put(requested.state().partition(), bounds);
     if (FetchResponse.isDivergingEpoch(data)) {
       if (requested.isCurrent()) {
@@ -129,13 +127,13 @@ final class FetchResponseReader {
     if (cachedBounds == null || !requested.isCurrent()) {
       return;
     }
-    FetchedBounds confirmed =
+    FetchedBounds currentBounds =
         leaderBounds(
             requested,
             cachedBounds.asOf(
                 Math.max(cachedBounds.leaderEpoch(), requested.leaderEpoch()), sentNanos));
-    requested.state().advance(requested.position(), confirmed.highWatermark());
-    deliver(requested.state(), feed -> feed.unchanged(confirmed));
+    requested.state().advance(requested.position(), currentBounds.highWatermark());
+    deliver(requested.state(), feed -> feed.unchanged(currentBounds));
   }
 
   /** Handles a partition that the broker omitted because of a quota. */
@@ -172,8 +170,8 @@ final class FetchResponseReader {
         scanner.isOldFormat() ? ErrorReason.UNSUPPORTED_FORMAT : ErrorReason.DAMAGED_LOG;
     String problem = scanner.fault().map(BatchFault::toString).orElse("incomplete batch");
     KafkaFault fault = new KafkaFault(reason, "fetched from " + broker + ": " + problem);
-    // An incomplete batch was truncated by the response size limit. It comes first in the next
-    // response, so retry quickly.
+    // If the batch is only incomplete, the broker cut it off at the response size limit. The next
+    // response starts with that batch, so retry quickly.
     state.fail(fault, scanner.fault().isPresent() ? RetryDelay.SLOWEST : RetryDelay.QUICK, nowMs);
   }
 
@@ -226,7 +224,7 @@ final class FetchResponseReader {
     return deliveries;
   }
 
-  /** Returns the leader hints in the response. */
+  /** Returns the new leaders that the response named for partitions whose leader changed. */
   Map<TopicPartition, LeaderIdAndEpoch> movedLeaders() {
     return movedLeaders;
   }

@@ -6,7 +6,7 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tasks from other threads for a fetcher's I/O thread. Every accepted task runs, in order.
+ * A queue of tasks that other threads submit to a fetcher's I/O thread. Every accepted task runs, in order.
  * Thread-safe, with one consumer.
  */
 final class FetcherInbox {

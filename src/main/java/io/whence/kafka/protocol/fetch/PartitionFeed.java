@@ -7,7 +7,7 @@ import io.whence.model.TopicPartition;
 import java.nio.ByteBuffer;
 
 /**
- * Receives one partition's records from a {@link ReplicaFetcher}. Unless noted, the methods are
+ * A callback, known as a <i>feed</i>, that receives one partition's records from a {@link ReplicaFetcher} and stores them in a local log. Unless noted, the methods are
  * called one at a time on the fetcher's worker thread. A slow call delays the whole fetcher, but no
  * records are lost.
  *
@@ -45,8 +45,7 @@ public interface PartitionFeed {
   void unchanged(FetchedBounds bounds);
 
   /**
-   * Reports that the local log has diverged from the leader's. The feed must truncate to the lower
-   * of {@code endOffset} and the local end of {@code leaderEpoch}. The fetcher then reads the
+   * Reports that the local log has diverged from the leader's. The feed must truncate the local log to {@code endOffset} or to the end offset of {@code leaderEpoch} in the local log, whichever is lower. The fetcher then reads the
    * position again, and may report another divergence.
    *
    * @param leaderEpoch the leader's largest epoch that is not above the last fetched epoch
@@ -80,8 +79,7 @@ public interface PartitionFeed {
   }
 
   /**
-   * Returns the end offset that a lookup most recently waited for, or -1. If that offset is beyond
-   * the fetch position, the fetcher fetches this partition without its usual pause. Called by the
+   * Returns the offset that a client's lookup most recently needed the local log to reach, or -1 if there is none. If this offset is beyond the fetch position, the fetcher fetches the partition immediately instead of pausing between requests. Called by the
    * I/O thread; must not block.
    */
   default long awaitedOffset() {
@@ -89,7 +87,7 @@ public interface PartitionFeed {
   }
 
   /**
-   * Provides a callback that makes the fetcher check {@link #awaitedOffset} again. Called before
+   * Sets the callback that the feed can run to make the fetcher check {@link #awaitedOffset} again. Called before
    * the first fetch, from any thread.
    */
   default void setFetcherWakeup(Runnable wakeup) {}

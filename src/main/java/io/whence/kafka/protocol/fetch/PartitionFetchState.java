@@ -99,19 +99,19 @@ final class PartitionFetchState {
     return candidate == broker;
   }
 
-  /** Fetches from the follower that the leader named, unless that follower lags too far behind. */
-  void redirect(BrokerFetches follower, FetchedBounds leader, long nowMs) {
-    if (leader.leaderEpoch() != epoch.orElse(-1)) {
+  /** Switches to the follower that the leader named as the preferred read replica, unless that follower lags too far behind. */
+  void redirect(BrokerFetches follower, FetchedBounds leaderBounds, long nowMs) {
+    if (leaderBounds.leaderEpoch() != epoch.orElse(-1)) {
       return;
     }
     ReadReplica current = replica;
     if (current == null || current.follower() != follower) {
       useLeader();
-      current = new ReadReplica(follower, leader, nowMs);
+      current = new ReadReplica(follower, leaderBounds, nowMs);
       replica = current;
       follower.add(this);
     }
-    current.redirected(leader, follower.isPaused(this, nowMs), nowMs);
+    current.redirected(leaderBounds, follower.isPaused(this, nowMs), nowMs);
     if (current.lagMs(nowMs) > context.limits().requestTimeoutMillis()) {
       rejectReplica(nowMs);
     }
@@ -125,8 +125,7 @@ final class PartitionFetchState {
   }
 
   /**
-   * Switches back to the leader after a follower fails, and suspends the leader's redirects for a
-   * while.
+   * Switches back to the leader after a follower fails, and temporarily stops the leader from redirecting fetches to followers.
    */
   void rejectReplica(long nowMs) {
     useLeader();
@@ -136,8 +135,7 @@ final class PartitionFetchState {
   }
 
   /**
-   * While a follower serves the records, the leader is only polled periodically for its log bounds.
-   * Returns the milliseconds until the next poll if {@code target} is that leader, and otherwise 0.
+   * Returns the milliseconds until the leader should next be polled for its log bounds. Such periodic polling applies only while a follower serves the records. Returns 0 if no follower is in use or if {@code target} is not the leader.
    */
   long pollInMs(BrokerFetches target, long nowMs) {
     return replica != null && isLedBy(target) ? replica.leaderPollInMs(nowMs) : 0;
@@ -197,7 +195,7 @@ final class PartitionFetchState {
     }
   }
 
-  /** Returns the milliseconds until the next fetch, and requests the position if that is due. */
+  /** Returns the milliseconds until the next fetch. If the position is unknown and the backoff has elapsed, also requests the position from the feed. */
   long nextFetchInMs(long nowMs) {
     if (feed.isFinished()) {
       return Long.MAX_VALUE;
@@ -213,8 +211,7 @@ final class PartitionFetchState {
   }
 
   /**
-   * Returns whether to fetch from the leader without the usual pause, because a lookup is waiting
-   * for records beyond the position. Returns true only once per awaited offset, so that a leader
+   * Returns whether the next fetch should be expedited (sent without the usual pause between requests), because a client's lookup is waiting for an offset beyond the fetch position. Returns true only once for each such offset, so that a leader
    * that returns no records is not polled in a loop.
    */
   boolean pollExpediteRequest() {

@@ -2,9 +2,7 @@ package io.whence.kafka.protocol.fetch;
 
 /**
  * The preferred read replica that a leader chose for {@code client.rack} (KIP-392). Records are
- * fetched from this follower. The log start offset and high watermark are taken only from the
- * leader, which is polled regularly and names the preferred replica again (a <i>redirect</i>) in
- * each response.
+ * fetched from this follower. The log bounds (log start offset and high watermark) are taken only from the leader, which is polled regularly. The leader responds to each poll with a <i>redirect</i>: a response that contains its bounds and the preferred replica, but no records.
  *
  * <p>The leader does not check for divergence when it redirects, so its bounds are delivered only
  * together with a successful response from the follower. Used by the I/O thread only.
@@ -16,8 +14,7 @@ final class ReadReplica {
   private FetchedBounds latestLeaderBounds;
 
   /**
-   * An earlier copy of the leader's bounds, kept until the follower reaches its high watermark. Lag
-   * is measured against this copy, because on a busy partition the follower might never reach the
+   * The leader's bounds that the follower must catch up to. They are replaced with the latest bounds only when the follower reaches their high watermark. Lag is measured against this fixed target, because on a busy partition the follower might never reach the
    * latest high watermark.
    */
   private FetchedBounds targetBounds;
@@ -36,7 +33,7 @@ final class ReadReplica {
     return follower;
   }
 
-  /** Records a redirect. Time spent {@code paused} by the bandwidth limit does not count as lag. */
+  /** Records a redirect from the leader. {@code paused} is true if the bandwidth limit has paused fetching, in which case the elapsed time does not count as lag. */
   void redirected(FetchedBounds leaderBounds, boolean paused, long nowMs) {
     latestLeaderBounds = leaderBounds;
     // Align the polls to the interval, so that all partitions of a leader share one request.

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Replicates a set of partitions from one Kafka cluster over dedicated connections. An I/O thread
- * sends Fetch requests, and a worker thread delivers the responses to each {@link PartitionFeed}.
+ * sends Fetch requests, and a worker thread delivers the responses to each partition's <i>feed</i>, the {@link PartitionFeed} callback that stores its records.
  * The fetcher handles leader changes and reconnects, and reports only persistent faults.
  *
  * <p>Invariant: the records passed to a feed continue where the previous ones ended, or at the
@@ -62,7 +62,7 @@ public final class ReplicaFetcher implements AutoCloseable {
   }
 
   /**
-   * Starts fetching a partition from its feed's position.
+   * Starts following (replicating) a partition, from the position that its feed returns.
    *
    * @throws IllegalStateException if the fetcher is closed or already has the partition
    */
@@ -72,7 +72,7 @@ public final class ReplicaFetcher implements AutoCloseable {
       throw new IllegalStateException("fetcher '" + context.name() + "' is closed");
     }
     if (feeds.putIfAbsent(feed.partition(), handle) != null) {
-      throw new IllegalStateException(feed.partition() + " is already followed");
+      throw new IllegalStateException(feed.partition() + " is already being fetched");
     }
     feed.setFetcherWakeup(loop::expedite);
     context.inbox().post(() -> loop.assignment().follow(handle));
@@ -102,7 +102,7 @@ public final class ReplicaFetcher implements AutoCloseable {
     }
   }
 
-  /** Returns whether a connected broker cannot fetch by topic ID. */
+  /** Returns whether any connected broker is too old to support topic IDs in Fetch requests. */
   public boolean fetchesByName() {
     return loop.fetchesByName();
   }
@@ -122,7 +122,7 @@ public final class ReplicaFetcher implements AutoCloseable {
   }
 
   /**
-   * Stops the fetcher and waits for its threads, until at most two seconds after {@link #stop}. A
+   * Stops the fetcher and waits for its threads to exit. The wait ends at most two seconds after the first call to {@link #stop}. A
    * feed call that is still running at that time finishes in the background, and no new call
    * starts.
    */

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch of high watermark lookups that one RPC needs for partitions of a topic. Each partition
+ * A batch of high watermark lookups for partitions of one topic, made on behalf of one client RPC. Each partition
  * has one <i>entry</i>, which is identified by its index in the batch and is completed exactly
  * once. Thread-safe once submitted.
  */
@@ -24,8 +24,7 @@ public final class LogEndBatch {
   private final int[] leaderEpochs;
 
   /**
-   * Each entry's high watermark plus one, so that 0 means pending. Writing an element also makes
-   * the entry's leader epoch visible to other threads.
+   * Each entry's high watermark plus one. The value 0 means that the entry has no result. Elements are written with release semantics, which also makes the entry's leader epoch visible to other threads.
    */
   private final AtomicLongArray ends;
 
@@ -37,8 +36,7 @@ public final class LogEndBatch {
   /**
    * Creates an empty batch.
    *
-   * @param fallback receives the entries that {@link LogEndClient} declines (cannot resolve
-   *     quickly), and resolves them another way, such as with the admin client; it must not block
+   * @param fallback looks up the entries that {@link LogEndClient} cannot resolve quickly, for example by using the admin client. The fallback must not block
    */
   public LogEndBatch(
       String topic, TopicId topicId, int capacity, BiConsumer<LogEndBatch, int[]> fallback) {
@@ -109,7 +107,7 @@ public final class LogEndBatch {
     countCompleted(1);
   }
 
-  /** Stores a result. The caller must then include it in {@link #countCompleted}. */
+  /** Stores an entry's result without counting the entry as completed. The caller must count it afterwards by calling {@link #countCompleted}. */
   void store(int entry, long highWatermark, int leaderEpoch) {
     leaderEpochs[entry] = leaderEpoch;
     ends.setRelease(entry, highWatermark + 1);

@@ -9,8 +9,7 @@ import java.util.concurrent.ThreadFactory;
 /**
  * Lists log end offsets without the admin client's per-call overhead, on connections that are not
  * shared with Fetch requests. It handles only partitions whose leader is known and responds
- * promptly without an error. All other partitions are <i>declined</i>: they are passed to the
- * fallback of their {@link LogEndBatch}, which retries and reports errors. Thread-safe.
+ * promptly without an error. All other partitions are passed to the fallback of their {@link LogEndBatch}. The fallback is a slower lookup that handles retries and reports errors. Thread-safe.
  */
 public final class LogEndClient implements AutoCloseable {
   private final NetworkLoop<List<LogEndBatch>> loop;
@@ -26,15 +25,14 @@ public final class LogEndClient implements AutoCloseable {
   }
 
   /**
-   * Submits the batches of one RPC without blocking. Every entry is eventually completed or
-   * declined.
+   * Submits the lookups for one client RPC without blocking. Every partition in the batches is eventually either completed or passed to the fallback.
    */
   public void submit(List<LogEndBatch> batches) {
     if (loop.isOpen()) {
       loop.submit(batches);
     } else {
-      // Creating the network client can be slow. Decline these batches, and start the client for
-      // later calls.
+      // Creating the network client can be slow. Pass these batches to the fallback, and submit an
+      // empty list to start the client for later calls.
       batches.forEach(LogEndBatch::decline);
       loop.submit(List.of());
     }

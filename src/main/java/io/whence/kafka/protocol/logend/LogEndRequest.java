@@ -14,8 +14,7 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One ListOffsets request for log ends, shared by all calls that arrived before it was sent. Each
- * call contributes <i>entries</i>, one per partition of its {@link LogEndBatch}. Confined to the
+ * One ListOffsets request for log end offsets. It combines the lookups of all {@link LogEndBatch}es that arrived before the request was sent. An <i>entry</i> is the lookup of one partition in a batch. Confined to the
  * I/O thread.
  */
 final class LogEndRequest {
@@ -27,8 +26,7 @@ final class LogEndRequest {
 
   /**
    * The requested partitions of one topic. {@code epochs} is indexed by partition, and holds the
-   * leader epoch plus {@value #EPOCH_BIAS}, or 0 if the partition is not requested. This removes
-   * duplicate partitions, which Kafka would reject.
+   * leader epoch plus {@value #EPOCH_BIAS}, or 0 if the partition is not requested. Indexing by partition ensures that each partition is requested only once, because Kafka rejects duplicates.
    */
   private static final class Topic {
     private final List<PendingEntries> pendingByBatch = new ArrayList<>(1);

@@ -18,16 +18,12 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes log end requests to leaders, with one request in flight per broker. An <i>entry</i> (one
- * partition of a {@link LogEndBatch}) never shares a request that was already sent, because the
- * broker may have read the offset before the entry's RPC started. An entry that cannot be resolved
- * quickly is <i>declined</i>: it is passed to the batch's fallback lookup. Confined to the I/O
+ * Routes log end requests to leaders, with one request in flight per broker. An <i>entry</i> is the lookup of one partition in a {@link LogEndBatch}. A new entry always waits for the next request, because a request that is already in flight may return an offset that the broker read before the lookup started. An entry that cannot be resolved quickly is passed to the batch's slower fallback lookup. Confined to the I/O
  * thread.
  */
 final class LogEndSession implements NetworkLoop.Session<List<LogEndBatch>> {
   /**
-   * A broker that takes longer than this to respond may have lost its leadership, so its entries
-   * are declined.
+   * A broker that takes longer than this to respond may have lost its leadership, so its entries are passed to the fallback.
    */
   private static final long SLOW_RESPONSE_MS = 250;
 
@@ -59,7 +55,7 @@ final class LogEndSession implements NetworkLoop.Session<List<LogEndBatch>> {
       metadataVersion = router.metadata().updateVersion();
       topics.clear();
     }
-    boolean isNew = router.track(batch.topic());
+    boolean isNewTopic = router.track(batch.topic());
     Topic topic = topics.computeIfAbsent(batch.topic(), name -> new Topic());
     if (!batch.topicId().equals(topic.id)) {
       topic.id = batch.topicId();
@@ -75,13 +71,13 @@ final class LogEndSession implements NetworkLoop.Session<List<LogEndBatch>> {
         leader.next().add(batch, entry, topic.epochs[partition]);
       }
     }
-    int[] declined = unrouted.build().toArray();
+    int[] fallbackEntries = unrouted.build().toArray();
 
-    if (declined.length > 0) {
-      if (!isNew) {
+    if (fallbackEntries.length > 0) {
+      if (!isNewTopic) {
         router.refreshMetadata();
       }
-      batch.decline(declined);
+      batch.decline(fallbackEntries);
     }
   }
 

@@ -14,8 +14,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.LongConsumer;
 
 /**
- * Sends ListOffsets and Fetch requests to partition leaders for lookups. It has its own
- * connections, because long polls block the connections of a replica fetcher. Thread-safe.
+ * Sends ListOffsets and Fetch requests to partition leaders to serve offset lookups. This client does not share connections with the replica fetchers, because their long-polling Fetch requests would delay the lookups. Thread-safe.
  */
 public final class LeaderClient implements Brokers, AutoCloseable {
   private static final int MAX_BYTES_IN_FLIGHT = 64 << 20;
@@ -29,11 +28,12 @@ public final class LeaderClient implements Brokers, AutoCloseable {
   /**
    * Creates a client.
    *
-   * @param role the suffix of the client ID
+   * @param clientIdSuffix the suffix of the client ID
+   * @param scanBytes the default number of bytes that one lookup may fetch to scan records
    * @param onBytes receives the number of record bytes in each response
    */
   public LeaderClient(
-      String role,
+      String clientIdSuffix,
       ClientFactory clients,
       Duration requestTimeout,
       long scanBytes,
@@ -42,7 +42,7 @@ public final class LeaderClient implements Brokers, AutoCloseable {
     limits = new Limits(requestTimeout, scanBytes, new Semaphore(MAX_BYTES_IN_FLIGHT));
     loop =
         new NetworkLoop<>(
-            clients.connector(role, requestTimeout),
+            clients.connector(clientIdSuffix, requestTimeout),
             requestTimeout,
             threads,
             router -> new LeaderSession(router, onBytes),

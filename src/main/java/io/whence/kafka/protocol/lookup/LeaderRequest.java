@@ -83,13 +83,13 @@ final class LeaderRequest {
   private ListOffsetsRequest.Builder listOffsets(IsolationLevel isolation) {
     Map<TopicPartition, ListOffsetsPartition> partitions = new HashMap<>();
     requests.forEach(
-        (name, request) ->
+        (topicPartition, request) ->
             partitions.put(
-                name,
+                topicPartition,
                 new ListOffsetsPartition()
-                    .setPartitionIndex(name.partition())
+                    .setPartitionIndex(topicPartition.partition())
                     .setTimestamp(request.value())
-                    .setCurrentLeaderEpoch(metadata.currentLeader(name).epoch.orElse(-1))));
+                    .setCurrentLeaderEpoch(metadata.currentLeader(topicPartition).epoch.orElse(-1))));
     return ListOffsetsRequest.Builder.forConsumer(
             true,
             isolation,
@@ -104,30 +104,31 @@ final class LeaderRequest {
   private FetchRequest.Builder fetch(IsolationLevel isolation) {
     Map<TopicPartition, FetchRequest.PartitionData> partitions = new LinkedHashMap<>();
     requests.forEach(
-        (name, request) -> {
-          Uuid id = metadata.topicIds().getOrDefault(name.topic(), Uuid.ZERO_UUID);
-          topicNames.put(id, name.topic());
+        (topicPartition, request) -> {
+          Uuid id = metadata.topicIds().getOrDefault(topicPartition.topic(), Uuid.ZERO_UUID);
+          topicNames.put(id, topicPartition.topic());
           partitions.put(
-              name,
+              topicPartition,
               new FetchRequest.PartitionData(
                   id,
                   request.value(),
                   FetchRequest.INVALID_LOG_START_OFFSET,
                   request.maxBytes(),
-                  metadata.currentLeader(name).epoch));
+                  metadata.currentLeader(topicPartition).epoch));
         });
     short version =
         topicNames.containsKey(Uuid.ZERO_UUID)
             ? ProtocolVersions.FETCH_BY_NAME
             : ProtocolVersions.newest(ApiKeys.FETCH);
-    // With minBytes 0, maxWaitMs applies only to tiered storage reads on Kafka 3.6 and 3.7.
+    // minBytes is 0, so the broker normally responds immediately. maxWaitMs is still set, because
+    // Kafka 3.6 and 3.7 use it as the timeout for reads from tiered storage.
     return FetchRequest.Builder.forConsumer(version, router.timeoutMs() / 2, 0, partitions)
         .isolationLevel(isolation)
         .setMaxBytes(maxBytes);
   }
 
   /**
-   * Completes the partition requests or schedules their retry. Returns the record bytes received.
+   * Completes the partition requests or schedules their retry. Returns the number of record bytes in the response.
    */
   long complete(ClientResponse response) {
     if (response.versionMismatch() != null) {
@@ -175,7 +176,7 @@ final class LeaderRequest {
     Map<TopicPartition, FetchResponseData.PartitionData> partitions =
         response.responseData(topicNames, version);
     long bytes = partitions.values().stream().mapToLong(FetchResponse::recordsSize).sum();
-    int batchBytes =
+    int largestFirstBatchBytes =
         partitions.values().stream()
             .map(LeaderRequest::records)
             .filter(buffer -> buffer.remaining() >= BatchFormat.UNCOUNTED_BYTES)
@@ -183,8 +184,8 @@ final class LeaderRequest {
             .max()
             .orElse(0);
     requests.forEach(
-        (name, request) -> {
-          FetchResponseData.PartitionData data = partitions.get(name);
+        (topicPartition, request) -> {
+          FetchResponseData.PartitionData data = partitions.get(topicPartition);
           if (data == null && response.throttleTimeMs() > 0) {
             // The request stays pending, and is sent again after the throttle time.
             request.setTimeoutCause(
@@ -196,21 +197,21 @@ final class LeaderRequest {
                     broker + " omitted the partition (" + response.error() + ")"),
                 router.nowMs());
           } else if (succeededOrHandleError(request, Errors.forCode(data.errorCode()))) {
-            request.fetchResult().complete(batches(request.value(), data, batchBytes));
+            request.fetchResult().complete(batches(request.value(), data, largestFirstBatchBytes));
           }
         });
     return bytes;
   }
 
   private static FetchedBatches batches(
-      long offset, FetchResponseData.PartitionData data, int batchBytes) {
+      long offset, FetchResponseData.PartitionData data, int largestFirstBatchBytes) {
     List<FetchedBatches.Aborted> aborted =
         data.abortedTransactions() == null
             ? List.of()
             : data.abortedTransactions().stream()
                 .map(txn -> new FetchedBatches.Aborted(txn.producerId(), txn.firstOffset()))
                 .toList();
-    return new FetchedBatches(offset, data.logStartOffset(), records(data), aborted, batchBytes);
+    return new FetchedBatches(offset, data.logStartOffset(), records(data), aborted, largestFirstBatchBytes);
   }
 
   private static ByteBuffer records(FetchResponseData.PartitionData data) {

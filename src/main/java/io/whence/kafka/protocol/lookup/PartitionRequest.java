@@ -36,8 +36,7 @@ final class PartitionRequest implements LeaderRouter.Routable {
   private KafkaFault lastFault = KafkaFault.unavailable("no broker responded in time");
 
   /**
-   * The kind of request. Newer special timestamps, such as MAX_TIMESTAMP, are sent in separate
-   * requests, because each raises the minimum ListOffsets version.
+   * The kind of request. {@code SPECIAL_TIMESTAMP} is a ListOffsets request for one of the newer sentinel timestamps, such as MAX_TIMESTAMP. It is not batched with requests for other timestamps, because each sentinel requires a newer ListOffsets version that the broker may not support.
    */
   enum Api {
     LIST_OFFSETS,
@@ -45,11 +44,11 @@ final class PartitionRequest implements LeaderRouter.Routable {
     FETCH
   }
 
-  /** Creates a request. {@code value} is the timestamp to search for or the offset to fetch. */
-  PartitionRequest(Brokers.Target target, Api api, long value, int maxBytes, long deadlineMs) {
+  /** Creates a request. {@code timestampOrOffset} is the timestamp to search for or the offset to fetch. */
+  PartitionRequest(Brokers.Target target, Api api, long timestampOrOffset, int maxBytes, long deadlineMs) {
     this.target = target;
     this.api = api;
-    this.value = value;
+    this.value = timestampOrOffset;
     this.maxBytes = maxBytes;
     this.deadlineMs = deadlineMs;
   }

@@ -38,8 +38,7 @@ public final class BootstrapProbe {
   private static final String ID = "0";
 
   /**
-   * The response size limit. It also rejects a TLS alert, whose first bytes would be read as a
-   * response size of 336 MiB.
+   * The response size limit. A TLS listener replies to a plaintext request with a TLS alert, whose first bytes look like a response size of 336 MiB. The limit rejects such a reply too.
    */
   private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
@@ -135,7 +134,7 @@ public final class BootstrapProbe {
             selector.completedReceives().iterator().next().payload(), header));
   }
 
-  /** Returns false once the connection is closed or the time is up. */
+  /** Returns false once the connection is closed or the deadline has passed. */
   private boolean poll() throws IOException {
     selector.poll(50);
     return selector.disconnected().isEmpty() && System.nanoTime() - deadlineNanos < 0;

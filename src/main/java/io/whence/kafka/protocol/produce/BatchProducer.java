@@ -31,7 +31,7 @@ public final class BatchProducer implements AutoCloseable {
   /** The default of {@code max.request.size} in Kafka's producer. */
   private static final int DEFAULT_REQUEST_BYTES = 1 << 20;
 
-  /** Approximates the heap that a pending batch needs beyond its bytes. */
+  /** The approximate heap overhead of a pending batch, in addition to its encoded size. */
   private static final int BATCH_OVERHEAD_BYTES = 512;
 
   /**

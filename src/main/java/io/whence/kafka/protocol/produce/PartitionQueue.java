@@ -81,8 +81,7 @@ final class PartitionQueue implements LeaderRouter.Routable {
   }
 
   /**
-   * Fails the batches that were queued before {@code cutoffMs}, unless a batch is in flight or was
-   * acknowledged since then.
+   * Fails the batches that were queued before {@code cutoffMs}. Does nothing if a batch is in flight, or if the broker has acknowledged a batch since {@code cutoffMs}.
    */
   void expire(long cutoffMs) {
     while (!inFlight
@@ -93,8 +92,7 @@ final class PartitionQueue implements LeaderRouter.Routable {
   }
 
   /**
-   * Adopts the session's newest producer ID if this queue has none. Returns false if the session
-   * must request a new ID with InitProducerId.
+   * Assigns the newest producer ID to this queue if the queue has none and has not used that ID before. Returns false if the caller must request a new ID with InitProducerId.
    */
   boolean ensureProducer(@Nullable Producer newest) {
     if (producer == null && newest != null && newest.id() != usedProducerId) {
@@ -158,8 +156,9 @@ final class PartitionQueue implements LeaderRouter.Routable {
       case INVALID_TIMESTAMP -> rejectRecord(ErrorReason.INVALID_TIMESTAMP, text, response);
       case INVALID_RECORD -> rejectRecord(ErrorReason.INVALID_ARGUMENT, text, response);
       case TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED -> fail(denied(error));
-      // The outcome is unknown. A leader can return even NOT_LEADER_OR_FOLLOWER after it has
-      // appended the batch, while it waits for replication.
+      // The outcome is unknown. Even NOT_LEADER_OR_FOLLOWER does not prove that the write failed:
+      // the broker may have appended the batch and then lost leadership while waiting for
+      // replication.
       default -> responseLost(unavailable, nowMs);
     }
   }

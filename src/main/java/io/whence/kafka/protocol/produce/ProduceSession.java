@@ -94,8 +94,7 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
   }
 
   /**
-   * Selects the queues for one request, up to {@code max.request.size}. A larger batch is sent
-   * alone, because it cannot be split and the broker may still accept it.
+   * Selects the queues for one request, up to {@code max.request.size}. A batch that exceeds this limit is sent alone, because it cannot be split and the broker may still accept it.
    */
   private Map<TopicPartition, PartitionQueue> selectForRequest(List<PartitionQueue> readyQueues) {
     Map<TopicPartition, PartitionQueue> selected = new HashMap<>();
@@ -167,7 +166,7 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
         response -> {
           if (response.responseBody() instanceof ProduceResponse body) {
             for (TopicProduceResponse topic : body.data().responses()) {
-              // Responses identify a topic by ID from version 13, and by name before.
+              // Produce v13 and later identify a topic by ID. Older versions use the name.
               complete(
                   topic.name().isEmpty() ? names.getOrDefault(topic.topicId(), "") : topic.name(),
                   topic,
@@ -181,8 +180,7 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
   }
 
   /**
-   * Groups the next batches by both topic name and topic ID, because all topics without an ID share
-   * the zero ID.
+   * Marks the next batch of each queue as in flight, and returns the batches grouped by topic. The grouping key includes the topic name as well as the ID, because all topics without an ID share the zero UUID.
    */
   static List<TopicProduceData> takeBatches(Map<TopicPartition, PartitionQueue> selected) {
     Map<Map.Entry<String, Uuid>, TopicProduceData> topics = new HashMap<>();
