@@ -3,8 +3,7 @@ package io.whence.record;
 import java.util.Optional;
 
 /**
- * Detects batches that were torn by a crash or corrupted on disk. Each check reads only bytes that
- * an earlier check has shown to exist. Stateless.
+ * Detects batches that were partially written before a crash or corrupted on disk. The checks are ordered so that none reads past the end of the data. Stateless.
  *
  * <p>The checks, in order: the header is complete; the length is at least that of an empty batch;
  * the batch ends within the remaining bytes; the magic is 2; the CRC matches; the last offset is
@@ -16,11 +15,11 @@ public final class BatchValidator {
   private BatchValidator() {}
 
   /**
-   * Runs all checks. The buffer must hold as much of the batch as the file does.
+   * Runs all checks. The buffer must contain the whole batch, or all of its remaining bytes if the file is truncated.
    *
    * @param remainingBytes the bytes from the start of the batch to the end of the file
    * @param previousLastOffset the last offset of the previous batch; -1 at the start of a log
-   * @return the first fault, if any
+   * @return the first failed check, or empty if the batch is valid
    */
   public static Optional<BatchFault> fault(
       RecordBatch batch, long remainingBytes, long previousLastOffset) {
@@ -41,7 +40,7 @@ public final class BatchValidator {
     return fault.isPresent() ? fault : offsetFault(batch, previousLastOffset);
   }
 
-  /** Checks the header as if the batch started a log that ends at the buffer's limit. */
+  /** Checks the header without comparing it with a previous batch. The buffer's limit is treated as the end of the file. */
   static Optional<BatchFault> headerFault(RecordBatch batch) {
     return headerFault(batch, batch.remainingBytes(), START_OF_LOG);
   }

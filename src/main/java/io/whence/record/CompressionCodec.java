@@ -46,8 +46,7 @@ public enum CompressionCodec {
   }
 
   /**
-   * Checks whether a failure was caused by the codec's native library failing to load.
-   * kafka-clients wraps every codec error, so this inspects the causes.
+   * Throws if {@code failure} occurred because the codec's native library could not be loaded. The whole cause chain is inspected, because kafka-clients wraps every codec error.
    *
    * @throws WhenceException {@code UNSUPPORTED} if the library failed to load; the batch itself may
    *     be valid

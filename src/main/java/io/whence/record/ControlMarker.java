@@ -17,7 +17,7 @@ public enum ControlMarker {
   /**
    * Reads the marker of a control batch.
    *
-   * @param cursor used for reading, then released
+   * @param cursor the cursor to read the record with; this method releases it
    * @return the marker; {@link #OTHER} if compaction removed it
    * @throws InvalidBatchException if the record or its key is malformed
    */

@@ -11,8 +11,7 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
  * Decompresses batches into a reusable array. The array never exceeds the size limit, whatever size
- * the data declares. A large array is held only while this decompressor has the {@link
- * LargeBatches} permit. Not thread-safe.
+ * the data declares. Before the array grows beyond a threshold, the decompressor must acquire the single permit of {@link LargeBatches}. It frees the array when it releases the permit. Not thread-safe.
  */
 final class Decompressor {
   private static final int INITIAL_BYTES = 64 * 1024;
@@ -20,8 +19,7 @@ final class Decompressor {
   private static final byte[] EMPTY = new byte[0];
 
   /**
-   * The array is limited to the heap size divided by this value. While it grows, both the old and
-   * the new array are in memory.
+   * The array is limited to the heap size divided by this value. This leaves space for both the old and the new array while the array is being resized.
    */
   private static final int HEAP_DIVISOR = 8;
 
@@ -47,7 +45,7 @@ final class Decompressor {
    *
    * @param maxBytes the maximum decompressed size of a valid batch
    * @param heapBytes the maximum decompressed size that fits in the heap
-   * @param largeBatches admits one large batch at a time
+   * @param largeBatches the semaphore that allows only one large batch to be decompressed at a time
    */
   Decompressor(int maxBytes, long heapBytes, LargeBatches largeBatches) {
     if (maxBytes < 0) {
@@ -65,9 +63,7 @@ final class Decompressor {
    * @param cancellation cancels the wait for the large-batch permit
    * @return a buffer whose first {@link #size} bytes are valid until the next call of any method
    * @throws InvalidBatchException if the data is invalid for the codec or exceeds the size limit
-   * @throws WhenceException {@code UNSUPPORTED} if the codec's library cannot be loaded or the
-   *     result does not fit in the heap, or an error of {@link LargeBatches#acquire}; the batch
-   *     itself may be valid
+   * @throws WhenceException if the codec's library cannot be loaded or the result does not fit in the heap ({@code UNSUPPORTED}), or if {@link LargeBatches#acquire} fails. In these cases the batch itself may be valid.
    */
   ByteBuffer decompress(CompressionCodec codec, ByteBuffer compressed, Cancellation cancellation) {
     release();

@@ -8,8 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A fair, single-permit semaphore that lets only one thread at a time decompress a large batch, so
- * that concurrent threads cannot exhaust the heap. The permit holder must not block before it calls
- * {@link #release}, which guarantees that waiting threads make progress. Thread-safe.
+ * that concurrent threads cannot exhaust the heap. To guarantee that waiting threads make progress, a thread must not block while it holds the permit. Thread-safe.
  */
 final class LargeBatches {
   /** Shared by the whole process. */
@@ -28,7 +27,7 @@ final class LargeBatches {
   }
 
   /**
-   * Waits for the permit until the caller's deadline.
+   * Acquires the permit, waiting no longer than the caller's deadline.
    *
    * @throws WhenceException {@code DEADLINE_EXCEEDED} if the deadline passes or the caller cancels;
    *     {@code DRAINING} if the thread is interrupted

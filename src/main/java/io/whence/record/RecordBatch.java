@@ -5,10 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * A reusable view of one batch in a buffer, which moves between batches without allocating. Never
- * modifies the buffer's contents, position or limit. Not thread-safe.
+ * A reusable view of one record batch in a buffer. The view can be pointed at another batch without allocating. It never modifies the buffer's contents, position or limit. Not thread-safe.
  *
- * <p>Does not validate; use {@link BatchValidator}. Reading a malformed batch returns wrong values
+ * <p>This class does not validate the batch; for that, use {@link BatchValidator}. Reading a malformed batch returns wrong values
  * or throws {@link IndexOutOfBoundsException}.
  */
 public final class RecordBatch {

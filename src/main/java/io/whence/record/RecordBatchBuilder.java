@@ -10,8 +10,7 @@ import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 /**
  * Encodes records into batches that pass Kafka's validation. Stateless.
  *
- * <p>A new batch has base offset 0 and no leader epoch. The CRC does not cover these fields, so
- * they can be set later, while the log assigns offsets.
+ * <p>A new batch has base offset 0 and no leader epoch. The CRC does not cover these fields, so they can be set later, when the log assigns offsets, without recomputing it.
  */
 public final class RecordBatchBuilder {
   private static final int NO_EPOCH = -1;
@@ -26,7 +25,7 @@ public final class RecordBatchBuilder {
    * @param records at least one record
    * @param defaultTimestampMs the timestamp for records without one, in epoch milliseconds;
    *     negative for none
-   * @return a heap buffer from position 0 to its limit
+   * @return a heap buffer that contains the batch between position 0 and its limit
    */
   public static ByteBuffer createTime(
       List<SourceRecord> records, CompressionCodec codec, long defaultTimestampMs) {
@@ -51,7 +50,7 @@ public final class RecordBatchBuilder {
    *
    * @param records at least one record
    * @param appendTimestampMs the append time in epoch milliseconds, not negative
-   * @return a heap buffer from position 0 to its limit
+   * @return a heap buffer that contains the batch between position 0 and its limit
    */
   public static ByteBuffer logAppendTime(
       List<SourceRecord> records, CompressionCodec codec, long appendTimestampMs) {
@@ -71,7 +70,7 @@ public final class RecordBatchBuilder {
   /**
    * Sets the base offset and leader epoch.
    *
-   * @param batch starts at index 0; its position and limit do not change
+   * @param batch a buffer with the batch at index 0; its position and limit are not changed
    * @param leaderEpoch -1 for none
    */
   public static void assignOffsets(ByteBuffer batch, long baseOffset, int leaderEpoch) {
@@ -104,13 +103,13 @@ public final class RecordBatchBuilder {
     for (SourceRecord record : records) {
       byte[] key = record.key();
       byte[] value = record.value();
-      int fields = (key == null ? 0 : key.length) + (value == null ? 0 : value.length);
+      int fieldBytes = (key == null ? 0 : key.length) + (value == null ? 0 : value.length);
       for (int i = 0; i < record.headers().size(); i++) {
         SourceRecord.Header header = record.headers().get(i);
         byte[] headerValue = header.value();
-        fields += 4 + header.key().length() + (headerValue == null ? 0 : headerValue.length);
+        fieldBytes += 4 + header.key().length() + (headerValue == null ? 0 : headerValue.length);
       }
-      size = Math.addExact(size, fields + 32);
+      size = Math.addExact(size, fieldBytes + 32);
     }
     return size;
   }
@@ -118,9 +117,9 @@ public final class RecordBatchBuilder {
   /**
    * Compresses records.
    *
-   * @param bytes space for the header, followed by the records
+   * @param bytes an array with space reserved for the batch header, followed by the records
    * @param size the number of bytes in use
-   * @return space for the header, followed by the compressed records
+   * @return a buffer with space reserved for the batch header, followed by the compressed records
    * @throws io.whence.model.WhenceException {@code UNSUPPORTED} if the codec's library cannot be
    *     loaded
    */

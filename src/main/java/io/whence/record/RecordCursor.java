@@ -10,9 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reusable cursor over the records of a batch. Advancing allocates only what the codec needs;
- * keys, values and headers are decoded on demand. The offsets it returns increase and fall within
- * the batch. Not thread-safe.
+ * A reusable cursor over the records of a batch. Keys, values and headers are decoded only on demand, so iterating allocates no memory except for decompression. The cursor verifies that record offsets increase and are within the batch's offset range. Not thread-safe.
  *
  * <p>Record layout:
  *
@@ -23,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * Malformed bytes cause an {@link InvalidBatchException}, after which the cursor can be reset to
- * another batch. After every reset, call {@link #release} without blocking in between, even on
- * failure: other threads may be waiting for the memory.
+ * another batch. Every {@link #reset} must be followed by {@link #release}, even after a failure. Do not block between the two calls, because only one thread at a time may decompress a large batch and other threads may be waiting.
  */
 public final class RecordCursor {
   /** The maximum decompressed size of a batch that is read from a log. */
@@ -66,12 +63,12 @@ public final class RecordCursor {
 
   /**
    * Positions the cursor before the first record of a batch. The batch's bytes must not change
-   * while the cursor is in use, but the {@code batch} view may be moved.
+   * while the cursor is in use, but the {@code batch} object may be pointed at another batch.
    *
    * @param cancellation cancels the wait for a permit to decompress a large batch
    * @throws InvalidBatchException if the header is malformed or the records do not decompress; the
    *     CRC is not verified
-   * @throws io.whence.model.WhenceException if the server cannot decompress a possibly valid batch
+   * @throws io.whence.model.WhenceException if decompression fails for a reason other than invalid data, such as insufficient heap
    */
   public void reset(RecordBatch batch, Cancellation cancellation) {
     release();

@@ -32,8 +32,7 @@ final class RecordEncoder {
   }
 
   void append(int offsetDelta, long timestampDelta, SourceRecord record) {
-    // The length prefix is a varint. Assume that it is as long as the previous record's, and move
-    // the body if it is not.
+    // The record's length prefix is a varint whose size is not known yet. Reserve as many bytes as the previous record's prefix needed, and move the record body afterwards if the size differs.
     int start = size;
     int bodyStart = start + prefixBytes;
     ensureCapacity(MAX_VARINT_BYTES + MAX_ATTRIBUTES_AND_DELTAS_BYTES);
@@ -80,12 +79,12 @@ final class RecordEncoder {
 
   private void writeUnsigned(long value) {
     ensureCapacity(10);
-    long rest = value;
-    while ((rest & ~0x7FL) != 0) {
-      bytes[size++] = (byte) ((rest & 0x7F) | 0x80);
-      rest >>>= 7;
+    long remainingBits = value;
+    while ((remainingBits & ~0x7FL) != 0) {
+      bytes[size++] = (byte) ((remainingBits & 0x7F) | 0x80);
+      remainingBits >>>= 7;
     }
-    bytes[size++] = (byte) rest;
+    bytes[size++] = (byte) remainingBits;
   }
 
   private void ensureCapacity(int count) {

@@ -3,8 +3,7 @@ package io.whence.record;
 import java.nio.ByteBuffer;
 
 /**
- * Reads record fields from a window of a buffer. Never reads outside the window or allocates more
- * than its size, whatever lengths the data declares. Not thread-safe.
+ * Reads record fields from a byte range of a buffer, called the <i>window</i>. Even if the data contains corrupt lengths, this class never reads outside the window and never allocates more bytes than the window contains. Not thread-safe.
  *
  * <p>Numbers are zig-zag varints: seven bits per byte, least significant first, with the high bit
  * set if more bytes follow and the sign in the lowest bit.
@@ -41,26 +40,26 @@ final class RecordInput {
   }
 
   int readVarint() {
-    int first = readByte();
+    int firstByte = readByte();
     // Fast path: most varints in a record are one byte long.
-    if (first >= 0) {
-      return (first >>> 1) ^ -(first & 1);
+    if (firstByte >= 0) {
+      return (firstByte >>> 1) ^ -(firstByte & 1);
     }
-    long raw = readRest(first, Integer.SIZE);
+    long raw = readRest(firstByte, Integer.SIZE);
     return (int) (raw >>> 1) ^ -(int) (raw & 1);
   }
 
   long readVarlong() {
-    int first = readByte();
-    if (first >= 0) {
-      return (first >>> 1) ^ -(long) (first & 1);
+    int firstByte = readByte();
+    if (firstByte >= 0) {
+      return (firstByte >>> 1) ^ -(long) (firstByte & 1);
     }
-    long raw = readRest(first, Long.SIZE);
+    long raw = readRest(firstByte, Long.SIZE);
     return (raw >>> 1) ^ -(raw & 1);
   }
 
-  private long readRest(int first, int bits) {
-    long raw = first & 0x7F;
+  private long readRest(int firstByte, int bits) {
+    long raw = firstByte & 0x7F;
     for (int shift = 7; shift < bits; shift += 7) {
       byte next = readByte();
       int value = next & 0x7F;

@@ -4,21 +4,21 @@ import java.nio.ByteBuffer;
 
 /**
  * Validates the lengths declared in snappy data, because the codec allocates buffers of those
- * lengths without checking them. For validated data, its allocations are bounded by the input size
+ * lengths without checking them. Once the data is validated, the codec's allocations are bounded by the input size
  * and the decompression limit. Stateless.
  *
- * <p>Two forms are in use. Java clients write frames:
+ * <p>Producers use two snappy formats. Java clients write frames with this layout:
  *
  * <pre>
  *   0  8 bytes  0x82 "SNAPPY" 0
  *   8  int32    version
- *  12  int32    oldest version that can read it
+ *  12  int32    minimum compatible version
  *  16  chunks   int32 size, then a snappy block of that size
  * </pre>
  *
- * Some other clients write one bare snappy block. A block starts with its decompressed length as an
+ * Some other clients write a single snappy block without a frame. A block starts with its decompressed length as an
  * unsigned varint. Frames may be concatenated. The codec recurses on each frame header, so
- * consecutive headers could overflow the stack. A header must therefore be followed by a chunk.
+ * consecutive headers could overflow the stack. This class therefore rejects a frame header that directly follows another frame header.
  */
 final class SnappyFrames {
   private static final long FRAME_MAGIC = 0x82_53_4E_41_50_50_59_00L;
@@ -30,7 +30,7 @@ final class SnappyFrames {
   /**
    * Checks the declared lengths.
    *
-   * @param data the bytes from position to limit; neither is moved
+   * @param data the compressed bytes, from position to limit; the position and limit are not changed
    * @param maxBytes the maximum decompressed size of a block
    * @throws InvalidBatchException if a length is impossible or exceeds the limit
    */
@@ -41,13 +41,13 @@ final class SnappyFrames {
       return;
     }
     position += HEADER_BYTES;
-    boolean afterHeader = true;
+    boolean previousWasHeader = true;
     // The codec treats fewer than four trailing bytes as the end of the stream.
     while (data.limit() - position >= Integer.BYTES) {
       int size = data.getInt(position);
-      if (size == FRAME_MAGIC_START && !afterHeader) {
+      if (size == FRAME_MAGIC_START && !previousWasHeader) {
         position += HEADER_BYTES;
-        afterHeader = true;
+        previousWasHeader = true;
         continue;
       }
       position += Integer.BYTES;
@@ -60,7 +60,7 @@ final class SnappyFrames {
       }
       checkBlock(data, position, position + size, maxBytes);
       position += size;
-      afterHeader = false;
+      previousWasHeader = false;
     }
   }
 

@@ -29,7 +29,7 @@ final class CombinedSearch implements RecordSearch {
     this.replica = replica;
   }
 
-  /** Marks a result as inexact if the broker scan that produced it stopped early. */
+  /** Wraps a result together with the <i>scan remainder</i>, which describes the offsets that a broker scan left unread because it stopped early. Without a remainder, the result is exact. */
   <T> Bounded<T> withScanRemainder(T result) {
     return new Bounded<>(result, remainder);
   }
@@ -59,9 +59,7 @@ final class CombinedSearch implements RecordSearch {
 
   @Override
   public void requireReadable(long startOffset, long endOffset, long fromMs) {
-    // An open transaction can keep the last stable offset within the unindexed prefix. No record in
-    // the replica
-    // is visible in that case.
+    // An open transaction can keep the last stable offset within the unindexed prefix. In that case, consumers cannot read any record in the replica, so the replica is not checked.
     if (replica != null && Math.min(endOffset, bounds().endOffset()) > prefixEndOffset()) {
       replica.requireReadable(Math.max(startOffset, prefixEndOffset()), endOffset, fromMs);
     }
@@ -104,20 +102,20 @@ final class CombinedSearch implements RecordSearch {
 
   @Override
   public Optional<RecordStamp> firstWithMaxTimestamp() {
-    long largestMs =
+    long maxTimestampMs =
         prefixSearch.largestTimestampMs(
             inReplica(IndexSearch::firstWithMaxTimestamp)
                 .map(RecordStamp::timestampMs)
                 .orElse(-1L));
-    return largestMs < 0 ? Optional.empty() : firstAtOrAfter(0, largestMs);
+    return maxTimestampMs < 0 ? Optional.empty() : firstAtOrAfter(0, maxTimestampMs);
   }
 
   @Override
-  public boolean hasRecords(boolean timedOnly) {
+  public boolean hasRecords(boolean timestampedOnly) {
     // Check the newest records first, because they are the cheapest to read.
-    return (replica != null && replica.hasRecords(timedOnly))
+    return (replica != null && replica.hasRecords(timestampedOnly))
         || prefixSearch
-            .lastBefore(prefixEndOffset(), timedOnly ? TimeFilter.TIMED : TimeFilter.ANY)
+            .lastBefore(prefixEndOffset(), timestampedOnly ? TimeFilter.TIMED : TimeFilter.ANY)
             .isPresent();
   }
 

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A log view that uses the local index if it covers the lookup, and otherwise fetches the unindexed
- * offsets from the partition leader. Methods may read files, and throw {@link
+ * offsets from the partition leader. The amount of data fetched is limited by the request's <i>scan budget</i>. Methods may read files, and they throw {@link
  * io.whence.remote.ResponsePending} while a broker request is in flight. Not thread-safe.
  */
 public final class CombinedView implements LogView {
@@ -49,8 +49,7 @@ public final class CombinedView implements LogView {
    * Creates a view. At least one of {@code local} and {@code remote} must be non-null.
    *
    * @param local the local snapshot, or null if the partition has no usable replica
-   * @param remote searches the offsets that {@code local} lacks; null to fail lookups that need
-   *     them
+   * @param remote the search for offsets that are missing from {@code local}; if null, lookups that need those offsets fail
    */
   public CombinedView(
       @Nullable LogSnapshot local,
@@ -69,17 +68,14 @@ public final class CombinedView implements LogView {
   }
 
   /**
-   * Returns the earliest timestamp that a lookup needed but the index did not cover, or {@link
-   * Long#MAX_VALUE} if those lookups had no timestamp. Returns empty if the index covered every
-   * lookup, or cannot be built because the Read ACL is missing.
+   * Returns the earliest target timestamp among the <i>index misses</i>, the lookups that the local index did not cover. Returns {@link Long#MAX_VALUE} if none of the misses had a target timestamp. Returns empty if there was no miss, or if no index can be built because the Read ACL is missing.
    */
   public OptionalLong missedFromMs() {
     return remote != null && remote.lacksReadAcl() ? OptionalLong.empty() : missedFromMs;
   }
 
   /**
-   * Returns whether a lookup could not be completed without an index, as with a histogram or a scan
-   * that exceeds its budget.
+   * Returns whether a lookup was left incomplete because offsets were not indexed. This happens for a histogram over unindexed offsets, and for a broker scan that exceeds the scan budget.
    */
   public boolean neededIndex() {
     return neededIndex;
@@ -224,8 +220,7 @@ public final class CombinedView implements LogView {
   }
 
   /**
-   * Returns the log's largest timestamp if it belongs to an unread record, as it usually does, and
-   * otherwise -1. This avoids scanning the unread records.
+   * Finds the largest timestamp of the unread records without scanning them. The record with the log's largest timestamp is usually unread, in which case its timestamp is returned. Otherwise, returns -1.
    */
   private long largestUnreadMs(CombinedSearch search, long from) {
     try {
@@ -245,10 +240,10 @@ public final class CombinedView implements LogView {
     return local == null ? OptionalLong.empty() : local.leaderEpochs().endOf(leaderEpoch);
   }
 
-  private <T> T lookup(Function<LogSnapshot, T> indexed, Function<CombinedSearch, T> combined) {
+  private <T> T lookup(Function<LogSnapshot, T> localLookup, Function<CombinedSearch, T> combinedLookup) {
     if (local != null) {
       try {
-        return indexed.apply(local);
+        return localLookup.apply(local);
       } catch (WhenceException e) {
         if (remote == null || e.reason() != ErrorReason.NOT_FOLLOWED) {
           throw e;
@@ -257,7 +252,7 @@ public final class CombinedView implements LogView {
     }
     recordIndexMiss(Long.MAX_VALUE);
     try {
-      return combined.apply(
+      return combinedLookup.apply(
           new CombinedSearch(
               remote(), local == null ? null : new IndexSearch(local, isolation, cancellation)));
     } catch (WhenceException e) {

@@ -13,8 +13,7 @@ import io.whence.model.TimeWindow;
 import java.util.Optional;
 
 /**
- * Searches one log snapshot. The log is read in <i>blocks</i> of about 4 KiB, and an index with a
- * summary of each block is used to skip those that cannot match. Not thread-safe.
+ * Searches one log snapshot. The log is read in <i>blocks</i> of about 4 KiB, and an index stores a summary of each block so that blocks without a match can be skipped. A record is <i>visible</i> if a consumer at the requested isolation level can read it. Not thread-safe.
  */
 final class IndexSearch implements RecordSearch {
   private final LogSnapshot log;
@@ -78,8 +77,7 @@ final class IndexSearch implements RecordSearch {
     if (log.unreplicatedPrefix() != null) {
       return false;
     }
-    // Try to decide from block summaries. Check two blocks, because the log start may fall within
-    // the first.
+    // Avoid reading records if a block summary already shows an earlier visible record. Check two blocks, because the first block may be partly below the log start offset.
     boolean hasBlock = blocks.moveToStart();
     for (int blocksChecked = 0;
         hasBlock && blocksChecked < 2 && blocks.endOffset() <= offset;
@@ -122,8 +120,7 @@ final class IndexSearch implements RecordSearch {
   }
 
   /**
-   * Visits the visible records of a range. A block is read only if the visitor cannot use its
-   * summary.
+   * Visits the visible records of a range. A block is read only if its summary is not sufficient for the visitor.
    */
   void visit(OffsetRange range, RangeVisitor visitor) {
     RecordVisitor inRange =
@@ -172,15 +169,15 @@ final class IndexSearch implements RecordSearch {
 
   @Override
   public Optional<RecordStamp> firstWithMaxTimestamp() {
-    long floorMs = Math.max(maxTimestampOfVisibleBlocks(), 0) - 1;
+    long thresholdMs = Math.max(maxTimestampOfVisibleBlocks(), 0) - 1;
     Optional<RecordStamp> best = Optional.empty();
     boolean hasBlock = blocks.moveToStart();
-    while (hasBlock && blocks.seekForward(floorMs)) {
-      if (blocks.maxMs() > floorMs) {
-        MaximumFinder finder = new MaximumFinder(floorMs);
+    while (hasBlock && blocks.seekForward(thresholdMs)) {
+      if (blocks.maxMs() > thresholdMs) {
+        MaximumFinder finder = new MaximumFinder(thresholdMs);
         blocks.readRecords(finder);
         best = finder.found().isPresent() ? finder.found() : best;
-        floorMs = finder.floorMs();
+        thresholdMs = finder.floorMs();
       }
       hasBlock = blocks.moveToNext();
     }
@@ -188,14 +185,14 @@ final class IndexSearch implements RecordSearch {
   }
 
   @Override
-  public boolean hasRecords(boolean timedOnly) {
+  public boolean hasRecords(boolean timestampedOnly) {
     for (boolean hasBlock = blocks.moveToStart(); hasBlock; hasBlock = blocks.moveToNext()) {
-      int count = timedOnly ? blocks.timestampedRecordCount() : blocks.recordCount();
+      int count = timestampedOnly ? blocks.timestampedRecordCount() : blocks.recordCount();
       if (count > 0 && blocks.isWhollyVisible()) {
         return true;
       }
     }
-    return timedOnly
+    return timestampedOnly
         ? firstAtOrAfter(bounds.logStartOffset(), 0).isPresent()
         : firstFrom(bounds.logStartOffset()).isPresent();
   }
@@ -223,14 +220,14 @@ final class IndexSearch implements RecordSearch {
    * none.
    */
   private long maxTimestampOfVisibleBlocks() {
-    long largest = -1;
+    long maxTimestampMs = -1;
     boolean hasBlock = blocks.moveToStart();
-    while (hasBlock && largest < Long.MAX_VALUE && blocks.seekForward(largest + 1)) {
+    while (hasBlock && maxTimestampMs < Long.MAX_VALUE && blocks.seekForward(maxTimestampMs + 1)) {
       if (blocks.isWhollyVisible()) {
-        largest = blocks.maxMs();
+        maxTimestampMs = blocks.maxMs();
       }
       hasBlock = blocks.moveToNext();
     }
-    return largest;
+    return maxTimestampMs;
   }
 }

@@ -20,14 +20,12 @@ import io.whence.model.WindowResolution;
 import io.whence.timeline.RecordTally;
 
 /**
- * Resolves lookups against one log snapshot. Every result equals that of a brute-force scan of the
- * visible records (invariant I5 in docs/ARCHITECTURE.md). If such a result cannot be produced, the
+ * Resolves lookups against one log snapshot. Every result is exact: it equals the result of scanning all <i>visible</i> records, which are the records that a consumer at the requested isolation level can read. If an exact result cannot be produced, the
  * lookup fails with {@code DAMAGED_LOG}, {@code STORAGE_ERROR} or, on cancellation, {@code
  * DEADLINE_EXCEEDED}.
  *
  * <p>All methods except {@link #resolveFromMemory} may read files and must not run on an event
- * loop. Apart from {@link #resolveFromLog} and {@link #surveyTimestamps}, they read only the
- * segments whose <i>timeline</i> (the segment's exact time index) is not fully in memory.
+ * loop. Most methods read a segment file only if the segment's <i>timeline</i> (its exact time index) is not fully in memory. The exceptions are {@link #resolveFromLog} and {@link #surveyTimestamps}, which do not use timelines.
  * Thread-safe.
  */
 public final class LogResolver implements PartitionResolver {
@@ -106,8 +104,7 @@ public final class LogResolver implements PartitionResolver {
 
   /**
    * Finds future, missing and out-of-order timestamps among the local records at READ_UNCOMMITTED.
-   * Only the blocks that contain such timestamps are read. A timestamp after {@code nowMs} is in
-   * the future.
+   * Only the parts of the log that contain such timestamps are read. A timestamp counts as a future timestamp if it is after {@code nowMs}.
    */
   public TimestampSurvey surveyTimestamps(LogSnapshot log, long nowMs, Cancellation cancellation) {
     IndexSearch search = new IndexSearch(log, IsolationLevel.READ_UNCOMMITTED, cancellation);
@@ -120,8 +117,7 @@ public final class LogResolver implements PartitionResolver {
   }
 
   /**
-   * Counts the local records per bucket. If older offsets are not indexed, the buckets that they
-   * may affect are marked as incomplete, and the lookup does not fail.
+   * Counts the local records per bucket. If older offsets are not indexed, the lookup still succeeds, and the buckets that may contain unindexed records are marked as incomplete.
    */
   public Histogram histogram(
       LogSnapshot log, TimeBuckets buckets, IsolationLevel isolation, Cancellation cancellation) {

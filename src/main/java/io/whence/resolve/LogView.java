@@ -18,7 +18,9 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request's view of a partition at one isolation level. A method throws {@link
+ * One request's view of a partition at one isolation level. A record is <i>visible</i> if a consumer at that isolation level can read it. The <i>scan budget</i> limits how much data the request may fetch from brokers for offsets that are not indexed locally.
+ *
+ * <p>A method throws {@link
  * io.whence.remote.ResponsePending} if it must wait for a broker or another Whence node. Methods
  * may read files. Not thread-safe.
  */
@@ -43,27 +45,26 @@ public interface LogView {
   OffsetResolution offset(PartitionResolver resolver, long offset);
 
   /**
-   * Counts indexed records per bucket. The leader is contacted only to get the log bounds if there
-   * is no local replica.
+   * Counts indexed records per bucket. No records are fetched from the leader. If there is no local replica, only the log bounds are requested from the leader.
    */
   Histogram histogram(TimeBuckets buckets);
 
   /** Returns the first visible record at or after an offset. */
   Optional<RecordStamp> recordAt(long offset);
 
-  /** Counts the visible records of {@code [from, to)}. Empty if that exceeds the scan budget. */
+  /** Counts the visible records of {@code [from, to)}. Returns empty if counting would exceed the scan budget. */
   OptionalLong count(long from, long to);
 
-  /** Summarizes the timestamps of {@code [from, to)}. Fails if that exceeds the scan budget. */
+  /** Summarizes the timestamps of {@code [from, to)}. Throws if reading the records would exceed the scan budget. */
   RecordTimes times(long from, long to);
 
   /**
-   * Summarizes the records at or after an offset. The count is omitted if it would exceed the scan
+   * Summarizes the records that a consumer positioned at offset {@code from} has not read yet. The count is omitted if it would exceed the scan
    * budget.
    */
   UnreadRecords unread(long from);
 
-  /** Like {@link #unread(long)}, with a cache for a view that fetches from the brokers. */
+  /** Like {@link #unread(long)}, but uses the given cache if the records must be fetched from brokers. */
   default UnreadRecords unread(long from, UnreadCache.@Nullable View cache) {
     return unread(from);
   }

@@ -9,23 +9,22 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the first record with the largest timestamp in a block, provided that this timestamp is
- * above a given floor.
+ * Finds the first record with the largest timestamp among the visited records. Records whose timestamp does not exceed an initial threshold are ignored.
  */
 final class MaximumFinder implements RecordVisitor {
   private long floorMs;
   private @Nullable RecordStamp found;
 
-  /** Considers only timestamps above {@code floorMs}. */
-  MaximumFinder(long floorMs) {
-    this.floorMs = floorMs;
+  /** Creates a finder that considers only timestamps above {@code initialThresholdMs}. */
+  MaximumFinder(long initialThresholdMs) {
+    this.floorMs = initialThresholdMs;
   }
 
   Optional<RecordStamp> found() {
     return Optional.ofNullable(found);
   }
 
-  /** Returns the largest timestamp found, or the initial floor if no timestamp exceeded it. */
+  /** Returns the largest timestamp found, or the initial threshold if no timestamp exceeded it. */
   long floorMs() {
     return floorMs;
   }

@@ -12,8 +12,7 @@ import io.whence.timeline.TimelineHit;
 
 /**
  * Resolves a {@link Position} to an offset using only <i>timelines</i>, the in-memory time indexes
- * of segments. It allocates nothing and returns the same results as {@link PositionResolver}. Not
- * thread-safe.
+ * of segments. It allocates nothing and returns the same results as {@link PositionResolver}. The lookup methods store their outcome in a {@link PositionResult}, and return false if they need a timeline that is not loaded. Not thread-safe.
  */
 final class MemoryResolver {
   private final TimelineHit hit = new TimelineHit();
@@ -74,14 +73,13 @@ final class MemoryResolver {
   }
 
   /**
-   * Sets the {@code startCut} flag if the match is the first remaining record. The flag tells the
-   * client that a deleted record might have matched too. Returns false if a required timeline is
+   * Marks the result as affected by deletion if the match is the first remaining record in the log, because an earlier, deleted record might have matched too. Returns false if a required timeline is
    * not loaded.
    */
   private boolean setStartCutIfFirst(TimelineSearch search, PositionResult result) {
-    Result first = search.first(scratch);
-    result.setStartCut(first == Result.FOUND && scratch.offset() == result.offset());
-    return first != Result.NOT_LOADED;
+    Result firstRecordSearch = search.first(scratch);
+    result.setStartCut(firstRecordSearch == Result.FOUND && scratch.offset() == result.offset());
+    return firstRecordSearch != Result.NOT_LOADED;
   }
 
   private boolean atOrBefore(
@@ -105,7 +103,7 @@ final class MemoryResolver {
     return true;
   }
 
-  /** Finds the <i>boundary</i>: the lowest offset from which no record is older than the target. */
+  /** Finds the <i>boundary</i>: the lowest offset such that no record at or after it has a timestamp before the target. */
   private boolean allAfter(
       LogSnapshot log,
       TimelineSearch search,
@@ -113,27 +111,26 @@ final class MemoryResolver {
       IsolationLevel isolation,
       PositionResult result) {
     // No timestamp is below Long.MIN_VALUE, and subtracting one would overflow.
-    Result before =
+    Result earlierRecordSearch =
         targetMs == Long.MIN_VALUE ? Result.NONE : search.lastAtOrBefore(targetMs - 1, hit, next);
-    if (before == Result.NOT_LOADED) {
+    if (earlierRecordSearch == Result.NOT_LOADED) {
       return false;
     }
-    boolean hasEarlierRecord = before == Result.FOUND;
+    boolean hasEarlierRecord = earlierRecordSearch == Result.FOUND;
     long boundary = hasEarlierRecord ? hit.offset() + 1 : result.logStartOffset();
     requireReadable(log, boundary, result.endOffset(), isolation);
     result.setBoundaryOffset(boundary);
     result.setStartCut(hasDeletedRecords(result) && boundary == result.logStartOffset());
-    Result following = hasEarlierRecord ? search.next(hit, next) : search.first(next);
-    if (following == Result.NOT_LOADED) {
+    Result nextRecordSearch = hasEarlierRecord ? search.next(hit, next) : search.first(next);
+    if (nextRecordSearch == Result.NOT_LOADED) {
       return false;
     }
-    // Check whether any record at or after the boundary has a timestamp, by finding the last record
-    // that has one.
-    Result lastTimed = search.lastAtOrBefore(Long.MAX_VALUE, hit, scratch);
-    if (lastTimed == Result.NOT_LOADED) {
+    // Find the last timestamped record, to check whether any record at or after the boundary has a timestamp.
+    Result lastTimestampedSearch = search.lastAtOrBefore(Long.MAX_VALUE, hit, scratch);
+    if (lastTimestampedSearch == Result.NOT_LOADED) {
       return false;
     }
-    if (lastTimed == Result.FOUND && hit.offset() >= boundary) {
+    if (lastTimestampedSearch == Result.FOUND && hit.offset() >= boundary) {
       result.found(boundary);
       setRecord(next, result);
       return true;
@@ -147,17 +144,17 @@ final class MemoryResolver {
 
   private boolean earliest(
       LogSnapshot log, TimelineSearch search, IsolationLevel isolation, PositionResult result) {
-    Result first = search.first(hit);
+    Result firstRecordSearch = search.first(hit);
     result.found(result.logStartOffset());
-    // Corruption cannot change the log start, but it may hide the first record.
+    // The log start offset is always known. Return the first record only if no corrupt or unindexed range precedes it.
     boolean firstRecordKnown =
-        first == Result.FOUND
+        firstRecordSearch == Result.FOUND
             && (log.isCompleteAndIntact(isolation)
                 || log.isReadable(result.logStartOffset(), hit.offset(), isolation));
     if (firstRecordKnown) {
       setRecord(hit, result);
     }
-    return first != Result.NOT_LOADED;
+    return firstRecordSearch != Result.NOT_LOADED;
   }
 
   private boolean maxTimestamp(
@@ -177,8 +174,7 @@ final class MemoryResolver {
   }
 
   /**
-   * Sets the outcome when no record is at or after the target. The outcome then depends on the
-   * earlier records.
+   * Sets the outcome when no record is at or after the target. The outcome is AFTER_END if any record has a timestamp, and NO_TIMESTAMP or EMPTY otherwise.
    */
   private boolean noMatchAfter(
       LogSnapshot log, TimelineSearch search, IsolationLevel isolation, PositionResult result) {
@@ -191,15 +187,15 @@ final class MemoryResolver {
   private boolean noMatch(
       TimelineSearch search,
       Outcome outcomeIfTimestamped,
-      boolean startCutIfTimestamped,
+      boolean affectedByDeletionIfTimestamped,
       PositionResult result) {
-    Result timed = search.anyRecord(true, scratch);
-    if (timed == Result.NOT_LOADED) {
+    Result timestampedSearch = search.anyRecord(true, scratch);
+    if (timestampedSearch == Result.NOT_LOADED) {
       return false;
     }
-    if (timed == Result.FOUND) {
+    if (timestampedSearch == Result.FOUND) {
       result.notFound(outcomeIfTimestamped);
-      result.setStartCut(startCutIfTimestamped);
+      result.setStartCut(affectedByDeletionIfTimestamped);
       return true;
     }
     result.setStartCut(hasDeletedRecords(result));

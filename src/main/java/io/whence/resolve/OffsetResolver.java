@@ -14,8 +14,7 @@ final class OffsetResolver {
   }
 
   OffsetResolution resolve(long offset) {
-    // startCut tells the client that the requested offset has already been deleted.
-    boolean startCut = offset < search.bounds().logStartOffset();
+    boolean offsetWasDeleted = offset < search.bounds().logStartOffset();
     Optional<RecordStamp> hit = search.firstFrom(offset);
     search.requireReadable(
         offset, hit.map(RecordStamp::offset).orElse(search.bounds().endOffset()));
@@ -25,7 +24,7 @@ final class OffsetResolver {
         search.requireAllReadable();
       }
       Outcome outcome = hasRecords ? Outcome.AFTER_END : Outcome.EMPTY;
-      return new OffsetResolution(outcome, false, null, search.bounds(), startCut, search.origin());
+      return new OffsetResolution(outcome, false, null, search.bounds(), offsetWasDeleted, search.origin());
     }
     RecordStamp record = hit.get();
     return new OffsetResolution(
@@ -33,7 +32,7 @@ final class OffsetResolver {
         record.offset() == offset,
         record,
         search.bounds(),
-        startCut,
+        offsetWasDeleted,
         search.origin());
   }
 }

@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves a {@link Position} to an offset with a {@link RecordSearch}. Each instance serves one
- * lookup. A result's {@code startCut} flag is set if the result might differ had earlier records
- * not been deleted.
+ * lookup. A result is flagged as <i>affected by deletion</i> if records that were deleted from the start of the log could have changed it.
  */
 final class PositionResolver {
   private final RecordSearch search;
@@ -60,24 +59,24 @@ final class PositionResolver {
         .orElseGet(() -> noMatch(Outcome.BEFORE_START, hasDeletedRecords()));
   }
 
-  /** Finds the <i>boundary</i>: the lowest offset from which no record is older than the target. */
+  /** Finds the <i>boundary</i>: the lowest offset such that no record at or after it has a timestamp before the target. */
   private Resolution allAfter(long targetMs) {
     // No timestamp is below Long.MIN_VALUE, and subtracting one would overflow.
     Optional<RecordStamp> lastBefore =
         targetMs == Long.MIN_VALUE ? Optional.empty() : search.lastAtOrBefore(targetMs - 1);
     long boundary = lastBefore.map(record -> record.offset() + 1).orElse(logStartOffset);
     search.requireReadable(boundary, endOffset);
-    boolean startCut = hasDeletedRecords() && boundary == logStartOffset;
+    boolean affectedByDeletion = hasDeletedRecords() && boundary == logStartOffset;
     if (search.firstAtOrAfter(boundary, 0).isPresent()) {
       RecordStamp record = search.firstFrom(boundary).orElse(null);
-      return found(boundary, record, boundary, startCut);
+      return found(boundary, record, boundary, affectedByDeletion);
     }
     Outcome outcome = lastBefore.isPresent() ? Outcome.AFTER_END : emptyOr(Outcome.NO_TIMESTAMP);
-    return new Resolution(outcome, 0, null, boundary, search.bounds(), startCut, search.origin());
+    return new Resolution(outcome, 0, null, boundary, search.bounds(), affectedByDeletion, search.origin());
   }
 
   private Resolution earliest() {
-    // Corruption cannot change the log start, but it may hide the first record.
+    // The log start offset is always known. Return the first record only if no corrupt or unindexed range precedes it.
     Optional<RecordStamp> first =
         search
             .firstFrom(logStartOffset)
@@ -103,16 +102,16 @@ final class PositionResolver {
   }
 
   private Resolution found(
-      long offset, @Nullable RecordStamp record, long boundaryOffset, boolean startCut) {
+      long offset, @Nullable RecordStamp record, long boundaryOffset, boolean affectedByDeletion) {
     return new Resolution(
-        Outcome.FOUND, offset, record, boundaryOffset, search.bounds(), startCut, search.origin());
+        Outcome.FOUND, offset, record, boundaryOffset, search.bounds(), affectedByDeletion, search.origin());
   }
 
-  private Resolution noMatch(Outcome outcomeIfTimestamped, boolean startCutIfTimestamped) {
+  private Resolution noMatch(Outcome outcomeIfTimestamped, boolean affectedByDeletionIfTimestamped) {
     boolean hasTimestamps = search.hasRecords(true);
     Outcome outcome = hasTimestamps ? outcomeIfTimestamped : emptyOr(Outcome.NO_TIMESTAMP);
-    boolean startCut = hasTimestamps ? startCutIfTimestamped : hasDeletedRecords();
-    return new Resolution(outcome, 0, null, 0, search.bounds(), startCut, search.origin());
+    boolean affectedByDeletion = hasTimestamps ? affectedByDeletionIfTimestamped : hasDeletedRecords();
+    return new Resolution(outcome, 0, null, 0, search.bounds(), affectedByDeletion, search.origin());
   }
 
   private Outcome emptyOr(Outcome outcomeIfNotEmpty) {

@@ -11,7 +11,7 @@ import io.whence.model.TimestampType;
 
 /** A reusable lookup result, so that in-memory lookups allocate nothing. Not thread-safe. */
 public final class PositionResult {
-  /** Stored here because, like this result, it is reused and confined to one thread. */
+  /** The resolver is stored in the result because both objects are reused and confined to the same thread. */
   private final MemoryResolver resolver = new MemoryResolver();
 
   private Outcome outcome = Outcome.EMPTY;
@@ -31,7 +31,7 @@ public final class PositionResult {
     return resolver;
   }
 
-  /** Resets this result to the bounds of a log, with no record. */
+  /** Clears this result for a new lookup, and stores the log's start and end offsets. */
   void begin(LogSnapshot log, IsolationLevel isolation) {
     logStartOffset = log.logStartOffset();
     endOffset = log.endOffset(isolation);
@@ -73,10 +73,10 @@ public final class PositionResult {
         origin);
   }
 
-  void setRecord(long newOffset, long newMs, TimestampType newType, int newEpoch) {
+  void setRecord(long newOffset, long newTimestampMs, TimestampType newType, int newEpoch) {
     hasRecord = true;
     recordOffset = newOffset;
-    recordMs = newMs;
+    recordMs = newTimestampMs;
     timestampType = newType;
     leaderEpoch = newEpoch;
   }
@@ -94,8 +94,8 @@ public final class PositionResult {
     boundaryOffset = newBoundaryOffset;
   }
 
-  void setStartCut(boolean newStartCut) {
-    startCut = newStartCut;
+  void setStartCut(boolean affected) {
+    startCut = affected;
   }
 
   public Outcome outcome() {
@@ -108,8 +108,7 @@ public final class PositionResult {
   }
 
   /**
-   * For a {@link Position.AllAfter} lookup, returns the lowest offset from which no record is older
-   * than the target. Returns 0 for other positions.
+   * For a {@link Position.AllAfter} lookup, returns the lowest offset such that no record at or after it has a timestamp before the target. Returns 0 for other positions.
    */
   public long boundaryOffset() {
     return boundaryOffset;
@@ -120,12 +119,12 @@ public final class PositionResult {
     return logStartOffset;
   }
 
-  /** Returns the end of the visible offsets, exclusive. */
+  /** Returns the exclusive end offset for the lookup's isolation level. */
   public long endOffset() {
     return endOffset;
   }
 
-  /** Returns whether deleted records could have changed the result. */
+  /** Returns whether records deleted from the start of the log could have changed the result. */
   public boolean isStartCut() {
     return startCut;
   }
@@ -134,7 +133,7 @@ public final class PositionResult {
     return origin;
   }
 
-  /** Returns whether the result has a record. Otherwise, the methods below are undefined. */
+  /** Returns whether the result has a record. If it has none, the record's offset, timestamp, timestamp type and leader epoch are undefined. */
   public boolean hasRecord() {
     return hasRecord;
   }

@@ -4,23 +4,20 @@ import io.whence.log.BlockCursor;
 import io.whence.timeline.SegmentTimeline;
 
 /**
- * A {@link RangeVisitor} that can also process a whole segment without reading its blocks, from
- * either the segment's summary or its <i>timeline</i> (its exact in-memory time index).
+ * A {@link RangeVisitor} that can also process a whole segment without reading the log. It uses either the segment's summary (record counts and timestamp range) or the segment's <i>timeline</i> (its exact in-memory time index).
  */
 interface RangeCounter extends RangeVisitor {
   /**
-   * Visits the summary of a block or segment whose records are all visible and in the range.
+   * Visits the summary of a segment or a block (about 4 KiB of the log). This method is called only if all the summarized records are in the range and readable by consumers.
    *
-   * @param timed the number of records with a timestamp; if it is 0, {@code minMs} and {@code
+   * @param timestampedCount the number of records with a timestamp; if it is 0, {@code minMs} and {@code
    *     maxMs} are undefined
-   * @return whether the summary was sufficient; otherwise the same records are visited again in
-   *     more detail
+   * @return true if the summary was sufficient; false to have the same records visited through the timeline, block by block, or individually
    */
-  boolean visitSummary(long records, long timed, long minMs, long maxMs);
+  boolean visitSummary(long recordCount, long timestampedCount, long minMs, long maxMs);
 
   /**
-   * Visits the records in {@code [startOffset, endOffset)} of a timeline that covers its whole
-   * segment.
+   * Visits the records in {@code [startOffset, endOffset)} using the segment's timeline, which must be complete.
    */
   void visitTimeline(SegmentTimeline timeline, long startOffset, long endOffset);
 

@@ -8,8 +8,7 @@ import io.whence.model.TimeWindow;
 import java.util.Optional;
 
 /**
- * The primitive searches over visible records that window and offset lookups use. The searches skip
- * unreadable ranges, so the caller must call {@link #requireReadable} for the offsets that its
+ * The basic search operations used by time window and offset lookups. They consider only <i>visible</i> records, which a consumer at the requested isolation level can read. The searches silently skip corrupt or unindexed ranges, so the caller must call {@link #requireReadable} for the offsets that its
  * result depends on. Each instance serves one lookup.
  */
 interface RangeSearch {
@@ -40,21 +39,19 @@ interface RangeSearch {
   /** Returns whether any record has a timestamp at or after the given non-negative timestamp. */
   boolean hasRecordAtOrAfter(long timestampMs);
 
-  boolean hasRecords(boolean timedOnly);
+  boolean hasRecords(boolean timestampedOnly);
 
   Optional<RecordStamp> firstIn(TimeWindow window);
 
   Optional<RecordStamp> lastIn(TimeWindow window);
 
   /**
-   * Counts the records in {@code range}, which must extend from the window's first record through
-   * its last.
+   * Counts the records in {@code range}, and how many of them have a timestamp outside the window. The range must start at the window's first record and end just after its last record.
    */
   WindowCounter count(OffsetRange range, TimeWindow window);
 
   /**
-   * Returns whether any record has a timestamp before the window. The window must contain no
-   * records.
+   * Returns whether any record has a timestamp before the window. Call this method only for a window that contains no records.
    */
   boolean hasRecordBefore(TimeWindow window);
 }

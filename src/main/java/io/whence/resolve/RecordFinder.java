@@ -9,7 +9,7 @@ import io.whence.record.RecordCursor;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the first or the last record of a block that meets a condition. Not thread-safe. */
+/** Finds the first or the last record that meets a condition within one block (about 4 KiB) of the log. Not thread-safe. */
 final class RecordFinder implements RecordVisitor {
   /** A condition on a record. */
   @FunctionalInterface

@@ -4,10 +4,11 @@ import io.whence.model.RecordStamp;
 import java.util.Optional;
 
 /**
- * Extends {@link RangeSearch} with the searches that position lookups need. Each instance serves
+ * Extends {@link RangeSearch} with the timestamp searches that are needed to resolve a {@link io.whence.model.Position}. Each instance serves
  * one lookup.
  */
 interface RecordSearch extends RangeSearch {
+  /** Returns whether {@code [startOffset, endOffset)} has no corrupt or unindexed part. */
   boolean isReadable(long startOffset, long endOffset);
 
   /**

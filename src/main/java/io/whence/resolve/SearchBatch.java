@@ -8,9 +8,7 @@ import io.whence.timeline.TimelineHit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the same {@link Position} in several logs at once. Interleaving the searches lets their
- * CPU cache misses overlap. It covers only the common case: the outcome is FOUND, the result comes
- * from memory, and no deleted, corrupt or unindexed record could change it. {@link MemoryResolver}
+ * Resolves the same {@link Position} in several logs together. The searches are interleaved so that the CPU can wait for their cache misses in parallel. This class handles only the common case, where the match is found in memory and deleted, corrupt or unindexed records cannot affect the result. {@link MemoryResolver}
  * handles all other cases. Not thread-safe.
  */
 public final class SearchBatch {
@@ -22,7 +20,7 @@ public final class SearchBatch {
   private final TimelineBatch records = new TimelineBatch();
   private final TimelineHit scratch = new TimelineHit();
 
-  /** Returns whether a batch can resolve a position. */
+  /** Returns whether this class can resolve the given position. */
   public static boolean supports(Position position) {
     return position instanceof Position.AtOrAfter
         || position instanceof Position.Latest
@@ -47,17 +45,16 @@ public final class SearchBatch {
   }
 
   /**
-   * Resolves a position in the first {@code count} logs, and returns a bit mask of the resolved
-   * indexes.
+   * Resolves a position in the first {@code count} logs, and returns a bit mask in which bit {@code i} is set if log {@code i} was resolved.
    */
   long resolve(int count, Position position, IsolationLevel isolation) {
-    long present = 0;
+    long nonNullLogMask = 0;
     for (int i = 0; i < count; i++) {
       LogSnapshot log = logs[i];
       if (log != null) {
         logStartOffsets[i] = log.logStartOffset();
         endOffsets[i] = log.endOffset(isolation);
-        present |= 1L << i;
+        nonNullLogMask |= 1L << i;
       }
     }
     if (position instanceof Position.AtOrAfter after) {
@@ -65,7 +62,7 @@ public final class SearchBatch {
     }
     return position instanceof Position.AtOrBefore before
         ? atOrBefore(count, before.targetTimestampMs(), isolation)
-        : present;
+        : nonNullLogMask;
   }
 
   private long atOrAfter(int count, long targetMs, IsolationLevel isolation) {
@@ -73,15 +70,14 @@ public final class SearchBatch {
       LogSnapshot log = logs[i];
       records.set(i, log == null ? null : log.firstTimeline(targetMs, isolation, scratch));
     }
-    long found = records.firstAtOrAfter(count, targetMs);
+    long resolvedMask = records.firstAtOrAfter(count, targetMs);
     for (int i = 0; i < count; i++) {
-      // Leave a match on the first remaining record unresolved, because its result may have to
-      // report that a deleted record could have matched too (start_cut).
+      // If the match may be the first remaining record of the log, a deleted record could have matched too. Leave that log to MemoryResolver, which reports this in its result.
       if (logStartOffsets[i] > 0 && !records.hasPredecessor(i)) {
-        found &= ~(1L << i);
+        resolvedMask &= ~(1L << i);
       }
     }
-    return found;
+    return resolvedMask;
   }
 
   private long atOrBefore(int count, long targetMs, IsolationLevel isolation) {
@@ -92,7 +88,7 @@ public final class SearchBatch {
     return records.lastAtOrBefore(count, targetMs);
   }
 
-  /** Returns the log start offsets. In all result arrays, only the resolved indexes are defined. */
+  /** Returns the log start offsets. In all result arrays, only the elements for resolved logs are valid. */
   public long[] logStartOffsets() {
     return logStartOffsets;
   }

@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches a snapshot segment by segment. Where possible, it uses a segment's summary or its
+ * Searches a snapshot segment by segment. Where possible, it uses a segment's summary (record counts and timestamp range) or its
  * <i>timeline</i> (its exact time index). Both are in memory, so they need no file access and no
  * lock. The other segments are searched with an {@link IndexSearch}. Not thread-safe.
  */
@@ -142,7 +142,7 @@ final class SegmentSearch implements RangeSearch {
     return counter;
   }
 
-  /** Visits the visible records of a range within the bounds. */
+  /** Visits the records of an offset range that a consumer can read. The range must be within the log bounds. */
   void visit(long startOffset, long endOffset, RangeCounter counter) {
     for (int segment = timelines.segmentOf(startOffset);
         segment < timelines.segmentCount();
@@ -150,10 +150,10 @@ final class SegmentSearch implements RangeSearch {
       if (timelines.baseOffset(segment) >= endOffset) {
         return;
       }
-      boolean covered =
+      boolean segmentWithinRange =
           timelines.baseOffset(segment) >= startOffset
               && timelines.nextOffset(segment) <= endOffset;
-      if (covered && visitSummary(timelines.timestamps(segment), counter)) {
+      if (segmentWithinRange && visitSummary(timelines.timestamps(segment), counter)) {
         continue;
       }
       SegmentTimeline timeline = timelines.completeTimeline(segment);
@@ -165,7 +165,7 @@ final class SegmentSearch implements RangeSearch {
     }
   }
 
-  /** Visits the local segments that may have records in a window, and any between them. */
+  /** Visits the local segments from the first to the last segment that may contain records in the time window. */
   void visit(TimeWindow window, RangeCounter counter) {
     int first = timelines.firstSegmentAtOrAfter(window.fromMs());
     int last = timelines.lastSegmentAtOrBefore(window.toMs() - 1);
@@ -193,10 +193,10 @@ final class SegmentSearch implements RangeSearch {
   }
 
   @Override
-  public boolean hasRecords(boolean timedOnly) {
-    Result result = timelines.anyRecord(timedOnly, hit);
+  public boolean hasRecords(boolean timestampedOnly) {
+    Result result = timelines.anyRecord(timestampedOnly, hit);
     return result == Result.NOT_LOADED
-        ? indexSearch(bounds).hasRecords(timedOnly)
+        ? indexSearch(bounds).hasRecords(timestampedOnly)
         : result == Result.FOUND;
   }
 
@@ -216,8 +216,8 @@ final class SegmentSearch implements RangeSearch {
         : result == Result.FOUND;
   }
 
-  private Optional<RecordStamp> found(boolean isHit) {
-    return isHit ? Optional.of(stamp(hit)) : Optional.empty();
+  private Optional<RecordStamp> found(boolean found) {
+    return found ? Optional.of(stamp(hit)) : Optional.empty();
   }
 
   private boolean overlaps(int segment, TimeWindow window) {
@@ -235,10 +235,10 @@ final class SegmentSearch implements RangeSearch {
     return indexSearch(boundsOf(segment));
   }
 
-  private IndexSearch indexSearch(LogBounds part) {
-    if (lastIndexSearch == null || !lastIndexSearch.bounds().equals(part)) {
+  private IndexSearch indexSearch(LogBounds searchBounds) {
+    if (lastIndexSearch == null || !lastIndexSearch.bounds().equals(searchBounds)) {
       earlierOrigin = origin();
-      lastIndexSearch = new IndexSearch(log, part, isolation, cancellation);
+      lastIndexSearch = new IndexSearch(log, searchBounds, isolation, cancellation);
     }
     return lastIndexSearch;
   }

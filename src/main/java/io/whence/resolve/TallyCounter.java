@@ -5,11 +5,11 @@ import io.whence.record.RecordCursor;
 import io.whence.timeline.RecordTally;
 import io.whence.timeline.SegmentTimeline;
 
-/** Adds the visible records of a range to a tally. Not thread-safe. */
+/** Adds the visited records of an offset range to a {@link RecordTally}, which accumulates record counts and timestamp statistics. Not thread-safe. */
 record TallyCounter(RecordTally tally) implements RangeCounter {
   @Override
-  public boolean visitSummary(long records, long timed, long minMs, long maxMs) {
-    return tally.addSummary(records, timed, minMs, maxMs);
+  public boolean visitSummary(long recordCount, long timestampedCount, long minMs, long maxMs) {
+    return tally.addSummary(recordCount, timestampedCount, minMs, maxMs);
   }
 
   @Override

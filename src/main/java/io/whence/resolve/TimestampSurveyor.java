@@ -10,7 +10,7 @@ import io.whence.record.RecordCursor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds future, missing and out-of-order timestamps. Skips blocks whose summaries rule them out.
+ * Finds records whose timestamps are in the future, missing or out of order. A block (about 4 KiB of the log) is not read if its index summary shows that it has no such records.
  * Not thread-safe.
  */
 final class TimestampSurveyor implements RangeVisitor {

@@ -11,9 +11,7 @@ import io.whence.timeline.TimelineHit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Summarizes the visible records from an offset to the log end. A log block whose records are all
- * visible is counted from its index summary, and is read only if it contains the first unread
- * record. Not thread-safe.
+ * Summarizes the records that a consumer has yet to read, from its offset to the log end. Where possible, a block (about 4 KiB of the log) is counted from its index summary without being read. The block with the first unread record is not counted this way, because that record is part of the result. Not thread-safe.
  */
 final class UnreadCounter implements RangeCounter {
   private long recordCount;
@@ -25,7 +23,7 @@ final class UnreadCounter implements RangeCounter {
   }
 
   @Override
-  public boolean visitSummary(long records, long timed, long minMs, long maxMs) {
+  public boolean visitSummary(long records, long timestampedCount, long minMs, long maxMs) {
     if (records == 0) {
       return true;
     }
@@ -33,7 +31,7 @@ final class UnreadCounter implements RangeCounter {
       return false;
     }
     recordCount += records;
-    if (timed > 0) {
+    if (timestampedCount > 0) {
       maxTimestampMs = Math.max(maxTimestampMs, maxMs);
     }
     return true;
@@ -48,7 +46,7 @@ final class UnreadCounter implements RangeCounter {
       timeline.firstFrom(startOffset, hit);
       first = SegmentSearch.stamp(hit);
     }
-    // The range extends to the log end, so the tally's largest timestamp is exact.
+    // A tally's largest timestamp is only an upper bound if its range ends before the last record of the segment. This range extends to the log end, so the value is exact.
     visitSummary(tally.recordCount(), tally.timedCount(), tally.minMs(), tally.maxMs());
   }
 

@@ -7,7 +7,7 @@ import io.whence.timeline.RecordTally;
 import io.whence.timeline.SegmentTimeline;
 
 /**
- * Counts all visited records, and separately those whose timestamp is outside a window. Not
+ * Counts the visited records, and how many of them have a timestamp outside a time window. Not
  * thread-safe.
  */
 final class WindowCounter implements RangeCounter {
@@ -27,30 +27,30 @@ final class WindowCounter implements RangeCounter {
     return outsideCount;
   }
 
-  void add(long records, long outside) {
+  void add(long records, long recordsOutsideWindow) {
     recordCount += records;
-    outsideCount += outside;
+    outsideCount += recordsOutsideWindow;
   }
 
   @Override
-  public boolean visitSummary(long records, long timed, long minMs, long maxMs) {
-    boolean outside = timed == 0 || maxMs < window.fromMs() || minMs >= window.toMs();
-    boolean inside = !outside && minMs >= window.fromMs() && maxMs < window.toMs();
-    if (!outside && !inside) {
+  public boolean visitSummary(long records, long timestampedCount, long minMs, long maxMs) {
+    boolean allOutsideWindow = timestampedCount == 0 || maxMs < window.fromMs() || minMs >= window.toMs();
+    boolean allTimestampsInWindow = !allOutsideWindow && minMs >= window.fromMs() && maxMs < window.toMs();
+    if (!allOutsideWindow && !allTimestampsInWindow) {
       return false;
     }
     recordCount += records;
-    outsideCount += records - (inside ? timed : 0);
+    outsideCount += records - (allTimestampsInWindow ? timestampedCount : 0);
     return true;
   }
 
   @Override
   public void visitTimeline(SegmentTimeline timeline, long startOffset, long endOffset) {
-    long[] inside = new long[1];
+    long[] insideCount = new long[1];
     long widthMs = Math.max(1, window.toMs() - window.fromMs());
-    RecordTally tally = new RecordTally(window.fromMs(), window.toMs(), widthMs, inside);
+    RecordTally tally = new RecordTally(window.fromMs(), window.toMs(), widthMs, insideCount);
     timeline.tally(startOffset, endOffset, tally);
-    add(tally.recordCount(), tally.recordCount() - inside[0]);
+    add(tally.recordCount(), tally.recordCount() - insideCount[0]);
   }
 
   @Override

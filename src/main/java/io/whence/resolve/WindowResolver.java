@@ -8,8 +8,7 @@ import io.whence.model.WindowResolution;
 import java.util.Optional;
 
 /**
- * Resolves a time window to an offset range. Each instance serves one lookup. A result's {@code
- * startCut} flag is set if the result might differ had earlier records not been deleted.
+ * Resolves a time window to an offset range. Each instance serves one lookup. A result is flagged as <i>affected by deletion</i> if records that were deleted from the start of the log could have changed it.
  */
 final class WindowResolver {
   private final RangeSearch search;
@@ -18,13 +17,13 @@ final class WindowResolver {
 
   WindowResolver(RangeSearch search, TimeWindow window) {
     this.search = search;
-    // Clamp to 0: a negative timestamp means that a record has none, so it belongs to no window.
+    // Clamp to 0: a negative value marks a record without a timestamp, and such a record must not match any window.
     this.window = new TimeWindow(Math.max(window.fromMs(), 0), Math.max(window.toMs(), 0));
     this.logStartOffset = search.bounds().logStartOffset();
   }
 
   WindowResolution resolve() {
-    // Any unreadable range could hold a record of the window.
+    // Timestamps can be out of order, so a corrupt or unindexed range anywhere in the log could contain a matching record.
     search.requireReadable(logStartOffset, search.bounds().endOffset(), window.fromMs());
     Optional<RecordStamp> first = search.firstIn(window);
     if (first.isEmpty()) {
@@ -33,7 +32,7 @@ final class WindowResolver {
     RecordStamp last = search.lastIn(window).orElseThrow();
     OffsetRange range = new OffsetRange(first.get().offset(), last.offset() + 1);
     WindowCounter counts = search.count(range, window);
-    boolean startCut = logStartOffset > 0 && search.isFirst(range.startOffset());
+    boolean affectedByDeletion = logStartOffset > 0 && search.isFirst(range.startOffset());
     return new WindowResolution(
         Outcome.FOUND,
         range,
@@ -42,16 +41,16 @@ final class WindowResolver {
         first.get(),
         last,
         search.bounds(),
-        startCut,
+        affectedByDeletion,
         search.origin());
   }
 
   private WindowResolution noMatch() {
     Outcome outcome = noMatchOutcome();
-    boolean startCut =
+    boolean affectedByDeletion =
         logStartOffset > 0 && outcome != Outcome.AFTER_END && outcome != Outcome.NONE_IN_WINDOW;
     return new WindowResolution(
-        outcome, null, 0, 0, null, null, search.bounds(), startCut, search.origin());
+        outcome, null, 0, 0, null, null, search.bounds(), affectedByDeletion, search.origin());
   }
 
   private Outcome noMatchOutcome() {
@@ -62,10 +61,10 @@ final class WindowResolver {
     if (!search.hasRecordAtOrAfter(window.fromMs())) {
       return Outcome.AFTER_END;
     }
-    boolean noneBefore = !search.hasRecordBefore(window);
-    if (noneBefore) {
+    boolean noRecordBeforeWindow = !search.hasRecordBefore(window);
+    if (noRecordBeforeWindow) {
       search.requireAllReadable();
     }
-    return noneBefore ? Outcome.BEFORE_START : Outcome.NONE_IN_WINDOW;
+    return noRecordBeforeWindow ? Outcome.BEFORE_START : Outcome.NONE_IN_WINDOW;
   }
 }

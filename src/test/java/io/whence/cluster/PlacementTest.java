@@ -30,7 +30,7 @@ class PlacementTest {
   }
 
   @Test
-  void placement_isBalancedAndNodeJoinMovesReplicasOnlyToNewNode() {
+  void replicas_areSpreadEvenlyAndMoveOnlyToTheNewNodeWhenANodeJoins() {
     Placement fiveNodes = placement(5, 1, 2);
     Placement sixNodes = placement(6, 1, 2);
     for (int seed = 0; seed < 100; seed++) {
@@ -68,7 +68,7 @@ class PlacementTest {
   }
 
   @Test
-  void newNodeStillCatchingUp_previousOwnersStayPreferredAndKeepReplicas() {
+  void newNodeStillCatchingUp_existingNodesKeepTheirReplicasAndAreListedFirst() {
     Placement before = placement(3, 1, 2);
     Placement duringJoin = placement(3, 1, 2, node(3, 1, Node.State.WARMING));
     for (int partition = 0; partition < 300; partition++) {
@@ -80,7 +80,7 @@ class PlacementTest {
   }
 
   @Test
-  void recentlyDepartedNode_getsNoRequestsButKeepsItsPartitions() {
+  void nodeRecentlyLeftCluster_receivesNoRequestsAndItsPartitionsAreNotReassigned() {
     Node absent = node(3, 1, Node.State.ABSENT);
     Placement before = placement(4, 1, 2);
     Placement after = placement(3, 1, 2, absent);
@@ -93,7 +93,7 @@ class PlacementTest {
   }
 
   @Test
-  void clusterWithoutMembers_nodeRoleIsStandby() {
+  void clusterWithoutMembers_localNodeHasStandbyRole() {
     assertThat(placement(0, 1, 2).role(TOPIC, Integer.MAX_VALUE)).isEqualTo(Role.STANDBY);
   }
 

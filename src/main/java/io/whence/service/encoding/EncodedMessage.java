@@ -2,7 +2,7 @@ package io.whence.service.encoding;
 
 import java.nio.ByteBuffer;
 
-/** A serialized protobuf message, possibly pooled. Not thread-safe. */
+/** A serialized protobuf message, whose buffer may belong to a pool. Not thread-safe. */
 public final class EncodedMessage implements AutoCloseable {
   private final byte[] bytes;
   private final int offset;

@@ -12,8 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Writes protobuf fields to a reusable, growing buffer. Numeric writes do not check the capacity,
- * so call {@link #ensure} first. Not thread-safe.
+ * Writes protobuf fields to a reusable, growing buffer. Only the methods that say so grow the buffer. Before calling any other write method, reserve space with {@link #ensure}. Not thread-safe.
  */
 public final class MessageBytes {
   /** The maximum size of a tag and a varint, for field numbers below 16. */
@@ -50,10 +49,10 @@ public final class MessageBytes {
 
   public void ensure(int extraBytes) {
     if (bytes.length - position < extraBytes) {
-      int needed = Math.addExact(position, extraBytes);
-      // Double, up to the maximum array size.
+      int requiredBytes = Math.addExact(position, extraBytes);
+      // Double the capacity, up to the maximum array size.
       long doubled = Math.min(2L * bytes.length, Integer.MAX_VALUE - Long.BYTES);
-      bytes = Arrays.copyOf(bytes, (int) Math.max(needed, doubled));
+      bytes = Arrays.copyOf(bytes, (int) Math.max(requiredBytes, doubled));
     }
   }
 
@@ -83,8 +82,7 @@ public final class MessageBytes {
   }
 
   /**
-   * Like {@link #numberUnlessZero}, but never overwrites the bytes after the field, as the faster
-   * varint encoding can.
+   * Like {@link #numberUnlessZero}, but leaves the bytes after the field untouched. The faster encoding used by that method may overwrite them.
    */
   public void insertNumberUnlessZero(int field, long value) {
     if (value != 0) {
@@ -141,11 +139,11 @@ public final class MessageBytes {
 
   public void endMessage(int contentStart) {
     int length = position - contentStart;
-    int extra = varintBytes(length) - 1;
-    if (extra > 0) {
-      ensure(extra);
-      System.arraycopy(bytes, contentStart, bytes, contentStart + extra, length);
-      position += extra;
+    int extraPrefixBytes = varintBytes(length) - 1;
+    if (extraPrefixBytes > 0) {
+      ensure(extraPrefixBytes);
+      System.arraycopy(bytes, contentStart, bytes, contentStart + extraPrefixBytes, length);
+      position += extraPrefixBytes;
     }
     exactVarint(bytes, contentStart - 1, length);
   }
@@ -178,8 +176,7 @@ public final class MessageBytes {
   }
 
   /**
-   * Writes the length prefix, and shifts the content back over any unused bytes that were reserved
-   * for it.
+   * Writes the length prefix. If the prefix is shorter than the space reserved for it, the content is moved back to close the gap.
    */
   public void endLong(int contentStart) {
     int length = position - contentStart;

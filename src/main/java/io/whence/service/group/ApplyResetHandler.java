@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Handles ApplyReset. Thread-safe. */
+/** Handles the ApplyReset RPC, which commits the offsets of a plan created by PlanReset. A <i>fallback</i> is the offset that the plan proposes for a partition in which the reset target has no match. A fallback is committed only if the request accepts it. Thread-safe. */
 public final class ApplyResetHandler {
   private final ResetPlans plans;
   private final ResetApplier applier;
@@ -43,26 +43,26 @@ public final class ApplyResetHandler {
     FallbackChoice choice = choice(request);
     LogSource source = scope.source(request.getSource());
     GroupOffsets offsets = scope.groupOffsets(source);
-    SharedPlans shared = new SharedPlans(plans, offsets.sharedState(), scope.brokerWait());
+    SharedPlans sharedPlans = new SharedPlans(plans, offsets.sharedState(), scope.brokerWait());
     String writer = request.getWriter().isEmpty() ? scope.caller().name() : request.getWriter();
-    return shared
+    return sharedPlans
         .find(request.getPlanId())
         .chain(
-            stored -> {
-              ResetPlan plan = stored.plan();
+            storedPlan -> {
+              ResetPlan plan = storedPlan.plan();
               authorize(plan, source, scope);
               FallbackDecision decision =
                   new FallbackDecision(choice, accepted(request, plan, scope.limits()));
               scope.listener().onPartitions(scope.rpc(), plan.partitions().size());
               Uni<List<AppliedReset>> result =
-                  stored.applied().isPresent()
-                      ? Uni.createFrom().item(stored.applied().get())
+                  storedPlan.applied().isPresent()
+                      ? Uni.createFrom().item(storedPlan.applied().get())
                       : Uni.createFrom()
                           .completionStage(
                               applier.apply(
                                   plan.id(), decision, writer, offsets, scope.cancellation()))
-                          .call(applied -> shared.publishResult(plan, applied));
-              return result.map(applied -> response(plan, applied, offsets.commitWarnings()));
+                          .call(appliedResets -> sharedPlans.publishResult(plan, appliedResets));
+              return result.map(appliedResets -> response(plan, appliedResets, offsets.commitWarnings()));
             });
   }
 
@@ -107,47 +107,47 @@ public final class ApplyResetHandler {
     }
   }
 
-  /** Returns the partitions with an accepted fallback. Rejects any that is not in the plan. */
+  /** Returns the partitions whose fallback offsets the request accepts. Throws if the request names a topic or partition that is not in the plan. */
   private static Set<TopicPartition> accepted(
       ApplyResetRequest request, ResetPlan plan, CallLimits limits) {
-    Map<String, Set<TopicPartition>> planned = new HashMap<>();
+    Map<String, Set<TopicPartition>> plannedByTopic = new HashMap<>();
     for (PlannedReset reset : plan.partitions()) {
       TopicPartition partition = reset.partition();
-      planned.computeIfAbsent(partition.topic(), topic -> new HashSet<>()).add(partition);
+      plannedByTopic.computeIfAbsent(partition.topic(), topic -> new HashSet<>()).add(partition);
     }
     PartitionBudget budget = new PartitionBudget(limits.partitions(), "partitions");
-    Set<TopicPartition> accepted = new HashSet<>();
+    Set<TopicPartition> acceptedPartitions = new HashSet<>();
     for (int i = 0; i < request.getAcceptedFallbacksCount(); i++) {
-      TopicPartitions named = request.getAcceptedFallbacks(i);
-      Set<TopicPartition> plannedInTopic = planned.getOrDefault(named.getTopic(), Set.of());
+      TopicPartitions requestedTopic = request.getAcceptedFallbacks(i);
+      Set<TopicPartition> plannedInTopic = plannedByTopic.getOrDefault(requestedTopic.getTopic(), Set.of());
       if (plannedInTopic.isEmpty()) {
-        throw notPlanned(i, "topic '" + BadRequests.shown(named.getTopic()) + "'");
+        throw notPlanned(i, "topic '" + BadRequests.shown(requestedTopic.getTopic()) + "'");
       }
-      if (named.getPartitionsCount() == 0) {
+      if (requestedTopic.getPartitionsCount() == 0) {
         budget.take(plannedInTopic.size(), FieldPath.of("accepted_fallbacks", i));
-        accepted.addAll(plannedInTopic);
+        acceptedPartitions.addAll(plannedInTopic);
       }
-      for (int number : named.getPartitionsList()) {
-        TopicPartition partition = new TopicPartition(named.getTopic(), number);
+      for (int partitionNumber : requestedTopic.getPartitionsList()) {
+        TopicPartition partition = new TopicPartition(requestedTopic.getTopic(), partitionNumber);
         if (!plannedInTopic.contains(partition)) {
-          throw notPlanned(i, "partition " + number + " of topic '" + named.getTopic() + "'");
+          throw notPlanned(i, "partition " + partitionNumber + " of topic '" + requestedTopic.getTopic() + "'");
         }
-        accepted.add(partition);
+        acceptedPartitions.add(partition);
       }
     }
-    return accepted;
+    return acceptedPartitions;
   }
 
-  private static WhenceException notPlanned(int index, String subject) {
+  private static WhenceException notPlanned(int index, String description) {
     return BadRequests.invalid(
-        FieldPath.of("accepted_fallbacks", index), subject, "the plan has no " + subject);
+        FieldPath.of("accepted_fallbacks", index), description, "the plan has no " + description);
   }
 
   private static ApplyResetResponse response(
-      ResetPlan plan, List<AppliedReset> applied, List<String> warnings) {
+      ResetPlan plan, List<AppliedReset> appliedResets, List<String> warnings) {
     ApplyResetResponse.Builder response =
         ApplyResetResponse.newBuilder().setSource(plan.source()).setGroup(plan.group());
-    applied.forEach(reset -> response.addPartitions(PlanProtos.applied(reset)));
+    appliedResets.forEach(reset -> response.addPartitions(PlanProtos.applied(reset)));
     return response.addAllWarnings(warnings).build();
   }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates CommitOffset entries and batches them by group in one pass. Batches preserve request
- * order, so that results can be merged back. Not thread-safe.
+ * order, so that the results of all groups can be returned in the order of the request's entries. Not thread-safe.
  */
 final class CommitBatches {
   /**
@@ -180,7 +180,7 @@ final class CommitBatches {
         : Expected.ANYTHING;
   }
 
-  /** Reuses one string for consecutive entries of a topic, so that it is hashed once. */
+  /** Returns the entry's topic name. Consecutive entries of the same topic share one string instance, so that its hash code is computed only once. */
   private String topic(io.whence.v1.CommitEntry entry) {
     if (!entry.getTopic().equals(lastTopic)) {
       lastTopic = entry.getTopic();
@@ -255,13 +255,12 @@ final class CommitBatches {
     private final List<CommitEntry> entries;
 
     /**
-     * Detects duplicates. It stays null while the entries are ascending partitions of one topic,
-     * which cannot contain a duplicate.
+     * The partitions added so far, used to detect duplicates. The set stays null as long as all entries belong to one topic and are in ascending partition order, because such entries cannot contain a duplicate.
      */
     private @Nullable Set<TopicPartition> partitions;
 
-    private Batch(int number, String group, int expectedCount) {
-      this.number = number;
+    private Batch(int batchIndex, String group, int expectedCount) {
+      this.number = batchIndex;
       this.group = group;
       entries = new ArrayList<>(expectedCount);
     }

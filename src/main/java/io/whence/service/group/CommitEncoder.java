@@ -40,57 +40,57 @@ final class CommitEncoder {
     this.batches = batches;
   }
 
-  /** Encodes a {@link CommitOffsetResponse}. {@code groups} has one element per batch, in order. */
-  EncodedMessage response(List<GroupCommitResult> groups) {
+  /** Encodes a {@link CommitOffsetResponse}. {@code groupResults} has one element per batch, in order. */
+  EncodedMessage response(List<GroupCommitResult> groupResults) {
     MessageBytes out = new MessageBytes();
     out.text(CommitOffsetResponse.SOURCE_FIELD_NUMBER, source);
     out.ensure(request.getEntriesCount() * TYPICAL_RESULT_BYTES);
-    int[] next = new int[groups.size()];
+    int[] nextEntryInBatch = new int[groupResults.size()];
     ResultWriter results = new ResultWriter(out);
     for (int i = 0; i < request.getEntriesCount(); i++) {
-      int number = batches.batchOf(i);
-      CommitBatches.Batch batch = batches.all().get(number);
-      int index = next[number]++;
+      int batchIndex = batches.batchOf(i);
+      CommitBatches.Batch batch = batches.all().get(batchIndex);
+      int entryIndex = nextEntryInBatch[batchIndex]++;
       results.write(
-          batch.group(), batch.entries().get(index), groups.get(number).results().get(index));
+          batch.group(), batch.entries().get(entryIndex), groupResults.get(batchIndex).results().get(entryIndex));
     }
     out.fields(
         CommitOffsetResponse.newBuilder()
             .setServerTimeMs(scope.serverTimeMs())
-            .setReplayed(groups.stream().anyMatch(GroupCommitResult::replayed))
+            .setReplayed(groupResults.stream().anyMatch(GroupCommitResult::replayed))
             .addAllWarnings(scope.groupOffsets(scope.source(source)).commitWarnings())
             .build());
     return out.toMessage();
   }
 
   /** Records commit outcomes in metrics, except for a dry run. */
-  void count(List<GroupCommitResult> groups) {
+  void count(List<GroupCommitResult> groupResults) {
     if (request.getDryRun()) {
       return;
     }
-    int[] outcomes = new int[OUTCOMES.size()];
-    EnumMap<ErrorReason, Integer> failures = new EnumMap<>(ErrorReason.class);
-    int replayed = 0;
-    for (GroupCommitResult group : groups) {
+    int[] outcomeCounts = new int[OUTCOMES.size()];
+    EnumMap<ErrorReason, Integer> failureCounts = new EnumMap<>(ErrorReason.class);
+    int replayedCount = 0;
+    for (GroupCommitResult group : groupResults) {
       if (group.replayed()) {
-        replayed += group.results().size();
+        replayedCount += group.results().size();
         continue;
       }
       for (CommitResult result : group.results()) {
         WhenceException error = result.error();
         if (error == null) {
-          outcomes[result.outcome().ordinal()]++;
+          outcomeCounts[result.outcome().ordinal()]++;
         } else {
-          failures.merge(error.reason(), 1, Integer::sum);
+          failureCounts.merge(error.reason(), 1, Integer::sum);
         }
       }
     }
     OUTCOMES.stream()
-        .filter(outcome -> outcomes[outcome.ordinal()] > 0)
-        .forEach(outcome -> report(outcome, outcomes[outcome.ordinal()]));
-    failures.forEach(this::report);
-    if (replayed > 0) {
-      scope.listener().onCommits("replayed", replayed);
+        .filter(outcome -> outcomeCounts[outcome.ordinal()] > 0)
+        .forEach(outcome -> report(outcome, outcomeCounts[outcome.ordinal()]));
+    failureCounts.forEach(this::report);
+    if (replayedCount > 0) {
+      scope.listener().onCommits("replayed", replayedCount);
     }
   }
 
@@ -98,7 +98,7 @@ final class CommitEncoder {
     scope.listener().onCommits(result.name().toLowerCase(Locale.ROOT), count);
   }
 
-  /** Writes results, and encodes the group and topic names only once while they stay the same. */
+  /** Writes results. Consecutive results with the same group and topic reuse the encoded names. */
   private static final class ResultWriter {
     private final MessageBytes out;
     private String group = "";

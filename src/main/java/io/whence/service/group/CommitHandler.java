@@ -29,7 +29,7 @@ import org.jboss.logging.Logger;
  */
 public final class CommitHandler {
   /**
-   * After these errors, the group's offsets are not read back, because that read would block too.
+   * When a commit is rejected, the group's current offsets are normally read back for the response. After these errors the read is skipped, because it would block for the same reason as the commit.
    */
   private static final Set<ErrorReason> SKIP_READ_BACK =
       EnumSet.of(
@@ -60,68 +60,67 @@ public final class CommitHandler {
   /** Emits an encoded {@code CommitOffsetResponse}. */
   public static Uni<EncodedMessage> commit(CommitOffsetRequest request, CallScope scope) {
     CommitBatches batches = CommitBatches.of(request, scope.limits());
-    CommitHandler call = new CommitHandler(request, scope, batches);
+    CommitHandler handler = new CommitHandler(request, scope, batches);
     scope.listener().onPartitions(scope.rpc(), request.getEntriesCount());
-    return call.result();
+    return handler.result();
   }
 
   private Uni<EncodedMessage> result() {
-    List<GroupCommitResult> predicted = new ArrayList<>(batches.all().size());
-    List<CompletableFuture<GroupCommitResult>> durable = new ArrayList<>(batches.all().size());
-    boolean predictable = true;
+    List<GroupCommitResult> provisionalResults = new ArrayList<>(batches.all().size());
+    List<CompletableFuture<GroupCommitResult>> resultFutures = new ArrayList<>(batches.all().size());
+    boolean allResultsKnown = true;
     for (CommitBatches.Batch batch : batches.all()) {
       scope.cancellation().check();
       try {
         CommitReply reply = groups.commit(request(batch), scope.cancellation());
         if (reply.hasResults()) {
-          predicted.add(GroupCommitResult.of(reply));
+          provisionalResults.add(GroupCommitResult.of(reply));
         } else {
-          predictable = false;
+          allResultsKnown = false;
         }
-        durable.add(durable(batch, reply));
+        resultFutures.add(durable(batch, reply));
       } catch (RuntimeException e) {
-        GroupCommitResult rejected = rejected(batch, e);
-        predicted.add(rejected);
-        durable.add(CompletableFuture.completedFuture(rejected));
+        GroupCommitResult failedResult = rejected(batch, e);
+        provisionalResults.add(failedResult);
+        resultFutures.add(CompletableFuture.completedFuture(failedResult));
       }
     }
-    if (!predictable) {
-      return allOf(durable).map(done -> actualResponse(durable));
+    if (!allResultsKnown) {
+      return allOf(resultFutures).map(done -> actualResponse(resultFutures));
     }
-    failIfAllRejected(predicted);
-    // Encode the expected results while the fsync is in progress. The response needs to be rebuilt
-    // only if a write fails.
-    EncodedMessage response = encoder.response(predicted);
-    return allOf(durable).map(done -> confirmedResponse(response, predicted, durable));
+    failIfAllRejected(provisionalResults);
+    // When Whence stores the offsets itself, the results are known before the fsync completes. Encode these provisional results while waiting. The response needs to be rebuilt only if a write fails.
+    EncodedMessage response = encoder.response(provisionalResults);
+    return allOf(resultFutures).map(done -> confirmedResponse(response, provisionalResults, resultFutures));
   }
 
-  private static Uni<Void> allOf(List<CompletableFuture<GroupCommitResult>> durable) {
+  private static Uni<Void> allOf(List<CompletableFuture<GroupCommitResult>> resultFutures) {
     return Uni.createFrom()
-        .completionStage(CompletableFuture.allOf(durable.toArray(CompletableFuture<?>[]::new)));
+        .completionStage(CompletableFuture.allOf(resultFutures.toArray(CompletableFuture<?>[]::new)));
   }
 
   /** Builds the response for commits whose results are known only after they complete. */
-  private EncodedMessage actualResponse(List<CompletableFuture<GroupCommitResult>> durable) {
-    List<GroupCommitResult> actual = durable.stream().map(CompletableFuture::join).toList();
-    failIfAllRejected(actual);
-    encoder.count(actual);
-    return encoder.response(actual);
+  private EncodedMessage actualResponse(List<CompletableFuture<GroupCommitResult>> resultFutures) {
+    List<GroupCommitResult> finalResults = resultFutures.stream().map(CompletableFuture::join).toList();
+    failIfAllRejected(finalResults);
+    encoder.count(finalResults);
+    return encoder.response(finalResults);
   }
 
   private EncodedMessage confirmedResponse(
       EncodedMessage response,
-      List<GroupCommitResult> predicted,
-      List<CompletableFuture<GroupCommitResult>> durable) {
-    List<GroupCommitResult> actual = new ArrayList<>(durable.size());
-    boolean predictionHeld = true;
-    for (int i = 0; i < durable.size(); i++) {
-      GroupCommitResult result = durable.get(i).join();
-      predictionHeld &= result.isRejected() == predicted.get(i).isRejected();
-      actual.add(result);
+      List<GroupCommitResult> provisionalResults,
+      List<CompletableFuture<GroupCommitResult>> resultFutures) {
+    List<GroupCommitResult> finalResults = new ArrayList<>(resultFutures.size());
+    boolean provisionalResultsCorrect = true;
+    for (int i = 0; i < resultFutures.size(); i++) {
+      GroupCommitResult result = resultFutures.get(i).join();
+      provisionalResultsCorrect &= result.isRejected() == provisionalResults.get(i).isRejected();
+      finalResults.add(result);
     }
-    failIfAllRejected(actual);
-    encoder.count(actual);
-    return predictionHeld ? response : encoder.response(actual);
+    failIfAllRejected(finalResults);
+    encoder.count(finalResults);
+    return provisionalResultsCorrect ? response : encoder.response(finalResults);
   }
 
   private CommitRequest request(CommitBatches.Batch batch) {
@@ -147,9 +146,9 @@ public final class CommitHandler {
 
   private GroupCommitResult rejected(CommitBatches.Batch batch, Throwable failure) {
     WhenceException rejection = toClientError(batch, failure);
-    Optional<Group> current =
+    Optional<Group> currentGroup =
         SKIP_READ_BACK.contains(rejection.reason()) ? Optional.empty() : readBack(batch.group());
-    return GroupCommitResult.rejected(batch.entries(), current, rejection);
+    return GroupCommitResult.rejected(batch.entries(), currentGroup, rejection);
   }
 
   /**
@@ -176,12 +175,12 @@ public final class CommitHandler {
     return CallErrors.internal();
   }
 
-  /** Fails the whole call if every group was rejected, so that clients retry on the gRPC status. */
-  private void failIfAllRejected(List<GroupCommitResult> groups) {
-    WhenceException first = groups.get(0).rejection();
-    if (first != null && groups.stream().allMatch(GroupCommitResult::isRejected)) {
-      encoder.count(groups);
-      throw first;
+  /** Fails the whole call if every group was rejected, so that clients can use the gRPC status to decide whether to retry. */
+  private void failIfAllRejected(List<GroupCommitResult> results) {
+    WhenceException firstRejection = results.get(0).rejection();
+    if (firstRejection != null && results.stream().allMatch(GroupCommitResult::isRejected)) {
+      encoder.count(results);
+      throw firstRejection;
     }
   }
 }

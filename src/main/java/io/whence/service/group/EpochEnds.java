@@ -19,8 +19,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Finds the end offsets of leader epochs, which show whether the log was truncated below a
- * committed offset.
+ * Looks up the end offsets of leader epochs. Comparing a committed offset with the end offset of its leader epoch shows whether the log was truncated after the commit.
  */
 interface EpochEnds {
   /** Returns the epoch's end offset if it is known, or throws if the log is unavailable. */
@@ -31,7 +30,7 @@ interface EpochEnds {
   }
 
   /**
-   * Prepares the lookups. In cluster mode, this collects the leader epochs of the groups' committed
+   * Creates an instance for the queried groups. In cluster mode, this method collects the leader epochs of the groups' committed
    * offsets, and requests their end offsets from the other Whence nodes in one round trip.
    */
   static Uni<EpochEnds> load(
@@ -57,7 +56,8 @@ interface EpochEnds {
                                             new Key(
                                                 new TopicPartition(topic, partition), epoch)))));
       } catch (WhenceException e) {
-        scope.cancellation().check(); // The group's result reports any other error.
+        // Stop only if the call was cancelled. Other errors are reported in the group's result.
+        scope.cancellation().check();
       }
     }
     LookupOptions options =
@@ -70,6 +70,6 @@ interface EpochEnds {
             Key::partition,
             FreshnessRule.<Key, OptionalLong>never(),
             (key, log) -> log.view().epochEnd(key.epoch()))
-        .map(ends -> (partition, epoch) -> ends.of(new Key(partition, epoch)));
+        .map(endOffsets -> (partition, epoch) -> endOffsets.of(new Key(partition, epoch)));
   }
 }

@@ -86,7 +86,7 @@ class ResetCommandTest extends CommandFixture {
         "--from-source old|source_group {   source: \"old\" }",
         "--from-source old --from-group h|source_group {   source: \"old\"   group: \"h\" }",
       })
-  void eachTargetOption_isSentAsItsResetTarget(String options, String target) {
+  void resetTargetOption_isSentAsTheMatchingTargetInPlanRequest(String options, String target) {
     server.answer(plan("g", move(0, 1, 2)).build());
 
     assertThat(run(("reset g --dry-run " + options).split(" "))).isZero();
@@ -135,7 +135,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void dryRunAtTerminal_doesNotPrompt() {
+  void dryRunInInteractiveTerminal_doesNotPrompt() {
     server.answer(plan("billing", fallback(0)).build());
     type("y\n");
 
@@ -146,7 +146,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void fallbackOffsetsAtTerminal_promptsForEachPartition() {
+  void interactiveReset_planHasFallbackOffsets_promptsForEachPartition() {
     server.answer(plan("billing", move(0, 50, 42), fallback(1), fallback(2)).build());
     server.answer(applied("billing", AppliedReset.newBuilder()));
     type("yes\nn\ny\n");
@@ -183,7 +183,7 @@ class ResetCommandTest extends CommandFixture {
         "--accept-fallback orders|UNSPECIFIED|1",
         "--accept-fallback orders:1 --leave-out-fallbacks|LEAVE_OUT|1"
       })
-  void fallbackOffsetAcceptedOrSkippedByOption_choiceIsSentWithoutPrompt(
+  void acceptOrSkipFallbackOption_sendsTheChoiceWithoutPrompting(
       String options, String choice, Integer named) {
     server.answer(plan("billing", fallback(1)).build());
     server.answer(applied("billing", AppliedReset.newBuilder()));
@@ -245,7 +245,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void outdatedPlan_exits2AndAdvisesANewPlan() {
+  void outdatedPlan_exits2AndSuggestsPlanningAgain() {
     server.answer(plan("billing", move(0, 50, 42)).build());
     server.fail(
         FakeServer.failure(
@@ -257,7 +257,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void lostResponse_retriesTheSamePlan() {
+  void applyResponseLost_retriesWithTheSamePlanId() {
     server.answer(plan("billing", move(0, 50, 42)).build());
     server.fail(Status.UNAVAILABLE.asRuntimeException());
     server.answer(applied("billing", AppliedReset.newBuilder().setOffsetBefore(50)));

@@ -29,7 +29,7 @@ class ResetFromFileTest extends CommandFixture {
   @TempDir private Path directory;
 
   @Test
-  void fileWithoutGroupColumn_plansTheNamedGroup() throws IOException {
+  void fileWithoutGroupColumn_plansResetForGroupGivenAsArgument() throws IOException {
     server.answer(plan("billing", PlanOutcome.PLAN_OUTCOME_MOVE));
 
     assertThat(
@@ -98,7 +98,7 @@ class ResetFromFileTest extends CommandFixture {
   }
 
   @Test
-  void unconfirmedFallbackOffsetInOneGroup_noGroupIsReset() throws IOException {
+  void oneGroupHasFallbackOffsetThatWasNotAccepted_noGroupIsReset() throws IOException {
     server.answer(plan("a", PlanOutcome.PLAN_OUTCOME_MOVE));
     server.answer(plan("b", PlanOutcome.PLAN_OUTCOME_FALLBACK));
 
@@ -108,7 +108,7 @@ class ResetFromFileTest extends CommandFixture {
   }
 
   @Test
-  void secondGroupFailsToApply_reportsWhichGroupWasReset() throws IOException {
+  void resetOfSecondGroupFails_reportsWhichGroupWasReset() throws IOException {
     server.answer(plan("a", PlanOutcome.PLAN_OUTCOME_MOVE));
     server.answer(plan("b", PlanOutcome.PLAN_OUTCOME_MOVE));
     server.answer(ApplyResetResponse.newBuilder().setGroup("a").build());
@@ -134,7 +134,7 @@ class ResetFromFileTest extends CommandFixture {
   }
 
   @Test
-  void jsonOfSeveralGroups_printsOneDocument() throws IOException {
+  void jsonOutputForSeveralGroups_isASingleDocument() throws IOException {
     server.answer(plan("a", PlanOutcome.PLAN_OUTCOME_MOVE));
     server.answer(plan("b", PlanOutcome.PLAN_OUTCOME_MOVE));
 
@@ -166,7 +166,7 @@ class ResetFromFileTest extends CommandFixture {
   }
 
   @Test
-  void concatenatedFilesOnStdin_readsAllRowsAndWarnsOfOtherGroups() {
+  void concatenatedCsvFilesOnStdin_resetsGivenGroupAndWarnsAboutSkippedRows() {
     System.setIn(
         new ByteArrayInputStream(
             "\uFEFFg,orders,0,6\r\n\uFEFFg,orders,1,7\r\nh,orders,0,1"
@@ -195,7 +195,7 @@ class ResetFromFileTest extends CommandFixture {
           --apply --accept-fallback orders:0 | 0 | 2 | substituted the log end
           --apply --leave-out-fallbacks | 0 | 1 | skipped group 'g', orders partition 0
           """)
-  void kafkaExportWarnsOfEmptyPartition_itsOffsetRequiresConfirmation(
+  void kafkaCsvExportWithEmptyPartitionWarning_requiresConfirmingThatPartitionsOffset(
       String options, int exitCode, int planned, String message) throws IOException {
     System.setIn(
         new ByteArrayInputStream(
@@ -214,7 +214,7 @@ class ResetFromFileTest extends CommandFixture {
   }
 
   @Test
-  void savedCsvPlanAsInput_fallbackOffsetsStillNeedAcceptance() throws IOException {
+  void resetFromSavedCsvPlan_fallbackOffsetsNotAccepted_exits2() throws IOException {
     var skipped = ResetResponses.reset(2, PlanOutcome.PLAN_OUTCOME_SKIP).setReason("a, \"b\"");
     server.answer(
         ResetResponses.plan("=a", ResetResponses.move(0, 9, 1), ResetResponses.fallback(1), skipped)
@@ -254,7 +254,7 @@ class ResetFromFileTest extends CommandFixture {
     "target.source_group.source, use target.group, use --to-group",
     "target.source_group.topic_names, no such topic, --mirror-topic: no such topic"
   })
-  void serverErrorNamesProtoField_cliPrintsTheOptionName(
+  void serverErrorMentionsRequestField_messageShowsMatchingCliOption(
       String field, String advice, String shown) {
     server.fail(
         FakeServer.failure(

@@ -24,7 +24,7 @@ class ResetRunTest extends CommandFixture {
   private static final String RESET = "reset --all-groups --to-earliest --execute";
 
   @Test
-  void oneGroupIsActive_isReportedAndOtherGroupsAreReset() {
+  void oneGroupIsActive_reportsItsFailureAndResetsTheOtherGroups() {
     planAll();
     applied("a-idle");
     fail(Code.FAILED_PRECONDITION, "GROUP_ACTIVE");
@@ -41,7 +41,7 @@ class ResetRunTest extends CommandFixture {
   }
 
   @Test
-  void serverFailure_stopsResettingAndJsonListsEveryGroupsOutcome() {
+  void serverFailure_stopsResettingAndPrintsOutcomeOfEachGroupAsJson() {
     planAll();
     applied("a-idle");
     fail(Code.RESOURCE_EXHAUSTED, "OVERLOADED");
@@ -85,7 +85,7 @@ class ResetRunTest extends CommandFixture {
   }
 
   @Test
-  void planEvictedByServer_newPlanIsAppliedOnlyIfIdentical() {
+  void planEvictedByServer_plansAgainAndAppliesOnlyIfOffsetsAreUnchanged() {
     planAll();
     fail(Code.NOT_FOUND, "UNKNOWN_PLAN");
     server.answer(plan("a-idle", move(0, 9, 1)).setPlanId("same").build());
@@ -112,7 +112,7 @@ class ResetRunTest extends CommandFixture {
   }
 
   @Test
-  void groupsThatCannotBeReset_areNamedAndOmitted() {
+  void resetAllGroups_groupWithoutOffsetsOrWithEmptyId_isSkippedWithAWarning() {
     ListGroupsResponse.Builder listing = listing();
     listing.addGroupsBuilder().setGroup("new");
     listing.addGroupsBuilder().setGroup("").setOffsetCount(1);
@@ -145,7 +145,7 @@ class ResetRunTest extends CommandFixture {
   }
 
   @Test
-  void misspelledGroup_getsASuggestion() {
+  void misspelledGroupName_suggestsASimilarName() {
     server.fail(
         FakeServer.failure(
             Code.INVALID_ARGUMENT, "INVALID_ARGUMENT", "no such group", Map.of("group", "m-liv")));

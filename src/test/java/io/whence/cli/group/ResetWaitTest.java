@@ -29,7 +29,7 @@ class ResetWaitTest extends CommandFixture {
   private static final long TARGET_MS = 1_709_964_000_000L;
 
   @Test
-  void groupStopsDuringWait_newPlanKeepsOriginalTargetTimestamp() {
+  void groupBecomesEmptyDuringWait_plansAgainWithOriginalTargetTimestamp() {
     server.answer(running(plan("g", move(0, 50, 42)).setTargetTimestampMs(TARGET_MS)));
     server.fail(FakeServer.failure(Code.UNAVAILABLE, "DRAINING", "restarting", Map.of()));
     listAs(GroupState.GROUP_STATE_PREPARING_REBALANCE);
@@ -46,7 +46,7 @@ class ResetWaitTest extends CommandFixture {
   }
 
   @Test
-  void stoppedGroup_isResetWithoutWaiting() {
+  void inactiveGroup_isResetWithoutWaiting() {
     server.answer(plan("g", move(0, 50, 42)).build());
     server.answer(applied("g", AppliedReset.newBuilder()));
 
@@ -56,7 +56,7 @@ class ResetWaitTest extends CommandFixture {
   }
 
   @Test
-  void memberJoinsAfterPlanning_waitResumes() {
+  void consumerJoinsBeforePlanIsApplied_waitsUntilGroupIsEmptyThenResets() {
     server.answer(plan("g", move(0, 50, 42)).build());
     server.fail(groupActive(Map.of()));
     server.answer(running(plan("g", move(0, 60, 42))));
@@ -88,7 +88,7 @@ class ResetWaitTest extends CommandFixture {
   }
 
   @Test
-  void partlyAppliedShiftByReset_isNotRetried() {
+  void resetWithShiftByOption_onlySomePartitionsApplied_isNotRetried() {
     server.answer(plan("g", move(0, 50, 40), move(1, 50, 40)).build());
     server.fail(groupActive(Map.of("applied_count", "1")));
 

@@ -51,7 +51,7 @@ class UnusedOptionsTest extends CommandFixture {
 
   @ParameterizedTest
   @CsvSource({"SOURCE_KIND_KAFKA, true", "SOURCE_KIND_EMBEDDED, false"})
-  void writerOption_warnsOnlyOnKafkaSource(SourceKind kind, boolean warns) {
+  void commitWithWriterOption_warnsThatOptionHasNoEffectOnlyForKafkaSource(SourceKind kind, boolean warns) {
     ListTopicsResponse.Builder topics = ListTopicsResponse.newBuilder();
     topics.addSourcesBuilder().setKind(kind);
     server.answer(CommitOffsetResponse.getDefaultInstance()).answer(topics.build());
@@ -62,7 +62,7 @@ class UnusedOptionsTest extends CommandFixture {
   }
 
   @Test
-  void stateFilterOnSourceWithoutStates_causesAWarning() {
+  void listGroupsWithStateFilter_sourceReportsNoGroupStates_printsAWarning() {
     ListGroupsResponse.Builder listing = ListGroupsResponse.newBuilder().setSource("disk");
     listing.addGroupsBuilder().setGroup("g");
     server.answer(listing.build());

@@ -33,7 +33,7 @@ class PartitionListTest {
         "9999999999",
         "0-99999,1"
       })
-  void malformedList_isRejectedWithAnExample(String text) {
+  void malformedList_errorShowsAnExampleOfValidSyntax(String text) {
     assertThatThrownBy(() -> PartitionList.parse(text))
         .isInstanceOf(BadInputException.class)
         .hasMessageContaining("0-3,7");

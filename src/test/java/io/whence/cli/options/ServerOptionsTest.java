@@ -29,7 +29,7 @@ class ServerOptionsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"", ":9", ":::9", "::1", "host:0", "host:99999", "host:x", "a b", "http://x"})
-  void malformedAddress_isRejectedWithTheExpectedFormat(String given) {
+  void malformedAddress_errorDescribesTheExpectedFormat(String given) {
     ServerOptions options = options(given);
     assertThatThrownBy(options::connect)
         .isInstanceOf(BadInputException.class)

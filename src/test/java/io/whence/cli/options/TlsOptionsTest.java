@@ -87,7 +87,7 @@ class TlsOptionsTest {
   }
 
   @Test
-  void serverNameNotInCertificate_exitsAsUnreachable() {
+  void serverNameNotInCertificate_returnsUnreachableExitCode() {
     assertThat(
             run(
                 withCertificate(
@@ -97,7 +97,7 @@ class TlsOptionsTest {
   }
 
   @Test
-  void plaintextToTlsServer_exitsAsUnreachable() {
+  void plaintextConnectionToTlsServer_returnsUnreachableExitCode() {
     assertThat(run()).isEqualTo(ExitCode.UNREACHABLE);
   }
 
@@ -132,7 +132,7 @@ class TlsOptionsTest {
         "--tls-key | encrypted.key | contains no usable private key; expected an",
         "--tls-key | damaged.key | contains no usable private key; expected an",
       })
-  void invalidPem_isRejectedWithOptionFileAndFormat(String option, String name, String problem)
+  void invalidPemFile_errorNamesTheOptionTheFileAndTheExpectedFormat(String option, String name, String problem)
       throws IOException {
     Path file = Files.writeString(directory.resolve(name), invalidPem(name));
 

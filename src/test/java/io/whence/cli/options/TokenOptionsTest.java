@@ -42,7 +42,7 @@ class TokenOptionsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "secret\nsecret", "secreté"})
-  void invalidToken_isRejectedWithoutBeingShown(String text) {
+  void invalidToken_isRejectedWithoutPrintingTheToken(String text) {
     assertThatThrownBy(() -> withFile(text.getBytes(UTF_8)))
         .isInstanceOf(BadInputException.class)
         .hasMessageNotContaining("secret");

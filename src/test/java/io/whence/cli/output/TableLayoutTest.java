@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TableLayoutTest {
   @Test
-  void narrowTerminal_movesTopicDateAndNotesOutOfTheRows() {
+  void narrowTerminal_printsDateInHeaderAndTopicAndNotesOnSeparateLines() {
     TextTable table =
         new TextTable(
             TextTable.left("topic"),
@@ -68,7 +68,7 @@ class TableLayoutTest {
   }
 
   @Test
-  void oneOverlongName_getsItsOwnLineWhileOtherRowsStayIntact() {
+  void oneNameTooLongForColumn_isPrintedOnItsOwnLineAndOtherRowsAreNotWrapped() {
     TextTable table = new TextTable(TextTable.left("group"), TextTable.right("lag"));
     table.add("billing", 1);
     table.add("x".repeat(37), 20);
@@ -85,7 +85,7 @@ class TableLayoutTest {
   }
 
   @Test
-  void mostNamesOverlong_rowWithShortNameStaysIntact() {
+  void mostNamesTooLongForColumn_rowWithShortNameIsNotWrapped() {
     TextTable table = new TextTable(TextTable.left("group"), TextTable.right("values"));
     String values = "9".repeat(60);
     table.add("x".repeat(57), values);
@@ -112,7 +112,7 @@ class TableLayoutTest {
   }
 
   @Test
-  void oneLongNote_movesBelowItsRowAndOtherColumnsStay() {
+  void noteTooLongForRow_isPrintedBelowTheRowWithoutMovingOtherColumns() {
     TextTable table =
         new TextTable(
             TextTable.left("topic"), TextTable.right("partition"), TextTable.left("reason"));

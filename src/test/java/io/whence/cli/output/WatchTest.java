@@ -31,7 +31,7 @@ class WatchTest {
   }
 
   @Test
-  void watchWithThreeRounds_pausesTwiceAndReturnsTheLastExitCode() {
+  void watchWithThreeIterations_pausesTwiceAndReturnsTheLastExitCode() {
     Watch watch = new Watch(Duration.ofSeconds(5), 3, pauses::add);
 
     int exitCode = watch.run(printer.output, () -> () -> ++rounds);

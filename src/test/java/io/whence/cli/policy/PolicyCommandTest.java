@@ -17,7 +17,7 @@ class PolicyCommandTest {
   @TempDir private Path directory;
 
   @Test
-  void grantForUndefinedToken_warnsAndFailsOnlyWithStrict() throws IOException {
+  void check_grantRefersToUndefinedToken_warnsByDefaultAndFailsInStrictMode() throws IOException {
     String file =
         write(
             "a.yaml", "grants: {principals: token:ci, permissions: lookup, sources: a, topics: a}");
@@ -29,7 +29,7 @@ class PolicyCommandTest {
   }
 
   @Test
-  void invalidOrMissingFile_exitsWith2AndTheOthersAreStillChecked() throws IOException {
+  void check_invalidOrMissingFile_checksRemainingFilesAndExits2() throws IOException {
     String invalid = write("invalid.yaml", "grants: []\ntypo: 1");
     String missing = directory.resolve("missing.yaml").toString();
     String valid = write("valid.yaml", "grants: []");
