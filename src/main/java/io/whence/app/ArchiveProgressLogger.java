@@ -26,7 +26,7 @@ final class ArchiveProgressLogger implements ArchiveProgress {
   @Override
   public void loaded(TopicPartition partition, int loadedCount, int partitionCount) {
     if (loadedCount % Math.max(1, partitionCount / LINES) == 0 && partitionCount > LINES) {
-      LOG.infof("loading archive: source=%s loaded=%d of=%d", source, loadedCount, partitionCount);
+      LOG.infof("loading archive: source=%s loaded=%d total=%d", source, loadedCount, partitionCount);
     }
   }
 
@@ -38,7 +38,7 @@ final class ArchiveProgressLogger implements ArchiveProgress {
   }
 
   @Override
-  public void finished(String name, int partitionCount, long tookMs) {
-    LOG.infof("archive loaded: source=%s partitions=%d ms=%d", name, partitionCount, tookMs);
+  public void finished(String name, int partitionCount, long elapsedMs) {
+    LOG.infof("archive loaded: source=%s partitions=%d ms=%d", name, partitionCount, elapsedMs);
   }
 }

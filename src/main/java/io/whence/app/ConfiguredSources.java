@@ -14,7 +14,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Creates a lifecycle for each source in the settings. Immutable. */
+/** Creates a {@link SourceLifecycle} for each configured source (a Kafka cluster, an archive of broker log directories, or Whence's embedded log storage). Immutable. */
 @DefaultBean
 @ApplicationScoped
 class ConfiguredSources implements SourcePlan {

@@ -29,7 +29,7 @@ final class EmbeddedLifecycle implements SourceLifecycle {
   private static final String NAME = "embedded";
   private static final int STOP_TIMEOUT_SECONDS = 5;
 
-  /** Independent of the CPU count, because opening logs is I/O-bound. */
+  /** The number of threads that open logs. It does not depend on the CPU count, because opening logs is I/O-bound. */
   private static final int OPENER_THREADS = 8;
 
   private final WhenceConfig config;
@@ -74,7 +74,7 @@ final class EmbeddedLifecycle implements SourceLifecycle {
 
   @Override
   public LogSource open() throws IOException {
-    EmbeddedSource opened =
+    EmbeddedSource openedSource =
         EmbeddedSource.open(
             NAME,
             new EmbeddedOptions(
@@ -87,11 +87,11 @@ final class EmbeddedLifecycle implements SourceLifecycle {
                 config.embedded().fileDeleteDelay(),
                 events,
                 memory));
-    source = opened;
-    EmbeddedGroupOffsets offsets = EmbeddedGroupOffsets.open(opened, groupOptions(), opener);
+    source = openedSource;
+    EmbeddedGroupOffsets offsets = EmbeddedGroupOffsets.open(openedSource, groupOptions(), opener);
     groups = offsets;
     maintenance = GroupMaintenance.start(NAME, offsets, config.groups(), groupMetrics);
-    return opened;
+    return openedSource;
   }
 
   private GroupOptions groupOptions() {
@@ -126,17 +126,17 @@ final class EmbeddedLifecycle implements SourceLifecycle {
   }
 
   private void closeGroups() throws InterruptedException {
-    GroupMaintenance running = maintenance;
-    if (running != null) {
-      running.close();
+    GroupMaintenance startedMaintenance = maintenance;
+    if (startedMaintenance != null) {
+      startedMaintenance.close();
     }
   }
 
   private void closeSource() throws IOException, InterruptedException {
     try {
-      EmbeddedSource opened = source;
-      if (opened != null) {
-        opened.close();
+      EmbeddedSource openedSource = source;
+      if (openedSource != null) {
+        openedSource.close();
       }
     } finally {
       // Stop the threads after the source has closed, because an interrupt would close the file

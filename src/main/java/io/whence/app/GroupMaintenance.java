@@ -14,8 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
 /**
- * Periodically expires the embedded source's group offsets and compacts its offsets log, on a
- * dedicated thread. Not thread-safe.
+ * Periodically expires consumer group offsets and compacts the offsets log of the embedded source (the logs that Whence itself stores). Both tasks run on a dedicated thread. Not thread-safe.
  */
 final class GroupMaintenance implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger("io.whence.app.GroupUpkeep");
@@ -33,7 +32,7 @@ final class GroupMaintenance implements AutoCloseable {
     this.metrics = metrics;
   }
 
-  /** Schedules both tasks. Each first runs after one interval. */
+  /** Schedules the expiry and compaction tasks. Each task runs for the first time after its configured interval. */
   static GroupMaintenance start(
       String source, EmbeddedGroupOffsets groups, GroupsConfig config, GroupMetrics metrics) {
     GroupMaintenance maintenance = new GroupMaintenance(source, groups, metrics);
@@ -50,7 +49,7 @@ final class GroupMaintenance implements AutoCloseable {
             () -> run(name, task), interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** A failed task runs again after its interval. */
+  /** Runs a task and reports any failure instead of throwing, so that the task stays scheduled. */
   private void run(String name, Task task) {
     try {
       task.run();
@@ -84,7 +83,7 @@ final class GroupMaintenance implements AutoCloseable {
   }
 
   /**
-   * Waits for the running task without interrupting it, because an interrupt would close its files.
+   * Stops scheduling and waits for the running task. The task is not interrupted, because an interrupt would close the file channels that it is using.
    */
   @Override
   public void close() throws InterruptedException {

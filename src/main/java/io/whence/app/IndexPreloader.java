@@ -41,7 +41,7 @@ class IndexPreloader implements AutoCloseable {
     metrics.watch(preload::status);
   }
 
-  /** Blocks until the indexes that readiness requires are loaded. */
+  /** Loads the indexes that must be in memory before the server reports ready, and then starts the background thread. */
   void start(List<LogSource> sources) throws InterruptedException {
     for (LogSource source : sources) {
       if (source instanceof PreloadSource logs) {
@@ -70,7 +70,7 @@ class IndexPreloader implements AutoCloseable {
     }
   }
 
-  /** A failed pass is retried after the interval. */
+  /** Loads indexes until no more need loading. After a failure, the next scheduled poll tries again. */
   private void poll() {
     try {
       boolean hasMore = true;

@@ -86,8 +86,8 @@ final class KafkaLifecycle implements SourceLifecycle {
       Path directory,
       GroupsConfig groupsConfig,
       SharedKafkaResources shared,
-      Optional<ClusterOptions> membership) {
-    this.membership = membership;
+      Optional<ClusterOptions> clusterOptions) {
+    this.membership = clusterOptions;
     this.name = name;
     this.config = config;
     this.commitName = name;
@@ -111,8 +111,7 @@ final class KafkaLifecycle implements SourceLifecycle {
   }
 
   /**
-   * Makes this source use the transactional IDs of another source on the same Kafka cluster, so
-   * that the conditional commits of the two sources fence each other.
+   * Makes this source use the transactional IDs of another source on the same Kafka cluster, so that concurrent compare-and-set offset commits through the two sources fence each other.
    */
   KafkaLifecycle withTransactionalIdsOf(String otherSource) {
     commitName = otherSource;
@@ -131,11 +130,11 @@ final class KafkaLifecycle implements SourceLifecycle {
 
   @Override
   public LogSource open() throws Exception {
-    Map<String, Object> client = client();
+    Map<String, Object> clientConfig = client();
     KafkaOptions options =
         new KafkaOptions(
             directory,
-            client,
+            clientConfig,
             new KafkaOptions.Topics(
                 config.topics().map(Pattern::compile).orElse(MATCH_ALL),
                 config.exclude().map(Pattern::compile).orElse(MATCH_NONE)),
@@ -149,12 +148,12 @@ final class KafkaLifecycle implements SourceLifecycle {
             resources,
             indexLimits(),
             config.writable());
-    KafkaSource opened = KafkaSource.open(name, options, membership, eventIndex());
-    source = opened;
-    removeSourceGauges = metrics.watch(name, opened::hasMetadata, opened::health);
+    KafkaSource openedSource = KafkaSource.open(name, options, membership, eventIndex());
+    source = openedSource;
+    removeSourceGauges = metrics.watch(name, openedSource::hasMetadata, openedSource::health);
     removeDownloadGauges =
-        metrics.watchDownloads(name, opened.statistics().orElseThrow()::lastDayBytes);
-    opened
+        metrics.watchDownloads(name, openedSource.statistics().orElseThrow()::lastDayBytes);
+    openedSource
         .cluster()
         .ifPresent(
             cluster ->
@@ -162,10 +161,10 @@ final class KafkaLifecycle implements SourceLifecycle {
                     metrics.watchCluster(
                         name, cluster, membership.orElseThrow().replicationFactor()));
     KafkaGroupOffsets offsets =
-        KafkaGroupOffsets.open(groupOptions(client), opened.clients(), sharingOptions(opened));
+        KafkaGroupOffsets.open(groupOptions(clientConfig), openedSource.clients(), sharingOptions(openedSource));
     groups = offsets;
-    lagPoller = config.lagInterval().isZero() ? null : lagPoller(opened, offsets);
-    return opened;
+    lagPoller = config.lagInterval().isZero() ? null : lagPoller(openedSource, offsets);
+    return openedSource;
   }
 
   private IndexLimits indexLimits() {
@@ -177,14 +176,14 @@ final class KafkaLifecycle implements SourceLifecycle {
             config.indexAfter(), config.maxBackfill().asLongValue(), config.indexIdle()));
   }
 
-  private LagPoller lagPoller(KafkaSource opened, KafkaGroupOffsets offsets) {
-    // Group IDs can contain line breaks.
+  private LagPoller lagPoller(KafkaSource openedSource, KafkaGroupOffsets offsets) {
+    // DOTALL is needed because group IDs can contain line breaks.
     Pattern groupPattern = Pattern.compile(config.lagGroups().orElse(".*"), Pattern.DOTALL);
     Predicate<String> isOwnedByThisNode =
-        group -> opened.cluster().map(cluster -> cluster.owns(group)).orElse(true);
+        group -> openedSource.cluster().map(cluster -> cluster.owns(group)).orElse(true);
     LagSurvey survey =
         new LagSurvey(
-            opened,
+            openedSource,
             () -> offsets.groups(groupPattern.asMatchPredicate().and(isOwnedByThisNode)),
             offsets::describe,
             lag,
@@ -212,25 +211,25 @@ final class KafkaLifecycle implements SourceLifecycle {
         : Optional.of(new EventTimeIndex(setting.get(), decoder()));
   }
 
-  private Optional<SharingOptions> sharingOptions(KafkaSource opened) {
+  private Optional<SharingOptions> sharingOptions(KafkaSource openedSource) {
     if (readOnly) {
       return Optional.empty();
     }
-    return opened
+    return openedSource
         .cluster()
         .map(
             cluster ->
                 new SharingOptions(
                     cluster,
-                    new PeerCommits(peers, opened),
+                    new PeerCommits(peers, openedSource),
                     groupsConfig.planTtl(),
                     resources.threads()));
   }
 
-  private KafkaGroupOptions groupOptions(Map<String, Object> client) {
+  private KafkaGroupOptions groupOptions(Map<String, Object> clientConfig) {
     return new KafkaGroupOptions(
         name,
-        client,
+        clientConfig,
         config.requestTimeout(),
         resources.clock(),
         committer,
@@ -249,36 +248,36 @@ final class KafkaLifecycle implements SourceLifecycle {
     return Optional.ofNullable(groups);
   }
 
-  /** The {@code client.*} settings override the client properties file. */
+  /** Builds the Kafka client configuration. The {@code client.*} settings override the client properties file. */
   private Map<String, Object> client() throws IOException {
-    Map<String, Object> client = new HashMap<>();
-    // Keep retrying if the bootstrap host does not resolve, as for an unreachable Kafka cluster.
-    client.put(CommonClientConfigs.BOOTSTRAP_RESOLVE_TIMEOUT_MS_CONFIG, Integer.MAX_VALUE);
+    Map<String, Object> clientConfig = new HashMap<>();
+    // Treat a bootstrap host name that does not resolve like an unreachable broker: keep retrying.
+    clientConfig.put(CommonClientConfigs.BOOTSTRAP_RESOLVE_TIMEOUT_MS_CONFIG, Integer.MAX_VALUE);
     if (config.clientProperties().isPresent()) {
-      client.putAll(ClientProperties.read(config.clientProperties().get()));
+      clientConfig.putAll(ClientProperties.read(config.clientProperties().get()));
     }
-    client.putAll(config.client());
-    configuredClient = Map.copyOf(client);
-    client.keySet().removeIf(RegistrySettings::isKey);
+    clientConfig.putAll(config.client());
+    configuredClient = Map.copyOf(clientConfig);
+    clientConfig.keySet().removeIf(RegistrySettings::isKey);
     ClientSecurity.normalize(
-        client, warning -> LOG.warnf("Kafka client settings: %s: source=%s", warning, name));
-    if (client.remove("isolation.level") != null) {
+        clientConfig, warning -> LOG.warnf("Kafka client settings: %s: source=%s", warning, name));
+    if (clientConfig.remove("isolation.level") != null) {
       LOG.warnf(
           "ignoring isolation.level, because each request chooses its level: source=%s", name);
     }
-    List<String> unknown = ClientProperties.unknownKeys(client.keySet());
-    if (!unknown.isEmpty()) {
+    List<String> unknownKeys = ClientProperties.unknownKeys(clientConfig.keySet());
+    if (!unknownKeys.isEmpty()) {
       LOG.warnf(
           "unknown Kafka client settings; check their spelling: source=%s settings=%s",
-          name, unknown);
+          name, unknownKeys);
     }
-    List<String> ignored = ClientProperties.unusedKeys(client.keySet());
-    client.keySet().removeAll(ClientProperties.IGNORED);
-    if (!ignored.isEmpty()) {
-      LOG.infof("ignoring Kafka client settings: source=%s settings=%s", name, ignored);
+    List<String> ignoredKeys = ClientProperties.unusedKeys(clientConfig.keySet());
+    clientConfig.keySet().removeAll(ClientProperties.IGNORED);
+    if (!ignoredKeys.isEmpty()) {
+      LOG.infof("ignoring Kafka client settings: source=%s settings=%s", name, ignoredKeys);
     }
-    client.put("bootstrap.servers", String.join(",", config.bootstrap()));
-    return client;
+    clientConfig.put("bootstrap.servers", String.join(",", config.bootstrap()));
+    return clientConfig;
   }
 
   @Override
@@ -298,9 +297,9 @@ final class KafkaLifecycle implements SourceLifecycle {
       if (poller != null) {
         poller.close();
       }
-      KafkaSource opened = source;
-      if (opened != null) {
-        opened.close();
+      KafkaSource openedSource = source;
+      if (openedSource != null) {
+        openedSource.close();
       }
     } finally {
       committer.shutdownNow();

@@ -29,7 +29,7 @@ final class LagPoller implements AutoCloseable {
   private final ScheduledExecutorService scheduler;
   private volatile boolean closing;
 
-  /** The last logged problem, or empty. */
+  /** The problem that was logged last, or an empty string if the last poll succeeded. */
   private String problem = "";
 
   private LagPoller(String source, LagSurvey survey, LagGauges gauges) {
@@ -53,7 +53,7 @@ final class LagPoller implements AutoCloseable {
     return poller;
   }
 
-  /** A failed poll is retried after the interval. */
+  /** Computes the lag once and updates the gauges. After a failure, the next scheduled poll tries again. */
   private void poll() {
     Cancellation cancellation =
         () -> {

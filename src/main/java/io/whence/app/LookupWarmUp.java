@@ -82,9 +82,9 @@ final class LookupWarmUp {
     this.transport = transport;
   }
 
-  /** Makes readiness wait for the warm-up. Must be called before the sources open. */
+  /** Registers the warm-up, so that the server does not report ready until the warm-up has finished or timed out. Must be called before the sources open. */
   void register() {
-    // In the other modes, these lookups would load indexes that no client has requested.
+    // In the other preload modes, the warm-up lookups would load indexes that no client has requested.
     if (config.mode() == PreloadOptions.Mode.ALL && config.warmUp().toMillis() > 0) {
       readiness.awaitWarmUp(this::startOrCheckFinished);
     }
@@ -107,7 +107,7 @@ final class LookupWarmUp {
   /**
    * Returns whether the warm-up should wait for the local replicas to catch up with their leaders.
    * The wait is needed because a source that indexes topics on demand reports ready before its
-   * replicas have caught up. It lasts at most half of the configured warm-up time.
+   * replicas have caught up. The wait lasts at most half of the configured warm-up time.
    */
   private boolean shouldWaitForReplicas() {
     return deadline().remainingMs() > config.warmUp().toMillis() / 2
@@ -131,14 +131,14 @@ final class LookupWarmUp {
     try {
       for (TopicInfo topic : source.topics()) {
         PartitionLogs logs = source.logs(topic.name());
-        List<Integer> local =
+        List<Integer> localPartitions =
             IntStream.range(0, logs.count())
                 .filter(logs::isLocal)
                 .limit(Math.min(MAX_PARTITIONS, mainDispatcher.limits().partitions()))
                 .boxed()
                 .toList();
-        if (local.size() >= MIN_PARTITIONS) {
-          topics.add(new Topic(source, topic.name(), local));
+        if (localPartitions.size() >= MIN_PARTITIONS) {
+          topics.add(new Topic(source, topic.name(), localPartitions));
         }
       }
     } catch (WhenceException e) {

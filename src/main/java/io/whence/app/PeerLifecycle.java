@@ -63,7 +63,7 @@ class PeerLifecycle {
     }
   }
 
-  /** Runs after calls have drained. */
+  /** Closes the peer clients. It runs last at shutdown, after in-flight calls have finished. */
   void onStop(@Observes @Priority(Integer.MAX_VALUE) ShutdownEvent event) {
     scheduler.shutdownNow();
     peers.close();

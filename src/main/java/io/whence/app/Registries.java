@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jboss.logging.Logger;
 
-/** Creates a source's record decoder from its settings, without contacting the Schema Registry. */
+/** Creates a source's record decoder from the source's Schema Registry settings, without contacting the registry. */
 final class Registries {
   private static final Logger LOG = Logger.getLogger(Registries.class);
 
@@ -18,17 +18,17 @@ final class Registries {
   /**
    * Returns the decoder, or empty if no Schema Registry is configured.
    *
-   * @param prefix the prefix of the source's settings, for errors
-   * @param kafkaClient the source's Kafka client properties, which can include Schema Registry
+   * @param prefix the key prefix of the source's settings, which is used in error messages
+   * @param kafkaClientProperties the source's Kafka client properties, which can include Schema Registry
    *     settings
    */
   static Optional<RecordDecoder> decoder(
-      String prefix, RegistryConfig config, Map<String, ?> kafkaClient) throws Exception {
+      String prefix, RegistryConfig config, Map<String, ?> kafkaClientProperties) throws Exception {
     try {
       Map<String, ?> properties =
           config.clientProperties().isPresent()
               ? ClientProperties.read(config.clientProperties().get())
-              : kafkaClient;
+              : kafkaClientProperties;
       Optional<RegistrySettings> settings = RegistrySettings.of(config.url(), properties);
       if (settings.isEmpty() && config.clientProperties().isPresent()) {
         throw new IllegalArgumentException(
@@ -37,10 +37,9 @@ final class Registries {
       return settings.map(RecordDecoder::new);
     } catch (IOException | IllegalArgumentException e) {
       if (config.url().isEmpty() && config.clientProperties().isEmpty()) {
-        // The settings came from the Kafka client properties, which other applications may also
-        // use,
-        // so a value that Whence does not support must not prevent startup.
-        LOG.warnf("decoding is off for %s: %s", prefix, e.getMessage());
+        // The settings came from the Kafka client properties, which other applications may
+        // share. A value that Whence does not support must therefore not prevent startup.
+        LOG.warnf("record decoding is disabled for %s: %s", prefix, e.getMessage());
         return Optional.empty();
       }
       throw SourceNotOpenedException.of(prefix + ".schema-registry", e);

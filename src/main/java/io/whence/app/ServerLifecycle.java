@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the steps of startup and shutdown in order. Sources open on a separate thread, so that the
  * health and metrics endpoints respond in the meantime. Shutdown marks the server as not ready,
- * ends streaming calls, drains the other calls, stops the workers and closes the sources. Not
+ * ends streaming calls, waits for the other calls to finish, stops the workers and closes the sources. Not
  * thread-safe; Quarkus calls the startup and shutdown methods in sequence.
  */
 @Singleton
@@ -66,7 +66,7 @@ class ServerLifecycle {
 
   void onStart(@Observes StartupEvent event, LookupWarmUp warmUp, HttpApiServer http) {
     health.markStarting();
-    CallErrors.onLateFailure(failure -> LOG.error("a call failed after it had ended", failure));
+    CallErrors.onLateFailure(failure -> LOG.error("an error occurred in a call that had already completed", failure));
     List<String> problems =
         EnvironmentChecks.problems(
             System.getenv(), config.archive().keySet(), config.kafka().keySet());
@@ -115,7 +115,7 @@ class ServerLifecycle {
 
   private void openSources() {
     try {
-      LOG.debugf("warmed up: messages=%d", ProtoWarmUp.run());
+      LOG.debugf("protobuf warm-up finished: messages=%d", ProtoWarmUp.run());
       sources.open();
       health.start();
     } catch (SourceNotOpenedException e) {
@@ -123,15 +123,15 @@ class ServerLifecycle {
     } catch (Exception e) {
       failStartup(() -> LOG.fatal("not started: a source could not be opened", e));
     } catch (Error e) {
-      // For example, an exhausted heap. Exit instead of staying unready forever.
+      // After an error such as OutOfMemoryError, exit instead of never becoming ready.
       failStartup(() -> LOG.fatal("not started: a source could not be opened", e));
       throw e;
     }
   }
 
-  private void failStartup(Runnable report) {
+  private void failStartup(Runnable logFailure) {
     if (!stopping) {
-      report.run();
+      logFailure.run();
       Quarkus.asyncExit(1);
     }
   }
@@ -173,10 +173,10 @@ class ServerLifecycle {
   }
 
   private void stopStarter() throws InterruptedException {
-    Thread running = starter;
-    if (running != null) {
-      running.interrupt();
-      running.join(STOP_TIMEOUT.toMillis());
+    Thread thread = starter;
+    if (thread != null) {
+      thread.interrupt();
+      thread.join(STOP_TIMEOUT.toMillis());
     }
   }
 

@@ -8,7 +8,7 @@ import io.whence.service.peer.Peers;
 import java.time.InstantSource;
 
 /**
- * The resources that all Kafka sources share. Immutable.
+ * The resources that all Kafka sources (the configured Kafka clusters) share. Immutable.
  *
  * @param peers the other nodes of the Whence cluster
  */

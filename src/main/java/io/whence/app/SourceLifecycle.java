@@ -6,8 +6,7 @@ import io.whence.source.LogSource;
 import java.util.Optional;
 
 /**
- * Opens and closes a source. One thread at a time calls {@link #open} once and then {@link #close}
- * once, even if opening failed partway.
+ * Opens and closes a source, which is a Kafka cluster, an archive of broker log directories, or Whence's embedded log storage. The server calls {@link #open} once and later {@link #close} once, never concurrently. It calls {@link #close} even if {@link #open} failed.
  */
 public interface SourceLifecycle extends AutoCloseable {
   String name();
@@ -19,8 +18,7 @@ public interface SourceLifecycle extends AutoCloseable {
   LogSource open() throws Exception;
 
   /**
-   * Returns the source's committed offsets, if it stores any. They are opened after the source and
-   * closed before it.
+   * Returns the source's committed offsets, if the source stores any. The offset store is opened after the source and closed before the source.
    */
   default Optional<GroupOffsets> groupOffsets() {
     return Optional.empty();
@@ -33,7 +31,7 @@ public interface SourceLifecycle extends AutoCloseable {
     return Optional.empty();
   }
 
-  /** Closes the source; its logs are durable when it returns. */
+  /** Closes the source. When this method returns, the source's logs have been flushed to disk. */
   @Override
   void close() throws Exception;
 }

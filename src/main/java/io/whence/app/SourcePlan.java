@@ -2,8 +2,8 @@ package io.whence.app;
 
 import java.util.List;
 
-/** The server's configured sources. Thread-safe. */
+/** Creates a {@link SourceLifecycle} for each source of logs, such as a Kafka cluster, that the server is configured to use. Thread-safe. */
 public interface SourcePlan {
-  /** Returns the sources to open, in order. */
+  /** Returns the lifecycles in the order in which their sources should be opened. */
   List<SourceLifecycle> sources();
 }

@@ -27,7 +27,7 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the sources sequentially at startup and closes them in parallel at shutdown. No source is
+ * Opens the configured sources of logs, such as Kafka clusters, sequentially at startup and closes them in parallel at shutdown. No source is
  * available until all are open. Thread-safe, except that opening and closing must not run
  * concurrently.
  */
@@ -44,28 +44,28 @@ class Sources implements SourceStates {
   private volatile boolean preloaded;
   private volatile @Nullable OpenSources sources;
 
-  Sources(SourcePlan plan, LogMetrics metrics, IndexPreloader preloader) {
-    this.plan = plan;
+  Sources(SourcePlan lifecycleFactory, LogMetrics metrics, IndexPreloader preloader) {
+    this.plan = lifecycleFactory;
     this.metrics = metrics;
     this.preloader = preloader;
     metrics.watchCorruptRegions(this::corruptRegionCount);
   }
 
   public OpenSources sources() {
-    OpenSources open = sources;
-    if (open == null) {
+    OpenSources openSources = sources;
+    if (openSources == null) {
       throw WhenceException.of(ErrorReason.NOT_READY, "the server is still opening its sources");
     }
-    return open;
+    return openSources;
   }
 
   @Override
   public Map<String, SourceHealth> healthByName() {
     Map<String, SourceHealth> health = new TreeMap<>();
     names.forEach(name -> health.put(name, SourceHealth.of(State.LOADING, "")));
-    OpenSources open = sources;
-    if (open != null && preloaded) {
-      open.catalog().all().forEach(source -> health.put(source.name(), source.health()));
+    OpenSources openSources = sources;
+    if (openSources != null && preloaded) {
+      openSources.catalog().all().forEach(source -> health.put(source.name(), source.health()));
     }
     return health;
   }
@@ -75,22 +75,21 @@ class Sources implements SourceStates {
     return preloaded && !stopping;
   }
 
-  /** Marks the server as not ready. Calls that still arrive are served. */
+  /** Marks the server as not ready. The server continues to handle any calls that arrive. */
   void stopServing() {
     stopping = true;
   }
 
   /**
-   * Opens all sources in order, and then loads their indexes into memory. Calls are already served
-   * while the indexes load, but more slowly.
+   * Opens all sources in order, and then loads their indexes into memory. The server already handles calls while the indexes load, although those calls are slower.
    */
   void open() throws Exception {
-    List<SourceLifecycle> planned = plan.sources();
-    names = planned.stream().map(SourceLifecycle::name).toList();
+    List<SourceLifecycle> lifecycles = plan.sources();
+    names = lifecycles.stream().map(SourceLifecycle::name).toList();
     List<LogSource> logs = new ArrayList<>();
     Map<String, GroupOffsets> groups = new TreeMap<>();
     Map<String, RecordDecoder> decoders = new TreeMap<>();
-    for (SourceLifecycle lifecycle : planned) {
+    for (SourceLifecycle lifecycle : lifecycles) {
       opened.push(lifecycle);
       logs.add(open(lifecycle));
       lifecycle.groupOffsets().ifPresent(offsets -> groups.put(lifecycle.name(), offsets));
@@ -119,9 +118,9 @@ class Sources implements SourceStates {
   }
 
   private int corruptRegionCount() {
-    OpenSources open = sources;
+    OpenSources openSources = sources;
     int count = 0;
-    for (LogSource source : open == null ? List.<LogSource>of() : open.catalog().all()) {
+    for (LogSource source : openSources == null ? List.<LogSource>of() : openSources.catalog().all()) {
       if (source instanceof PreloadSource logs) {
         count +=
             logs.preloadedLogs().stream()
@@ -146,11 +145,11 @@ class Sources implements SourceStates {
   /** Closes sources in parallel, because each may wait for Kafka or a disk. */
   static void close(Collection<SourceLifecycle> sources) {
     NamedThreads threads = new NamedThreads("whence-close");
-    List<Thread> closing =
+    List<Thread> closeThreads =
         sources.stream().map(lifecycle -> threads.newThread(() -> close(lifecycle))).toList();
-    closing.forEach(Thread::start);
+    closeThreads.forEach(Thread::start);
     try {
-      for (Thread thread : closing) {
+      for (Thread thread : closeThreads) {
         thread.join();
       }
     } catch (InterruptedException e) {

@@ -5,15 +5,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import sun.misc.Signal;
 
 /**
- * Handles SIGTERM and SIGINT with a graceful shutdown and exit code 0, instead of the JVM's 143 or
- * 130. Thread-safe.
+ * Handles SIGTERM and SIGINT with a graceful shutdown and exit code 0, instead of the JVM's default exit codes 143 and 130. Thread-safe.
  */
 final class StopSignals {
   private static final AtomicBoolean STOPPING = new AtomicBoolean();
 
   private StopSignals() {}
 
-  /** {@code beforeStop} runs on its own thread while the server still accepts calls. */
+  /** Installs the signal handlers. On the first signal, {@code beforeStop} runs on its own thread while the server still accepts calls. */
   static void install(Runnable beforeStop) {
     Signal.handle(new Signal("TERM"), signal -> stop(beforeStop));
     Signal.handle(new Signal("INT"), signal -> stop(beforeStop));
@@ -23,7 +22,7 @@ final class StopSignals {
     if (!STOPPING.compareAndSet(false, true)) {
       return; // Shutdown is already in progress.
     }
-    Thread stopper =
+    Thread shutdownThread =
         new Thread(
             () -> {
               try {
@@ -33,6 +32,6 @@ final class StopSignals {
               }
             },
             "whence-stop");
-    stopper.start();
+    shutdownThread.start();
   }
 }

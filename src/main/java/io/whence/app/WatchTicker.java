@@ -11,8 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
 /**
- * Runs the timers of watches (streaming calls that wait for partitions to reach a timestamp), and
- * ends the watches at shutdown. Thread-safe.
+ * Periodically processes the timers of all watches, and ends the watches at shutdown. A watch is a streaming call that waits for partitions to reach a timestamp. Thread-safe.
  */
 @Singleton
 class WatchTicker {

@@ -41,7 +41,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.InstantSource;
 
-/** CDI producers for the layers that do not depend on Quarkus. */
+/** Provides CDI producer methods for the application classes that do not themselves depend on Quarkus. */
 class Wiring {
   /**
    * The maximum number of stored offset reset plans. Each partition in a plan uses less than 1 KiB.
@@ -146,8 +146,7 @@ class Wiring {
   }
 
   /**
-   * Registers the worker gauges before other startup observers run, because metrics are served
-   * while the sources load.
+   * Registers the worker gauges before other startup observers run, because metrics are already served while the server is still opening its sources.
    */
   void watchWorkers(
       @Observes @Priority(1) StartupEvent event,
@@ -196,11 +195,12 @@ class Wiring {
       InstantSource clock,
       CallMetrics metrics) {
     LimitsConfig settings = config.values().limits();
-    // The worker pool schedules all watches as if they came from one connection.
-    Object owner = new Object();
+    // The worker pool shares its threads fairly between connections. All watches (streaming calls
+    // that wait for a timestamp) use one key, so together they count as a single connection.
+    Object schedulingKey = new Object();
     Watches watches =
         new Watches(
-            task -> workers.execute(WorkerPool.LOOKUPS, owner, task),
+            task -> workers.execute(WorkerPool.LOOKUPS, schedulingKey, task),
             resolver,
             clock,
             new WatchLimits(

@@ -3,8 +3,7 @@ package io.whence.timeline;
 import io.whence.timeline.Timeline.Columns;
 
 /**
- * Packs records with non-decreasing timestamps into runs, each of which covers the records that
- * share a timestamp. Not thread-safe.
+ * Builds a time index for records whose timestamps never decrease. The index has one row per run, which is a sequence of records that share a timestamp. Unused offsets inside a run, such as those removed by compaction, are called holes and are stored separately. Not thread-safe.
  */
 final class RunsWriter {
   private final StepsWriter steps = new StepsWriter(Columns.RUNS);
@@ -14,7 +13,7 @@ final class RunsWriter {
   private long firstOffset;
   private long lastOffset;
 
-  /** Adds records that share a timestamp, which must not precede the previous one. */
+  /** Adds the records at offsets {@code first} to {@code last}, which all have the given timestamp. The timestamp must not be smaller than that of the records added before. */
   void add(long timestampMs, long first, long last) {
     if (timestampMs != runMs) {
       if (runMs >= 0) {
@@ -28,7 +27,7 @@ final class RunsWriter {
     lastOffset = last;
   }
 
-  /** Adds all records of an ordered part. */
+  /** Adds all records of an existing index part, whose timestamps must be in order. */
   void add(Timeline part) {
     for (int row = 0; row < part.ascendingCount(); row++) {
       add(part.ascendingMs(row), part.ascendingOffset(row), part.descendingOffset(row));

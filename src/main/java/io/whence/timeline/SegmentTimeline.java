@@ -14,10 +14,9 @@ import org.jspecify.annotations.Nullable;
  * The exact in-memory time index of a segment's data records. Its results equal those of a full
  * scan, and a search takes no lock, reads no file and allocates nothing.
  *
- * <p>The timeline of an active segment has several {@link Part parts} (bit-packed ranges of
- * records) and a tail of unpacked records. The timeline of a sealed segment has a single part. Each
- * part is searched either through its staircases (the running timestamp maxima and minima, see
- * {@link Timeline}) or through its {@link RecordFrames frames}. Immutable.
+ * <p>The timeline of an active segment consists of several {@link Part parts} and a tail. A part is the bit-packed index of a range of consecutive records, and the tail holds the newest records in plain arrays. The timeline of a closed segment has a single part.
+ *
+ * <p>A part is searched in one of two forms. Its <em>staircases</em> (see {@link Timeline}) list only the records that a timestamp lookup can return: the ascending staircase holds the running timestamp maxima, and the descending staircase holds the running minima. Its {@link RecordFrames frames} are small bit-packed blocks that list every record. Instances are immutable.
  */
 public final class SegmentTimeline {
   /** An empty timeline. */
@@ -49,14 +48,13 @@ public final class SegmentTimeline {
   private final @Nullable Steps[] ascending;
 
   /**
-   * The timestamp type and leader epoch that all packed records share. The type is null if they
-   * differ between records.
+   * The timestamp type and leader epoch that all packed records share. The type is null if either value differs between records.
    */
   private final @Nullable TimestampType commonType;
 
   private final int commonEpoch;
 
-  /** Each part's offsets and record counts; null unless all parts are complete. */
+  /** The first offset, last offset, record count and timestamped record count of each part. Null unless the timeline is {@linkplain #isComplete complete}. */
   private final long @Nullable [] extents;
 
   /** Whether the timestamps within each part are in order. */
@@ -77,7 +75,7 @@ public final class SegmentTimeline {
       maxMs[i] = this.parts[i].maxMs();
       Timeline staircases = this.parts[i].staircases();
       ascending[i] = staircases == null ? null : staircases.ascending();
-      frames += this.parts[i] instanceof RecordFrames framed ? framed.frameCount() : 0;
+      frames += this.parts[i] instanceof RecordFrames recordFrames ? recordFrames.frameCount() : 0;
     }
     RecordAttributes first =
         this.parts.length == 0 ? RecordAttributes.NONE : this.parts[0].attributes();
@@ -107,17 +105,17 @@ public final class SegmentTimeline {
   }
 
   private static long @Nullable [] extentsOf(Part[] parts) {
-    long[] extents = new long[parts.length * EXTENT_FIELDS];
+    long[] stats = new long[parts.length * EXTENT_FIELDS];
     for (int i = 0; i < parts.length; i++) {
       if (!parts[i].isComplete()) {
         return null;
       }
-      extents[i * EXTENT_FIELDS + FIRST_OFFSET] = parts[i].summary().firstOffset();
-      extents[i * EXTENT_FIELDS + LAST_OFFSET] = parts[i].summary().lastOffset();
-      extents[i * EXTENT_FIELDS + RECORDS] = parts[i].recordCount();
-      extents[i * EXTENT_FIELDS + TIMED] = parts[i].timedCount();
+      stats[i * EXTENT_FIELDS + FIRST_OFFSET] = parts[i].summary().firstOffset();
+      stats[i * EXTENT_FIELDS + LAST_OFFSET] = parts[i].summary().lastOffset();
+      stats[i * EXTENT_FIELDS + RECORDS] = parts[i].recordCount();
+      stats[i * EXTENT_FIELDS + TIMED] = parts[i].timedCount();
     }
-    return extents;
+    return stats;
   }
 
   private long extent(int part, int field) {
@@ -143,13 +141,13 @@ public final class SegmentTimeline {
   /**
    * Returns whether this timeline describes every record. Only then may {@link #tally}, {@link
    * #firstFrom}, {@link #firstIn} and {@link #lastIn} be called. A timeline is incomplete after
-   * {@link #forLookups}, or if it comes from the file of an earlier release.
+   * {@link #forLookups}, or if it was read from an index file that an earlier Whence release wrote.
    */
   public boolean isComplete() {
     return extents != null;
   }
 
-  /** Adds the records in {@code [startOffset, endOffset)} to a tally. */
+  /** Adds the records in {@code [startOffset, endOffset)} to the counts and timestamp statistics in {@code tally}. */
   public void tally(long startOffset, long endOffset, RecordTally tally) {
     for (int i = 0; i < parts.length; i++) {
       long first = extent(i, FIRST_OFFSET);
@@ -178,7 +176,7 @@ public final class SegmentTimeline {
     return setTail(tail.firstFrom(offset), hit);
   }
 
-  /** Finds the first record from an offset in a non-negative time range {@code [fromMs, toMs)}. */
+  /** Finds the first record at or above {@code startOffset} whose timestamp is in {@code [fromMs, toMs)}. The bounds must not be negative. */
   public boolean firstIn(long startOffset, long fromMs, long toMs, TimelineHit hit) {
     for (int i = 0; i < parts.length; i++) {
       if (overlaps(i, fromMs, toMs)
@@ -190,7 +188,7 @@ public final class SegmentTimeline {
     return setTail(tail.firstIn(startOffset, fromMs, toMs - 1), hit);
   }
 
-  /** Finds the last record in a non-negative time range {@code [fromMs, toMs)}. */
+  /** Finds the last record whose timestamp is in {@code [fromMs, toMs)}. The bounds must not be negative. */
   public boolean lastIn(long fromMs, long toMs, TimelineHit hit) {
     int record = toMs > tailFromMs ? tail.lastIn(fromMs, toMs - 1) : -1;
     if (record >= 0) {
@@ -209,9 +207,7 @@ public final class SegmentTimeline {
   }
 
   /**
-   * Returns whether a non-negative time window can be resolved by decoding a few frames. If
-   * timestamps are shuffled widely, a window can require decoding every frame, which is too slow
-   * for an event loop.
+   * Returns whether a query for a time window needs to decode only a few frames. If timestamps are far out of order, a query may have to decode every frame, which is too slow for an event loop thread. The bounds must not be negative.
    */
   public boolean isCheapWindow(long fromMs, long toMs) {
     int remaining = CHEAP_FRAMES + 1;
@@ -224,7 +220,7 @@ public final class SegmentTimeline {
     return isComplete() && remaining > 0;
   }
 
-  /** Returns the smallest timeline that serves the same timestamp lookups. */
+  /** Returns the smallest timeline that gives the same results for timestamp lookups. The returned timeline may no longer describe every record. */
   public SegmentTimeline forLookups() {
     if (lookupSizeInBytes() == sizeInBytes()) {
       return this;
@@ -234,9 +230,7 @@ public final class SegmentTimeline {
   }
 
   /**
-   * Completes a timeline from an older file that does not list holes (unused offsets), by assuming
-   * that records with equal timestamps have consecutive offsets. The result overcounts the records
-   * if and only if that assumption is false.
+   * Makes a timeline {@linkplain #isComplete complete} by assuming that it has no holes (unused offsets between records with equal timestamps). This is needed for older index files, which do not list the holes. The returned timeline overcounts the records if and only if the assumption is false.
    */
   public SegmentTimeline assumingNoHoles() {
     return withParts(
@@ -260,7 +254,7 @@ public final class SegmentTimeline {
     return -1;
   }
 
-  /** Returns the part that holds the last record at or before a time, or -1 if no part does. */
+  /** Returns the part that holds the last record at or before a time, or -1 if that record is in the tail or does not exist. */
   int lastPartReaching(long timestampMs) {
     int i =
         timestampMs >= tailFromMs && tail.lastAtOrBefore(timestampMs) >= 0 ? -1 : minMs.length - 1;
@@ -291,16 +285,16 @@ public final class SegmentTimeline {
   }
 
   /** Reads a row of a part's ascending staircase. */
-  boolean readAscending(int part, Steps steps, int row, TimelineHit hit) {
-    steps.read(row, hit);
+  boolean readAscending(int part, Steps staircase, int row, TimelineHit hit) {
+    staircase.read(row, hit);
     return setAttributes(part, hit);
   }
 
-  boolean readDescending(int part, Steps steps, int row, TimelineHit hit) {
-    boolean isInnerRun = ordered && row + 1 < steps.rowCount();
+  boolean readDescending(int part, Steps staircase, int row, TimelineHit hit) {
+    boolean hasNextRun = ordered && row + 1 < staircase.rowCount();
     hit.set(
-        isInnerRun ? Timeline.lastOffsetOfRun(steps, row) : staircases(part).descendingOffset(row),
-        steps.value(row, Steps.TIMESTAMP));
+        hasNextRun ? Timeline.lastOffsetOfRun(staircase, row) : staircases(part).descendingOffset(row),
+        staircase.value(row, Steps.TIMESTAMP));
     return setAttributes(part, hit);
   }
 
@@ -310,16 +304,16 @@ public final class SegmentTimeline {
         : hit.setAttributes(commonType, commonEpoch);
   }
 
-  /** Finds the first record at or after a non-negative time. */
+  /** Finds the first record at or after a timestamp, which must not be negative. */
   public boolean firstAtOrAfter(long timestampMs, TimelineHit hit) {
     int part = firstPartReaching(timestampMs);
     return part < 0 ? firstInTail(timestampMs, hit) : firstInPart(part, timestampMs, hit);
   }
 
   private boolean firstInPart(int part, long timestampMs, TimelineHit hit) {
-    Steps steps = ascending[part];
-    if (steps != null) {
-      return readAscending(part, steps, steps.firstAtOrAfter(timestampMs), hit);
+    Steps staircase = ascending[part];
+    if (staircase != null) {
+      return readAscending(part, staircase, staircase.firstAtOrAfter(timestampMs), hit);
     }
     RecordFrames frames = frames(part);
     int frameStart = frames.firstPositionReaching(timestampMs);
@@ -433,8 +427,7 @@ public final class SegmentTimeline {
   }
 
   /**
-   * Returns the lowest offset from which this timeline remains exact if the log start moves to
-   * {@code startOffset}. The result is at least {@code startOffset}.
+   * Returns the lowest offset from which this timeline still gives correct lookup results after the log start offset advances to {@code startOffset}. The result is at least {@code startOffset}.
    *
    * <p>A staircase omits records whose timestamps do not exceed an earlier one. If that earlier
    * record is deleted, the omitted records can become lookup results. The caller must therefore
@@ -454,12 +447,12 @@ public final class SegmentTimeline {
   /**
    * Trims the timeline to a new log start.
    *
-   * @param exactFromOffset the result of {@link #firstExactOffset} for that offset
-   * @param head a timeline of the records in {@code [startOffset, exactFromOffset)}
+   * @param exactFromOffset the result of {@link #firstExactOffset} for {@code startOffset}
+   * @param rereadRecords a timeline built by rereading the records in {@code [startOffset, exactFromOffset)}
    */
-  public SegmentTimeline startingAt(long startOffset, long exactFromOffset, SegmentTimeline head) {
+  public SegmentTimeline startingAt(long startOffset, long exactFromOffset, SegmentTimeline rereadRecords) {
     List<Part> remainingParts = new ArrayList<>();
-    List<Part> partsToMerge = new ArrayList<>(new SegmentTimelineBuilder(head).packedParts());
+    List<Part> partsToMerge = new ArrayList<>(new SegmentTimelineBuilder(rereadRecords).packedParts());
     for (Part part : parts) {
       if (part.summary().firstOffset() >= exactFromOffset) {
         remainingParts.add(part);
@@ -481,7 +474,7 @@ public final class SegmentTimeline {
     return bytes;
   }
 
-  /** Returns the size of {@link #forLookups}. The first call may read every frame. */
+  /** Returns the size of the timeline that {@link #forLookups} would return. The first call may read every frame. */
   public long lookupSizeInBytes() {
     long bytes = sizeInBytes();
     for (Part part : parts) {
@@ -506,7 +499,7 @@ public final class SegmentTimeline {
 
   /**
    * Writes the part count and the parts. Then, for each part whose {@link Holes} are known, writes
-   * the part's int32 index and its holes. Files of the first release lack that last section.
+   * the part's int32 index and its holes. Index files written by the first Whence release do not contain the holes.
    */
   public void writeTo(ByteBuffer out) {
     List<Part> writtenParts = writtenParts();
@@ -532,7 +525,7 @@ public final class SegmentTimeline {
   public static SegmentTimeline readFrom(ByteBuffer in) {
     int count = in.getInt();
     if (count < 0 || count > in.remaining()) {
-      throw new IllegalArgumentException("part count " + count);
+      throw new IllegalArgumentException("invalid part count " + count);
     }
     Part[] parts = new Part[count];
     for (int i = 0; i < count; i++) {
@@ -542,7 +535,7 @@ public final class SegmentTimeline {
     while (in.hasRemaining()) {
       int i = in.getInt();
       if (!parts[i].summary().ordered()) {
-        throw new IllegalArgumentException("holes in disordered part " + i);
+        throw new IllegalArgumentException("unexpected list of unused offsets for out-of-order part " + i);
       }
       parts[i] = parts[i].toStaircases().withHoles(Holes.readFrom(in));
     }

@@ -7,8 +7,7 @@ import java.util.List;
 
 /**
  * Builds a segment's timeline (its in-memory time index) incrementally. New records are collected
- * in plain arrays, called the tail. A full tail is packed into a compact, immutable {@link Part} of
- * level 0. The builder merges parts of similar size, so that the number of parts stays small and
+ * in plain arrays, called the tail. A full tail is packed into a compact, immutable {@link Part}. Each part has a level, which is 0 for a newly packed part. The builder merges several parts of one level into a larger part of the next level, so that the number of parts stays small and
  * each record is repacked only a few times. The builder is not thread-safe, but the timelines that
  * it builds are immutable.
  */
@@ -24,7 +23,7 @@ public final class SegmentTimelineBuilder {
   private final List<Part> parts = new ArrayList<>();
   private final List<Integer> levels = new ArrayList<>();
 
-  /** Initially empty, because most logs are idle. */
+  /** The offsets of the tail's records. The array starts empty to save memory, because most logs are idle. */
   private long[] offsets = new long[0];
 
   private long[] timestampMs = new long[0];
@@ -56,7 +55,7 @@ public final class SegmentTimelineBuilder {
     attributes = attributes.plus(baseOffset, type, leaderEpoch);
   }
 
-  /** Appends a record. A negative timestamp means that it has none. */
+  /** Appends a record. A negative timestamp means that the record has no timestamp. */
   public void addRecord(long offset, long recordMs) {
     if (count == TAIL_RECORDS) {
       packTail();
@@ -89,7 +88,7 @@ public final class SegmentTimelineBuilder {
   private static int levelOf(Part part) {
     int level = 0;
     long rows = part.rowCount();
-    for (long full = TAIL_RECORDS; full < rows; full *= MERGE_FACTOR) {
+    for (long capacity = TAIL_RECORDS; capacity < rows; capacity *= MERGE_FACTOR) {
       level++;
     }
     return level;
@@ -112,7 +111,7 @@ public final class SegmentTimelineBuilder {
     }
   }
 
-  /** Returns all parts, including the packed tail. */
+  /** Returns all parts, followed by one more part that holds the tail's records, if there are any. */
   List<Part> packedParts() {
     List<Part> allParts = new ArrayList<>(parts);
     if (count > 0) {

@@ -6,8 +6,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extracts the running timestamp maxima and minima (the staircases of a {@link Timeline}) from
- * record frames. Stateless.
+ * Converts an index of all records, which is stored in bit-packed blocks called frames, into the two <em>staircases</em> of a {@link Timeline}. The ascending staircase lists the records whose timestamp is larger than all earlier timestamps. The descending staircase lists the records whose timestamp is smaller than all later timestamps. Stateless.
  */
 final class StaircaseExtractor {
   private StaircaseExtractor() {}
@@ -16,7 +15,7 @@ final class StaircaseExtractor {
     return Objects.requireNonNull(extract(frames, Integer.MAX_VALUE));
   }
 
-  /** Returns null if the staircases together have more than {@code maxRows} rows. */
+  /** Extracts the staircases, or returns null if together they have more than {@code maxRows} rows. */
   static @Nullable Timeline extract(RecordFrames frames, int maxRows) {
     BitSet minima = runningMinima(frames, maxRows);
     Steps ascending = minima == null ? null : ascending(frames, maxRows - minima.cardinality());
@@ -28,7 +27,7 @@ final class StaircaseExtractor {
 
   private static @Nullable Steps ascending(RecordFrames frames, int maxRows) {
     long[] words = frames.words();
-    StepsWriter steps = new StepsWriter(Columns.ASCENDING);
+    StepsWriter writer = new StepsWriter(Columns.ASCENDING);
     long maxMs = -1;
     int count = 0;
     for (int frame = 0; frame < frames.frameCount() && count <= maxRows; frame++) {
@@ -37,12 +36,12 @@ final class StaircaseExtractor {
         long ms = Frame.timestampMs(words, frameStart, row);
         if (ms > maxMs) {
           maxMs = ms;
-          steps.add(ms, Frame.firstOffset(words, frameStart, row));
+          writer.add(ms, Frame.firstOffset(words, frameStart, row));
           count++;
         }
       }
     }
-    return count > maxRows ? null : steps.toSteps();
+    return count > maxRows ? null : writer.toSteps();
   }
 
   /**
@@ -72,7 +71,7 @@ final class StaircaseExtractor {
 
   private static Steps descending(RecordFrames frames, BitSet minima) {
     long[] words = frames.words();
-    StepsWriter steps = new StepsWriter(Columns.DESCENDING);
+    StepsWriter writer = new StepsWriter(Columns.DESCENDING);
     int frame = 0;
     int rowsBefore = 0;
     for (int index = minima.nextSetBit(0); index >= 0; index = minima.nextSetBit(index + 1)) {
@@ -84,15 +83,15 @@ final class StaircaseExtractor {
       long ms = Frame.timestampMs(words, frameStart, row);
       long offset = Frame.lastOffset(words, frameStart, row);
       if (index + 1 == frames.rowCount()) {
-        steps.add(ms, offset, 0, 0);
+        writer.add(ms, offset, 0, 0);
       } else {
         boolean endsFrame = row + 1 == Frame.rows(words, frameStart);
         int nextFrameStart = endsFrame ? frames.position(frame + 1) : frameStart;
         int nextRow = endsFrame ? 0 : row + 1;
         long gap = Frame.firstOffset(words, nextFrameStart, nextRow) - offset - 1;
-        steps.add(ms, offset, gap, Frame.timestampMs(words, nextFrameStart, nextRow) - ms);
+        writer.add(ms, offset, gap, Frame.timestampMs(words, nextFrameStart, nextRow) - ms);
       }
     }
-    return steps.toSteps();
+    return writer.toSteps();
   }
 }

@@ -4,20 +4,18 @@ import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 
 /**
- * A bit-packed table whose first two columns, timestamps and offsets, are strictly increasing. The
- * rows are grouped into frames. For each column, a frame stores a fitted line and each row's
- * distance above it, using as many bits as the largest distance needs. Immutable.
+ * A bit-packed table whose first two columns, timestamps and offsets, are strictly increasing. The rows are grouped into fixed-size blocks called frames. For each column, a frame stores a straight line that is fitted to the values, and each value's distance above that line. The distances use as many bits as the largest distance needs. The table is stored in 64-bit words. Immutable.
  *
  * <pre>
  * Frame layout:
- *   word 0               one int8 per column: the bit width of its distances
+ *   word 0               one int8 per column: the bit width of the column's distances
  *   word 1               int32 slopes of the timestamp and offset lines; other columns have slope 0
- *   one word per column  the value of its line at the frame's first row
+ *   one word per column  the value of the column's line at the frame's first row
  *   remaining words      the distances, column by column
  * </pre>
  */
 final class Steps {
-  /** How many rows a frame has; the last one may have fewer. */
+  /** The number of rows per frame. The last frame may have fewer. */
   static final int FRAME_ROWS = 128;
 
   /** Column indexes. */
@@ -34,8 +32,7 @@ final class Steps {
   private static final int MAX_COLUMNS = 4;
 
   /**
-   * The largest rise (a time minus the start of the frame's line) for which {@link #candidates} can
-   * use the fitted line without overflow.
+   * The limit on the rise up to which {@link #candidates} can use the fitted line without overflow. The rise of a timestamp is its difference from the line's value at the frame's first row.
    */
   private static final long MAX_ESTIMATED_RISE = 1L << 50;
 
@@ -62,7 +59,7 @@ final class Steps {
   private final double framesPerMs;
 
   /**
-   * Copies packed rows.
+   * Creates a table from a copy of already packed frames.
    *
    * @throws IllegalArgumentException if the words are malformed
    */
@@ -86,12 +83,12 @@ final class Steps {
       words[2 * frame + 1] = frameStart;
       frameStart += frameWords(words[(int) frameStart], columnCount, rowsOf(frame));
       if (frameStart > words.length) {
-        throw new IllegalArgumentException("frame " + frame + " of " + frameCount + " is cut off");
+        throw new IllegalArgumentException("frame " + frame + " of " + frameCount + " is truncated");
       }
       words[2 * frame] = value(frame * FRAME_ROWS, TIMESTAMP);
     }
     if (frameStart != words.length) {
-      throw new IllegalArgumentException(words.length - frameStart + " words too many");
+      throw new IllegalArgumentException(words.length - frameStart + " unexpected words after the last frame");
     }
     framesPerMs =
         frameCount < 2 ? 0 : (frameCount - 1) / ((double) frameMs(frameCount - 1) - frameMs(0));
@@ -148,15 +145,15 @@ final class Steps {
     int frameStart = frameStart(frame);
     int width = (int) words[frameStart] & 0xff;
     int slope = (int) words[frameStart + 1];
-    int low = 1; // The first row of the frame is before the time.
+    int low = 1; // Row 0 is known to be before the target timestamp.
     int high = rowsOf(frame);
     long rise = timestampMs - words[frameStart + 2];
     if (slope > 0 && width < MAX_ESTIMATED_WIDTH && rise > 0 && rise < MAX_ESTIMATED_RISE) {
-      // A row is at or after the time once the fitted line reaches the time. A row is before the
-      // time if the line plus the largest possible distance is still below the time.
+      // A row's timestamp is at least the line's value, and at most that value plus the largest
+      // possible distance. These two bounds limit the rows that can be the first match.
       high = (int) Math.min(high, ((rise << SLOPE_BITS) + slope - 1) / slope);
-      long safeRise = Math.max(0, rise - (1L << width));
-      low = (int) Math.min(high, (safeRise << SLOPE_BITS) / slope + 1);
+      long riseMinusMaxDistance = Math.max(0, rise - (1L << width));
+      low = (int) Math.min(high, (riseMinusMaxDistance << SLOPE_BITS) / slope + 1);
     }
     return (high - low) << LENGTH_SHIFT | low;
   }
@@ -174,7 +171,7 @@ final class Steps {
         + words[Math.min(frameStart + 3 * CACHE_LINE_WORDS - 1, last)];
   }
 
-  /** Completes a search among a frame's {@link #candidates}, without branching on a timestamp. */
+  /** Returns the first row at or after a time, by a binary search of the range that {@link #candidates} returned. The timestamp comparisons are branch-free. */
   int search(int frame, int candidates, long timestampMs) {
     int frameStart = frameStart(frame);
     int width = (int) words[frameStart] & 0xff;
@@ -204,11 +201,11 @@ final class Steps {
   }
 
   /**
-   * Returns -1 (all bits set) if {@code rise < wantedRise}, and otherwise 0. The subtraction cannot
+   * Returns -1 (all bits set) if {@code rise < targetRise}, and otherwise 0. The subtraction cannot
    * overflow, because it equals the difference of two timestamps.
    */
-  private static int isBelow(long rise, long wantedRise) {
-    return (int) ((rise - wantedRise) >> (Long.SIZE - 1));
+  private static int isBelow(long rise, long targetRise) {
+    return (int) ((rise - targetRise) >> (Long.SIZE - 1));
   }
 
   /** Estimates the frame that contains a time by linear interpolation. */
@@ -243,7 +240,7 @@ final class Steps {
       low = high - 1;
       while (frameMs(low) >= timestampMs) {
         high = low;
-        low = Math.max(0, low - step); // Frame 0 starts before the time.
+        low = Math.max(0, low - step); // Frame 0 starts before the target timestamp.
         step <<= 1;
       }
     }
@@ -258,7 +255,7 @@ final class Steps {
     return low;
   }
 
-  /** Counts the frames that start before a time, without branching on a timestamp. */
+  /** Counts the frames that start before a time, using branch-free comparisons. */
   private int countFramesBefore(long timestampMs) {
     int count = 0;
     for (int frame = 0; frame < frameCount; frame++) {
@@ -269,7 +266,7 @@ final class Steps {
 
   long value(int row, int column) {
     int frame = row >>> FRAME_ROWS_LOG2;
-    int inFrame = row & (FRAME_ROWS - 1);
+    int rowInFrame = row & (FRAME_ROWS - 1);
     int frameStart = frameStart(frame);
     long widths = words[frameStart];
     int rows = rowsOf(frame);
@@ -280,14 +277,14 @@ final class Steps {
     int width = width(widths, column);
     int slope = column > OFFSET ? 0 : (int) (words[frameStart + 1] >>> (column * Integer.SIZE));
     return words[frameStart + 2 + column]
-        + line(slope, inFrame)
-        + bits(bit + (long) inFrame * width, width);
+        + line(slope, rowInFrame)
+        + bits(bit + (long) rowInFrame * width, width);
   }
 
-  /** Reads a row's timestamp and offset into a hit. */
+  /** Reads a row's timestamp and offset into the given result holder. */
   void read(int row, TimelineHit hit) {
     int frame = row >>> FRAME_ROWS_LOG2;
-    int inFrame = row & (FRAME_ROWS - 1);
+    int rowInFrame = row & (FRAME_ROWS - 1);
     int frameStart = frameStart(frame);
     int msWidth = width(words[frameStart], TIMESTAMP);
     int offsetWidth = width(words[frameStart], OFFSET);
@@ -296,14 +293,14 @@ final class Steps {
     long offsetBit = msBit + (long) rowsOf(frame) * msWidth;
     hit.set(
         words[frameStart + 2 + OFFSET]
-            + line((int) (slopes >>> Integer.SIZE), inFrame)
-            + bits(offsetBit + (long) inFrame * offsetWidth, offsetWidth),
+            + line((int) (slopes >>> Integer.SIZE), rowInFrame)
+            + bits(offsetBit + (long) rowInFrame * offsetWidth, offsetWidth),
         words[frameStart + 2]
-            + line((int) slopes, inFrame)
-            + bits(msBit + (long) inFrame * msWidth, msWidth));
+            + line((int) slopes, rowInFrame)
+            + bits(msBit + (long) rowInFrame * msWidth, msWidth));
   }
 
-  /** Sums a column other than the first two over the leading rows of a frame. */
+  /** Returns the sum of a column over the first {@code leadingRows} rows of a frame. The column must not be the timestamp or offset column. */
   long sum(int frame, int leadingRows, int column) {
     int frameStart = frameStart(frame);
     long widths = words[frameStart];
@@ -319,7 +316,7 @@ final class Steps {
     return sum;
   }
 
-  /** Returns a column's sum over the rows before each frame, or an empty array if all are 0. */
+  /** Returns, for each frame, the sum of a column over all earlier frames. Returns an empty array if the column's total is 0. */
   long[] sumsBeforeFrames(int column) {
     long[] sums = new long[frameCount];
     long total = 0;
@@ -386,7 +383,7 @@ final class Steps {
   static LongBuffer readWords(ByteBuffer in) {
     int wordCount = in.getInt();
     if (wordCount < 0 || (long) wordCount * Long.BYTES > in.remaining()) {
-      throw new IllegalArgumentException("word count " + wordCount);
+      throw new IllegalArgumentException("invalid word count " + wordCount);
     }
     LongBuffer words = in.asLongBuffer().limit(wordCount);
     in.position(in.position() + wordCount * Long.BYTES);

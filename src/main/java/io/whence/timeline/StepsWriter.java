@@ -4,10 +4,9 @@ import java.nio.LongBuffer;
 import java.util.Arrays;
 
 /**
- * Packs rows into {@link Steps} in the order in which they are added. Not thread-safe.
+ * Builds a bit-packed table of timestamps and offsets ({@link Steps}) from rows, in the order in which they are added. Not thread-safe.
  *
- * <p>Each value is stored as its distance above a straight line that is fitted to its column within
- * a frame of rows.
+ * <p>The rows are grouped into fixed-size blocks called frames. Within a frame, the writer fits a straight line to each column, and stores each value as its distance above that line.
  */
 final class StepsWriter {
   private static final int INITIAL_WORDS = 64;
@@ -34,14 +33,14 @@ final class StepsWriter {
     }
   }
 
-  void add(long timestampMs, long offset, long third) {
-    rows[2][pendingRows] = third;
+  void add(long timestampMs, long offset, long thirdColumn) {
+    rows[2][pendingRows] = thirdColumn;
     add(timestampMs, offset);
   }
 
-  void add(long timestampMs, long offset, long third, long fourth) {
-    rows[3][pendingRows] = fourth;
-    add(timestampMs, offset, third);
+  void add(long timestampMs, long offset, long thirdColumn, long fourthColumn) {
+    rows[3][pendingRows] = fourthColumn;
+    add(timestampMs, offset, thirdColumn);
   }
 
   /** Copies a row from another table that has the same number of columns. */
@@ -78,7 +77,7 @@ final class StepsWriter {
     pendingRows = 0;
   }
 
-  /** Fits a line from the column's first row to its last. */
+  /** Returns the fixed-point slope of the line through the column's first and last values, or 0 if that slope is negative or too large. */
   private int slopeOf(long[] column) {
     if (pendingRows < 2) {
       return 0;
@@ -89,7 +88,7 @@ final class StepsWriter {
     return tooSteep || rise < 0 ? 0 : (int) ((rise << Steps.SLOPE_BITS) / (pendingRows - 1));
   }
 
-  /** Replaces the values with their distances above the line, and returns the line's start. */
+  /** Replaces the values with their distances above the line, and returns the line's value at the first row. */
   static long subtractLine(long[] column, int rowCount, int slope) {
     long lowest = Long.MAX_VALUE;
     for (int row = 0; row < rowCount; row++) {
@@ -123,7 +122,7 @@ final class StepsWriter {
     wordCount = needed;
   }
 
-  /** Packs columns into zeroed words. Each byte of {@code widths} is a column's bits per row. */
+  /** Packs the columns into {@code words}, which must be zero-filled from {@code start}. Each byte of {@code widths} holds the bit width of one column. */
   static void writeDistances(long[][] rows, int rowCount, long widths, long[] words, int start) {
     long bit = (long) start * Long.SIZE;
     for (int column = 0; column < rows.length; column++) {

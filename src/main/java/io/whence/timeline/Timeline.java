@@ -6,15 +6,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Indexes a range of consecutive data records by storing only the records that a timestamp lookup
- * can return. Immutable.
+ * can return. A timeline is one {@link Part} of a segment's time index. Immutable.
  *
  * <p>The first record at or after any time has a larger timestamp than all records before it. These
  * running maxima form a sorted sequence, called the <em>ascending staircase</em>. Likewise, the
  * last record at or before any time has a smaller timestamp than all records after it. These
  * running minima form the <em>descending staircase</em>, which is also stored in offset order.
  *
- * <p>If no timestamp decreases or is missing, one staircase suffices, and each of its rows is a run
- * of equal timestamps. Together with the {@link Holes} (the unused offsets inside runs), the runs
+ * <p>The records are <em>ordered</em> if no timestamp decreases or is missing. In that case one staircase suffices, and each of its rows describes a <em>run</em>: a sequence of records with equal timestamps. Together with the {@link Holes} (the unused offsets inside runs), the runs
  * describe every record, so the timeline can also count records and look up offsets.
  */
 final class Timeline implements Part, OrderedRecords {
@@ -38,26 +37,27 @@ final class Timeline implements Part, OrderedRecords {
   private final @Nullable Holes holes;
 
   /**
-   * For each frame, the number of unused offsets between the runs that precede it. Empty if there
-   * are no such offsets.
+   * For each frame (block of rows) of the ascending staircase, the total size of the gaps in all earlier frames. A gap consists of the unused offsets between two runs. Empty if there are no gaps.
    */
   private final long[] gapsBeforeFrames;
 
   /** The column counts and column indexes of the staircases. */
   static final class Columns {
-    /** A run's timestamp and first offset, and the unused offsets before the next run. */
+    /** The column count for runs. A row holds a run's timestamp, its first offset and the number of unused offsets before the next run. */
     static final int RUNS = 3;
 
-    /** A record's timestamp and offset. */
+    /** The column count of an ascending staircase. A row holds a record's timestamp and offset. */
     static final int ASCENDING = 2;
 
     /**
-     * A record's timestamp and offset, the number of unused offsets after it, and the difference to
-     * the next record's timestamp.
+     * The column count of a descending staircase. A row holds a record's timestamp and offset, the number of unused offsets after the record, and the timestamp delta to the next record.
      */
     static final int DESCENDING = 4;
 
+    /** The index of the column that holds the number of unused offsets. */
     static final int GAP = 2;
+
+    /** The index of the column that holds the timestamp delta to the next record. */
     static final int NEXT_MS = 3;
 
     private Columns() {}
@@ -71,7 +71,7 @@ final class Timeline implements Part, OrderedRecords {
    * @param ordered whether the part is stored as runs of non-decreasing timestamps
    */
   record PartSummary(long firstOffset, long firstMs, long lastOffset, boolean ordered) {
-    /** Three int64 values and an int8 kind: 0 for two staircases, 1 for runs and 2 for frames. */
+    /** The serialized size: three int64 values and an int8 for the kind of part. The kind is 0 for two staircases, 1 for runs and 2 for {@link RecordFrames}. */
     static final int BYTES = 3 * Long.BYTES + 1;
 
     void writeTo(ByteBuffer out, byte kind) {
@@ -154,12 +154,12 @@ final class Timeline implements Part, OrderedRecords {
   }
 
   private long countBelow(long offset, int row) {
-    long unused = Objects.requireNonNull(holes).countBelow(offset);
+    long unusedOffsets = Objects.requireNonNull(holes).countBelow(offset);
     if (gapsBeforeFrames.length > 0) {
       int frame = row / Steps.FRAME_ROWS;
-      unused += gapsBeforeFrames[frame] + ascending.sum(frame, row % Steps.FRAME_ROWS, Columns.GAP);
+      unusedOffsets += gapsBeforeFrames[frame] + ascending.sum(frame, row % Steps.FRAME_ROWS, Columns.GAP);
     }
-    return offset - summary.firstOffset() - unused;
+    return offset - summary.firstOffset() - unusedOffsets;
   }
 
   @Override
@@ -203,14 +203,14 @@ final class Timeline implements Part, OrderedRecords {
 
   @Override
   public void copyTo(FramesWriter writer) {
-    Holes unused = Objects.requireNonNull(holes);
+    Holes knownHoles = Objects.requireNonNull(holes);
     for (int row = 0; row < ascendingCount(); row++) {
       long runEnd = descendingOffset(row) + 1;
       long offset = ascendingOffset(row);
       while (offset < runEnd) {
-        long end = Math.min(runEnd, unused.nextStart(offset));
+        long end = Math.min(runEnd, knownHoles.nextStart(offset));
         writer.add(ascendingMs(row), offset, end - offset);
-        offset = unused.skip(end);
+        offset = knownHoles.skip(end);
       }
     }
   }
@@ -331,11 +331,11 @@ final class Timeline implements Part, OrderedRecords {
    * Returns the last row of the descending staircase at or before a time, or -1 if there is none.
    */
   int lastAtOrBefore(long timestampMs) {
-    Steps steps = descending();
+    Steps staircase = descending();
     // Adding 1 to Long.MAX_VALUE would overflow.
-    int after =
-        timestampMs == Long.MAX_VALUE ? steps.rowCount() : steps.firstAtOrAfter(timestampMs + 1);
-    return after - 1;
+    int firstRowAfter =
+        timestampMs == Long.MAX_VALUE ? staircase.rowCount() : staircase.firstAtOrAfter(timestampMs + 1);
+    return firstRowAfter - 1;
   }
 
   long descendingMs(int row) {
@@ -371,7 +371,7 @@ final class Timeline implements Part, OrderedRecords {
   }
 
   /**
-   * Returns the timestamp of the next record, which is negative if it has none. Requires {@link
+   * Returns the timestamp of the next record, or a negative value if that record has no timestamp. Requires {@link
    * #hasNext}.
    */
   long nextMs(int descendingRow) {

@@ -8,10 +8,9 @@ import org.jspecify.annotations.Nullable;
  * Searches many segment timelines (in-memory time indexes) for the same timestamp. A single search
  * is a chain of dependent memory reads, each of which may miss the CPU cache. Each loop in this
  * class performs one step of that chain for all timelines, so that the processor can overlap the
- * cache misses. Sets of timeline indexes are represented as bit masks. Not thread-safe.
+ * cache misses. Each timeline occupies a numbered slot, and sets of slots are represented as bit masks. Not thread-safe.
  *
- * <p>A timeline consists of {@link Part parts}. Each part is searched either through its staircases
- * (its running timestamp maxima and minima) or through its bit-packed frames of records.
+ * <p>A timeline consists of {@link Part parts}, each of which covers a range of records. A part is searched either through a <em>staircase</em>, which is a sorted table of its running timestamp maxima or minima, or through its <em>frames</em>, which are bit-packed blocks that list every record.
  */
 public final class TimelineBatch {
   public static final int CAPACITY = Long.SIZE;
@@ -39,14 +38,13 @@ public final class TimelineBatch {
   @SuppressWarnings("UnusedVariable")
   private long prefetched;
 
-  /** Sets the timeline at an index; null skips it. */
-  public void set(int index, @Nullable SegmentTimeline timeline) {
-    timelines[index] = timeline;
+  /** Puts a timeline into a slot. Searches skip a slot that is set to null. */
+  public void set(int slot, @Nullable SegmentTimeline timeline) {
+    timelines[slot] = timeline;
   }
 
   /**
-   * Releases the timelines. It allocates new arrays instead of reusing them, because G1 adds a
-   * memory fence to each reference store into an old object.
+   * Releases the timelines. This method allocates new arrays instead of reusing the existing ones, because the G1 garbage collector adds a memory fence whenever a reference is stored into an old-generation object.
    */
   public void clear() {
     timelines = new SegmentTimeline[CAPACITY];
@@ -54,22 +52,22 @@ public final class TimelineBatch {
   }
 
   /**
-   * Searches each timeline for the first record at or after a non-negative time.
+   * Searches each timeline for the first record at or after a timestamp, which must not be negative.
    *
-   * @return a bit mask of the indexes for which a record was found
+   * @return a bit mask of the slots for which a record was found
    */
   public long firstAtOrAfter(int count, long timestampMs) {
-    long withoutStaircase = 0;
+    long slotsWithoutStaircase = 0;
     for (int i = 0; i < count; i++) {
       SegmentTimeline timeline = timelines[i];
       int part = timeline == null ? -1 : timeline.firstPartReaching(timestampMs);
       parts[i] = part;
       Steps staircase = timeline == null || part < 0 ? null : timeline.ascending(part);
       steps[i] = staircase;
-      withoutStaircase |= part >= 0 && staircase == null ? 1L << i : 0;
+      slotsWithoutStaircase |= part >= 0 && staircase == null ? 1L << i : 0;
     }
     search(count, timestampMs);
-    locateFrames(withoutStaircase, timestampMs, true);
+    locateFrames(slotsWithoutStaircase, timestampMs, true);
     return readResults(count, timestampMs, true);
   }
 
@@ -78,17 +76,17 @@ public final class TimelineBatch {
    * than {@link Long#MAX_VALUE}.
    */
   public long lastAtOrBefore(int count, long timestampMs) {
-    long withoutStaircase = 0;
+    long slotsWithoutStaircase = 0;
     for (int i = 0; i < count; i++) {
       SegmentTimeline timeline = timelines[i];
       int part = timeline == null ? -1 : timeline.lastPartReaching(timestampMs);
       parts[i] = part;
       Steps staircase = timeline == null || part < 0 ? null : timeline.descending(part);
       steps[i] = staircase;
-      withoutStaircase |= part >= 0 && staircase == null ? 1L << i : 0;
+      slotsWithoutStaircase |= part >= 0 && staircase == null ? 1L << i : 0;
     }
     search(count, timestampMs + 1);
-    locateFrames(withoutStaircase, timestampMs, false);
+    locateFrames(slotsWithoutStaircase, timestampMs, false);
     return readResults(count, timestampMs, false);
   }
 
@@ -117,13 +115,13 @@ public final class TimelineBatch {
     }
   }
 
-  /** Finds and prefetches the frame that holds the result, in the parts without staircases. */
-  private void locateFrames(long indexes, long timestampMs, boolean ascending) {
+  /** For each given slot, whose part has no staircase, finds and prefetches the frame that holds the result. */
+  private void locateFrames(long slots, long timestampMs, boolean ascending) {
     long sum = 0;
-    for (long remaining = indexes; remaining != 0; remaining &= remaining - 1) {
+    for (long remaining = slots; remaining != 0; remaining &= remaining - 1) {
       sum += framesAt(Long.numberOfTrailingZeros(remaining)).prefetchSummaries();
     }
-    for (long remaining = indexes; remaining != 0; remaining &= remaining - 1) {
+    for (long remaining = slots; remaining != 0; remaining &= remaining - 1) {
       int i = Long.numberOfTrailingZeros(remaining);
       RecordFrames part = framesAt(i);
       positions[i] =
@@ -131,12 +129,12 @@ public final class TimelineBatch {
               ? part.firstPositionReaching(timestampMs)
               : part.position(part.lastFrame(Integer.MAX_VALUE, 0, timestampMs));
     }
-    for (long remaining = indexes; remaining != 0; remaining &= remaining - 1) {
+    for (long remaining = slots; remaining != 0; remaining &= remaining - 1) {
       int i = Long.numberOfTrailingZeros(remaining);
       long[] words = framesAt(i).words();
       sum += words[positions[i]] + words[positions[i] + Frame.HEADER_WORDS - 1];
     }
-    for (long remaining = indexes; remaining != 0; remaining &= remaining - 1) {
+    for (long remaining = slots; remaining != 0; remaining &= remaining - 1) {
       int i = Long.numberOfTrailingZeros(remaining);
       long[] words = framesAt(i).words();
       scanRows[i] =
@@ -148,8 +146,8 @@ public final class TimelineBatch {
     prefetched += sum;
   }
 
-  private RecordFrames framesAt(int index) {
-    return Objects.requireNonNull(timelines[index]).frames(parts[index]);
+  private RecordFrames framesAt(int slot) {
+    return Objects.requireNonNull(timelines[slot]).frames(parts[slot]);
   }
 
   private long readResults(int count, long timestampMs, boolean ascending) {
@@ -168,42 +166,42 @@ public final class TimelineBatch {
     return found;
   }
 
-  private boolean read(SegmentTimeline timeline, int index, long timestampMs, boolean ascending) {
-    if (parts[index] < 0) {
+  private boolean read(SegmentTimeline timeline, int slot, long timestampMs, boolean ascending) {
+    if (parts[slot] < 0) {
       return ascending
           ? timeline.firstInTail(timestampMs, hit)
           : timeline.lastInTail(timestampMs, hit);
     }
-    int part = parts[index];
-    Steps staircase = steps[index];
+    int part = parts[slot];
+    Steps staircase = steps[slot];
     if (staircase != null) {
       return ascending
-          ? timeline.readAscending(part, staircase, rows[index], hit)
-          : timeline.readDescending(part, staircase, rows[index] - 1, hit);
+          ? timeline.readAscending(part, staircase, rows[slot], hit)
+          : timeline.readDescending(part, staircase, rows[slot] - 1, hit);
     }
-    return readFrame(timeline, index, timestampMs, ascending);
+    return readFrame(timeline, slot, timestampMs, ascending);
   }
 
   private boolean readFrame(
-      SegmentTimeline timeline, int index, long timestampMs, boolean ascending) {
-    int part = parts[index];
+      SegmentTimeline timeline, int slot, long timestampMs, boolean ascending) {
+    int part = parts[slot];
     if (ascending) {
-      timeline.frames(part).readFirstAtOrAfter(positions[index], scanRows[index], timestampMs, hit);
+      timeline.frames(part).readFirstAtOrAfter(positions[slot], scanRows[slot], timestampMs, hit);
     } else {
-      timeline.frames(part).readLastAtOrBefore(positions[index], scanRows[index], timestampMs, hit);
+      timeline.frames(part).readLastAtOrBefore(positions[slot], scanRows[slot], timestampMs, hit);
     }
     return timeline.setAttributes(part, hit);
   }
 
-  /** Returns whether an earlier record precedes the one that {@link #firstAtOrAfter} found. */
-  public boolean hasPredecessor(int index) {
-    SegmentTimeline timeline = timelines[index];
-    return parts[index] > 0
-        || rows[index] > 0
-        || (timeline != null && timeline.first(hit) && hit.offset() < offsets[index]);
+  /** Returns whether the timeline has a record before the record that {@link #firstAtOrAfter} found. */
+  public boolean hasPredecessor(int slot) {
+    SegmentTimeline timeline = timelines[slot];
+    return parts[slot] > 0
+        || rows[slot] > 0
+        || (timeline != null && timeline.first(hit) && hit.offset() < offsets[slot]);
   }
 
-  /** Returns the offsets of the records found. Elements at other indexes are undefined. */
+  /** Returns the offsets of the records found. Elements are undefined for slots without a result. */
   public long[] offsets() {
     return offsets;
   }
@@ -217,7 +215,7 @@ public final class TimelineBatch {
     return leaderEpochs;
   }
 
-  /** Returns a bit mask of the indexes whose record has the timestamp type LogAppendTime. */
+  /** Returns a bit mask of the slots whose record has the timestamp type LogAppendTime. */
   public long logAppendTimeMask() {
     return logAppendTimeMask;
   }

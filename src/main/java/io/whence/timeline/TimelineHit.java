@@ -41,7 +41,7 @@ public final class TimelineHit {
     return false;
   }
 
-  /** Returns whether a record was found. Otherwise, the methods below are undefined. */
+  /** Returns whether a record was found. If not, the results of the other accessors are undefined. */
   public boolean isFound() {
     return found;
   }

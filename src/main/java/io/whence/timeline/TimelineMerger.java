@@ -4,7 +4,7 @@ import io.whence.timeline.Timeline.Columns;
 import io.whence.timeline.Timeline.PartSummary;
 import java.util.List;
 
-/** Merges consecutive {@link Part parts} of a segment's time index into one. Not thread-safe. */
+/** Merges consecutive {@link Part parts} of a segment's time index into a single part. Each part indexes a range of records. Not thread-safe. */
 final class TimelineMerger {
   private final List<Timeline> parts;
 
@@ -57,16 +57,16 @@ final class TimelineMerger {
    * preceding parts.
    */
   private Steps ascending() {
-    StepsWriter steps = new StepsWriter(Columns.ASCENDING);
+    StepsWriter writer = new StepsWriter(Columns.ASCENDING);
     long maxMs = -1;
     for (Timeline part : parts) {
       int from = maxMs == Long.MAX_VALUE ? part.ascendingCount() : part.firstAtOrAfter(maxMs + 1);
       for (int row = from; row < part.ascendingCount(); row++) {
-        steps.add(part.ascendingMs(row), part.ascendingOffset(row));
+        writer.add(part.ascendingMs(row), part.ascendingOffset(row));
       }
       maxMs = Math.max(maxMs, part.maxMs());
     }
-    return steps.toSteps();
+    return writer.toSteps();
   }
 
   /**
@@ -74,35 +74,35 @@ final class TimelineMerger {
    * following parts.
    */
   private Steps descending() {
-    int[] ends = new int[parts.size()];
+    int[] retainedRowCounts = new int[parts.size()];
     long minMs = Long.MAX_VALUE;
     boolean laterPartHasTimestamp = false;
     for (int i = parts.size() - 1; i >= 0; i--) {
       Timeline part = parts.get(i);
-      ends[i] = laterPartHasTimestamp ? part.lastAtOrBefore(minMs - 1) + 1 : part.descendingCount();
+      retainedRowCounts[i] = laterPartHasTimestamp ? part.lastAtOrBefore(minMs - 1) + 1 : part.descendingCount();
       minMs = Math.min(minMs, part.minMs());
       laterPartHasTimestamp |= part.descendingCount() > 0;
     }
-    StepsWriter steps = new StepsWriter(Columns.DESCENDING);
+    StepsWriter writer = new StepsWriter(Columns.DESCENDING);
     for (int i = 0; i < parts.size(); i++) {
-      for (int row = 0; row < ends[i]; row++) {
-        addDescending(steps, i, row);
+      for (int row = 0; row < retainedRowCounts[i]; row++) {
+        addDescending(writer, i, row);
       }
     }
-    return steps.toSteps();
+    return writer.toSteps();
   }
 
-  private void addDescending(StepsWriter steps, int i, int row) {
-    Timeline part = parts.get(i);
+  private void addDescending(StepsWriter writer, int partIndex, int row) {
+    Timeline part = parts.get(partIndex);
     long ms = part.descendingMs(row);
     long offset = part.descendingOffset(row);
     if (part.hasNext(row)) {
-      steps.add(ms, offset, part.nextOffset(row) - offset - 1, part.nextMs(row) - ms);
-    } else if (i + 1 < parts.size()) {
-      PartSummary next = parts.get(i + 1).summary();
-      steps.add(ms, offset, next.firstOffset() - offset - 1, next.firstMs() - ms);
+      writer.add(ms, offset, part.nextOffset(row) - offset - 1, part.nextMs(row) - ms);
+    } else if (partIndex + 1 < parts.size()) {
+      PartSummary next = parts.get(partIndex + 1).summary();
+      writer.add(ms, offset, next.firstOffset() - offset - 1, next.firstMs() - ms);
     } else {
-      steps.add(ms, offset, 0, 0);
+      writer.add(ms, offset, 0, 0);
     }
   }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class BaselineRecorder {
   @Test
-  void recordBaseline(@TempDir Path temp) throws Exception {
+  void packagedBuild_isRecordedAsNewCompatibilityBaseline(@TempDir Path temp) throws Exception {
     String release = System.getProperty("compat.release");
     assertThat(release).as("-Dcompat.release").isNotBlank();
     Baseline baseline = new Baseline(release);

@@ -31,8 +31,7 @@ import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
 /**
- * Creates the server's access control. Without a policy, it does not load the YAML parser, and it
- * starts no thread until a denied request has to be audited.
+ * Creates the server's access control. If no policy file is configured, this class does not load the YAML parser, and does not start a thread until a denied request has to be written to the audit log.
  */
 @Singleton
 class AccessLifecycle {
@@ -117,7 +116,7 @@ class AccessLifecycle {
     }
     return Optional.of(
         hasPolicy
-            ? "tokens reach " + host + " unencrypted; enable TLS unless a sidecar provides it"
+            ? "access tokens are sent to " + host + " unencrypted; enable TLS unless a sidecar provides it"
             : "no access policy: every client that connects to "
                 + host
                 + " can access all topics and groups; restrict it with --policy FILE");

@@ -45,19 +45,19 @@ final class AuditFile implements Consumer<String> {
     return new AuditFile(path, clock, onWriteFailure);
   }
 
-  /** {@code event} is a JSON object with at least one field. */
+  /** Appends an event, which must be a JSON object with at least one field. */
   @Override
   public synchronized void accept(String event) {
     String line = "{\"time\":\"" + TIME.format(clock.instant()) + "\"," + event.substring(1);
     // A FileOutputStream, unlike a FileChannel, also works on an interrupted thread.
     try (OutputStream out = new FileOutputStream(path.toFile(), true)) {
-      // A failed write may have left a partial line, which must not corrupt this event.
+      // A failed write may have left a partial line, so start this event on a new line.
       String separator = failing && path.toFile().length() > 0 ? "\n" : "";
       out.write((separator + line + "\n").getBytes(UTF_8));
       failing = false;
     } catch (IOException e) {
       if (!failing) {
-        LOG.errorf("cannot write the audit file; events go to this log: %s", e.getMessage());
+        LOG.errorf("cannot write the audit file; writing audit events to the server log instead: %s", e.getMessage());
       }
       failing = true;
       onWriteFailure.accept(line);

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
 /**
- * Holds the last valid version of a policy file. It detects changes by comparing contents rather
+ * Holds the last valid version of the access policy file. This class detects changes by comparing contents rather
  * than modification times, because Kubernetes updates a mounted file by swapping a symlink. Only
  * one thread may call {@link #reload}; the other methods are thread-safe.
  */
@@ -61,7 +61,7 @@ final class PolicyFile implements Supplier<Authenticator> {
     current.refreshKeys();
   }
 
-  /** Returns whether the file is unusable, so that an earlier version is in force. */
+  /** Returns whether the last reload failed, in which case the previous valid policy still applies. */
   boolean isFailing() {
     return !lastProblem.isEmpty();
   }

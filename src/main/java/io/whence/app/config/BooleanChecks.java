@@ -22,7 +22,7 @@ final class BooleanChecks {
   private BooleanChecks() {}
 
   /**
-   * Returns the problems, each starting with its key. {@code rawConfig} has the unconverted values.
+   * Returns an error message for each invalid setting, starting with the setting's key. {@code rawConfig} provides the values as unconverted strings.
    */
   static List<String> problems(SmallRyeConfig rawConfig, WhenceConfig values) {
     return ConfigMappings.getProperties(ConfigClass.configClass(WhenceConfig.class))

@@ -9,8 +9,7 @@ import org.eclipse.microprofile.config.Config;
 import org.jboss.logging.Logger;
 
 /**
- * The validated settings. Beans inject this instead of {@link WhenceConfig}, so that a bad value is
- * reported by its key before it causes another failure. Immutable.
+ * The validated settings. Beans inject this instead of {@link WhenceConfig}, so that startup fails with an error that names the invalid setting, before the value can cause a less obvious failure elsewhere. Immutable.
  */
 @Singleton
 public class CheckedConfig {
@@ -31,7 +30,7 @@ public class CheckedConfig {
   }
 
   /**
-   * Reports an empty policy setting. SmallRye Config treats an empty value as unset, which would
+   * Returns an error message if the access policy setting is present but empty. SmallRye Config treats an empty value as unset, which would
    * silently disable access control.
    */
   static Optional<String> emptyPolicy(WhenceConfig values, Config rawConfig) {

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** Membership in a Whence cluster. It applies to every Kafka source. */
 public interface ClusterConfig {
-  /** Nodes with the same name share the partitions of their Kafka sources. Default: no cluster. */
+  /** Cluster name. Nodes with the same cluster name divide the Kafka partitions among themselves. Default: no cluster. */
   Optional<String> name();
 
   /**
@@ -16,14 +16,14 @@ public interface ClusterConfig {
   Optional<String> stateTopic();
 
   /**
-   * Unique ID that determines this node's partitions; keep it across restarts. Default: the
+   * Unique node ID, which determines the partitions assigned to this node. Keep it the same across restarts. Default: the
    * advertised address.
    */
   Optional<String> nodeId();
 
   /**
    * The {@code host:port} at which peers reach this node's gRPC port. Default: the listen address,
-   * with the host name in place of a wildcard.
+   * or this machine's host name when listening on all interfaces.
    */
   Optional<String> advertise();
 
@@ -35,7 +35,7 @@ public interface ClusterConfig {
   int replicationFactor();
 
   /**
-   * Time without heartbeats after which Kafka removes a node. Brokers accept 6s to 30m by default.
+   * Time without heartbeats after which Kafka's group coordinator removes a node from the Whence cluster. Brokers accept 6s to 30m by default.
    */
   @WithDefault("10s")
   Duration sessionTimeout();

@@ -19,7 +19,7 @@ public final class ClusterSettings {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");
 
   /**
-   * The name must contain "whence", so that a wrong setting cannot make Whence write to an
+   * The name of the topic that stores the cluster's state must contain "whence", so that a wrong setting cannot make Whence write to an
    * application's topic.
    */
   private static final Pattern STATE_TOPIC = Pattern.compile("(?=.*whence)[A-Za-z0-9._-]{1,249}");
@@ -89,11 +89,11 @@ public final class ClusterSettings {
       boolean needsBrackets = host.contains(":") && !host.startsWith("[");
       return Optional.of((needsBrackets ? "[" + host + "]" : host) + ":" + grpc.port());
     } catch (UnknownHostException e) {
-      return Optional.empty(); // Reported by problems().
+      return Optional.empty(); // problems() reports the missing address.
     }
   }
 
-  /** Returns the invalid settings, each starting with its key. */
+  /** Returns an error message for each invalid setting, starting with the setting's key. */
   static List<String> problems(WhenceConfig config) {
     ClusterConfig cluster = config.cluster();
     if (cluster.name().isEmpty()) {
@@ -112,7 +112,7 @@ public final class ClusterSettings {
 
   private static List<String> problemsInCluster(WhenceConfig config, ClusterConfig cluster) {
     Optional<String> address = address(config);
-    String label = ": use 1 to 255 letters, digits and . _ : [ ] -";
+    String labelFormatHint = ": use 1 to 255 letters, digits and . _ : [ ] -";
     return Stream.of(
             check(
                 matches(NAME, cluster.name()),
@@ -123,8 +123,8 @@ public final class ClusterSettings {
             check(
                 matches(STATE_TOPIC, cluster.stateTopic()),
                 "state-topic: use a valid topic name that contains 'whence', such as whence-state"),
-            check(matches(LABEL, cluster.nodeId()), "node-id" + label),
-            check(matches(LABEL, cluster.zone()), "zone" + label),
+            check(matches(LABEL, cluster.nodeId()), "node-id" + labelFormatHint),
+            check(matches(LABEL, cluster.zone()), "zone" + labelFormatHint),
             check(
                 address.isPresent(),
                 "advertise: required when the gRPC port is 0 or the host name does not resolve"),

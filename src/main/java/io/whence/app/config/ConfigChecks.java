@@ -29,7 +29,7 @@ final class ConfigChecks {
 
   private ConfigChecks() {}
 
-  /** Returns the problems, each starting with its key. */
+  /** Returns an error message for each invalid setting, starting with the setting's key. */
   static List<String> problems(WhenceConfig config) {
     ConfigChecks checks = new ConfigChecks();
     checks.limits(config);
@@ -182,7 +182,7 @@ final class ConfigChecks {
       problems.add(key + ".index-idle: must be between 1s and 36500d, or 0");
     }
     if (kafka.maxBackfill().asBigInteger().bitLength() >= Long.SIZE) {
-      problems.add(key + ".max-backfill: must be below 8E");
+      problems.add(key + ".max-backfill: must be below 8 EiB");
     }
     if (kafka.scanBudget().asBigInteger().compareTo(BigInteger.valueOf(ScanLimits.MAX_BYTES)) > 0) {
       problems.add(key + ".scan-budget: must be at most 1G");
@@ -192,7 +192,7 @@ final class ConfigChecks {
         .map(MemorySize::asBigInteger)
         .filter(rate -> rate.bitLength() >= Long.SIZE || rate.longValue() < MIN_BANDWIDTH)
         .isPresent()) {
-      problems.add(key + ".bandwidth: must be at least 64K and below 8E (bytes per second)");
+      problems.add(key + ".bandwidth: must be at least 64K and below 8 EiB (bytes per second)");
     }
   }
 

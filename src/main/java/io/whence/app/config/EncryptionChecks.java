@@ -6,7 +6,7 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rejects plaintext on a non-loopback address unless the operator allowed it. Not thread-safe. */
+/** Validates the TLS settings, and rejects an unencrypted listener on a non-loopback address unless the configuration explicitly allows plaintext. Not thread-safe. */
 final class EncryptionChecks {
   private final List<String> problems = new ArrayList<>();
   private final GrpcConfig grpc;
@@ -17,7 +17,7 @@ final class EncryptionChecks {
     this.http = http;
   }
 
-  /** Returns the problems, each starting with its key. */
+  /** Returns an error message for each invalid setting, starting with the setting's key. */
   static List<String> problems(GrpcConfig grpc, HttpConfig http) {
     EncryptionChecks checks = new EncryptionChecks(grpc, http);
     checks.files(grpc.tls());
@@ -43,8 +43,8 @@ final class EncryptionChecks {
   }
 
   private void grpcHost() {
-    boolean allowed = isEncrypted() || grpc.allowPlaintext();
-    if (isReachable("whence.grpc.host", grpc.host()) && !allowed) {
+    boolean remoteAccessAllowed = isEncrypted() || grpc.allowPlaintext();
+    if (isReachable("whence.grpc.host", grpc.host()) && !remoteAccessAllowed) {
       problems.add(
           "whence.grpc.host: "
               + grpc.host()
@@ -56,11 +56,11 @@ final class EncryptionChecks {
 
   private void httpHost() {
     if (http.host().isEmpty() && !isEncrypted()) {
-      return; // The host is inherited from gRPC, whose check reports the same problem.
+      return; // HTTP uses the gRPC host, which has already been checked.
     }
     String host = http.host().orElse(grpc.host());
-    boolean allowed = http.allowPlaintext() || (http.host().isEmpty() && grpc.allowPlaintext());
-    if (isReachable("whence.http.host", host) && !allowed) {
+    boolean remoteAccessAllowed = http.allowPlaintext() || (http.host().isEmpty() && grpc.allowPlaintext());
+    if (isReachable("whence.http.host", host) && !remoteAccessAllowed) {
       problems.add(
           "whence.http.host: "
               + host

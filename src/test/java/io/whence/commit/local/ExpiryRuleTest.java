@@ -31,7 +31,7 @@ class ExpiryRuleTest {
   }
 
   @Test
-  void simpleGroup_eachOffsetExpiresOneRetentionPeriodAfterItsCommit() {
+  void standaloneConsumerGroup_eachOffsetExpiresOneRetentionPeriodAfterItsCommit() {
     Group group = group(GroupState.SIMPLE);
     assertThat(RULE.expired(group, 999)).isEmpty();
     assertThat(RULE.expired(group, 1_000)).containsExactly(BOTH_PARTITIONS.get(0));

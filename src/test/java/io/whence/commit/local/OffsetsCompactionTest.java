@@ -65,7 +65,7 @@ class OffsetsCompactionTest {
   private int requestCount;
 
   @Test
-  void randomCommits_offsetsAndHistoryMatchModelAfterCompaction() throws IOException {
+  void compactionAfterRandomCommits_offsetsAndHistoryMatchReferenceModel() throws IOException {
     long seed = Long.getLong("whence.seed", System.nanoTime());
     System.out.println("seed " + seed);
     random = new Random(seed);
@@ -105,7 +105,7 @@ class OffsetsCompactionTest {
   }
 
   @Test
-  void commitsMadeAfterCompactionScan_surviveThatCompaction() throws IOException {
+  void offsetCommittedWhileCompactionIsRunning_isRetained() throws IOException {
     try (GroupsDir groups = open()) {
       groups.commit("b", entry(0, 0));
       OffsetsCompaction keeper = OffsetsCompaction.of(log(), HISTORY, 0, groups.clock.millis());

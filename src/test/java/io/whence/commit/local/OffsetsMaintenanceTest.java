@@ -98,7 +98,7 @@ class OffsetsMaintenanceTest {
   }
 
   @Test
-  void groupLargerThanOneSegment_canBeCommittedExpiredAndDeleted() {
+  void groupOffsetsExceedOneLogSegment_commitExpiryAndDeletionSucceed() {
     try (GroupsDir dir = GroupsDir.open(path).withTopic(TOPIC, 3_000, 0)) {
       dir.reopen(smallSegments(dir));
       List<CommitEntry> entries = new ArrayList<>();
@@ -121,7 +121,7 @@ class OffsetsMaintenanceTest {
   }
 
   @Test
-  void clockStepsBack_requestIdsStillExpireAfterDeduplicationWindow() {
+  void clockMovesBackwards_commitRequestIdsStillExpireAfterDeduplicationWindow() {
     try (GroupsDir dir = GroupsDir.open(path).withTopic(TOPIC, 1, 1_000)) {
       dir.clock.advance(Duration.ofDays(365).toMillis());
       dir.commit(request(GROUP, "future", entry(0, 1)));

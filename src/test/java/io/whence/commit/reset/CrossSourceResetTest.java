@@ -73,7 +73,7 @@ class CrossSourceResetTest {
   }
 
   @Test
-  void orderedTimestamps_resumeAtFirstUnreadRecordInMirror() {
+  void orderedTimestamps_groupResumesAtFirstUnreadRecordInMirror() {
     origin.log(0, 0, "0:100 1:200 2:300 | 3:400");
     mirror.log(0, 0, "10:100 12:200 | 14:300 16:400");
     commit(2);
@@ -98,7 +98,7 @@ class CrossSourceResetTest {
   }
 
   @Test
-  void groupWithoutLag_resumesAtLastConsumedRecordInMirror() {
+  void groupCaughtUpAtOrigin_resumesAtLastConsumedRecordInMirror() {
     origin.log(0, 0, "0:100 1:200 2:300");
     mirror.log(0, 0, "0:100 1:200 2:300 3:310");
     commit(3);
@@ -111,7 +111,7 @@ class CrossSourceResetTest {
   }
 
   @Test
-  void groupWithoutLagAndLaggingMirror_resumesAtMirrorLogEnd() {
+  void groupCaughtUpAtOriginButMirrorIsBehind_groupResumesAtMirrorLogEnd() {
     origin.log(0, 0, "0:100 1:200 2:300");
     mirror.log(0, 0, "0:100 1:200");
     commit(3);
@@ -148,7 +148,7 @@ class CrossSourceResetTest {
   }
 
   @Test
-  void unreadRecordWithoutTimestamp_fallsBackToTheLogStart() {
+  void unreadRecordWithoutTimestamp_resetFallsBackToMirrorLogStart() {
     origin.log(0, 0, "0:100 1:200 2:-1");
     mirror.log(0, 1, "0:50 1:100 2:200 3:-1");
     commit(1);
@@ -161,7 +161,7 @@ class CrossSourceResetTest {
   }
 
   @Test
-  void emptyOriginLog_fallsBackToMirrorLogStart() {
+  void emptyOriginLog_resetFallsBackToMirrorLogStart() {
     origin.log(0, 2, "0:100 1:200");
     mirror.log(0, 0, "0:100 1:200");
     commit(2);
@@ -195,7 +195,7 @@ class CrossSourceResetTest {
   }
 
   @Test
-  void differentPartitionCountsInOriginAndMirror_failThePartition() {
+  void originAndMirrorPartitionCountsDiffer_partitionFailsWithPartitionCountChanged() {
     origin.log(0, 0, "0:100").log(1, 0, "0:100");
     mirror.log(0, 0, "0:100");
     commit(0);
@@ -207,7 +207,7 @@ class CrossSourceResetTest {
   }
 
   @Test
-  void topicDeletedAtTheOrigin_isSkipped() {
+  void topicDeletedInOriginCluster_resetSkipsItsPartitions() {
     origin.log(0, 0, "0:100");
     mirror.log(0, 0, "0:100");
     commit(0);
@@ -218,7 +218,7 @@ class CrossSourceResetTest {
   }
 
   @Test
-  void topicWithoutMirror_isSkippedUnlessRequestedExplicitly() {
+  void topicMissingFromMirror_resetFailsIfTopicWasRequestedAndOtherwiseSkipsIt() {
     origin.log(0, 0, "0:100");
     commit(0);
 
@@ -228,7 +228,7 @@ class CrossSourceResetTest {
   }
 
   @Test
-  void offsetTranslationWithLaggingOriginReplica_marksPartitionAsFailed() {
+  void originLeaderUnavailable_resetPlanMarksPartitionAsFailed() {
     origin.log(0, 0, "0:100");
     mirror.log(0, 0, "0:100");
     commit(0);
@@ -240,7 +240,7 @@ class CrossSourceResetTest {
   }
 
   @Test
-  void mirrorUsesLogAppendTime_translatedOffsetIsMarkedAsFallback() {
+  void mirrorUsesLogAppendTime_resetFallsBackToMirrorLogStart() {
     origin.log(0, 0, "0:100 1:200");
     Path directory = Directories.temporary("whence-reset");
     try (TestLogs.Loaded log =
@@ -262,7 +262,7 @@ class CrossSourceResetTest {
    * skipped.
    */
   @Test
-  void mirrorSnapshots_areTakenBeforeOriginSnapshots() {
+  void planReset_readsMirrorLogEndBeforeReadingOriginLog() {
     origin.log(0, 0, "0:100 1:200");
     mirror.log(0, 0, "0:100 1:200");
     commit(2);
@@ -300,7 +300,7 @@ class CrossSourceResetTest {
   }
 
   @Test
-  void unreadRecordsInRemoteStorage_fallBackToTheTargetLogStart(@TempDir Path archive)
+  void unreadRecordsInTieredStorageAtOrigin_resetFallsBackToMirrorLogStart(@TempDir Path archive)
       throws IOException {
     Path partition = Files.createDirectory(archive.resolve(ORDERS.toString()));
     Files.write(
@@ -328,7 +328,7 @@ class CrossSourceResetTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  void partitionMissingFromOriginArchive_fallsBackToMirrorLogStart(
+  void partitionMissingFromOriginLogDirectories_resetFallsBackToMirrorLogStart(
       int missing, @TempDir Path directory) {
     Fixtures.unpack("ordered-plain", directory);
     for (int number = 0; number < missing; number++) {

@@ -87,7 +87,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void plan_isAppliedInOneAtomicCommit() {
+  void applyResetPlan_commitsAllOffsetsInOneAtomicCommit() {
     logs.offsets.put(GROUP, P1, 2);
     ResetPlan plan = plan(TO_2, P0, P1);
 
@@ -107,7 +107,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void groupWithoutOffsets_isCreatedByTheReset() {
+  void partitionWithoutCommittedOffset_applyCommitsThePlannedOffset() {
     logs.clock.advance(5);
     ResetPlan plan = plan(new ResetTarget.AtOrAfter(12), P1);
 
@@ -116,7 +116,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void unknownPlan_isRejected() {
+  void applyWithUnknownPlanId_failsWithUnknownPlan() {
     WhenceException failure =
         failure(() -> applier.apply("nonesuch", NONE, "me", logs.offsets, Cancellation.NONE));
 
@@ -136,7 +136,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void planWithUnacceptedFallbackOffset_isRejected() {
+  void callerHasNotAcceptedFallbackOffset_applyFailsAndCommitsNothing() {
     logs.log(3, 0, "0:10");
     ResetPlan plan = plan(TO_2, P0, P2, partition(3));
 
@@ -153,7 +153,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void fallbackOffsets_areCommittedIfAcceptedAndSkippedIfLeftOut() {
+  void planWithFallbackOffsets_applyCommitsOnlyThoseTheCallerAccepted() {
     logs.log(3, 0, "0:10");
     TopicPartition p3 = partition(3);
     ResetPlan skippingPlan = plan(TO_2, P0, P2, p3);
@@ -208,7 +208,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void outdatedPlanRetriedWithOtherFallbackDecision_returnsSameError() {
+  void applyOfOutdatedPlanRetriedWithDifferentOptions_returnsSameError() {
     ResetPlan plan = plan(TO_2, P0, P2);
     FallbackDecision accept = new FallbackDecision(FallbackChoice.ACCEPT, Set.of());
     FallbackDecision leaveOut = new FallbackDecision(FallbackChoice.LEAVE_OUT, Set.of());
@@ -223,7 +223,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void sameOffsetCommittedAgain_makesThePlanOutdated() {
+  void sameOffsetRecommittedAfterPlanning_applyFailsWithPlanOutdated() {
     ResetPlan plan = plan(TO_2, P0);
     logs.offsets.put(GROUP, P0, 4);
 
@@ -259,7 +259,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void recreatedOrDeletedTopic_makesThePlanOutdated() {
+  void topicRecreatedOrDeletedAfterPlanning_applyFailsWithPlanOutdated() {
     ResetPlan first = plan(TO_2, P0, P1);
     ResetPlan other = plan(TO_2, P0, P1);
     logs.source.put(P0, logs.source.snapshot(P0), OLD_ID);
@@ -300,7 +300,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void resetOfOffsetWithWriterEpoch_isNotFencedAndKeepsTheEpoch() {
+  void offsetCommittedWithFencingEpoch_resetSucceedsAndPreservesTheEpoch() {
     logs.offsets.put(GROUP, P1, 3, NEW_ID, 8);
 
     assertThat(apply(plan(TO_2, P1), NONE)).containsExactly(new AppliedReset(P1, 3, 2));

@@ -14,13 +14,13 @@ class ResetOracleTest {
 
   @Test
   @Tag(Tags.SLOW)
-  void resetPlansOnRandomLogs_matchBruteForceForEveryTarget() {
+  void planResetOnRandomLogs_matchesBruteForceResultForEveryResetTarget() {
     RandomLogs.check("ResetOracleTest", 100, MIN_PLANS, ResetOracleTest::check);
   }
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void resetPlansOnManyRandomLogs_matchBruteForceForEveryTarget() {
+  void planResetOnManyRandomLogs_matchesBruteForceResultForEveryResetTarget() {
     RandomLogs.check("ResetOracleTest", 1_000, MIN_PLANS, ResetOracleTest::check);
   }
 

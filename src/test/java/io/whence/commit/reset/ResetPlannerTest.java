@@ -44,7 +44,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void planResetOnLaggingReplica_marksPartitionAsFailed() {
+  void partitionLeaderUnavailable_resetPlanMarksPartitionAsFailed() {
     createTenRecordLog();
     logs.source.behind(P0, WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "gone"));
 
@@ -155,7 +155,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void fallbackOffsetEqualToCommittedOffset_isPlannedAsUnchanged() {
+  void targetTimeAfterLastRecordAndGroupAlreadyAtLogEnd_plansNoChange() {
     logs.log(0, 0, "0:10 | 811:20");
     logs.offsets.put(GROUP, P0, 812);
 
@@ -167,7 +167,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void timeOrMaxTimestampTargetOnEmptyLog_fallsBackToLogEnd() {
+  void resetToTimeOrMaxTimestamp_emptyLog_fallsBackToLogEnd() {
     logs.log(0, 20, "10:10000 19:19000");
 
     for (PlannedReset reset :
@@ -179,7 +179,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void timeOrMaxTimestampTargetOnLogWithoutTimestamps_fallsBackToLogEnd() {
+  void resetToTimeOrMaxTimestamp_recordsHaveNoTimestamps_fallsBackToLogEnd() {
     logs.log(0, 0, "0:-1 1:-1");
 
     for (PlannedReset reset :
@@ -211,7 +211,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void plannedRecordWithFutureTimestamp_addsWarning() {
+  void resetToRecordWithFutureTimestamp_addsWarningToPlan() {
     logs.log(0, 0, "0:" + NOW_MS + " 1:" + (NOW_MS + 1));
 
     assertThat(plan(new ResetTarget.Earliest()).warnings()).isEmpty();
@@ -221,7 +221,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void forwardAndBackwardResets_reportSkippedOrReplayedRecordsAndTimeDistance() {
+  void resetPlan_reportsSkippedOrReplayedRecordCountAndTimestampDifference() {
     logs.log(0, 0, "0:1000 1:2000 | 4:5000 5:6000 || 9:9000");
     logs.offsets.put(GROUP, P0, 2);
 
@@ -295,7 +295,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void resetToAnotherGroup_copiesItsOffsetsAndSkipsPartitionsWithoutOne() {
+  void resetToOffsetsOfAnotherGroup_copiesThemAndSkipsPartitionsWithNoCommit() {
     createTenRecordLog();
     logs.log(1, 0, "0:1").log(2, 0, "0:1").log(3, 0, "0:1");
     logs.offsets.put("other", P0, 13);

@@ -46,7 +46,7 @@ class ResetPlansTest {
   }
 
   @Test
-  void plan_isFoundUntilItExpires() {
+  void storedResetPlan_canBeFoundByIdUntilItExpires() {
     ResetPlans plans = plans(10, 100);
     ResetPlan plan = plans.store("s", "g", skipped(2));
 
@@ -114,7 +114,7 @@ class ResetPlansTest {
   }
 
   @Test
-  void planThatWasApplied_isKeptForAnotherTimeToLive() {
+  void renewPlan_restartsItsExpiryTimer() {
     ResetPlans plans = plans(10, 100);
     ResetPlan plan = plans.store("s", "g", skipped(1));
     clock.advance(TTL_MS - 1);

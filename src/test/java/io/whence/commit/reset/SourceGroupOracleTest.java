@@ -15,7 +15,7 @@ class SourceGroupOracleTest {
   private static final int MIN_PLANS = 10;
 
   @Test
-  void resetToMirrorOfRandomLog_skipsNoUnreadRecord() {
+  void translateGroupOffsetToMirroredTopic_randomLogs_neverSkipsAnUnreadRecord() {
     RandomLogs.check("SourceGroupOracleTest", LOGS, MIN_PLANS, SourceGroupOracleTest::check);
   }
 

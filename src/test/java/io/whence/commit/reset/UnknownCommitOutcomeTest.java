@@ -76,7 +76,7 @@ class UnknownCommitOutcomeTest {
   }
 
   @Test
-  void lostCommitResponse_retryOfApplySucceedsWithoutSecondCommit() {
+  void commitResponseLost_retriedResetSucceedsWithoutSecondCommit() {
     logs.offsets.put(GROUP, P1, 2);
     ResetPlan plan = plan(P0, P1);
     faultyOffsets.loseResponse();
@@ -89,7 +89,7 @@ class UnknownCommitOutcomeTest {
   }
 
   @Test
-  void lostResponseAndALaterCommit_reportsThatThePlanMayHaveApplied() {
+  void resetResponseLostThenGroupCommits_retryReportsThatResetMayHaveBeenApplied() {
     ResetPlan plan = plan(P0, P1);
     faultyOffsets.loseResponse();
     assertFails(plan, ErrorReason.LEADER_UNAVAILABLE);
@@ -102,7 +102,7 @@ class UnknownCommitOutcomeTest {
   }
 
   @Test
-  void rejectedCommit_isNotTreatedAsAnUnknownOutcome() {
+  void resetCommitRejectedThenGroupCommits_retryReportsThatNothingWasChanged() {
     ResetPlan plan = plan(P0, P1);
     faultyOffsets.reject();
     assertFails(plan, ErrorReason.LEADER_UNAVAILABLE);
