@@ -3,16 +3,14 @@ package io.whence.lookup;
 import java.util.BitSet;
 
 /**
- * The partitions of a topic whose results are deferred until a confirmation, which fetches the
- * leader's log end offset and waits for the local replica to reach it. A result computed before the
- * confirmation is provisional, and remains valid unless its partition is marked as outdated. Not
+ * The partitions of a topic whose lookup results cannot be returned until the local replica is known to have reached the leader's log end offset. A result may be computed while the request is waiting for the replica. Such a result is used unless its partition has been marked as outdated, in which case the lookup is repeated. Not
  * thread-safe.
  */
 final class DeferredPartitions {
   private final BitSet all = new BitSet();
   private final BitSet outdated = new BitSet();
 
-  /** Returns whether the partition was not deferred before. */
+  /** Adds a partition, and returns true if it was not already present. */
   boolean add(int partition) {
     boolean isNew = !all.get(partition);
     all.set(partition);
@@ -34,9 +32,9 @@ final class DeferredPartitions {
   /** Returns the partitions in ascending order. */
   int[] toArray() {
     int[] partitions = new int[all.cardinality()];
-    boolean dense = partitions.length == all.length();
+    boolean contiguousFromZero = partitions.length == all.length();
     for (int i = 0, next = 0; i < partitions.length; i++) {
-      partitions[i] = dense ? i : all.nextSetBit(next);
+      partitions[i] = contiguousFromZero ? i : all.nextSetBit(next);
       next = partitions[i] + 1;
     }
     return partitions;

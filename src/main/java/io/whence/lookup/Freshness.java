@@ -7,13 +7,13 @@ import io.whence.model.WhenceException;
 import io.whence.source.LogSource;
 
 /**
- * Decides which of a request's results need a confirmation, which fetches the leader's log end
- * offset and waits for the local replica to reach it. A record found by searching forward remains
- * the correct result regardless of later appends, so it needs no confirmation. The log start offset
- * needs none either. Every other result depends on the log end. Immutable.
+ * Decides which of a request's results need a confirmation. A <i>confirmation</i> fetches the leader's log end offset and waits for the local replica to reach that offset. <i>Staleness</i> is the time since the last confirmation.
  *
- * @param usesBrokers whether the source is a replica and the request allows contacting its brokers
- * @param sourceStalenessMs the source's staleness (the time since its last confirmation) at the
+ * <p>A record found by searching forward remains
+ * the correct result regardless of later appends, so it needs no confirmation. A lookup of the log start offset does not need a confirmation either. Every other result depends on the log end. Immutable.
+ *
+ * @param usesBrokers whether the source replicates a Kafka cluster and the request allows contacting that cluster's brokers
+ * @param sourceStalenessMs the source's staleness at the
  *     start of the request
  */
 record Freshness(
@@ -24,8 +24,7 @@ record Freshness(
   }
 
   /**
-   * Returns the maximum staleness at which a FOUND result needs no confirmation, or -1 if it always
-   * needs one.
+   * Returns the maximum staleness at which a FOUND result needs no confirmation, or -1 if a result for this position always needs a confirmation.
    */
   long maxFreshMs(Position position) {
     return needsConfirmation(position, Outcome.FOUND, 0) ? -1 : maxStalenessMs;

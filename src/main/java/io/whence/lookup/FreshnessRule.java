@@ -15,19 +15,19 @@ public final class FreshnessRule<K, T> {
   private final BiPredicate<K, T> needed;
 
   private FreshnessRule(
-      boolean always, BiPredicate<K, Supplier<LogSnapshot>> anticipated, BiPredicate<K, T> needed) {
+      boolean always, BiPredicate<K, Supplier<LogSnapshot>> predictedToNeedLogEnd, BiPredicate<K, T> resultNeedsLogEnd) {
     this.always = always;
-    this.anticipated = anticipated;
-    this.needed = needed;
+    this.anticipated = predictedToNeedLogEnd;
+    this.needed = resultNeedsLogEnd;
   }
 
-  /** For results that the next appended record could change, such as windows and lag. */
+  /** Returns a rule that always requires a confirmation. Use it for results that the next appended record could change, such as consumer lag or the offset range of a time window. */
   public static <K, T> FreshnessRule<K, T> always() {
     return new FreshnessRule<>(true, (key, log) -> true, (key, result) -> false);
   }
 
   /**
-   * For results that do not depend on the log end, or whose partitions were already confirmed
+   * Returns a rule that never requires a confirmation. Use it for results that do not depend on the log end, or whose partitions were already confirmed
    * earlier in the request.
    */
   public static <K, T> FreshnessRule<K, T> never() {
@@ -35,16 +35,15 @@ public final class FreshnessRule<K, T> {
   }
 
   /**
-   * Returns a rule that confirms only the partitions whose result depends on the log end.
+   * Returns a rule that requires a confirmation only if a result depends on the log end.
    *
-   * @param anticipated predicts from the local snapshot whether a key's result depends on the log
-   *     end; an exception counts as true
-   * @param needed determines from the actual result whether it depends on the log end; if so, and
-   *     the confirmation failed, the result is replaced by an error
+   * @param predictedToNeedLogEnd predicts from the local snapshot whether a key's result depends on the log
+   *     end; if it throws, the result is assumed to depend on the log end
+   * @param resultNeedsLogEnd determines from the actual result whether the result depends on the log end. If it does and the confirmation failed, an error is returned instead of the result.
    */
   public static <K, T> FreshnessRule<K, T> when(
-      BiPredicate<K, Supplier<LogSnapshot>> anticipated, BiPredicate<K, T> needed) {
-    return new FreshnessRule<>(false, anticipated, needed);
+      BiPredicate<K, Supplier<LogSnapshot>> predictedToNeedLogEnd, BiPredicate<K, T> resultNeedsLogEnd) {
+    return new FreshnessRule<>(false, predictedToNeedLogEnd, resultNeedsLogEnd);
   }
 
   boolean isAlways() {
@@ -55,7 +54,7 @@ public final class FreshnessRule<K, T> {
     try {
       return anticipated.test(key, log);
     } catch (RuntimeException e) {
-      return true; // The search reports the failure, or falls back to a peer or broker.
+      return true; // The lookup itself will report the failure, or query another node or a broker.
     }
   }
 

@@ -27,8 +27,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses where a request reads each partition: the local replica, a peer, the brokers, or a
- * partial replica combined with the brokers. Not thread-safe.
+ * Creates the {@link LogView} through which a request reads each partition. A view reads from the local replica, from a peer (another Whence node), from the brokers, or from a partial replica combined with the brokers. Not thread-safe.
  */
 final class LogViews {
   private final PartitionReads reads;
@@ -50,8 +49,7 @@ final class LogViews {
   private final List<LogViews> otherSources = new ArrayList<>();
 
   /**
-   * The index misses (lookups that had to read from the brokers) that were already reported, by
-   * topic. A request that runs several batches of lookups is thus counted once.
+   * The index misses (lookups that had to read from the brokers) that were already reported, by topic. This prevents a request that runs several batches of lookups from reporting the same miss twice.
    */
   private final Map<String, IndexMiss> reportedMisses = new HashMap<>();
 
@@ -75,8 +73,7 @@ final class LogViews {
   }
 
   /**
-   * Returns views of a second source that share this request's scan budget and its batched peer and
-   * broker requests.
+   * Returns the views of a second source. Both sources share this request's scan budget (the limit on data read from the brokers), and their peer and broker requests are batched together.
    */
   LogViews forOtherSource(PartitionReads other) {
     LogViews views = new LogViews(other, rounds, cancellation);
@@ -99,25 +96,24 @@ final class LogViews {
   }
 
   /**
-   * Returns the local snapshot if a partition's view would use it and it is fresh enough, and
-   * otherwise null. Throws if the replica is unusable.
+   * Returns a snapshot of the local replica, or null if the partition must be read elsewhere or its replica failed to catch up with the leader. Throws if the replica is unusable or exceeds the request's staleness limit.
    */
   @Nullable LogSnapshot localSnapshot(TopicPartition partition) {
     TopicReads topic = reads.topic(partition.topic());
-    int number = partition.partition();
-    if (number >= topic.count()
-        || !topic.isLocal(number)
+    int partitionId = partition.partition();
+    if (partitionId >= topic.count()
+        || !topic.isLocal(partitionId)
         || reads.hasFailed(partition)
         || preferredPeer(partition, IsolationLevel.READ_UNCOMMITTED).isPresent()) {
       return null;
     }
     if (reads.hasLocalOnlyStalenessLimit()) {
-      reads.requireWithinLimit(partition, topic.stalenessMs(number));
+      reads.requireWithinLimit(partition, topic.stalenessMs(partitionId));
     }
-    return topic.snapshot(number);
+    return topic.snapshot(partitionId);
   }
 
-  /** Throws the failure of the log end confirmation, unless the partition is read from a peer. */
+  /** Throws if the local replica could not be confirmed to have reached the leader's log end. Does nothing if the partition is read from a peer. */
   void requireConfirmed(TopicPartition partition) {
     if (preferredPeer(partition, IsolationLevel.READ_UNCOMMITTED).isEmpty()) {
       reads.requireConfirmed(partition);
@@ -159,16 +155,16 @@ final class LogViews {
       missingReplicas.put(partition, e);
       return withoutReplica(key, e);
     }
-    UnreplicatedPrefix head = log.unreplicatedPrefix();
-    if (head == null || !reads.canFallBack()) {
+    UnreplicatedPrefix prefix = log.unreplicatedPrefix();
+    if (prefix == null || !reads.canFallBack()) {
       return new CombinedView(log, null, isolation, cancellation);
     }
     LogBounds bounds =
-        new LogBounds(head.startOffset(), Math.min(head.endOffset(), log.endOffset(isolation)));
+        new LogBounds(prefix.startOffset(), Math.min(prefix.endOffset(), log.endOffset(isolation)));
     long maxMs =
-        head.timestampBoundMs() == Long.MAX_VALUE
+        prefix.timestampBoundMs() == Long.MAX_VALUE
             ? Long.MAX_VALUE
-            : Math.max(0, head.timestampBoundMs()) - 1;
+            : Math.max(0, prefix.timestampBoundMs()) - 1;
     return storeRemoteView(
         key, log, new RemoteSearch(open(key, bounds), ErrorReason.NOT_FOLLOWED, maxMs));
   }
@@ -205,7 +201,7 @@ final class LogViews {
     if (reads.source().eventTime().isPresent()) {
       throw WhenceException.of(
           ErrorReason.UNSUPPORTED,
-          "only brokers know this position, and they report record timestamps; use a source without"
+          "only the brokers can resolve this position, and they do not support event time; use a source without"
               + " event-time");
     }
     return leaders.computeIfAbsent(
@@ -232,8 +228,7 @@ final class LogViews {
   }
 
   /**
-   * Reports the topics and times that lookups had to read from the brokers. Requests an on-demand
-   * index of a topic if a lookup could not complete without one, or if the topic's lookups have
+   * Reports this request's index misses to the source. Requests an on-demand index (local replicas that are created when queries need them) for a topic if a lookup could not complete without an index, or if the topic's lookups have
    * repeatedly fallen back to the brokers.
    */
   void requestIndexes() {

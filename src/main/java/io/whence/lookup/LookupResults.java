@@ -21,13 +21,13 @@ public final class LookupResults<K, T> {
       List<K> keys,
       Function<K, TopicPartition> partitionOf,
       PartitionLookups lookups,
-      List<@Nullable T> inMemory,
-      Function<K, T> viewResults) {
+      List<@Nullable T> inMemoryResults,
+      Function<K, T> fullSearchResults) {
     this.keys = keys;
     this.partitionOf = partitionOf;
     this.lookups = lookups;
-    this.inMemory = inMemory;
-    this.viewResults = viewResults;
+    this.inMemory = inMemoryResults;
+    this.viewResults = fullSearchResults;
   }
 
   /** Returns the result of the key at an index, or throws its failure. */
@@ -37,8 +37,7 @@ public final class LookupResults<K, T> {
   }
 
   /**
-   * Returns a key's result, or throws its failure. The search must not implement {@link
-   * Search#searchInMemory}.
+   * Returns a key's result, or throws its failure. This method ignores in-memory results, so use it only if the search does not implement {@link Search#searchInMemory}.
    */
   public T of(K key) {
     return viewResults.apply(key);
@@ -55,7 +54,7 @@ public final class LookupResults<K, T> {
         : lookups.topic(partition.topic()).stalenessMs(partition.partition());
   }
 
-  /** Returns {@link PartitionAccess#compactionCheckAgeMs} of a successful result. */
+  /** Returns the time since the replica that produced a successful result was last checked for records removed by compaction. See {@link PartitionAccess#compactionCheckAgeMs}. */
   public long compactionCheckAgeMs(int index) {
     TopicPartition partition = partitionOf.apply(keys.get(index));
     return inMemory.get(index) == null

@@ -81,7 +81,7 @@ final class LookupRounds {
   }
 
   private Uni<Void> exchangeWithBrokers() {
-    RemoteReads remote = Objects.requireNonNull(reads, "a remote log");
+    RemoteReads remote = Objects.requireNonNull(reads, "no remote log was opened");
     Round round = remote.nextRound().orElse(null);
     if (round == null) {
       return wait.pause(BACKOFF);
@@ -122,7 +122,7 @@ final class LookupRounds {
       }
     }
 
-    /** Repeats the lookups whose responses have arrived, and returns whether all have ended. */
+    /** Repeats the lookups whose responses have arrived, and returns whether all lookups have finished. */
     boolean resume() {
       suspended.entrySet().stream()
           .filter(entry -> entry.getValue().isReady())
@@ -137,7 +137,7 @@ final class LookupRounds {
       if (failure != null) {
         throw failure;
       }
-      return Objects.requireNonNull(results.get(key), "a key of the batch");
+      return Objects.requireNonNull(results.get(key), "the key is not in this batch");
     }
   }
 }

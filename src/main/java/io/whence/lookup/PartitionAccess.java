@@ -40,14 +40,14 @@ public final class PartitionAccess {
     return views.view(partition, level);
   }
 
-  /** Returns this node's snapshot, for a search that must use neither peers nor brokers. */
+  /** Returns a snapshot of the local replica, for a search that must not query other Whence nodes or the brokers. */
   public LogSnapshot replica() {
     views.reads().requireNoFailure(partition);
     return views.reads().snapshot(partition);
   }
 
   /**
-   * Returns a search of the leader's whole log, for positions that only a broker can resolve, such
+   * Returns an object that searches the whole log on the partition leader. It is used for positions that only a broker can resolve, such
    * as tiered storage offsets.
    */
   public RemoteSearch leader() {
@@ -65,7 +65,7 @@ public final class PartitionAccess {
         : topic().stalenessMs(partition.partition());
   }
 
-  /** See {@link io.whence.source.PartitionLogs#compactionCheckAgeMs}. */
+  /** Returns the time since the replica was last checked for records removed by compaction. See {@link io.whence.source.PartitionLogs#compactionCheckAgeMs}. */
   public long compactionCheckAgeMs() {
     return view().snapshot().isEmpty()
         ? views.peerCompactionCheckAgeMs(partition)

@@ -16,36 +16,27 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one request's lookups. A handler supplies keys, a {@link FreshnessRule} and a {@link
- * Search}, and this class finds each key's partition and takes the same steps for every RPC:
+ * Runs one request's lookups. An RPC handler supplies a list of keys (one for each lookup), a {@link FreshnessRule} and a {@link Search}. This class finds each key's partition and then performs the following steps, which are the same for every RPC:
  *
  * <ol>
- *   <li><b>Check metadata.</b> {@link #open} compares the topics with Kafka if their cached ID and
- *       partition count are too old. From then on, the request sees one version of each topic.
- *   <li><b>Confirm.</b> If a result depends on the log end, the leader reports its high watermark
+ *   <li><b>Check metadata.</b> {@link #open} refreshes each topic's ID and partition count from Kafka if the cached values are too old. From then on, the request sees one version of each topic.
+ *   <li><b>Confirm the log end.</b> If a result depends on the log end, the leader reports its high watermark
  *       and the request waits for the local replica to reach it. All partitions share one round
  *       trip.
  *   <li><b>Search locally.</b> A search reads one snapshot of the replica. An in-memory search runs
- *       during the confirmation, and its result remains valid unless the snapshot changes
- *       meanwhile.
+ *       during the confirmation, and its result remains valid unless the replica changes in the meantime.
  *   <li><b>Try peers.</b> In a Whence cluster, a partition whose local replica is missing,
  *       unhealthy or still warming up skips step 3. It is searched on another node, which confirms
  *       its own log end.
- *   <li><b>Try brokers.</b> Offsets that no replica covers are read from the leader, within the
- *       request's scan budget.
- *   <li><b>Request indexes.</b> An on-demand source counts the lookups that needed step 5. It
- *       indexes the topic after repeated such lookups, or if the brokers could not complete the
- *       search.
+ *   <li><b>Try brokers.</b> Offsets that no replica covers are read from the leader, within the request's scan budget (its limit on data read from the brokers).
+ *   <li><b>Request indexes.</b> A source that indexes topics on demand counts the lookups that needed step 5. It starts to replicate and index a topic if this happens repeatedly, or if a search could not be completed on the brokers.
  * </ol>
  *
- * <p>Steps 3 to 5 are invisible to a search, which gets a {@link io.whence.resolve.LogView} from
- * {@link LogViews}. When the view needs a response from a peer or broker, it queues the request and
+ * <p>A search does not need to distinguish steps 3 to 5, because it reads through a {@link io.whence.resolve.LogView} that {@link LogViews} provides. When the view needs a response from a peer or broker, it queues the request and
  * throws {@link io.whence.remote.ResponsePending}. {@link LookupRounds} sends the queued requests
- * of all keys together and runs the suspended searches again from the start. No thread waits.
+ * of all keys together and runs the suspended searches again from the start. No thread blocks while a response is pending.
  *
- * <p>ResolveTimestamp must not allocate per partition, so it does step 3 itself on {@link #reads},
- * between {@link #startConfirmation} and {@link #applyConfirmation}, and uses the columnar peer
- * protocol for step 4. It passes the remaining rows to {@link #run}.
+ * <p>The ResolveTimestamp RPC is a special case, because it must not allocate objects for each partition. Its handler performs step 3 directly on {@link #reads}, between {@link #startConfirmation} and {@link #applyConfirmation}. For step 4, it sends its own column-oriented requests to the peers. It passes only the lookups that are still unresolved to {@link #run}.
  *
  * <p>Not thread-safe.
  */
@@ -108,20 +99,19 @@ public final class PartitionLookups {
   }
 
   /**
-   * Returns lookups on a second source that share this request's scan budget and its batched peer
-   * and broker requests.
+   * Returns an instance for lookups on a second source. Both sources share this request's scan budget, and their peer and broker requests are batched together.
    */
   public PartitionLookups forOtherSource(LogSource other) {
-    PartitionLookups second = onCachedMetadata(other, options);
-    second.views = views().forOtherSource(second.reads);
-    return second;
+    PartitionLookups otherLookups = onCachedMetadata(other, options);
+    otherLookups.views = views().forOtherSource(otherLookups.reads);
+    return otherLookups;
   }
 
-  /** Returns lookups that use the same confirmed snapshots but never query peers. */
+  /** Returns an instance that uses the same confirmed snapshots but never queries peers. */
   public PartitionLookups withoutPeers() {
-    PartitionLookups direct = new PartitionLookups(reads, options);
-    direct.views = new LogViews(reads, options.limits(), options.brokerWait(), PeerViews.NONE);
-    return direct;
+    PartitionLookups lookupsWithoutPeers = new PartitionLookups(reads, options);
+    lookupsWithoutPeers.views = new LogViews(reads, options.limits(), options.brokerWait(), PeerViews.NONE);
+    return lookupsWithoutPeers;
   }
 
   /** Returns the request's topics and local snapshots. */
@@ -142,8 +132,7 @@ public final class PartitionLookups {
   }
 
   /**
-   * Runs a search for each key. Keys fail independently. Only a request's first run confirms log
-   * ends, so that run must include every partition that needs a confirmation.
+   * Runs a search for each key. Keys fail independently. Only the first call in a request confirms log ends, so the first call must include every partition that needs a confirmation.
    */
   public <K, T> Uni<LookupResults<K, T>> run(
       List<K> keys,
@@ -154,12 +143,11 @@ public final class PartitionLookups {
     return run.confirm()
         .chain(() -> views().resolveAll(run.searchInMemory(), run::searchInView))
         .invoke(this::requestIndexes)
-        .map(searched -> new LookupResults<>(keys, partitionOf, this, run.inMemory, searched));
+        .map(fullSearchResults -> new LookupResults<>(keys, partitionOf, this, run.inMemory, fullSearchResults));
   }
 
   /**
-   * Starts confirming the {@linkplain TopicReads#defer deferred} partitions, unless that has
-   * already started. It does not block. Call {@link #applyConfirmation} once it has completed.
+   * Starts confirming the log ends of the partitions that were {@linkplain TopicReads#defer deferred} until a confirmation, unless the confirmation has already started. Does not block. Call {@link #applyConfirmation} once the returned future has completed.
    */
   public CompletableFuture<?> startConfirmation(BrokerWait wait) {
     return reads.confirmDeferred(wait);
@@ -240,8 +228,7 @@ public final class PartitionLookups {
     }
 
     /**
-     * Repeats the in-memory search for missing and outdated results, and returns the keys that need
-     * a view.
+     * Repeats the in-memory search for missing and outdated results, and returns the keys that still need a full search through a log view.
      */
     List<K> searchInMemory() {
       if (!search.hasShortcut()) {

@@ -20,11 +20,9 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request's view of a source. All results for a partition come from the same snapshot.
+ * One request's view of a source (a named set of topics, such as a Kafka cluster). All results for a partition come from the same snapshot.
  *
- * <p>Results that depend on the log end, such as "not found", windows, lag and reset targets, are
- * valid only after a confirmation, which fetches the leader's high watermark and waits for the
- * replica to reach it. A partition that is waiting for a confirmation is <i>deferred</i>, and
+ * <p>Results that depend on the log end, such as "not found", consumer lag, the offset range of a time window and the target of an offset reset, are valid only after a confirmation. A <i>confirmation</i> fetches the leader's high watermark and waits for the local replica to reach it. A partition that is waiting for a confirmation is <i>deferred</i>, and
  * results computed for it in the meantime are <i>provisional</i>. See {@link Freshness}. Not
  * thread-safe.
  */
@@ -33,7 +31,7 @@ public final class PartitionReads {
   private final LogSource source;
   private final Freshness freshness;
 
-  /** See {@link LookupOptions#requestsIndexes}. */
+  /** Whether reading a topic counts as a use of its on-demand index, which keeps the index from being deleted as idle. See {@link LookupOptions#requestsIndexes}. */
   private final boolean isQuery;
 
   private final Map<String, TopicReads> topics = new HashMap<>();
@@ -49,7 +47,7 @@ public final class PartitionReads {
   private int deferredCount;
   private boolean hasOutdated;
 
-  /** The running confirmation, if it covers every deferred partition. */
+  /** The confirmation that was started. It is reset to null when another partition is deferred. */
   private @Nullable CompletableFuture<Map<TopicPartition, WhenceException>> confirmation;
 
   private @Nullable Boolean warming;
@@ -62,9 +60,9 @@ public final class PartitionReads {
     this(source, false, LookupOptions.ANY_STALENESS, false);
   }
 
-  PartitionReads(LogSource source, boolean localOnly, long maxStalenessMs, boolean isQuery) {
+  PartitionReads(LogSource source, boolean localOnly, long maxStalenessMs, boolean requestsIndexes) {
     this.source = source;
-    this.isQuery = isQuery;
+    this.isQuery = requestsIndexes;
     this.freshness = Freshness.of(source, localOnly, maxStalenessMs);
   }
 
@@ -72,12 +70,12 @@ public final class PartitionReads {
     return source;
   }
 
-  /** Returns whether the source is a replica and the request allows contacting its brokers. */
+  /** Returns whether the source replicates a Kafka cluster and the request allows contacting that cluster's brokers. */
   public boolean usesBrokers() {
     return freshness.usesBrokers();
   }
 
-  /** Discards all snapshots and stores up to {@code count} new ones in a reused table. */
+  /** Clears {@code table}, sizes it for {@code count} snapshots, and uses it for this request's snapshots from now on. Snapshots that were taken earlier are discarded. */
   public void useTable(SnapshotTable table, int count) {
     table.reset(count);
     snapshots = table;
@@ -97,8 +95,8 @@ public final class PartitionReads {
 
   /** Records the outcome of a required {@link io.whence.source.MetadataCheck}. */
   void setChecked(
-      Collection<String> checked, long maxAgeMs, Map<String, WhenceException> failures) {
-    checkedTopics = Set.copyOf(checked);
+      Collection<String> topicNames, long maxAgeMs, Map<String, WhenceException> failures) {
+    checkedTopics = Set.copyOf(topicNames);
     checkedAgeMs = maxAgeMs;
     checkFailures = failures;
   }
@@ -128,7 +126,7 @@ public final class PartitionReads {
     return info;
   }
 
-  /** Returns a topic's logs. A missing topic fails only when it is read. */
+  /** Returns a topic's logs. If the topic does not exist, the error is thrown only when a partition is read. */
   public TopicReads topic(String name) {
     TopicReads found = lastTopic;
     if (found == null || !found.name().equals(name)) {
@@ -147,7 +145,7 @@ public final class PartitionReads {
     return topics.size();
   }
 
-  /** Returns a log that may lack its leader's newest records. */
+  /** Returns a snapshot of a partition's log, which may lack the leader's newest records. */
   public LogSnapshot snapshot(TopicPartition partition) {
     return topic(partition.topic()).snapshot(partition.partition());
   }
@@ -159,7 +157,7 @@ public final class PartitionReads {
 
   /**
    * Returns whether a read that failed on the replica should be retried on a peer (another Whence
-   * node) or broker. An event-time source cannot fall back to the brokers, but can still use peers.
+   * node) or broker. A source that indexes event time (a time inside the record's key, value or header) cannot fall back to the brokers, but can still use peers.
    */
   public boolean canFallBack(RuntimeException localFailure) {
     return lacksReplica(localFailure)
@@ -171,8 +169,8 @@ public final class PartitionReads {
    * the lookup.
    */
   boolean lacksReplica(RuntimeException localFailure) {
-    return localFailure instanceof WhenceException known
-        && switch (known.reason()) {
+    return localFailure instanceof WhenceException failure
+        && switch (failure.reason()) {
           case NOT_FOLLOWED, NOT_READY -> true;
           // A replica needs the Read ACL, but ListOffsets needs only Describe.
           case NOT_AUTHORIZED -> true;
@@ -181,7 +179,7 @@ public final class PartitionReads {
         };
   }
 
-  /** Throws if the confirmation found no usable replica, even if one has caught up since. */
+  /** Throws if the confirmation found no usable replica, even if a replica has caught up since then. */
   void requireReplica(TopicPartition partition) {
     WhenceException failure = unconfirmed == null ? null : unconfirmed.get(partition);
     if (failure != null && canFallBack(failure)) {
@@ -223,8 +221,8 @@ public final class PartitionReads {
       return;
     }
     TopicReads topic = topic(partition.topic());
-    int number = partition.partition();
-    if (unconfirmed == null || (number < topic.count() && !topic.isDeferred(number))) {
+    int partitionId = partition.partition();
+    if (unconfirmed == null || (partitionId < topic.count() && !topic.isDeferred(partitionId))) {
       throw new IllegalStateException("the log end of " + partition + " was not confirmed");
     }
     WhenceException failure = unconfirmed.get(partition);
@@ -242,7 +240,7 @@ public final class PartitionReads {
     freshness.requireWithinLimit(partition.topic(), partition.partition(), stalenessMs);
   }
 
-  /** See {@link Freshness#maxFreshMs}. */
+  /** Returns the maximum staleness at which a record that was found needs no confirmation, or -1 if a result for this position always needs a confirmation. */
   public long maxFreshMs(Position position) {
     return freshness.maxFreshMs(position);
   }

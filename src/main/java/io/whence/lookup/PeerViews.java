@@ -10,8 +10,7 @@ import io.whence.source.PartitionLogs;
 import java.util.Optional;
 
 /**
- * Gives one request access to the replicas on peers (the other nodes of a Whence cluster). The
- * default methods implement a node without peers. Not thread-safe.
+ * Gives one request access to the replicas on peers (the other nodes of a Whence cluster). The default methods provide the behavior of a node that has no peers. Not thread-safe.
  */
 public interface PeerViews {
   PeerViews NONE = new PeerViews() {};
@@ -26,7 +25,7 @@ public interface PeerViews {
     return Optional.empty();
   }
 
-  /** Returns the {@link PartitionLogs#compactionCheckAgeMs} that a partition's peer reported. */
+  /** Returns the time since the peer's replica was last checked for records removed by compaction, as reported by the peer. See {@link PartitionLogs#compactionCheckAgeMs}. */
   default long compactionCheckAgeMs(PartitionReads reads, TopicPartition partition) {
     return PartitionLogs.NO_AGE;
   }
@@ -40,15 +39,13 @@ public interface PeerViews {
   }
 
   /**
-   * Returns whether a peer no longer has a snapshot that it was holding for this request and that
-   * the request had already read. If so, all views are discarded, and the caller can repeat its
-   * work on new ones.
+   * Checks whether a peer has lost a snapshot that this request has already read from. Peers retain these snapshots so that the request's results are consistent. If a snapshot was lost, discards all views and returns true, so that the caller can repeat its lookups with new views.
    */
   default boolean restartIfLost() {
     return false;
   }
 
-  /** Passes {@link LogSource#requestIndex} to every node. */
+  /** Requests that every node index a topic from the given time. See {@link LogSource#requestIndex}. */
   default void requestIndex(LogSource source, String topic, long fromMs) {
     source.requestIndex(topic, fromMs);
   }

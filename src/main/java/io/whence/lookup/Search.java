@@ -4,7 +4,7 @@ import io.whence.log.LogSnapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes one key's result from its partition. A search that needs a remote response is aborted
+ * Performs one lookup in a partition. The key identifies the lookup within its request. A search that needs a remote response is aborted
  * and rerun from the start when the response arrives, so it must have no side effects and must let
  * {@link io.whence.remote.ResponsePending} propagate.
  */

@@ -5,14 +5,14 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reusable open-addressing table of one call's snapshots, by topic and partition. Its size
+ * A reusable open-addressing hash table that holds one request's log snapshots, keyed by topic and partition. Its size
  * depends on the number of partitions requested, not on the topics' partition counts. Not
  * thread-safe.
  */
 public final class SnapshotTable {
   private static final int MAX_RETAINED_SLOTS = 1 << 16;
 
-  /** Fibonacci hashing spreads consecutive keys. */
+  /** The Fibonacci hashing multiplier, which spreads consecutive keys across the table. */
   private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
   private static final int TOPIC_SPACING = (int) (SPREAD >>> 32);
@@ -79,12 +79,12 @@ public final class SnapshotTable {
     return stalenessMs[slot];
   }
 
-  /** Stores a snapshot's staleness. Call it before {@link #set}, which invalidates the slot. */
+  /** Stores a snapshot's staleness (the time since its replica was last known to be in sync with the leader). Call this method before {@link #set}, which may resize the table and change the slot. */
   void setStalenessMs(int slot, long ms) {
     stalenessMs[slot] = ms;
   }
 
-  /** Stores a snapshot, or removes it if null. Slots obtained earlier become invalid. */
+  /** Stores a snapshot, or removes it if null. The table may be resized, so slot numbers obtained earlier become invalid. */
   void set(int slot, int topic, int partition, @Nullable LogSnapshot snapshot) {
     boolean added = keys[slot] == 0;
     keys[slot] = key(topic, partition);

@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One request's view of one topic (see {@link PartitionReads}). Partitions are read by number,
- * without allocation. A partition is <i>deferred</i> if its result must wait for a confirmation,
- * which fetches the leader's log end offset and waits for the replica to reach it. Not thread-safe.
+ * without allocation. A partition is <i>deferred</i> if its result must wait for a confirmation. A <i>confirmation</i> fetches the leader's log end offset and waits for the local replica to reach that offset. <i>Staleness</i> is the time since the last confirmation. Not thread-safe.
  */
 public final class TopicReads {
   private final PartitionReads request;
@@ -54,7 +53,7 @@ public final class TopicReads {
     }
   }
 
-  /** See {@link PartitionLogs#partitionListAgeMs}. */
+  /** Returns the time since Kafka last reported the topic's partition count. See {@link PartitionLogs#partitionListAgeMs}. */
   public long partitionListAgeMs() {
     return logs == null
         ? PartitionLogs.NO_AGE
@@ -86,9 +85,9 @@ public final class TopicReads {
 
   /** Throws unless the partition list is recent enough for a query of the whole topic. */
   public void requireFreshPartitionList() {
-    WhenceException unchecked = request.checkFailure(name);
-    if (unchecked != null) {
-      throw unchecked;
+    WhenceException metadataFailure = request.checkFailure(name);
+    if (metadataFailure != null) {
+      throw metadataFailure;
     }
     freshness.requireListWithinLimit(name, partitionListAgeMs());
   }
@@ -100,59 +99,57 @@ public final class TopicReads {
 
   /**
    * If a storage error occurred because the topic was deleted during the read, returns the error
-   * for that deletion. Otherwise returns {@code failed}.
+   * for that deletion. Otherwise returns {@code readFailure}.
    */
-  public RuntimeException translateFailure(RuntimeException failed) {
+  public RuntimeException translateFailure(RuntimeException readFailure) {
     WhenceException invalidation = logs == null ? null : logs.invalidation();
     return invalidation != null
-            && failed instanceof WhenceException cause
+            && readFailure instanceof WhenceException cause
             && cause.reason() == ErrorReason.STORAGE_ERROR
         ? invalidation
-        : failed;
+        : readFailure;
   }
 
   /**
-   * Returns how many partitions a query counts towards the request's limit. An unknown topic counts
-   * as one.
+   * Returns how many partitions a query counts towards the request's partition limit. {@code requestedCount} is the number of partitions that the query names, or 0 if it queries the whole topic. An unknown topic counts as one partition.
    */
-  public int cost(int listedPartitions) {
-    if (listedPartitions > 0) {
-      return listedPartitions;
+  public int cost(int requestedCount) {
+    if (requestedCount > 0) {
+      return requestedCount;
     }
     return failure == null ? count : 1;
   }
 
-  /** Returns the listed partitions, or all of them if none are listed. */
-  public List<TopicPartition> select(List<Integer> listed) {
+  /** Returns the requested partitions, or all of the topic's partitions if the list is empty. */
+  public List<TopicPartition> select(List<Integer> requested) {
     Stream<Integer> numbers =
-        listed.isEmpty() ? IntStream.range(0, count).boxed() : listed.stream();
+        requested.isEmpty() ? IntStream.range(0, count).boxed() : requested.stream();
     return numbers.map(partition -> new TopicPartition(name, partition)).toList();
   }
 
   /**
-   * Checks a query against the topic, and throws if the query fails as a whole.
+   * Validates a query against the topic's metadata. Throws for errors that affect the whole query, such as an unexpected partition count.
    *
-   * @return the partition count; empty if the topic is unavailable, in which case each listed
-   *     partition reports its own error
+   * @return the partition count; empty if the topic is unavailable, in which case the error is reported separately for each requested partition
    */
-  public OptionalInt check(int listedPartitions, boolean expectsCount, int expected) {
+  public OptionalInt check(int requestedCount, boolean expectsCount, int expectedCount) {
     if (failure != null) {
-      if (listedPartitions == 0) {
+      if (requestedCount == 0) {
         throw failure;
       }
       return OptionalInt.empty();
     }
-    if (listedPartitions == 0 || expectsCount) {
+    if (requestedCount == 0 || expectsCount) {
       requireFreshPartitionList();
     }
-    if (expectsCount && count != expected) {
+    if (expectsCount && count != expectedCount) {
       throw WhenceException.of(
           ErrorReason.PARTITION_COUNT_CHANGED,
-          "topic '" + name + "' has " + count + " partitions, not " + expected,
+          "topic '" + name + "' has " + count + " partitions, not " + expectedCount,
           "topic",
           name,
           "expected",
-          expected,
+          expectedCount,
           "partition_count",
           count);
     }
@@ -190,8 +187,7 @@ public final class TopicReads {
   }
 
   /**
-   * Defers the partitions whose lookup is likely to need a confirmation. The loop is kept short, so
-   * that the CPU cache misses of consecutive partitions overlap.
+   * Defers the partitions whose lookup is likely to need a confirmation. The loop body is deliberately small, so that the CPU can fetch the data of several partitions from memory in parallel.
    */
   public void deferIfConfirmationLikely(
       int[] partitions, int length, Position position, IsolationLevel isolation) {
@@ -218,7 +214,7 @@ public final class TopicReads {
     return name;
   }
 
-  /** Returns whether peers should be tried before a local replica that is failing or incomplete. */
+  /** Returns whether other Whence nodes should be tried before the local replica, because the replica is unhealthy or this node is still loading its replicas. */
   public boolean prefersPeers(int partition) {
     return freshness.usesBrokers()
         && partition < count
@@ -226,7 +222,7 @@ public final class TopicReads {
         && (request.isWarming() || !logs().isHealthy(partition));
   }
 
-  /** See {@link PartitionLogs#isLocal}. */
+  /** Returns whether this node has a caught-up replica of the partition. */
   public boolean isLocal(int partition) {
     return logs().isLocal(partition);
   }
@@ -246,6 +242,7 @@ public final class TopicReads {
     }
   }
 
+  /** Discards the snapshots of deferred partitions that changed during the confirmation. Returns whether all snapshots are still current, with a staleness of 0. */
   boolean refreshDeferred() {
     DeferredPartitions partitions = deferred;
     if (partitions == null) {
@@ -293,7 +290,7 @@ public final class TopicReads {
   }
 
   /**
-   * Takes a snapshot without storing it, for a request's only lookup of a partition. Read {@link
+   * Takes a snapshot without storing it. Use this method only if the request looks up the partition once. Call {@link
    * #currentStalenessMs} first, so that the snapshot is at least as fresh as reported.
    */
   public LogSnapshot currentSnapshot(int partition) {
@@ -301,8 +298,7 @@ public final class TopicReads {
   }
 
   /**
-   * Returns the last snapshot of a replica that {@link #snapshot} rejects as too stale, and null
-   * for any other partition.
+   * If {@link #snapshot} rejects a partition's replica as too stale, returns the replica's last snapshot anyway. Otherwise returns null.
    */
   public @Nullable LogSnapshot expiredSnapshot(int partition) {
     if (partition >= count || !isLocal(partition)) {

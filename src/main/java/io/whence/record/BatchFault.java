@@ -1,6 +1,6 @@
 package io.whence.record;
 
-/** A defect in a batch, as the two parts of the message "expected ..., found ...". */
+/** Describes why a record batch is invalid: what was expected, and what was found instead. */
 public record BatchFault(String expected, String found) {
   public InvalidBatchException asException() {
     return new InvalidBatchException(toString());

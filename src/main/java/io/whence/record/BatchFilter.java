@@ -18,11 +18,11 @@ public final class BatchFilter {
   }
 
   /**
-   * Builds a batch from some of the records of another, with the same codec.
+   * Builds a new batch that contains the selected records of {@code batch} and uses the same codec.
    *
    * @param shouldKeep selects records by their zero-based index in the batch; must select at least
    *     one
-   * @return a heap buffer from position 0 to its limit
+   * @return a heap buffer that contains the new batch between position 0 and its limit
    * @throws InvalidBatchException if the batch is malformed
    */
   public ByteBuffer filter(RecordBatch batch, IntPredicate shouldKeep) {
@@ -30,7 +30,9 @@ public final class BatchFilter {
       records.reset(batch);
       return filterRecords(batch, shouldKeep);
     } finally {
-      records.release(); // Releases the large-batch permit only now, as the copy may be large too.
+      // Only one thread at a time may decompress a large batch. Release that permit only after
+      // the filtered copy has been built, because the copy may be large too.
+      records.release();
     }
   }
 
@@ -49,7 +51,7 @@ public final class BatchFilter {
       }
     }
     if (count == 0) {
-      throw new IllegalArgumentException("no record is kept of batch " + batch.baseOffset());
+      throw new IllegalArgumentException("the filter selected no record of the batch at offset " + batch.baseOffset());
     }
     ByteBuffer result = RecordBatchBuilder.compressed(keptRecords, size, batch.codec());
     copyHeader(batch, result);
@@ -58,11 +60,9 @@ public final class BatchFilter {
   }
 
   /**
-   * Builds an empty batch that covers the offsets of another batch. The result has no max
-   * timestamp. Kafka's cleaner keeps the old max timestamp, which makes timestamp searches look for
-   * a record that no longer exists.
+   * Builds an empty batch that covers the offsets of another batch. Unlike Kafka's log cleaner, this method clears the max timestamp, because the old value would make timestamp searches look for a record that no longer exists.
    *
-   * @return a heap buffer from position 0 to its limit
+   * @return a heap buffer that contains the new batch between position 0 and its limit
    */
   public static ByteBuffer emptyCopy(RecordBatch batch) {
     ByteBuffer result = ByteBuffer.allocate(BatchFormat.RECORDS);

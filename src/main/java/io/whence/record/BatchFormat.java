@@ -7,19 +7,19 @@ package io.whence.record;
  * <pre>
  *   0  int64  base offset
  *   8  int32  length: bytes after this field
- *  12  int32  partition leader epoch; -1 unknown
+ *  12  int32  partition leader epoch; -1 if unknown
  *  16  int8   magic: 2
  *  17  int32  CRC-32C of everything from the attributes to the end of the batch
  *  21  int16  attributes; only the low byte is used
  *             bits 0-2 codec: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd
- *             bit 3 timestamp type: 1 log append time
+ *             bit 3 timestamp type: 0 CreateTime, 1 LogAppendTime
  *             bit 4 transactional, bit 5 control, bit 6 has a delete horizon
  *  23  int32  last offset delta: last offset minus base offset
  *  27  int64  base timestamp for record deltas; holds the delete horizon if bit 6 is set
- *  35  int64  max timestamp; -1 none
- *  43  int64  producer id; -1 none
- *  51  int16  producer epoch; -1 none
- *  53  int32  base sequence; -1 none
+ *  35  int64  max timestamp; -1 if none
+ *  43  int64  producer id; -1 if none
+ *  51  int16  producer epoch; -1 if none
+ *  53  int32  base sequence; -1 if none
  *  57  int32  record count
  *  61         the records; one compressed blob when there is a codec
  * </pre>
@@ -56,7 +56,7 @@ public final class BatchFormat {
   /** The position of the first record, which is also the header size. */
   public static final int RECORDS = RECORD_COUNT + Integer.BYTES;
 
-  /** The bytes that the length field excludes: the base offset and the field itself. */
+  /** The number of bytes that the length field does not count: the base offset and the length field itself. */
   public static final int UNCOUNTED_BYTES = PARTITION_LEADER_EPOCH;
 
   /** The length of an empty batch. */

@@ -8,12 +8,12 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies batches into a buffer without their keys, values and headers. Preserves everything that
+ * Copies batches into a buffer without the keys, values and headers of their records. Preserves everything that
  * determines the offsets, timestamps and visibility of records; control batches keep their keys and
  * values. A valid input batch yields a valid output batch. Not thread-safe; reuse an instance to
  * reuse its buffers.
  *
- * <p>The header keeps its base and last offset, leader epoch, timestamp type, base and max
+ * <p>The batch header keeps its base and last offset, leader epoch, timestamp type, base and max
  * timestamp, producer, sequence, and the transactional, control and delete horizon flags. The
  * output is uncompressed.
  */
@@ -21,7 +21,7 @@ public final class BatchStripper {
   private static final int INITIAL_BYTES = 64 << 10;
   private static final int MAX_RETAINED_BYTES = 4 << 20;
 
-  /** Maximum size of a stripped record: length, attributes, two deltas and three counts. */
+  /** Maximum size of a stripped record: length, attributes, timestamp and offset deltas, key and value lengths, and header count. */
   private static final int MAX_RECORD_BYTES = 1 + 1 + 10 + 5 + 3;
 
   private static final int NO_FIELD = -1;
@@ -80,8 +80,8 @@ public final class BatchStripper {
    * Appends a stripped copy of a batch to the output. Does not verify the CRC.
    *
    * @param fromOffset the first offset to keep, which must not exceed the batch's last offset
-   * @param sink receives the remaining records, with offsets relative to the copy's base offset
-   * @throws InvalidBatchException if the records contradict the header; the output is unchanged
+   * @param sink receives the records that are kept, with offsets relative to the copy's base offset
+   * @throws InvalidBatchException if the records are inconsistent with the batch header; the output is unchanged
    */
   public void strip(RecordBatch batch, long fromOffset, RecordSink sink) {
     strip(batch, fromOffset, batch.lastOffset(), sink);
@@ -113,10 +113,10 @@ public final class BatchStripper {
   }
 
   /**
-   * Appends a stripped {@code CreateTime} copy of a data batch whose records have new timestamps.
+   * Appends a stripped copy of a data batch, replacing the timestamp of each record. The copy has the timestamp type {@code CreateTime}.
    *
-   * @param timestampMs returns the timestamp of the cursor's record, or -1 for none
-   * @throws InvalidBatchException if the records contradict the header; after any exception, the
+   * @param timestampMs returns the new timestamp for the cursor's current record, or -1 for none
+   * @throws InvalidBatchException if the records are inconsistent with the batch header; after any exception, the
    *     output is unchanged
    */
   public void restamp(RecordBatch batch, ToLongFunction<RecordCursor> timestampMs) {
@@ -180,15 +180,15 @@ public final class BatchStripper {
       reserve(MAX_RECORD_BYTES);
     }
     byte[] out = bytes;
-    int at = size + 1;
-    out[at++] = 0; // Attributes (unused).
-    at = putVarlong(out, at, timestampDelta);
-    at = putVarlong(out, at, offsetDelta);
-    out[at++] = 1; // No key: -1, zig-zag.
-    out[at++] = 1; // No value.
-    out[at++] = 0; // No headers.
-    out[size] = (byte) ((at - size - 1) << 1);
-    size = at;
+    int writePosition = size + 1;
+    out[writePosition++] = 0; // Attributes (unused).
+    writePosition = putVarlong(out, writePosition, timestampDelta);
+    writePosition = putVarlong(out, writePosition, offsetDelta);
+    out[writePosition++] = 1; // Null key: length -1 in zig-zag encoding.
+    out[writePosition++] = 1; // Null value.
+    out[writePosition++] = 0; // No headers.
+    out[size] = (byte) ((writePosition - size - 1) << 1);
+    size = writePosition;
   }
 
   private int copyWithPayload(
@@ -213,14 +213,14 @@ public final class BatchStripper {
     reserve(2 * MAX_RECORD_BYTES + fieldBytes);
     // Reserve space for the longest length prefix; unused bytes are removed afterwards.
     int bodyStart = size + 5;
-    int at = bodyStart;
-    bytes[at++] = 0;
-    at = putVarlong(bytes, at, timestampDelta);
-    at = putVarlong(bytes, at, offsetDelta);
-    at = putField(at, key);
-    at = putField(at, value);
-    bytes[at++] = 0;
-    int bodyBytes = at - bodyStart;
+    int writePosition = bodyStart;
+    bytes[writePosition++] = 0;
+    writePosition = putVarlong(bytes, writePosition, timestampDelta);
+    writePosition = putVarlong(bytes, writePosition, offsetDelta);
+    writePosition = putField(writePosition, key);
+    writePosition = putField(writePosition, value);
+    bytes[writePosition++] = 0;
+    int bodyBytes = writePosition - bodyStart;
     int lengthEnd = putVarlong(bytes, size, bodyBytes);
     System.arraycopy(bytes, bodyStart, bytes, lengthEnd, bodyBytes);
     size = lengthEnd + bodyBytes;
@@ -234,21 +234,21 @@ public final class BatchStripper {
     if (field == null) {
       return putVarlong(bytes, position, NO_FIELD);
     }
-    int at = putVarlong(bytes, position, field.length);
-    System.arraycopy(field, 0, bytes, at, field.length);
-    return at + field.length;
+    int writePosition = putVarlong(bytes, position, field.length);
+    System.arraycopy(field, 0, bytes, writePosition, field.length);
+    return writePosition + field.length;
   }
 
-  /** Also encodes varints: both encodings are identical for values in the int range. */
+  /** Writes a zig-zag varlong. Also used for varints, because the two encodings are identical for values in the int range. */
   private static int putVarlong(byte[] out, int position, long value) {
-    int at = position;
+    int writePosition = position;
     long rest = (value << 1) ^ (value >> 63);
     while ((rest & ~0x7FL) != 0) {
-      out[at++] = (byte) ((rest & 0x7F) | 0x80);
+      out[writePosition++] = (byte) ((rest & 0x7F) | 0x80);
       rest >>>= 7;
     }
-    out[at++] = (byte) rest;
-    return at;
+    out[writePosition++] = (byte) rest;
+    return writePosition;
   }
 
   private ByteBuffer writeHeader(

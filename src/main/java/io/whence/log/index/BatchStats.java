@@ -3,20 +3,19 @@ package io.whence.log.index;
 import io.whence.model.TimestampType;
 
 /**
- * The properties of a batch that the indexes store. Only data records are counted, which excludes
- * the records of control batches. A negative timestamp means that a record has none. Immutable.
+ * The statistics of one record batch, from which a segment's indexes are built. Only data records are counted, which excludes
+ * the records of control batches. A negative timestamp means that the record has no timestamp. Immutable.
  *
  * @param baseOffset the smallest offset that the batch may hold
  * @param lastOffset the largest offset that the batch may hold, inclusive
  * @param sizeBytes the size of the batch in the file
  * @param headerMaxMs the maximum timestamp in the batch header, which may be stale after compaction
- * @param transaction the batch's role in a transaction
+ * @param transaction whether the batch is transactional data, a transaction marker or neither
  * @param recordCount the number of data records
  * @param timedCount the number of data records that have a timestamp
  * @param minMs the smallest timestamp; greater than {@code maxMs} if no record has one
  * @param maxMs the largest timestamp
- * @param disorderMs the largest amount by which a timestamp is below that of an earlier record in
- *     the batch
+ * @param disorderMs how far the timestamps are out of order: the largest amount by which a record is older than an earlier record in the batch
  * @param records the offsets and timestamps of the data records
  */
 public record BatchStats(

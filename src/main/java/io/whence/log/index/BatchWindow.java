@@ -43,12 +43,12 @@ public final class BatchWindow {
     return size;
   }
 
-  /** Returns the batch at the position of the last successful move. */
+  /** Returns the batch that the last successful {@link #moveTo} call moved to. */
   public RecordBatch batch() {
     return batch;
   }
 
-  /** Moves to the batch at a position and validates it. Returns its fault, if any. */
+  /** Moves to the batch at a position and validates it. Returns the validation error, if any. */
   public Optional<BatchFault> moveTo(long position, long previousLastOffset) {
     load(position, Math.min(BatchFormat.RECORDS, size - position));
     batch.wrap(buffer, (int) (position - start));
@@ -76,7 +76,8 @@ public final class BatchWindow {
    * none.
    */
   long findBatchAfter(long position, long previousLastOffset) {
-    // Try the declared end first, because the payload may contain batches of another log.
+    // First try the position that the corrupt batch's length field points to. A byte-by-byte
+    // search could mistake a batch that is embedded in a record value for the next batch.
     long declaredEnd = declaredEnd(position);
     if (declaredEnd > position
         && declaredEnd < size

@@ -1,7 +1,7 @@
 package io.whence.log.index;
 
 /**
- * The columns of a block index, with one entry per block. A block is closed when the next one
+ * The parallel arrays (columns) of a block index, each with one entry per block. A block is closed when the next one
  * begins. Once a published {@link BlockIndex} includes a closed block, that block's entries never
  * change. When the arrays are full, they are replaced by larger copies. Not thread-safe.
  *
@@ -15,7 +15,7 @@ final class BlockArrays {
    */
   static final int GROUP_SIZE = 64;
 
-  /** The approximate overhead of the arrays. */
+  /** The approximate memory overhead of this object and its array headers. */
   private static final int OBJECT_BYTES = 512;
 
   /** The byte position of the block's first batch in the .log file. */
@@ -25,7 +25,7 @@ final class BlockArrays {
   final int[] baseOffsets;
 
   /**
-   * The relative last offset of the block's first batch. Kafka's offset index stores this value.
+   * The last offset of the block's first batch, relative to the segment's base offset. Kafka's offset index stores this value.
    */
   final int[] firstBatchLastOffsets;
 
@@ -36,7 +36,7 @@ final class BlockArrays {
   final long[] headerMaxMs;
 
   /**
-   * The relative last offset of the first batch with the timestamp {@link #headerMaxMs}. Kafka's
+   * The last offset of the earliest batch whose header timestamp equals {@link #headerMaxMs}, relative to the segment's base offset. Kafka's
    * time index stores this value.
    */
   final int[] headerMaxOffsets;
@@ -107,7 +107,7 @@ final class BlockArrays {
     return copy;
   }
 
-  /** Fills the group columns of the group whose last block is {@code lastBlock}. */
+  /** Computes and stores the timestamp range of the group whose last block is {@code lastBlock}. */
   void closeGroup(int lastBlock) {
     int group = lastBlock / GROUP_SIZE;
     long min = Long.MAX_VALUE;

@@ -3,9 +3,7 @@ package io.whence.log.index;
 import io.whence.model.TimeWindow;
 
 /**
- * The blocks of a segment. A block is a run of whole batches that starts where Kafka would add an
- * index entry. Each has the exact timestamp range of its data records, so a search reads only
- * blocks that can hold the result. Immutable.
+ * An index of the blocks of a segment. A block is a run of whole batches that starts where Kafka would add an index entry. The index stores the exact timestamp range of each block's data records, so a search reads only the blocks that can contain the result. Immutable.
  *
  * <p>Successive versions of the index share their arrays ({@link BlockArrays}). The last block is
  * still open for appends, so each version stores that block's summary separately.
@@ -14,7 +12,7 @@ public final class BlockIndex implements BlockSource {
   /** The index of an empty segment. */
   public static final BlockIndex NONE = new BlockIndex(new BlockArrays(0), 0, OpenBlock.NEW);
 
-  /** The result of a search that finds no block. It is never stored. */
+  /** Returned by a search that finds no block. */
   public static final int NO_BLOCK = -1;
 
   /**
@@ -104,7 +102,7 @@ public final class BlockIndex implements BlockSource {
   }
 
   /**
-   * Returns the relative last offset of the first batch with the timestamp {@link #headerMaxMs}.
+   * Returns the last offset of the earliest batch whose header timestamp equals {@link #headerMaxMs}, relative to the segment's base offset.
    */
   int relativeHeaderMaxOffset(int block) {
     return columns.headerMaxOffsets[block];

@@ -6,9 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process-wide LRU cache of block indexes. Invariant: its size never exceeds the limit, so an
- * index that is larger than the limit is read from its file on every use. Thread-safe; no file is
- * read under its lock.
+ * A process-wide LRU cache of block indexes. The cache never exceeds its size limit, so an index that is larger than the limit is read from its file on every use. Thread-safe; no file is read while the cache's lock is held.
  *
  * <p>A <i>block</i> is a run of consecutive batches, about 4 KiB by default, that is indexed and
  * read as a unit.
@@ -41,38 +39,38 @@ public final class BlockIndexCache {
   }
 
   /** Returns a block index, loading it on a miss. Concurrent misses share one load. */
-  BlockIndex get(StoredBlocks stored) {
-    BlockIndex cached = find(stored);
+  BlockIndex get(StoredBlocks storedBlocks) {
+    BlockIndex cached = find(storedBlocks);
     if (cached != null) {
       return cached;
     }
-    synchronized (stored.loadLock()) {
-      cached = find(stored);
+    synchronized (storedBlocks.loadLock()) {
+      cached = find(storedBlocks);
       if (cached != null) {
         return cached;
       }
-      BlockIndex loaded = stored.read();
-      put(stored, loaded);
+      BlockIndex loaded = storedBlocks.read();
+      put(storedBlocks, loaded);
       return loaded;
     }
   }
 
-  void remove(StoredBlocks stored) {
+  void remove(StoredBlocks storedBlocks) {
     synchronized (lock) {
-      BlockIndex removed = entries.remove(stored);
+      BlockIndex removed = entries.remove(storedBlocks);
       cachedBytes -= removed == null ? 0 : removed.sizeInBytes();
     }
   }
 
-  private @Nullable BlockIndex find(StoredBlocks stored) {
+  private @Nullable BlockIndex find(StoredBlocks storedBlocks) {
     synchronized (lock) {
-      return entries.get(stored);
+      return entries.get(storedBlocks);
     }
   }
 
-  private void put(StoredBlocks stored, BlockIndex blocks) {
+  private void put(StoredBlocks storedBlocks, BlockIndex blocks) {
     synchronized (lock) {
-      if (blocks.sizeInBytes() > maxBytes || entries.putIfAbsent(stored, blocks) != null) {
+      if (blocks.sizeInBytes() > maxBytes || entries.putIfAbsent(storedBlocks, blocks) != null) {
         return;
       }
       cachedBytes += blocks.sizeInBytes();

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * Stores a segment's index in {@code <base offset>.blockindex}. The file is derived from the log,
- * so one that is missing, stale, corrupt or of another version is ignored and rebuilt. Thread-safe.
+ * so it is rebuilt if it is missing, stale or corrupt, or has a different format version. Thread-safe.
  *
  * <p>A <i>block</i> is a run of consecutive batches, about 4 KiB by default, that is indexed and
  * read as a unit.
@@ -56,7 +56,7 @@ public final class BlockIndexFile {
     this.key = key;
   }
 
-  /** Returns the file of an embedded or replica segment. */
+  /** Returns the block index file of a segment that Whence writes itself, either as a replica of a Kafka partition or as part of a log that clients append to directly. */
   public static BlockIndexFile forLocalSegment(
       Path directory, long baseOffset, int indexIntervalBytes) {
     Path path = SegmentNames.path(directory, baseOffset, SUFFIX);
@@ -66,7 +66,7 @@ public final class BlockIndexFile {
   /** Identifies the log file and the block size that an index was built for. */
   public record Key(long fingerprint, int indexIntervalBytes) {
     /**
-     * Returns the key of an embedded or replica segment. It includes the partition directory's
+     * Returns the key of a segment that Whence writes itself. The key includes the partition directory's
      * name, because another partition may have a segment with the same offsets and size.
      */
     static Key forLocalSegment(Path directory, long baseOffset, int indexIntervalBytes) {
@@ -130,7 +130,7 @@ public final class BlockIndexFile {
     }
   }
 
-  /** Reads the index if the file is valid, has this version and matches the log. */
+  /** Reads the index if the file is valid, has the current format version and matches the log. */
   public Optional<Contents> read() {
     byte[] bytes;
     try {

@@ -3,16 +3,17 @@ package io.whence.log.index;
 import java.nio.ByteBuffer;
 
 /**
- * Identifies a segment's block index without loading it. The fields that describe the last block
+ * A short description of a segment's block index, which allows the index to be checked without loading it. The fields that describe the last block
  * are undefined if the index has no blocks. Immutable.
  *
  * <p>A <i>block</i> is a run of consecutive batches, about 4 KiB by default, that is indexed and
  * read as a unit.
  *
  * @param crc the checksum of the block index file
+ * @param count the number of blocks
  * @param lastPosition the byte position of the last block
- * @param lastRelativeBase the relative base offset of that block's first batch
- * @param lastRelativeEnd the relative last offset of that batch, inclusive
+ * @param lastRelativeBase the base offset of the last block's first batch, relative to the segment's base offset
+ * @param lastRelativeEnd the last offset of the last block's first batch, relative to the segment's base offset
  */
 public record BlocksSummary(
     int crc, int count, int lastPosition, int lastRelativeBase, int lastRelativeEnd) {

@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
  *   int64  count of records without a timestamp
  *   int64  minimum timestamp
  *   int64  maximum timestamp
- *   int64  maximum disorder, see {@link TimestampHealth}
+ *   int64  how far timestamps are out of order, see {@link TimestampHealth}
  *   int64  largest batch header timestamp
  *   int64  last offset of the first batch with that timestamp
  *   int64  header timestamp of the segment's first batch

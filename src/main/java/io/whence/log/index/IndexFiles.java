@@ -15,10 +15,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The index files of a sealed segment. A missing or mismatched file is rebuilt from the log. If the
- * log no longer matches the segment's summary, the read fails. Thread-safe.
+ * The index files of a sealed segment. A missing or mismatched file is rebuilt from the log. The rebuild fails if the log no longer has the offsets, size and timestamp statistics that were recorded for the segment. Thread-safe.
  *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ * <p>There are two files. The <i>block index</i> locates runs of batches in the .log file. The <i>timeline</i> is the segment's exact timestamp-to-offset index. A timeline is <i>complete</i> if it describes every record, and not only the records that timestamp lookups can return.
  */
 public final class IndexFiles {
   /**
@@ -29,7 +28,7 @@ public final class IndexFiles {
 
   private static final int ESTIMATED_OVERHEAD_BYTES = 1024;
 
-  /** Guards the files. Acquire it after the log's lock, never before. */
+  /** Guards the files. A thread that also needs the log's lock must acquire the log's lock first. */
   private final Object lock = new Object();
 
   private final SegmentFile log;
@@ -45,8 +44,7 @@ public final class IndexFiles {
   private Path timelinePath;
 
   /**
-   * Set once the segment is removed from the log or closed. The files must not be written then,
-   * because their names may belong to another segment.
+   * Set once the segment is removed from the log or closed. From then on, the files must not be written, because their names may belong to another segment.
    */
   @GuardedBy("lock")
   private boolean writesDisabled;
@@ -171,7 +169,7 @@ public final class IndexFiles {
     timelineUnreadable = true;
   }
 
-  /** Suspends loading until a later preload pass, after a transient failure. */
+  /** Suspends loading of the timeline after a transient failure. The background task that preloads timelines numbers its passes over the segments, and tries again in pass {@code untilPass}. */
   public void pauseTimeline(long untilPass) {
     pausedUntilPass = untilPass;
   }
@@ -241,29 +239,28 @@ public final class IndexFiles {
   }
 
   /**
-   * Returns whether a stored timeline covers the whole segment. A trimmed timeline is valid only
-   * for a particular log start offset, which this class does not have.
+   * Returns whether a stored timeline covers the whole segment. A timeline that was trimmed to a log start offset cannot be used here, because this class does not know the current log start offset.
    */
   private boolean isUntrimmed(TimelineFile.Summary stored) {
     return stored.timelineStart() <= summary.baseOffset();
   }
 
-  private SegmentTimeline timelineOf(SegmentScanner.Result scanned) {
-    return scanned
+  private SegmentTimeline timelineOf(SegmentScanner.Result scanResult) {
+    return scanResult
         .timeline()
         .map(SegmentTimeline::compacted)
-        .orElseThrow(() -> new IllegalStateException(log.path() + ": read without its records"));
+        .orElseThrow(() -> new IllegalStateException(log.path() + ": the scan did not build a timeline"));
   }
 
   private SegmentScanner.Result rebuildFromLog() {
-    SegmentScanner.Result scanned = scanLog();
-    rewriteFiles(scanned, BlockIndexFile.encode(scanned.index(), key));
+    SegmentScanner.Result scanResult = scanLog();
+    rewriteFiles(scanResult, BlockIndexFile.encode(scanResult.index(), key));
     memory.timelines().events().rebuilt(log.path());
-    return scanned;
+    return scanResult;
   }
 
   private SegmentScanner.Result scanLog() {
-    SegmentScanner.Result scanned =
+    SegmentScanner.Result scanResult =
         new SegmentScanner(
                 log,
                 summary.sizeBytes(),
@@ -271,14 +268,14 @@ public final class IndexFiles {
                 SegmentScanner.OnFault.STOP,
                 OptionalLong.empty())
             .scan();
-    if (scanned.tail().isPresent()) {
-      throw reportCorruption(scanned.tail().get().withRange(summary.offsets()));
+    if (scanResult.tail().isPresent()) {
+      throw reportCorruption(scanResult.tail().get().withRange(summary.offsets()));
     }
-    byte[] bytes = BlockIndexFile.encode(scanned.index(), key);
-    if (BlockIndexFile.crcOf(bytes) != blocks.crc() || !scanned.index().hasSameSummary(summary)) {
+    byte[] bytes = BlockIndexFile.encode(scanResult.index(), key);
+    if (BlockIndexFile.crcOf(bytes) != blocks.crc() || !scanResult.index().hasSameSummary(summary)) {
       throw logChangedFailure();
     }
-    return scanned;
+    return scanResult;
   }
 
   private WhenceException logChangedFailure() {
@@ -296,8 +293,8 @@ public final class IndexFiles {
     return damage.toException();
   }
 
-  private void rewriteFiles(SegmentScanner.Result scanned, byte[] blockIndex) {
-    Optional<SegmentTimeline> timeline = scanned.timeline().map(SegmentTimeline::compacted);
+  private void rewriteFiles(SegmentScanner.Result scanResult, byte[] blockIndex) {
+    Optional<SegmentTimeline> timeline = scanResult.timeline().map(SegmentTimeline::compacted);
     synchronized (lock) {
       if (writesDisabled) {
         return;
@@ -317,7 +314,7 @@ public final class IndexFiles {
 
   /**
    * Renames the index files to match the renamed .log file of a deleted segment, because another
-   * segment may need their names. Startup deletes any leftovers.
+   * segment may need their names. Any renamed files that remain are deleted at the next startup.
    */
   public void renameForDeletion(Path deletedLog) throws IOException {
     String name = String.valueOf(deletedLog.getFileName());

@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Writes Kafka's two index files of a segment, for Kafka and its tools. Whence never uses them for
+ * Writes a segment's .index and .timeindex files in Kafka's format, so that Kafka and its tools can read the segment. Whence never uses them for
  * lookups, because they have no checksums. Thread-safe.
  *
  * <pre>
@@ -21,9 +21,7 @@ import java.util.List;
  *                   with that timestamp. Timestamps strictly increase.
  * </pre>
  *
- * The offset index has an entry for each block except the first. The time index has an entry for
- * such a block only if the largest timestamp has increased, plus a final entry with the largest
- * timestamp of the segment.
+ * A <i>block</i> is a run of consecutive batches of about {@code index.interval.bytes}. The offset index has an entry for each block except the first. The time index has an entry for each of the same blocks at which the largest timestamp has increased, plus a final entry with the largest timestamp of the segment.
  */
 public final class KafkaIndexFiles {
   public static final int OFFSET_ENTRY_BYTES = 2 * Integer.BYTES;
@@ -32,8 +30,7 @@ public final class KafkaIndexFiles {
   private KafkaIndexFiles() {}
 
   /**
-   * Rewrites the index files that are missing or incorrect, and returns the paths of the incorrect
-   * ones.
+   * Rewrites the index files that are missing or incorrect, and returns the paths of the files that existed but were incorrect.
    */
   public static List<Path> repair(Path directory, SegmentIndex index) throws IOException {
     List<Path> incorrectFiles = new ArrayList<>();

@@ -5,7 +5,7 @@ import io.whence.model.WhenceException;
 import java.nio.file.Path;
 
 /**
- * Receives events about timelines and index files. Implementations are thread-safe.
+ * A listener that is notified when timelines are loaded into memory (preloaded) or evicted, and when index files are rebuilt. Implementations are thread-safe.
  *
  * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
@@ -15,21 +15,22 @@ public interface PreloadEvents {
   /**
    * Reports the progress of the initial preload, at intervals of about 5%.
    *
-   * @param loaded the number of the source's segments that have been loaded
-   * @param total the number of the source's segments that startup waits for
+   * @param source the name of the data source, such as a Kafka cluster
+   * @param loaded the number of the source's segments whose timelines have been loaded
+   * @param total the number of the source's segments whose timelines must be loaded during startup
    * @param bytes the memory size of the timelines of all sources
    */
   default void progressed(String source, int loaded, int total, long bytes) {}
 
-  /** A timeline was loaded, or replaced with a complete one, after its segment was opened. */
+  /** Called when the timeline of an already open segment has been loaded, or when a partial timeline has been replaced with one that describes every record. */
   default void loaded(TopicPartition partition, long baseOffset) {}
 
-  /** A timeline was evicted. */
+  /** Called when a timeline has been evicted from memory. */
   default void dropped(TopicPartition partition, long baseOffset) {}
 
-  /** A timeline failed to load, so queries on its segment read the log file instead. */
+  /** Called when a timeline has failed to load. Queries on its segment then read the log file instead. */
   default void failed(TopicPartition partition, long baseOffset, WhenceException failure) {}
 
-  /** Missing or corrupt index files were rebuilt from the log. */
+  /** Called when missing or corrupt index files have been rebuilt from the log. */
   default void rebuilt(Path log) {}
 }

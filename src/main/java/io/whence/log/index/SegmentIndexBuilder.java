@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Builds the index of a segment, one batch at a time. A new block starts where Kafka would add an
+ * Builds the index of a segment, one batch at a time. The index divides the segment into blocks, which are runs of consecutive batches. A new block starts where Kafka would add an
  * index entry: at the first batch after more than {@code index.interval.bytes} have been written
  * since the start of the previous block. The batch that exceeds the interval still belongs to the
  * previous block. Not thread-safe, but an index returned by {@link #build} never changes.
@@ -38,8 +38,7 @@ public final class SegmentIndexBuilder {
   private long firstBatchMaxMs = -1;
 
   /**
-   * Empty if the builder was resumed without the timeline of the earlier records, or has released
-   * it.
+   * Builds the segment's timeline. Empty after {@link #discardTimeline}, or if {@link #resume} was called without a timeline.
    */
   private Optional<SegmentTimelineBuilder> timeline = Optional.of(new SegmentTimelineBuilder());
 
@@ -138,7 +137,7 @@ public final class SegmentIndexBuilder {
       firstBatchMaxMs = batch.headerMaxMs();
     }
     addTransactionEvent(batch.transaction());
-    timeline.ifPresent(records -> batch.records().addTo(records, batch.baseOffset()));
+    timeline.ifPresent(timelineBuilder -> batch.records().addTo(timelineBuilder, batch.baseOffset()));
     sizeBytes += batch.sizeBytes();
     nextOffset = batch.lastOffset() + 1;
   }
@@ -147,12 +146,12 @@ public final class SegmentIndexBuilder {
     return timeline.map(SegmentTimelineBuilder::build);
   }
 
-  /** Replaces the timeline with an equivalent or trimmed one. */
-  public void setTimeline(SegmentTimeline records) {
-    timeline = Optional.of(new SegmentTimelineBuilder(records));
+  /** Replaces the timeline. The new timeline must describe the same records, but may omit those below the log start offset. */
+  public void setTimeline(SegmentTimeline newTimeline) {
+    timeline = Optional.of(new SegmentTimelineBuilder(newTimeline));
   }
 
-  /** Releases the timeline, once the segment's view holds its own reference to it. */
+  /** Drops this builder's timeline. Called once the segment has stored the finished timeline. */
   public void discardTimeline() {
     timeline = Optional.empty();
   }
@@ -170,7 +169,7 @@ public final class SegmentIndexBuilder {
         firstBatchMaxMs);
   }
 
-  private void beginBlock(long startOffset, int relativeFirstLastOffset) {
+  private void beginBlock(long startOffset, int firstBatchRelativeLastOffset) {
     if (blockCount > 0) {
       closeBlock(blockCount - 1);
     }
@@ -179,7 +178,7 @@ public final class SegmentIndexBuilder {
     }
     columns.positions[blockCount] = sizeBytes;
     columns.baseOffsets[blockCount] = (int) (startOffset - baseOffset);
-    columns.firstBatchLastOffsets[blockCount] = relativeFirstLastOffset;
+    columns.firstBatchLastOffsets[blockCount] = firstBatchRelativeLastOffset;
     columns.headerMaxMs[blockCount] = headerMaxMs;
     columns.headerMaxOffsets[blockCount] = (int) (headerMaxOffset - baseOffset);
     if (blockCount > 0) {

@@ -32,8 +32,7 @@ public final class SegmentScanner {
    *
    * @param timeline empty if the scan resumed without the timeline of the earlier records
    * @param damages the corrupt ranges between readable batches
-   * @param tail the fault after the last readable batch, if more bytes follow it; its range is
-   *     empty and starts at the index's next offset
+   * @param tail describes the unreadable bytes after the last readable batch, if there are any. Its offset range is empty and starts at {@code index.nextOffset()}.
    */
   public record Result(
       SegmentIndex index,
@@ -50,7 +49,7 @@ public final class SegmentScanner {
   private final BatchInspector inspector = new BatchInspector();
 
   /**
-   * Prepares a scan from the builder's position.
+   * Prepares a scan that starts after the bytes that {@code builder} has already indexed.
    *
    * @param size the byte position at which to stop
    * @param nextSegment the base offset of the next segment, if any
@@ -116,12 +115,12 @@ public final class SegmentScanner {
     long baseOffset = batch.baseOffset();
     long lastOffset = batch.lastOffset();
     long end = position + batch.sizeInBytes();
-    OptionalLong following =
+    OptionalLong nextBaseOffset =
         end < window.size() ? window.peekBaseOffset(end, previousLastOffset) : nextSegment;
-    if (following.isPresent() && following.getAsLong() <= lastOffset) {
+    if (nextBaseOffset.isPresent() && nextBaseOffset.getAsLong() <= lastOffset) {
       return Optional.of(
           new BatchFault(
-              "offsets below the next base offset " + following.getAsLong(),
+              "offsets below the next base offset " + nextBaseOffset.getAsLong(),
               "offsets from " + baseOffset + " to " + lastOffset));
     }
     return window.moveTo(position, previousLastOffset);

@@ -9,7 +9,7 @@ import java.io.IOException;
  * read as a unit.
  */
 public final class StoredBlocks implements BlockSource {
-  /** Held during a load, so that concurrent readers share it. */
+  /** Held while the index is loaded, so that concurrent readers load it only once. */
   private final Object loadLock = new Object();
 
   private final IndexFiles files;
@@ -34,7 +34,7 @@ public final class StoredBlocks implements BlockSource {
 
   @Override
   public boolean isIntact() {
-    return true; // Corrupt segments have no index files.
+    return true; // Index files are never written for a corrupt segment.
   }
 
   public IndexFiles files() {
@@ -49,7 +49,7 @@ public final class StoredBlocks implements BlockSource {
     return files.readBlocks();
   }
 
-  /** Deletes the index files once no reader needs them. */
+  /** Deletes the index files. Call this method only when no reader needs them any more. */
   public void delete() throws IOException {
     cache.remove(this);
     files.delete();

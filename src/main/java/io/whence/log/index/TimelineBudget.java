@@ -9,7 +9,7 @@ import java.util.Optional;
  * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
 public interface TimelineBudget {
-  /** Admits every timeline and reports no events. */
+  /** A budget without a limit, which reports no events. */
   TimelineBudget UNLIMITED = memoryBytes -> true;
 
   /**
@@ -19,16 +19,14 @@ public interface TimelineBudget {
   boolean tryReserveAtStartup(long memoryBytes);
 
   /**
-   * Tries to reserve memory for a timeline that is never evicted because it is kept outside any
-   * segment, such as an archive's read committed timeline.
+   * Tries to reserve memory for a timeline that does not belong to a segment and is therefore never evicted. An example is the timeline of only the committed records of a read-only broker log.
    */
   default boolean reserve(long memoryBytes) {
     return tryReserveAtStartup(memoryBytes);
   }
 
   /**
-   * Reserves memory for a timeline and returns it. If it does not fit, tries the smaller {@link
-   * SegmentTimeline#forLookups} version instead. Returns empty if neither fits.
+   * Reserves memory for a timeline and returns the timeline. If it does not fit in the budget, tries the smaller version that supports only timestamp lookups ({@link SegmentTimeline#forLookups}). Returns empty if neither fits.
    */
   default Optional<SegmentTimeline> reserve(SegmentTimeline timeline) {
     if (reserve(timeline.sizeInBytes())) {

@@ -15,9 +15,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /**
- * A segment's summary and timeline, in {@code <base offset>.timeline}. The summary and the timeline
+ * Stores a segment's summary and timeline in {@code <base offset>.timeline}. The summary and the timeline
  * have separate checksums, so that startup can read the summary alone. The file is derived from the
- * log, so one that is missing, stale, corrupt or of an unknown version is ignored and rebuilt.
+ * log, so it is rebuilt if it is missing, stale or corrupt, or has an unknown format version.
  * Thread-safe.
  *
  * <p>Version 1 does not store every record of a segment with out-of-order timestamps. {@link
@@ -32,7 +32,8 @@ import java.util.Optional;
  * int64  fingerprint of the .log file              int32  index.interval.bytes
  * int32  size of the timeline in bytes             int32  CRC-32C of the timeline
  * int64  first offset that the timeline covers
- * int64  memory size of the timeline   int64  lookup-only size; absent in version 1
+ * int64  memory size of the timeline
+ * int64  memory size of the smaller timeline that serves only lookups; absent in version 1
  * int32  CRC-32C of the .blockindex file           int32  block count
  * int32  position of the last block; relative base and last offsets of its first batch
  * segment summary and transaction events, see {@link IndexBytes}
@@ -68,7 +69,7 @@ public final class TimelineFile {
     this.key = key;
   }
 
-  /** Returns the file of an embedded or replica segment. */
+  /** Returns the timeline file of a segment that Whence writes itself, either as a replica of a Kafka partition or as part of a log that clients append to directly. */
   public static TimelineFile forLocalSegment(
       Path directory, long baseOffset, int indexIntervalBytes) {
     Path path = SegmentNames.path(directory, baseOffset, SUFFIX);
@@ -83,7 +84,7 @@ public final class TimelineFile {
   /**
    * Describes a segment and its timeline.
    *
-   * @param index the segment's index without its blocks
+   * @param index the segment's offsets, size and statistics, without the per-block index entries
    * @param timelineBytes the size of the timeline in the file
    * @param timelineStart the first offset that the timeline covers. It is the base offset unless
    *     the timeline was trimmed to the log start offset.
@@ -121,7 +122,7 @@ public final class TimelineFile {
     Files.deleteIfExists(upgradedFile().path);
   }
 
-  /** Stores the complete timeline of a whole segment, without replacing its version 1 file. */
+  /** Stores a timeline that describes every record of the segment. If the segment has a version 1 file, that file is kept and the timeline is written to a second file. */
   public void upgrade(SegmentIndex index, BlocksSummary blocks, SegmentTimeline timeline)
       throws IOException {
     boolean hasFirstVersion =
@@ -191,7 +192,7 @@ public final class TimelineFile {
         .filter(contents -> matches.shouldRead(contents.summary()));
   }
 
-  /** Reads up to a number of bytes from the beginning. */
+  /** Reads up to {@code limit} bytes from the beginning of the file. */
   private static ByteBuffer read(FileChannel file, int limit) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(limit);
     int count = 0;
@@ -292,9 +293,7 @@ public final class TimelineFile {
   }
 
   /**
-   * Marks a timeline from an older file as complete if that can be proven. Such files do not list
-   * the unused offsets between records with equal timestamps, but the record count usually proves
-   * that there are none. Otherwise, the timeline stays incomplete.
+   * Marks a timeline from an older file as complete (describing every record) if possible. Older files do not list the offset gaps between records with equal timestamps. If the segment's record count shows that there are no such gaps, as it usually does, the timeline is complete. Otherwise, it is returned unchanged.
    */
   private static SegmentTimeline completeIfProvable(SegmentTimeline timeline, Summary summary) {
     if (timeline.isComplete()) {
@@ -302,13 +301,13 @@ public final class TimelineFile {
     }
     SegmentIndex index = summary.index();
     long recordCount = index.timestamps().recordCount();
-    SegmentTimeline assumed = timeline.assumingNoHoles();
+    SegmentTimeline withoutGaps = timeline.assumingNoHoles();
     boolean usesEveryOffset = recordCount == index.nextOffset() - index.baseOffset();
     boolean countMatches =
         summary.timelineStart() <= index.baseOffset()
-            && assumed.isComplete()
-            && recordCountOf(assumed) == recordCount;
-    return usesEveryOffset || countMatches ? assumed : timeline;
+            && withoutGaps.isComplete()
+            && recordCountOf(withoutGaps) == recordCount;
+    return usesEveryOffset || countMatches ? withoutGaps : timeline;
   }
 
   private static long recordCountOf(SegmentTimeline timeline) {

@@ -15,7 +15,7 @@ public final class TimelineSlot {
   private volatile boolean loadRequested;
 
   /**
-   * A log start offset to which the timeline cannot be trimmed, because the log is corrupt there.
+   * The log start offset at which an attempt to remove older records from the timeline failed because the log is corrupt, or -1 if no attempt has failed.
    */
   private volatile long untrimmableOffset = -1;
 
@@ -32,7 +32,7 @@ public final class TimelineSlot {
     return loaded == null ? 0 : loaded.sizeInBytes();
   }
 
-  /** Records that a lookup needed the timeline, so that the lazy preload mode loads it. */
+  /** Records that a lookup needed the timeline, so that it is loaded in the background if timelines are configured to load lazily. */
   public void requestLoad() {
     if (!loadRequested) {
       loadRequested = true;

@@ -1,9 +1,9 @@
 package io.whence.log.index;
 
 /**
- * A batch's role in its producer's transaction. Immutable.
+ * Describes whether a batch is transactional data, a commit marker, an abort marker or none of these. Immutable.
  *
- * @param producerId undefined for {@link Kind#NONE}
+ * @param producerId the batch's producer ID; undefined for {@link Kind#NONE}
  * @param offset the batch's base offset; undefined for {@link Kind#NONE}
  */
 public record TransactionEvent(Kind kind, long producerId, long offset) {
@@ -14,7 +14,7 @@ public record TransactionEvent(Kind kind, long producerId, long offset) {
   public enum Kind {
     /** Not part of a transaction. */
     NONE,
-    /** A data batch of the transaction that the same producer's next marker ends. */
+    /** A transactional data batch. The same producer's next marker commits or aborts it. */
     DATA,
     /** A commit marker. */
     COMMIT,

@@ -6,14 +6,14 @@ import java.util.Objects;
 import java.util.RandomAccess;
 
 /**
- * A segment's transaction events in offset order. Successive versions share one array. Immutable.
+ * An immutable list of a segment's transaction events (each transaction's first data batch and its commit or abort marker), in offset order. Appending returns a new list, which shares the backing array if there is spare capacity.
  */
 final class TransactionEvents extends AbstractList<TransactionEvent> implements RandomAccess {
   static final TransactionEvents NONE = new TransactionEvents(new TransactionEvent[0], 0);
 
   private static final int INITIAL_CAPACITY = 8;
 
-  /** Elements from {@code count} on may belong to a newer version and are never read. */
+  /** This list reads only the first {@code count} elements. The rest may belong to a newer list. */
   private final TransactionEvent[] events;
 
   private final int count;
@@ -23,14 +23,14 @@ final class TransactionEvents extends AbstractList<TransactionEvent> implements 
     this.count = count;
   }
 
-  /** Returns a version with one more event. Only the newest version may be extended. */
+  /** Returns a new list with the event appended. Because the backing array is shared, this method may be called only on the newest list. */
   TransactionEvents plus(TransactionEvent event) {
-    TransactionEvent[] grown =
+    TransactionEvent[] target =
         count < events.length
             ? events
             : Arrays.copyOf(events, Math.max(INITIAL_CAPACITY, 2 * count));
-    grown[count] = event;
-    return new TransactionEvents(grown, count + 1);
+    target[count] = event;
+    return new TransactionEvents(target, count + 1);
   }
 
   @Override

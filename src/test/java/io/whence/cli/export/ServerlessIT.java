@@ -105,7 +105,7 @@ class ServerlessIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void export_includesLateRecordsOfAllPartitions(boolean committed) {
+  void export_includesOutOfOrderRecordsOfAllPartitions(boolean committed) {
     Random random = new Random(SEED);
     long from = START + random.nextInt(400);
     long to = from + 1 + random.nextInt(1200);
@@ -129,7 +129,7 @@ class ServerlessIT {
   }
 
   @Test
-  void export_outOfOrderRecordFarFromWindow_isIncludedUnlessAllowBoundedIsSet() {
+  void export_outOfOrderRecordFarFromTimeWindow_isIncludedByDefault() {
     fill("late");
     try (var producer = producer(Map.of())) {
       producer.send(new ProducerRecord<>("late", 0, START, null, new byte[0]));
@@ -159,7 +159,7 @@ class ServerlessIT {
   }
 
   @Test
-  void transactionMarkerFarBeforeTheWindow_makesExportReadTheWholePartition() {
+  void export_transactionMarkerFarBeforeTimeWindow_readsTheWholePartition() {
     KafkaTopics.create(admin, "marked", 1);
     try (var producer = producer(Map.of("transactional.id", "marked"))) {
       producer.initTransactions();
@@ -242,7 +242,7 @@ class ServerlessIT {
   }
 
   @Test
-  void recordsDeletedDuringExport_failThatExportAndMakeLaterExportsWarn() {
+  void recordsDeletedDuringExport_exportFailsAndNextExportPrintsWarning() {
     var trim = Map.of(new TopicPartition("trimmed", 0), RecordsToDelete.beforeOffset(79));
     exportDuring(
             "trimmed",
@@ -252,7 +252,7 @@ class ServerlessIT {
   }
 
   @Test
-  void topicRecreatedDuringExport_failsWithStaleTopic() {
+  void topicRecreatedDuringExport_failsWithStaleTopicError() {
     exportDuring(
             "recreated",
             () -> {
@@ -268,7 +268,7 @@ class ServerlessIT {
   }
 
   @Test
-  void resolveReadResetAndLag_workWithoutAServer() {
+  void resolveReadResetAndLagCommands_workWithoutAServer() {
     assertThat(run("resolve orders:0 --format kafka --at-or-after " + (START + 10)).lines())
         .containsExactly("orders:0:1");
     assertThat(run("resolve orders:0 --format kafka --time earliest-local").lines())

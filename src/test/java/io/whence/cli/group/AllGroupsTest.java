@@ -71,7 +71,7 @@ class AllGroupsTest extends CommandFixture {
           --offsets | (?s)group stuck.*group busy
           --format csv | (?s)stuck,empty,0,1,5,5,60000,,,.busy,stable,1,1,900,900,10,,legacy,
           """)
-  void lagOfAllGroups_isSortedWorstFirstAndShowsMembers(String options, String pattern) {
+  void lagOfAllGroups_listsMostLaggingGroupFirstAndShowsMembers(String options, String pattern) {
     respond(lag("busy", 900, 10), lag("stuck", 5, 60_000));
 
     assertThat(run(("lag --all-groups " + options).split(" "))).isZero();
@@ -94,7 +94,7 @@ class AllGroupsTest extends CommandFixture {
           --all-groups --state=Stable,empty     | busy stuck
           --match *u* --state=stable --offsets  | busy
           """)
-  void lagFilters_queryOnlyMatchingGroups(String options, String groups) {
+  void lagWithFilterOptions_queriesOnlyMatchingGroups(String options, String groups) {
     respond(lag("busy", 900, 10));
 
     assertThat(run(("lag " + options).split(" "))).isZero();
@@ -113,7 +113,7 @@ class AllGroupsTest extends CommandFixture {
   }
 
   @Test
-  void topicWithoutGroups_isNamedInTheMessage() {
+  void lagOfTopicWithoutConsumerGroups_exits4AndNamesTheTopic() {
     respond(GroupLag.newBuilder().setGroup("busy").setExists(true).build());
 
     assertThat(run("lag --all-groups --topic sale".split(" "))).isEqualTo(4);
@@ -121,7 +121,7 @@ class AllGroupsTest extends CommandFixture {
   }
 
   @Test
-  void groupWithoutCommit_isListedForItsAssignedTopic() {
+  void lagOfTopic_listsGroupThatIsAssignedTheTopicButHasNoCommits() {
     PartitionLag.Builder row = PartitionLag.newBuilder().setTopic("t");
     respond(
         GroupLag.newBuilder().setGroup("busy").addPartitions(row).build(),
@@ -173,13 +173,13 @@ class AllGroupsTest extends CommandFixture {
     "--match s?u*, stuck",
     "--state --type share, jobs"
   })
-  void groupsWithFilterOption_listsOnlyMatchingGroups(String options, String group) {
+  void groupsCommandWithFilterOption_listsOnlyMatchingGroups(String options, String group) {
     assertThat(run(("groups --list --format csv " + options).split(" "))).isZero();
     assertThat(out.toString()).hasLineCount(2).contains("\n" + group + ",");
   }
 
   @Test
-  void resetAllGroups_plansEveryConsumerGroup() {
+  void resetAllGroups_createsAResetPlanForEveryConsumerGroup() {
     List<String> groups = List.of("busy", "stuck");
     groups.forEach(
         group -> server.answer(ResetResponses.plan(group, ResetResponses.move(0, 9, 1)).build()));
@@ -225,7 +225,7 @@ class AllGroupsTest extends CommandFixture {
   }
 
   @Test
-  void splitLagRequests_shareTheScanBudgetAndFailIndependently() {
+  void lagRequestSplitInTwo_eachGetsHalfTheScanByteLimitAndFailsIndependently() {
     server.fail(FakeServer.failure(Code.INVALID_ARGUMENT, "LIMIT_EXCEEDED", "too many", Map.of()));
     respond(lag("busy", 900, 10));
     server.fail(FakeServer.failure(Code.RESOURCE_EXHAUSTED, "OVERLOADED", "queue full", Map.of()));
@@ -238,7 +238,7 @@ class AllGroupsTest extends CommandFixture {
   }
 
   @Test
-  void lagOfCompactedPartition_warningShowsAgeOfLastCompactionCheck() {
+  void lagOfCompactedPartition_warnsHowLongAgoCompactionWasLastChecked() {
     GroupLag.Builder busy = lag("busy", 900, 10).toBuilder();
     busy.getPartitionsBuilder(0).setCompactionCheckAgeMs(5_000);
     respond(busy.build(), lag("stuck", 5, 60_000));

@@ -92,7 +92,7 @@ class CommitCommandTest extends CommandFixture {
   }
 
   @Test
-  void oneEntryRejected_exits1WithTheReason() {
+  void commitOfOnePartitionRejected_exits1AndPrintsTheReason() {
     server.answer(
         response(
             result(0, CommitOutcome.COMMIT_OUTCOME_NOT_APPLIED).setOffsetBefore(1).setOffsetNow(1),
@@ -112,7 +112,7 @@ class CommitCommandTest extends CommandFixture {
   }
 
   @Test
-  void dryRun_isLabelledAndSendsNoRequestId() {
+  void dryRun_isMarkedAsDryRunInOutputAndSendsNoRequestId() {
     server.answer(response(result(0, CommitOutcome.COMMIT_OUTCOME_COMMITTED)));
 
     assertThat(run("commit", "g", "orders:0=5", "--dry-run")).isZero();
@@ -123,7 +123,7 @@ class CommitCommandTest extends CommandFixture {
   }
 
   @Test
-  void duplicateRequestId_outputNotesTheEarlierResult() {
+  void duplicateRequestId_outputStatesThatResultIsFromTheEarlierRequest() {
     server.answer(
         response(result(0, CommitOutcome.COMMIT_OUTCOME_COMMITTED)).toBuilder()
             .setReplayed(true)
@@ -134,7 +134,7 @@ class CommitCommandTest extends CommandFixture {
   }
 
   @Test
-  void offsetBeyondDoublePrecision_isExactInRequestTableAndJson() {
+  void offsetTooLargeForADouble_isSentAndPrintedWithoutRounding() {
     for (String format : new String[] {"table", "json"}) {
       server.answer(
           response(result(0, CommitOutcome.COMMIT_OUTCOME_COMMITTED).setOffsetNow(BEYOND_DOUBLE)));

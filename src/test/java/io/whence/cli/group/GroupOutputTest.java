@@ -30,7 +30,7 @@ class GroupOutputTest extends CommandFixture {
   }
 
   @Test
-  void groupNameLikeSpreadsheetFormula_isEscapedInCsvButNotInKafkaExport() {
+  void formulaLikeGroupName_isEscapedInCsvButNotInKafkaCompatibleCsv() {
     server.answer(offsets("=1+1")).answer(offsets("=1+1"));
 
     assertThat(run("offsets", "=1+1", "--group", "g", "--format", "csv")).isZero();
@@ -58,7 +58,7 @@ class GroupOutputTest extends CommandFixture {
 
   @ParameterizedTest
   @ValueSource(ints = {80, 120})
-  void planWithoutRecordCounts_showsUpperBoundWithinTerminalWidth(int width) {
+  void resetPlanWithoutExactRecordCounts_showsUpperBoundAndFitsTerminalWidth(int width) {
     System.setProperty("whence.columns", "" + width);
     server.answer(
         ResetResponses.plan(
@@ -167,7 +167,7 @@ class GroupOutputTest extends CommandFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"--to-time", "--to-datetime"})
-  void invalidTime_errorNamesTheOptionAliasUsed(String flag) {
+  void invalidTime_errorNamesTheOptionAsTheUserTypedIt(String flag) {
     assertThat(run("reset", "g", flag, "2024-03-09T02:00")).isEqualTo(2);
     assertThat(err.toString()).contains(flag + " '2024-03-09T02:00'");
   }

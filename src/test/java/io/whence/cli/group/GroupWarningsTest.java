@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GroupWarningsTest extends CommandFixture {
   @ParameterizedTest
   @ValueSource(strings = {"--dry-run", "--export"})
-  void planWarnings_goToStandardError(String mode) {
+  void resetPlanWarnings_arePrintedToStandardError(String mode) {
     server.answer(plan("g", move(0, 1, 2)).addWarnings("active members: m1").build());
 
     assertThat(run("reset", "g", "--to-latest", mode)).isZero();
@@ -49,7 +49,7 @@ class GroupWarningsTest extends CommandFixture {
   }
 
   @Test
-  void jsonOutput_hasWarningsOnlyInTheDocument() {
+  void jsonFormat_warningsAppearInJsonAndNotOnStandardError() {
     server.answer(plan("g", move(0, 1, 2)).addWarnings("active members: m1").build());
 
     assertThat(run("reset", "g", "--to-latest", "--format", "json")).isZero();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class GroupsCommandTest extends CommandFixture {
   @Test
-  void listedGroups_areShownWithKindTopicsAndTimes() {
+  void listGroups_showsGroupTypeTopicsAndCommitAndExpiryTimes() {
     server.answer(
         page(
             "",

@@ -34,7 +34,7 @@ class LagCommandTest extends CommandFixture {
   }
 
   @Test
-  void laggingGroup_showsRecordsTimesAndSum() {
+  void laggingGroup_showsRecordLagTimeLagAndTotals() {
     server.answer(
         response(
             group(
@@ -175,7 +175,7 @@ class LagCommandTest extends CommandFixture {
   }
 
   @Test
-  void lagBeyondDoublePrecision_isAStringInJson() {
+  void lagTooLargeForADouble_isPrintedAsAStringInJson() {
     server.answer(
         response(
             group(
@@ -204,7 +204,7 @@ class LagCommandTest extends CommandFixture {
   }
 
   @Test
-  void watchOnTerminal_clearsTheScreenEachRound() {
+  void watchOnTerminal_clearsTheScreenOnEachRefresh() {
     System.setProperty(TERMINAL, "true");
     server.answer(response(group(LagSum.newBuilder())));
 
@@ -214,7 +214,7 @@ class LagCommandTest extends CommandFixture {
   }
 
   @Test
-  void argumentAfterWatchWithoutValue_isParsedAsGroup() {
+  void watchOptionFollowedByGroupName_parsesNameAsGroupNotInterval() {
     server.answer(response(group(LagSum.newBuilder())));
 
     assertThat(run("lag", "--rounds", "1", "--watch", "billing")).isZero();

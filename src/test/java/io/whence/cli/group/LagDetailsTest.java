@@ -26,7 +26,7 @@ class LagDetailsTest extends CommandFixture {
           + "status";
 
   @Test
-  void wideTable_showsForecastConsumerAndPartitionsWithoutCommit() {
+  void wideOption_tableShowsCatchUpEstimateConsumerAndPartitionsWithoutCommits() {
     respond(running());
 
     assertThat(run("lag", "billing", "--wide")).isZero();
@@ -40,7 +40,7 @@ class LagDetailsTest extends CommandFixture {
   }
 
   @Test
-  void wideCsv_appendsColumnsAndEscapesFormulaInClientId() {
+  void wideOption_csvHasExtraColumnsAndEscapesSpreadsheetFormulaInClientId() {
     respond(running());
 
     assertThat(run("lag", "billing", "--wide", "--format", "csv")).isZero();
@@ -53,7 +53,7 @@ class LagDetailsTest extends CommandFixture {
   }
 
   @Test
-  void wideCsvSummary_appendsTheForecastAndTheBacklog() {
+  void wideAndSumOptions_csvIncludesCatchUpEstimateAndBacklog() {
     respond(running());
 
     assertThat(run("lag", "billing", "--sum", "--wide", "--format", "csv")).isZero();
@@ -167,7 +167,7 @@ class LagDetailsTest extends CommandFixture {
   }
 
   @Test
-  void wideJsonOfRunningGroupWithoutCommit_reportsMembersAndBacklog() {
+  void wideOption_activeGroupWithoutCommits_reportsMembersAndBacklog() {
     respond(running().setExists(false).removePartitions(0));
 
     assertThat(run("lag", "billing", "--wide", "--format", "json")).isZero();

@@ -29,7 +29,7 @@ class OffsetsCommandTest extends CommandFixture {
   private static final long COMMITTED_MS = 1_709_964_000_000L;
 
   @Test
-  void csvOfUnknownGroup_explainsTheEmptyOutput() {
+  void csvOfUnknownGroup_printsNoRowsAndExplainsWhyOnStandardError() {
     server.answer(
         FetchOffsetResponse.newBuilder()
             .addResults(GroupOffsetsResult.newBuilder().setGroup("typo"))
@@ -42,7 +42,7 @@ class OffsetsCommandTest extends CommandFixture {
   }
 
   @Test
-  void committedOffsets_areShownWithZonedTimesAndMetadata() {
+  void committedOffsets_areShownWithMetadataAndTimestampsWithTimeZone() {
     server.answer(
         response(
             group(
@@ -70,7 +70,7 @@ class OffsetsCommandTest extends CommandFixture {
   }
 
   @Test
-  void history_showsWriterTimeOffsetsAndRequestId() {
+  void historyOption_showsAuthorTimeOffsetsAndRequestIdOfEachChange() {
     server.answer(
         response(
             group(
@@ -184,7 +184,7 @@ class OffsetsCommandTest extends CommandFixture {
   }
 
   @Test
-  void csvOfGroupWithLineBreak_exits2AndPrintsNothing() {
+  void csvWhenGroupNameContainsLineBreak_exits2AndPrintsNothing() {
     server.answer(response(group("g", current(0, 1)), group("a\nb", current(0, 2))));
 
     assertThat(run("offsets", "g", "--group", "a\nb", "--csv")).isEqualTo(2);
@@ -204,7 +204,7 @@ class OffsetsCommandTest extends CommandFixture {
   }
 
   @Test
-  void offsetBeyondDoublePrecision_isAStringInJson() {
+  void offsetTooLargeForADouble_isPrintedAsAStringInJson() {
     server.answer(response(group("g", current(0, 9_007_199_254_740_993L))));
 
     run("offsets", "g", "--format", "json");

@@ -51,7 +51,7 @@ class PlanApplicationTest {
   @EnumSource(
       value = Status.Code.class,
       names = {"DEADLINE_EXCEEDED", "UNAVAILABLE", "CANCELLED", "UNKNOWN", "INTERNAL"})
-  void ambiguousGrpcStatus_retriesTheSamePlan(Status.Code code) {
+  void applyFailsWithAmbiguousGrpcStatus_isRetriedWithTheSamePlanId(Status.Code code) {
     server.fail(code.toStatus().asRuntimeException());
     server.fail(code.toStatus().asRuntimeException());
     server.answer(APPLIED);
@@ -104,7 +104,7 @@ class PlanApplicationTest {
   }
 
   @Test
-  void planExpiresAfterLostResponse_outcomeIsUnknown() {
+  void responseLostAndPlanExpiresBeforeRetry_throwsOutcomeUnknown() {
     server.fail(Status.UNAVAILABLE.asRuntimeException());
     server.fail(failure(Code.NOT_FOUND, "UNKNOWN_PLAN"));
 
@@ -139,7 +139,7 @@ class PlanApplicationTest {
     "FAILED_PRECONDITION, PLAN_OUTDATED, true",
     "UNAVAILABLE, STORAGE_ERROR, true",
   })
-  void definiteRejection_isNotRetried(Code code, String reason, boolean afterUnknown) {
+  void applyDefinitivelyRejectedByServer_isNotRetried(Code code, String reason, boolean afterUnknown) {
     if (afterUnknown) {
       server.fail(Status.UNAVAILABLE.asRuntimeException());
     }
@@ -164,7 +164,7 @@ class PlanApplicationTest {
   }
 
   @Test
-  void interruptedWhileWaiting_outcomeIsUnknown() {
+  void interruptedDuringRetryBackoff_throwsOutcomeUnknown() {
     server.fail(Status.UNAVAILABLE.asRuntimeException());
     PlanApplication application =
         new PlanApplication(
