@@ -216,7 +216,7 @@ class KafkaLifecycleIT {
   }
 
   @Test
-  void brokerOutage_makesSourceStaleThenNotServingUntilBrokerRestarts() throws Exception {
+  void brokerOutage_healthBecomesStaleThenNotServingAndRecoversAfterRestart() throws Exception {
     awaitState(State.READY);
     commit("billing-1", 0, 90);
     awaitScraped(10, "whence_group_lag_messages", "group=\"billing-1\"");

@@ -84,7 +84,7 @@ class KafkaStopIT {
   }
 
   @Test
-  void closingTwoSourcesWhileBrokerHangs_finishesBeforeRequestTimeout() throws Exception {
+  void closingTwoKafkaSourcesWhileBrokerHangs_finishesBeforeRequestTimeout() throws Exception {
     try (KafkaBroker broker = KafkaBroker.start(Map.of());
         Admin admin = broker.admin()) {
       KafkaTopics.create(admin, "orders", 24);

@@ -18,7 +18,7 @@ class RegistriesTest {
       implements RegistryConfig {}
 
   @Test
-  void unsupportedRegistrySettingsInKafkaClientFile_disableDecodingWithoutFailing()
+  void unsupportedSchemaRegistrySettingsInClientProperties_disableDecodingWithoutError()
       throws Exception {
     Settings none = new Settings(Optional.empty(), Optional.empty());
     assertThat(Registries.decoder("whence.kafka.k", none, UNSUPPORTED)).isEmpty();
@@ -27,7 +27,7 @@ class RegistriesTest {
   }
 
   @Test
-  void unsupportedSettingsForExplicitRegistryUrl_failStartup() {
+  void unsupportedSettingsWithExplicitSchemaRegistryUrl_failStartup() {
     Settings explicit = new Settings(Optional.of(URL), Optional.empty());
     assertThatThrownBy(() -> Registries.decoder("whence.kafka.k", explicit, UNSUPPORTED))
         .hasMessageStartingWith("whence.kafka.k.schema-registry: basic.auth.credentials.source");

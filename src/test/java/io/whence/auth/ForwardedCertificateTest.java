@@ -35,7 +35,7 @@ class ForwardedCertificateTest {
       127.0.0.6   | Subject="not a name";URI=spiffe://m/app                    | spiffe://m/app
       127.0.0.6   | Subject="not a name"                                       | rejected
       """)
-  void forwardedCertificateHeader_identifiesClientByLastElementFromTrustedProxy(
+  void certificateHeaderFromTrustedProxy_authenticatesClientUsingLastHeaderEntry(
       String address, String header, String expected) {
     Credentials credentials = new Credentials("", header, null, new InetSocketAddress(address, 1));
     assertThat(
@@ -59,7 +59,7 @@ class ForwardedCertificateTest {
     "GN, 2.5.4.42",
     "organizationIdentifier, 2.5.4.97"
   })
-  void subjectAttributeByNameOrOid_matchesGrantInEitherForm(String name, String oid) {
+  void certificateSubject_matchesPolicyWhetherAttributesUseNamesOrOids(String name, String oid) {
     List<String> spellings = List.of(name + "=ab,O=X", oid + "=#0c026162,O=X");
     for (String granted : spellings) {
       String yaml =

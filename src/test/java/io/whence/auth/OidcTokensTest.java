@@ -100,7 +100,7 @@ class OidcTokensTest {
   }
 
   @Test
-  void fullVerifierQueue_failsWithOverloadedAndRetrySucceeds() throws Exception {
+  void tokenVerificationQueueFull_failsWithOverloadedErrorAndLaterRetrySucceeds() throws Exception {
     AtomicBoolean full = new AtomicBoolean(true);
     authenticator =
         new Authenticator(
@@ -150,7 +150,7 @@ class OidcTokensTest {
       'https://example.com/app.roles' | {'https://example.com/app': {roles: [a]}}          | role:a
       kubernetes.io.namespace         | {'kubernetes.io': {namespace: a}}                  | role:a
       """)
-  void nestedOrDottedRolesClaim_yieldsRoles(String path, String json, String roles)
+  void rolesClaimThatIsNestedOrHasDotsInItsName_isMappedToRoles(String path, String json, String roles)
       throws Exception {
     configure("roles-claim: " + path);
     Map<String, Object> claims = claims();
@@ -193,7 +193,7 @@ class OidcTokensTest {
   }
 
   @Test
-  void keysFile_verifiesTokensWithoutDiscoveryAndIsReloadedOnChange(@TempDir Path directory)
+  void localJwksFile_isUsedInsteadOfOidcDiscoveryAndReloadedOnChange(@TempDir Path directory)
       throws Exception {
     Path keys = Files.writeString(directory.resolve("keys.json"), "\uFEFF" + publishedKeys());
     String yaml = "oidc: {issuer: cluster, audience: whence, keys-file: keys.json}\ngrants: []";

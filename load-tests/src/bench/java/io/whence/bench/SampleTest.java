@@ -15,7 +15,7 @@ class SampleTest {
   }
 
   @Test
-  void singleCall_givesItsLatencyForEveryPercentile() {
+  void sampleOfOneCall_everyPercentileEqualsThatCallsLatency() {
     assertThat(Sample.of(new long[] {3_000_000}, 3_000_000))
         .isEqualTo(new Sample(3, 3, 1e9 / 3_000_000));
   }
@@ -27,7 +27,7 @@ class SampleTest {
   }
 
   @Test
-  void medianOfThreeRounds_isComputedSeparatelyForEachMetric() {
+  void medianOfThreeBenchmarkRounds_isComputedSeparatelyForEachMetric() {
     assertThat(
             Sample.median(
                 List.of(new Sample(1, 9, 300), new Sample(3, 7, 100), new Sample(2, 8, 200))))
@@ -35,7 +35,7 @@ class SampleTest {
   }
 
   @Test
-  void medianOfTwoRounds_isTheirMean() {
+  void medianOfTwoBenchmarkRounds_equalsTheirMean() {
     assertThat(Sample.median(List.of(new Sample(1, 2, 10), new Sample(2, 4, 20))))
         .isEqualTo(new Sample(1.5, 3, 15));
   }

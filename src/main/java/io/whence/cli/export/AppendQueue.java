@@ -15,24 +15,27 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queues the record batches of a replay, which copies records to a destination topic, until the
+ * Queues the record batches that the replay command copies to a destination topic, until the
  * destination acknowledges them.
  *
- * <p>The reader thread adds a {@link Group} of batches at a time, and the sender threads take
- * batches for their Append requests. A partition has at most one batch in flight, and nothing is
- * sent after a failure, which keeps each partition in order and free of gaps. The {@link
- * ReplayState} advances past a group only after that group and all earlier groups are acknowledged.
+ * <p>The reader thread adds one {@link Group} of batches at a time, and the sender threads take
+ * batches for their Append requests. To keep each partition in order and free of gaps, a partition
+ * has at most one batch in flight, and nothing is sent after a failure. The replay's checkpoint
+ * ({@link ReplayState}) advances past a group only after that group and all earlier groups are
+ * acknowledged.
  *
  * <p>The blocking methods need no timeout, because they only wait for Append calls, which have
  * deadlines. Thread-safe.
  */
 final class AppendQueue {
-  /** Half of the server's default request limit. */
+  /** The maximum size of an Append request, which is half of the server's default limit. */
   private static final int MAX_REQUEST_BYTES = 2 << 20;
 
   private static final int MAX_REQUEST_RECORDS = 10_000;
 
-  /** Enough to buffer one Fetch response, so that reading and appending can overlap. */
+  /**
+   * The queue's capacity. It fits one Fetch response, so that reading and appending can overlap.
+   */
   private static final int MAX_GROUPS = 6;
 
   private final ReplayState state;
@@ -113,8 +116,8 @@ final class AppendQueue {
   }
 
   /**
-   * Selects the oldest batch of each partition that has none in flight, up to the request size
-   * limit.
+   * Selects the batches of the next request, up to the request size limit. From each partition that
+   * has no batch in flight, it selects the oldest unacknowledged batch.
    */
   @GuardedBy("this")
   private List<Batch> nextRequest() {

@@ -32,7 +32,12 @@ enum ByteFormat {
     return bytes.isValidUtf8();
   }
 
-  /** Throws {@link IllegalArgumentException} with a message such as "expected base64". */
+  /**
+   * Converts text in this format to bytes.
+   *
+   * @throws IllegalArgumentException if the text is invalid, with a message such as "expected
+   *     base64"
+   */
   ByteString parse(String text) {
     String token = text.strip();
     try {

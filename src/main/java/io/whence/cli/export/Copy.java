@@ -9,15 +9,18 @@ import io.whence.v1.RecordHeader;
 /**
  * A copy of a record that the replay command writes to the destination topic. Immutable.
  *
- * @param partition the original partition, or {@link #NO_PARTITION}
- * @param data the record, whose last header identifies the original record
- * @param location identifies the record in error messages
+ * @param partition the partition of the original record, or {@link #NO_PARTITION} if it is unknown
+ * @param data the contents to write, including a final {@code whence.origin} header that identifies
+ *     the original record
+ * @param location where the original record was read (an offset or a line of a file), for use in
+ *     error messages
  */
 record Copy(int partition, RecordData data, String location) {
   static final int NO_PARTITION = -1;
 
   private static final String ORIGIN_HEADER = "whence.origin";
 
+  /** Returns the value of the origin header for a record that was read from a topic. */
   static String origin(String topic, int partition, long offset) {
     return topic + ":" + partition + ":" + offset;
   }

@@ -41,6 +41,7 @@ final class DecodeOptions {
     return decode;
   }
 
+  /** Returns whether only values are decoded, because {@code --key-format} applies to the keys. */
   boolean keepsRawKeys() {
     return decode && keyFormat != ByteFormat.TEXT;
   }
@@ -51,16 +52,18 @@ final class DecodeOptions {
 
   void warnIfKeyFormatUnused(boolean unused, OutputOptions output) {
     if (unused && keyFormat != ByteFormat.TEXT && !decode) {
-      output.warn("--key-format has no effect, because this output has no typed keys");
+      output.warn("--key-format has no effect, because this output does not format keys by type");
     }
   }
 
   /**
-   * Opens a connection, and configures the Schema Registry if {@code --decode} or an event time in
-   * the key or value needs it.
+   * Opens a connection, and configures the Schema Registry if records must be decoded.
+   *
+   * @param eventTimeNeedsDecoding whether {@code --event-time} reads a timestamp from the record's
+   *     key or value
    */
-  Client connect(ServerOptions server, boolean forEventTime) {
-    if (registry != null && !decode && !forEventTime) {
+  Client connect(ServerOptions server, boolean eventTimeNeedsDecoding) {
+    if (registry != null && !decode && !eventTimeNeedsDecoding) {
       throw new BadInputException(
           "--schema-registry",
           "--schema-registry requires --decode, or --event-time with a key or value field");
@@ -73,7 +76,7 @@ final class DecodeOptions {
             "--schema-registry requires --bootstrap-server or --dir; omit it to use the registry in"
                 + " the server's configuration");
       }
-      if ((decode || forEventTime) && client.local().isPresent()) {
+      if ((decode || eventTimeNeedsDecoding) && client.local().isPresent()) {
         boolean configured = client.local().get().useRegistry(Optional.ofNullable(registry));
         if (decode && !configured) {
           throw new BadInputException(

@@ -28,14 +28,14 @@ import java.util.Optional;
  * configuration. Several threads may call {@link #append} while one thread prepares records.
  */
 final class Destination implements AutoCloseable {
-  private static final int MAX_BATCH_BYTES = 900 << 10; // Below Kafka's default limit.
+  private static final int MAX_BATCH_BYTES = 900 << 10; // Below the default max.message.bytes.
   private static final int BATCH_HEADER_BYTES = 61;
   private static final int RECORD_OVERHEAD_BYTES = 36;
   private static final int HEADER_OVERHEAD_BYTES = 15;
 
   final TopicSummary topic;
 
-  /** The source name or the broker addresses, for use in messages. */
+  /** Identifies the destination in messages, by its Whence source name or its broker addresses. */
   final String cluster;
 
   private final Client client;
@@ -76,7 +76,10 @@ final class Destination implements AutoCloseable {
     maxAheadMs = Math.min(maxDifferenceMs, limit("message.timestamp.after.max.ms"));
   }
 
-  /** Takes ownership of the client, and fails unless the topic is writable. */
+  /**
+   * Opens the destination topic, and throws if the topic is not writable. The destination takes
+   * ownership of the client and closes it.
+   */
   static Destination open(
       Client client, String source, DestinationOptions options, OutputOptions output) {
     try {
@@ -120,24 +123,27 @@ final class Destination implements AutoCloseable {
     output.warn(topic.getTopic() + " " + text);
   }
 
-  /** Returns whether {@link #requireSamePartitionCount} applies. */
+  /**
+   * Returns whether the original and destination topics must have the same partition count, which
+   * is the case unless the user has set {@code --partition-by}.
+   */
   boolean comparesPartitionCounts() {
     return options.partitioning == null;
   }
 
   /**
-   * Throws if the origin and destination topics have different partition counts. Copies keep their
-   * partition number, so a producer would send new records with the same key to a different
-   * partition than the copies.
+   * Throws if the original and destination topics have different partition counts. A copied record
+   * keeps its partition number. If the counts differed, producers would later send records with the
+   * same key to a different partition than the copy.
    */
-  void requireSamePartitionCount(TopicSummary origin) {
-    if (origin.getPartitionCount() != topic.getPartitionCount()) {
+  void requireSamePartitionCount(TopicSummary originalTopic) {
+    if (originalTopic.getPartitionCount() != topic.getPartitionCount()) {
       throw new BadInputException(
           "--partition-by",
           "%s has %s and %s has %s; add --partition-by key to place records by their keys"
               .formatted(
-                  origin.getTopic(),
-                  TopicWords.count(origin.getPartitionCount(), "partition"),
+                  originalTopic.getTopic(),
+                  TopicWords.count(originalTopic.getPartitionCount(), "partition"),
                   topic.getTopic(),
                   topic.getPartitionCount()));
     }
@@ -145,7 +151,7 @@ final class Destination implements AutoCloseable {
 
   /**
    * Returns the destination partition of a record. With {@code --partition-by key}, a record
-   * without a key is placed by its original partition number.
+   * without a key is assigned by its original partition number.
    */
   int partition(Copy copy) {
     int count = topic.getPartitionCount();

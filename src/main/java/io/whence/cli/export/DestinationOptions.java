@@ -67,14 +67,14 @@ final class DestinationOptions {
       names = "--partition-by",
       paramLabel = "RULE",
       description =
-          "key (hash it as Kafka's Java producer does) or number (keep the partition). Default: number, if the"
-              + " partition counts are equal.")
+          "How to choose the partition: key (hash the key, as Kafka's Java producer does) or number"
+              + " (keep the partition number). Default: number, if the partition counts are equal.")
   @Nullable Partitioning partitioning;
 
   @Option(
       names = "--timestamps",
       paramLabel = "WHICH",
-      description = "keep (default), or now for the time of the replay.")
+      description = "Record timestamps: keep (the original ones; default) or now (the current time).")
   Timestamps timestamps = Timestamps.keep;
 
   @Option(
@@ -103,16 +103,16 @@ final class DestinationOptions {
   /**
    * Opens the destination on a separate connection, because appends run concurrently with reads.
    */
-  Destination open(ServerOptions server, Client origin, OutputOptions output) {
+  Destination open(ServerOptions server, Client inputClient, OutputOptions output) {
     if (commandConfig != null && bootstrap == null) {
       throw new BadInputException(
           "--to-command-config", "--to-command-config requires --to-bootstrap-server");
     }
-    if (source != null && (bootstrap != null || origin.local().isPresent())) {
+    if (source != null && (bootstrap != null || inputClient.local().isPresent())) {
       throw new BadInputException(
           "--to-source",
-          "--to-source selects a source of a server; remove it, and name another cluster with"
-              + " --to-bootstrap-server");
+          "--to-source applies only when writing through a Whence server; remove it, and specify"
+              + " the destination cluster with --to-bootstrap-server");
     }
     if (bootstrap == null) {
       if (output.commandSpec().commandLine().getParseResult().hasMatchedOption("--dir")) {
@@ -123,7 +123,7 @@ final class DestinationOptions {
           server.connect(), source == null ? server.source() : source, this, output);
     }
     try {
-      return Destination.open(connect(bootstrap, origin.timeout(), output), "", this, output);
+      return Destination.open(connect(bootstrap, inputClient.timeout(), output), "", this, output);
     } catch (BadInputException e) {
       throw new BadInputException(
           withDestinationOptions(e.field()), withDestinationOptions(e.getMessage()));
@@ -144,8 +144,8 @@ final class DestinationOptions {
   }
 
   /**
-   * Rewrites --bootstrap-server and --command-config in a connection error to their --to-
-   * equivalents, so that the error refers to the destination.
+   * Replaces --bootstrap-server and --command-config in a connection error with
+   * --to-bootstrap-server and --to-command-config, so that the error refers to the destination.
    */
   private static String withDestinationOptions(String message) {
     return message.replaceAll("--(bootstrap-server|command-config)", "--to-$1");

@@ -40,7 +40,7 @@ public final class ExportCommand implements Callable<Integer> {
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
-      description = "jsonl (default), csv, or raw for each value followed by a newline.")
+      description = "Output format: jsonl (default), csv or raw (only the values, one per line).")
   private RecordPrinter.Format format = RecordPrinter.Format.jsonl;
 
   @Option(names = "--base64", description = RecordStyle.BASE64_HELP)
@@ -75,14 +75,14 @@ public final class ExportCommand implements Callable<Integer> {
           selection.request(server.source(), isolation, plan.fromMs, plan.toMs);
       long records = export(client, plan, request);
       note(summary(records, plan, isolation));
-      PartitionSet heldBack =
+      PartitionSet blockedPartitions =
           merge || records < selection.limit()
               ? selection.partitionsBlockedByTransactions(client, request, plan)
               : new PartitionSet();
-      if (!heldBack.isEmpty()) {
-        note("the export is incomplete: " + Selection.describeBlockedPartitions(heldBack));
+      if (!blockedPartitions.isEmpty()) {
+        note("the export is incomplete: " + Selection.describeBlockedPartitions(blockedPartitions));
       }
-      if (!heldBack.isEmpty() || plan.tally.hasFailures()) {
+      if (!blockedPartitions.isEmpty() || plan.tally.hasFailures()) {
         return ExitCode.SOME_FAILED;
       }
       if (records == 0) {
@@ -106,7 +106,7 @@ public final class ExportCommand implements Callable<Integer> {
             : ", read uncommitted (--read-committed omits aborted records)");
   }
 
-  private long export(Client client, ExportPlan plan, ExportRecordsRequest filters)
+  private long export(Client client, ExportPlan plan, ExportRecordsRequest baseRequest)
       throws IOException, InterruptedException {
     RecordPrinter printer = printer(plan);
     ExportProgress progress = new ExportProgress(output());
@@ -126,9 +126,9 @@ public final class ExportCommand implements Callable<Integer> {
               progress,
               merge ? Long.MAX_VALUE : limit);
       try {
-        search(reader, filters, plan, plan.earlier);
-        reader.read(filters, plan.ranges);
-        search(reader, filters, plan, plan.later);
+        search(reader, baseRequest, plan, plan.earlier);
+        reader.read(baseRequest, plan.ranges);
+        search(reader, baseRequest, plan, plan.later);
       } catch (CallFailedException e) {
         // With --merge, nothing is printed until every record has been read.
         if (!merge && reader.records() > 0) {
@@ -138,7 +138,7 @@ public final class ExportCommand implements Callable<Integer> {
       }
       sorter.drainTo(printer);
       printer.finish();
-      reader.reportOmissions(filters, output());
+      reader.reportOmissions(baseRequest, output());
       return Math.min(reader.records(), limit); // With --merge, the sorter applies the limit.
     }
   }
@@ -156,12 +156,13 @@ public final class ExportCommand implements Callable<Integer> {
         output());
   }
 
+  /** Reads ranges in which only records with out-of-order timestamps can match the window. */
   private void search(
-      ExportReader reader, ExportRecordsRequest filters, ExportPlan plan, List<ExportRange> ranges)
+      ExportReader reader, ExportRecordsRequest baseRequest, ExportPlan plan, List<ExportRange> ranges)
       throws IOException, InterruptedException {
     if (!reader.reachedLimit()) {
       selection.announceSearch(plan, ranges);
-      reader.read(filters, ranges);
+      reader.read(baseRequest, ranges);
     }
   }
 

@@ -19,28 +19,32 @@ import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
 /**
- * The offset ranges that can contain the records of a time window. Timestamps can be out of order,
- * so late records of the window can be stored outside the range that the server located. A bounded
- * export accepts missing such records and does not search for them. Not thread-safe.
+ * The offset ranges that an export must read to find the records of a time window.
+ *
+ * <p>The server resolves the window to one offset range per partition. Because timestamps can be
+ * out of order, matching records can also be stored outside that range. These are called late
+ * records. The server reports which offsets it did not search for late records, and the export
+ * normally reads those offsets too. A <em>bounded</em> export skips them, at the risk of missing
+ * late records. Not thread-safe.
  */
 final class ExportPlan {
   /**
-   * Offsets before {@link #ranges} that the server did not search, and that the export must read.
+   * The unsearched offsets before the resolved ranges. The export reads them to find late records.
    */
   final List<ExportRange> earlier = new ArrayList<>();
 
-  /** The offsets at which the server located the window. */
+  /** The offset ranges that the server resolved the window to. */
   final List<ExportRange> ranges = new ArrayList<>();
 
   /**
-   * Offsets after {@link #ranges} that the server did not search, and that the export must read.
+   * The unsearched offsets after the resolved ranges. The export reads them to find late records.
    */
   final List<ExportRange> later = new ArrayList<>();
 
   /** Offsets at or above the last stable offset, which a read-committed export cannot print. */
   final List<ExportRange> unstable = new ArrayList<>();
 
-  /** Partitions whose range is the whole log, because the server could not locate the window. */
+  /** Partitions that must be read in full, because the server could not resolve the window. */
   final PartitionSet fullScanPartitions = new PartitionSet();
 
   /** The log start offset of each partition. The keys come from {@link #partition}. */
@@ -49,14 +53,19 @@ final class ExportPlan {
   /** Partitions in which retention may have deleted records of the window. */
   private final Set<ExportRange> partitionsWithDeletedRecords = new HashSet<>();
 
+  /** Collects the errors of the topics and partitions that could not be resolved. */
   final Tally tally = new Tally();
+
   final long fromMs;
   final long toMs;
 
-  /** The event time fields that the window applies to. Empty if it applies to record timestamps. */
+  /**
+   * The record fields from which the event time (a timestamp in the key, value or a header) is
+   * read. Empty if the window applies to Kafka's record timestamps.
+   */
   final Set<String> eventTimes = new TreeSet<>();
 
-  /** Whether the window applies to an event time that the source does not index. */
+  /** Whether the window applies to an event time for which the server has no index. */
   boolean unindexedEventTime;
 
   /** Offsets that could contain late records, but that a bounded export does not read. */
@@ -104,19 +113,25 @@ final class ExportPlan {
     return ScanSize.of(offsets, bytes);
   }
 
-  /** Returns the partitions in which retention may have deleted matches at or above an offset. */
+  /**
+   * Returns the partitions in which retention may have deleted matching records at or above {@code
+   * fromOffset}.
+   */
   PartitionSet partitionsAffectedByRetention(long fromOffset) {
-    PartitionSet trimmed = new PartitionSet();
+    PartitionSet affected = new PartitionSet();
     logStarts.forEach(
         (partition, logStart) -> {
           if (partitionsWithDeletedRecords.contains(partition) && fromOffset < logStart) {
-            trimmed.add(partition.getTopic(), partition.getPartition());
+            affected.add(partition.getTopic(), partition.getPartition());
           }
         });
-    return trimmed;
+    return affected;
   }
 
-  /** Restricts each partition to the offsets from its {@code start} up to {@code end}. */
+  /**
+   * Trims all ranges to the offsets from {@code start} (inclusive), which is computed for each
+   * partition, to {@code end} (exclusive).
+   */
   void clip(ToLongFunction<ExportRange> start, long end) {
     for (List<ExportRange> list : List.of(earlier, ranges, later, unstable, skipped)) {
       List<ExportRange> unclipped = List.copyOf(list);
@@ -133,31 +148,38 @@ final class ExportPlan {
 
   /** Merges {@link #earlier}, {@link #ranges} and {@link #later} into one range per partition. */
   List<ExportRange> mergedRanges() {
-    Map<ExportRange, ExportRange> spans = new LinkedHashMap<>();
+    Map<ExportRange, ExportRange> merged = new LinkedHashMap<>();
     for (List<ExportRange> list : List.of(earlier, ranges, later)) {
       for (ExportRange range : list) {
-        spans.merge(
+        merged.merge(
             partition(range),
             range,
             (first, last) -> first.toBuilder().setEndOffset(last.getEndOffset()).build());
       }
     }
-    return List.copyOf(spans.values());
+    return List.copyOf(merged.values());
   }
 
-  /** Adds the ranges of one partition. Only offsets below {@code readableEnd} can be printed. */
-  void add(ExportRange partition, WindowAnswer answer, long readableEnd) {
-    if (answer.getStartCut()) {
+  /**
+   * Adds the ranges of one partition, given the server's result for that partition.
+   *
+   * @param readableEnd the exclusive end of the offsets that can be exported; the last stable
+   *     offset for a read-committed export
+   */
+  void add(ExportRange partition, WindowAnswer result, long readableEnd) {
+    // start_cut means that retention may have deleted records at the start of the window.
+    if (result.getStartCut()) {
       partitionsWithDeletedRecords.add(partition);
     }
-    LogBounds bounds = answer.getBounds();
+    LogBounds bounds = result.getBounds();
     logStarts.put(partition, bounds.getLogStartOffset());
-    BoundedResult bounded = answer.getBounded();
+    BoundedResult bounded = result.getBounded();
     bytesPerOffset.put(
         partition,
         (double) bounded.getRemainingBytes() / (double) Math.max(1, bounded.getRemainingOffsets()));
-    OffsetRange located = answer.getRange();
-    // Record timestamps do not bound an unindexed event time, so any offset can contain a match.
+    OffsetRange resolvedRange = result.getRange();
+    // An event time is independent of the record timestamp. Without an index of event times, any
+    // offset can therefore contain a match.
     OffsetRange unsearched =
         unindexedEventTime
             ? OffsetRange.newBuilder()
@@ -165,8 +187,8 @@ final class ExportPlan {
                 .setEndOffset(bounds.getEndOffset())
                 .build()
             : bounded.getUnsearched();
-    long start = located.getStartOffset();
-    long end = located.getEndOffset();
+    long start = resolvedRange.getStartOffset();
+    long end = resolvedRange.getEndOffset();
     addRange(ranges, partition, start, Math.min(end, readableEnd));
     long unsearchedEnd = Math.min(unsearched.getEndOffset(), readableEnd);
     addRange(

@@ -85,8 +85,9 @@ final class ExportPlanner {
   }
 
   /**
-   * Resolves the window, widened as {@code --max-lateness} and {@code --event-time} require.
-   * Returns a plan that has no ranges yet.
+   * Resolves the window and stores the result of each partition. The window is first widened to
+   * include records whose timestamps are out of order ({@code --max-lateness}) or differ from their
+   * event time ({@code --event-time}). Returns a plan that has no ranges yet.
    */
   private ExportPlan locate() throws InterruptedException {
     OptionalLong latenessMs = search.lateness.millis();
@@ -121,10 +122,10 @@ final class ExportPlanner {
   }
 
   /**
-   * Has the server validate the window's start and end and convert them to epoch milliseconds. The
-   * query names a partition that cannot exist, so that the server fetches nothing from Kafka. A
-   * {@code local_only} query would also fetch nothing, but it can cause the server to start
-   * indexing the topic.
+   * Asks the server to validate the window's start and end and to convert them to epoch
+   * milliseconds. The query names a partition that cannot exist, so that the server fetches nothing
+   * from Kafka. The {@code local_only} flag would also prevent fetching, but a query with that flag
+   * can cause the server to start indexing the topic.
    */
   private WindowQueryResult resolveTimes() {
     WindowQuery.Builder query =
@@ -133,7 +134,9 @@ final class ExportPlanner {
         .get(0);
   }
 
-  /** Returns whether {@code --event-time} names a field that the source does not index. */
+  /**
+   * Returns whether {@code --event-time} names a record field for which the server has no index.
+   */
   private boolean selectsByUnindexedTime() {
     String field = search.eventTime();
     if (field.isEmpty()
@@ -161,8 +164,8 @@ final class ExportPlanner {
   }
 
   private List<WindowQueryResult> resolve(ResolveWindowRequest.Builder window) {
-    // Disable the server's scan. The export reads the records itself, so a scan would download them
-    // twice.
+    // Do not let the server scan records in Kafka. The export reads the same records itself, so
+    // they would be downloaded twice.
     window
         .setScan(ScanOptions.newBuilder().setAllowBounded(true).setMaxBytes(0))
         .setIsolationLevel(IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED);
@@ -180,7 +183,7 @@ final class ExportPlanner {
     }
   }
 
-  /** Retries failed partitions for as long as each attempt resolves some of them. */
+  /** Retries the partitions that had a retriable error, until an attempt makes no progress. */
   private void retry(WindowQueryResult widenedWindow, ExportPlan plan) throws InterruptedException {
     int previousCount = Integer.MAX_VALUE;
     while (true) {
@@ -202,8 +205,8 @@ final class ExportPlanner {
   }
 
   private void fallBackToFullScans(boolean unbounded, ExportPlan plan) {
-    // An export without time limits must include records that have no timestamp. No window matches
-    // those records, so it reads the whole log.
+    // An export without time limits must include records that have no timestamp. Such records match
+    // no window, so the export reads the whole log.
     Predicate<WindowAnswer> needsWholeLog =
         answer -> needsScan(answer) || (unbounded && !answer.hasError());
     Map<String, List<Integer>> unresolved = select(needsWholeLog);
@@ -229,11 +232,15 @@ final class ExportPlanner {
         .build();
   }
 
+  /** Returns whether the partition failed because resolving it requires scanning its records. */
   private static boolean needsScan(WindowAnswer answer) {
     return ScanBudgetOption.wasExceeded(answer.getError());
   }
 
-  /** Returns the current bounds of the partitions, and adds failures to the plan. */
+  /**
+   * Returns the current log start and end offsets of the partitions, and records any errors in the
+   * plan.
+   */
   private Map<ExportRange, LogBounds> bounds(
       Map<String, List<Integer>> selected, IsolationLevel isolation, ExportPlan plan) {
     if (selected.isEmpty()) {
@@ -267,6 +274,7 @@ final class ExportPlanner {
     return bounds;
   }
 
+  /** Returns the partitions whose result matches the filter, grouped by topic. */
   private Map<String, List<Integer>> select(Predicate<WindowAnswer> filter) {
     Map<String, List<Integer>> selected = new LinkedHashMap<>();
     answers.forEach(

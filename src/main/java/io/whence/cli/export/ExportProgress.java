@@ -30,6 +30,7 @@ final class ExportProgress {
     }
   }
 
+  /** Erases the progress line if records are about to be printed on the same terminal. */
   void beforeOutput() {
     if (sharesTerminal) {
       erase();

@@ -20,9 +20,9 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Reads offset ranges with the ExportRecords RPC. An export can take longer than a call's deadline
- * or a connection's maximum age, and the server can restart, so an interrupted call is resumed at
- * the next unread offsets. Not thread-safe.
+ * Reads offset ranges with the ExportRecords RPC. A call can be interrupted when its deadline
+ * expires, when the connection reaches its maximum age, or when the server restarts. The reader
+ * then starts a new call at the first unread offset of each range. Not thread-safe.
  */
 final class ExportReader {
   private static final Set<Status.Code> RESUMABLE =
@@ -62,7 +62,7 @@ final class ExportReader {
   }
 
   /** Warns about records that could not be decoded for filtering, or that had no event time. */
-  void reportOmissions(ExportRecordsRequest filters, OutputOptions warnings) {
+  void reportOmissions(ExportRecordsRequest baseRequest, OutputOptions warnings) {
     if (undecodableOmitted > 0) {
       warnings.warn(
           "matches may be missing: "
@@ -73,7 +73,7 @@ final class ExportReader {
       warnings.warn(
           "%s %s without a usable event time; the first is %s"
               .formatted(
-                  filters.hasToMs() ? "left out" : "included",
+                  baseRequest.hasToMs() ? "left out" : "included",
                   TopicWords.count(withoutEventTime, "record"),
                   withoutEventTimeExample));
     }
@@ -84,7 +84,7 @@ final class ExportReader {
   }
 
   /** Passes each matching record of the ranges to the sink exactly once, up to the limit. */
-  void read(ExportRecordsRequest filters, List<ExportRange> ranges)
+  void read(ExportRecordsRequest baseRequest, List<ExportRange> ranges)
       throws IOException, InterruptedException {
     unread.addAll(ranges);
     totalOffsets =
@@ -94,7 +94,7 @@ final class ExportReader {
     offsetsRead = 0;
     try {
       while (!unread.isEmpty() && !reachedLimit()) {
-        call(filters.toBuilder().addAllRanges(unread).setLimit(limit - records).build());
+        call(baseRequest.toBuilder().addAllRanges(unread).setLimit(limit - records).build());
         unread.removeIf(range -> range.getStartOffset() == range.getEndOffset());
       }
     } catch (UncheckedIOException e) {

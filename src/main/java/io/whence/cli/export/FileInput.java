@@ -21,9 +21,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Supplies the records of an exported file. The records are numbered from 0, like the offsets of
- * one partition. The input is first copied to a temporary file, so that a pipe can be read twice
- * and the replay sends exactly the validated records. Not thread-safe.
+ * Supplies the replay command with the records of a file that the export command wrote. The records
+ * are numbered from 0, like the offsets of one partition.
+ *
+ * <p>The input is read twice: once to validate the records and once to send them. It is therefore
+ * first copied to a temporary file, which allows the input to be a pipe and ensures that both
+ * passes see the same records. Not thread-safe.
  */
 final class FileInput implements ReplayInput {
   private final String name;
@@ -34,8 +37,11 @@ final class FileInput implements ReplayInput {
   private final OutputOptions output;
 
   /**
-   * Copies the named file, or standard input for "-". The client must be connected to the
-   * destination's source.
+   * Copies the named file to a temporary file. The name "-" selects standard input.
+   *
+   * @param client a connection to the destination
+   * @param source the name of the Whence source (a Kafka cluster, for example) that contains the
+   *     destination topic
    */
   FileInput(String name, Client client, String source, OutputOptions output) throws IOException {
     this.name = name.equals("-") ? "standard input" : name;
@@ -109,7 +115,7 @@ final class FileInput implements ReplayInput {
     } catch (CallFailedException e) {
       throw new BadInputException(
           "--partition-by",
-          "cannot compare the partition count of %s (%s); add --partition-by key, or --partition-by number to keep the numbers"
+          "cannot compare the partition count of %s (%s); add --partition-by key, or --partition-by number to keep the original partition numbers"
               .formatted(topic, Failure.of(e).message()));
     }
   }

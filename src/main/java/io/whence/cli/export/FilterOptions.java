@@ -97,7 +97,8 @@ final class FilterOptions {
     ByteFormat keyFormat = decoding.keyFormat();
     if (!record.getDecodedKey().getJson().isEmpty()) {
       return Optional.of(
-          "a decoded key matches as a whole, such as " + example(record.getDecodedKey().getJson()));
+          "--key must match the entire decoded key, such as "
+              + example(record.getDecodedKey().getJson()));
     }
     boolean text = ByteFormat.isText(bytes);
     if (keyFormat == ByteFormat.TEXT ? text : keyFormat.fits(bytes) && !text) {

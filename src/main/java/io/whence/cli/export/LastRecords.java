@@ -13,7 +13,7 @@ import java.util.Map;
  * matches backwards from the end, in ranges that double in size. Not thread-safe.
  */
 final class LastRecords {
-  /** Passes the matching records of ranges to a sink. */
+  /** Reads offset ranges, and passes the records that match the filters to a sink. */
   interface Scan {
     void read(List<ExportRange> ranges, RecordSink sink) throws IOException, InterruptedException;
   }
@@ -21,9 +21,13 @@ final class LastRecords {
   private final Scan scan;
   private final long targetCount;
 
-  /** The lowest offset counted so far, by partition. */
+  /**
+   * The lowest offset counted so far in each partition. Each map key is an ExportRange without
+   * offsets, which identifies a partition.
+   */
   private final Map<ExportRange, Long> starts = new HashMap<>();
 
+  /** The number of matching records found so far, keyed by partition. */
   private final Map<ExportRange, Long> counts = new HashMap<>();
 
   /** The most recently counted range, keyed by partition. */
@@ -37,12 +41,12 @@ final class LastRecords {
   /**
    * Returns the first offset to read in each partition, given one range to search per partition.
    */
-  Map<ExportRange, Long> starts(List<ExportRange> spans) throws IOException, InterruptedException {
+  Map<ExportRange, Long> starts(List<ExportRange> searchRanges) throws IOException, InterruptedException {
     long length = targetCount;
-    for (List<ExportRange> steps = nextRanges(spans, length);
-        !steps.isEmpty();
-        steps = nextRanges(spans, length)) {
-      scan.read(steps, (range, record) -> counts.merge(ExportPlan.partition(range), 1L, Long::sum));
+    for (List<ExportRange> rangesToCount = nextRanges(searchRanges, length);
+        !rangesToCount.isEmpty();
+        rangesToCount = nextRanges(searchRanges, length)) {
+      scan.read(rangesToCount, (range, record) -> counts.merge(ExportPlan.partition(range), 1L, Long::sum));
       length = Math.min(length, Long.MAX_VALUE / 2) * 2;
     }
     // The last range can contain more matches than needed. Read it again, and skip the surplus at
@@ -60,22 +64,25 @@ final class LastRecords {
     return starts;
   }
 
-  private List<ExportRange> nextRanges(List<ExportRange> spans, long length) {
-    List<ExportRange> steps = new ArrayList<>();
-    for (ExportRange span : spans) {
-      ExportRange partition = ExportPlan.partition(span);
-      long end = starts.getOrDefault(partition, span.getEndOffset());
-      if (surplus(partition) < 0 && end > span.getStartOffset()) {
-        long start = Math.max(span.getStartOffset(), end - length);
-        ExportRange step = span.toBuilder().setStartOffset(start).setEndOffset(end).build();
+  private List<ExportRange> nextRanges(List<ExportRange> searchRanges, long length) {
+    List<ExportRange> rangesToCount = new ArrayList<>();
+    for (ExportRange searchRange : searchRanges) {
+      ExportRange partition = ExportPlan.partition(searchRange);
+      long end = starts.getOrDefault(partition, searchRange.getEndOffset());
+      if (surplus(partition) < 0 && end > searchRange.getStartOffset()) {
+        long start = Math.max(searchRange.getStartOffset(), end - length);
+        ExportRange rangeToCount = searchRange.toBuilder().setStartOffset(start).setEndOffset(end).build();
         starts.put(partition, start);
-        lastCountedRanges.put(partition, step);
-        steps.add(step);
+        lastCountedRanges.put(partition, rangeToCount);
+        rangesToCount.add(rangeToCount);
       }
     }
-    return steps;
+    return rangesToCount;
   }
 
+  /**
+   * Returns the number of matches beyond the target count, which is negative if more are needed.
+   */
   private long surplus(ExportRange partition) {
     return counts.getOrDefault(partition, 0L) - targetCount;
   }

@@ -135,7 +135,10 @@ public final class ReadCommand implements Callable<Integer> {
     return response;
   }
 
-  /** Returns whether the response may have ended at its size limit. */
+  /**
+   * Returns whether the response may have been truncated by its size limit, so that more of the
+   * requested records remain to be read.
+   */
   private static boolean hasMore(ReadResponse response, int remainingRecords) {
     return response.getRecordsCount() > 0
         && response.getRecordsCount() < remainingRecords
@@ -178,11 +181,11 @@ public final class ReadCommand implements Callable<Integer> {
   }
 
   private void printTable(ReadResponse response, TimeDisplay times) {
-    boolean eventTimes = !response.getEventTime().isEmpty();
+    boolean hasEventTimes = !response.getEventTime().isEmpty();
     List<TextTable.Column> columns = new ArrayList<>();
     columns.add(TextTable.right("offset"));
-    columns.add(TextTable.left((eventTimes ? "record time (" : "time (") + times.zoneName() + ")"));
-    if (eventTimes) {
+    columns.add(TextTable.left((hasEventTimes ? "record time (" : "time (") + times.zoneName() + ")"));
+    if (hasEventTimes) {
       columns.add(TextTable.left("event time"));
     }
     columns.addAll(
@@ -191,7 +194,7 @@ public final class ReadCommand implements Callable<Integer> {
     DecodeFailures failures = new DecodeFailures();
     for (ReadRecord record : response.getRecordsList()) {
       failures.add(target.topic(), target.partition(), record);
-      records.add(row(record, eventTimes, times));
+      records.add(row(record, hasEventTimes, times));
     }
     output.table(records);
     output.line("");
@@ -201,20 +204,20 @@ public final class ReadCommand implements Callable<Integer> {
                 response.getBounds().getLogStartOffset(),
                 response.getBounds().getEndOffset(),
                 response.getNextOffset()));
-    if (eventTimes) {
+    if (hasEventTimes) {
       output.line("  event time: " + DisplayText.printable(response.getEventTime()));
     }
     failures.report(output);
   }
 
-  private Object[] row(ReadRecord record, boolean eventTimes, TimeDisplay times) {
+  private Object[] row(ReadRecord record, boolean hasEventTimes, TimeDisplay times) {
     RecordStyle style = new RecordStyle(decoding.keyFormat(), base64, false);
     ByteString key = record.getKey();
     ByteString value = record.getValue();
     List<Object> cells = new ArrayList<>();
     cells.add(record.getInfo().getOffset());
     cells.add(Cells.time(record.getInfo(), times));
-    if (eventTimes) {
+    if (hasEventTimes) {
       cells.add(record.hasEventTimeMs() ? times.text(record.getEventTimeMs()) : Cells.none());
     }
     cells.add(

@@ -56,7 +56,7 @@ final class RecordPrinter implements RecordSink, Flushable {
       Format format,
       DecodeOptions decoding,
       boolean base64,
-      boolean eventTimes,
+      boolean includeEventTimes,
       TimeDisplay csvTimes,
       OutputOptions output)
       throws IOException {
@@ -65,7 +65,7 @@ final class RecordPrinter implements RecordSink, Flushable {
     this.format = format;
     this.decoded = decoding.decodes();
     this.style = new RecordStyle(decoding.keyFormat(), base64, format == Format.jsonl && !decoded);
-    this.eventTimes = eventTimes;
+    this.eventTimes = includeEventTimes;
     this.csvTimes = csvTimes;
     this.output = output;
     if (format == Format.csv) {
@@ -135,7 +135,8 @@ final class RecordPrinter implements RecordSink, Flushable {
       throws IOException {
     lines.writeFieldName(name);
     if (isDecoded(data)) {
-      // The document is already UTF-8 JSON, so write it directly to the stream.
+      // The decoded data is already UTF-8 JSON, so write it directly to the stream. The empty raw
+      // value makes the generator write the colon after the field name.
       lines.writeRawValue("");
       lines.flush();
       data.getJsonBytes().writeTo(out);

@@ -3,11 +3,13 @@ package io.whence.cli.export;
 import com.google.protobuf.ByteString;
 
 /**
- * Chooses how undecoded bytes are printed. Immutable.
+ * Chooses the format, such as text or base64, in which a key, value or header value is printed if
+ * it was not decoded with a schema. Immutable.
  *
- * @param base64 whether even text is printed as base64
- * @param allowControlCharacters whether valid UTF-8 that contains control characters is still
- *     printed as text, which JSON Lines output without --decode requires
+ * @param keyFormat the format that {@code --key-format} selects for keys
+ * @param base64 whether to print all data as base64, even if it is valid text
+ * @param allowControlCharacters whether to print valid UTF-8 as text even if it contains control
+ *     characters; true for JSON Lines output without {@code --decode}
  */
 record RecordStyle(ByteFormat keyFormat, boolean base64, boolean allowControlCharacters) {
   static final String BASE64_HELP = "Print all undecoded keys, values and header values as base64.";

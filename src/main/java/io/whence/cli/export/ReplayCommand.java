@@ -54,13 +54,13 @@ public final class ReplayCommand implements Callable<Integer> {
 
   @Option(
       names = {"--apply", "--execute"},
-      description = "Write the records. Without it, only count them and check the destination.")
+      description = "Write the records. By default, replay only counts them and checks the destination.")
   private boolean apply;
 
   @Option(
       names = "--from-file",
       paramLabel = "FILE",
-      description = "Replay the JSON Lines of an undecoded export, or standard input for -.")
+      description = "Replay a JSON Lines file that was exported without --decode. Use - for standard input.")
   private @Nullable String file;
 
   @Option(names = "--rate", paramLabel = "N", description = "Write at most N records per second.")
@@ -157,7 +157,10 @@ public final class ReplayCommand implements Callable<Integer> {
     return IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED;
   }
 
-  /** Hashes the input's fingerprint and the options that select or partition the records. */
+  /**
+   * Returns a hash of the input and of the options that select or partition the records. A replay
+   * can resume only if this hash is unchanged.
+   */
   private String hash(ReplayInput input) throws IOException {
     String options =
         parsed().matchedArgs().stream()
@@ -171,6 +174,7 @@ public final class ReplayCommand implements Callable<Integer> {
     return Hashing.sha256().hashString(options + input.fingerprint(), UTF_8).toString();
   }
 
+  /** Describes the clusters that the replay reads from and writes to, for the resume file. */
   private String clusters(Client client, Destination destination) {
     Object address = parsed().matchedOptionValue("--bootstrap-server", client.server());
     Object origin = parsed().matchedOptionValue("--dir", address);
@@ -196,8 +200,8 @@ public final class ReplayCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     long copiedEarlier = state.copied();
     if (resume != null) {
-      // Save the end offsets before the first write, because a replay into the same topic moves the
-      // log end.
+      // Save the end offsets before the first write. If the destination is also the input topic,
+      // the writes advance its log end offset, and a resumed replay must not read the copies.
       state.saveTo(resume);
     }
     try (ReplayWriter writer = ReplayWriter.start(destination, state, rate)) {
@@ -222,19 +226,19 @@ public final class ReplayCommand implements Callable<Integer> {
       output().warn(stoppedMessage);
       return;
     }
-    if (failure instanceof CallFailedException read
-        && List.of("STALE_TOPIC", "OFFSET_OUT_OF_RANGE").contains(Failure.of(read).reason())) {
-      output().warn(stoppedMessage + "; the rest was deleted, so only a new replay can continue");
+    if (failure instanceof CallFailedException readFailure
+        && List.of("STALE_TOPIC", "OFFSET_OUT_OF_RANGE").contains(Failure.of(readFailure).reason())) {
+      output().warn(stoppedMessage + "; the remaining records were deleted, so only a new replay can continue");
       return;
     }
     try {
-      Path saved = resume != null ? resume : Files.createTempFile("whence-replay", ".json");
-      state.saveTo(saved);
+      Path resumeFilePath = resume != null ? resume : Files.createTempFile("whence-replay", ".json");
+      state.saveTo(resumeFilePath);
       output()
           .warn(
               stoppedMessage
                   + "; to continue, repeat the command with --resume "
-                  + ShellText.quote(saved.toString()));
+                  + ShellText.quote(resumeFilePath.toString()));
     } catch (IOException e) {
       output().warn(stoppedMessage + ", and its latest progress is not saved");
     }

@@ -22,9 +22,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the JSON Lines of an undecoded export. It also accepts the variations that editors and jq
- * produce: indented records, one enclosing array, a byte order mark and UTF-16. Unknown fields are
- * rejected, because they are probably editing mistakes. Not thread-safe.
+ * Parses a JSON Lines file that the export command wrote without {@code --decode}. The parser also
+ * accepts the variations that editors and jq produce: indented records, one enclosing array, a byte
+ * order mark and UTF-16. Unknown fields are rejected, because they are probably editing mistakes.
+ * Not thread-safe.
  */
 final class ReplayFile {
   private static final JsonFactory PARSERS =
@@ -55,7 +56,7 @@ final class ReplayFile {
     this.parser = PARSERS.createParser(input);
   }
 
-  /** Returns the topic field of the last record, or an empty string. */
+  /** Returns the topic of the most recently parsed record, or an empty string if it has none. */
   String topic() {
     return topic;
   }
@@ -106,11 +107,11 @@ final class ReplayFile {
       fields.data.setTimestampMs(fields.timeMs);
     }
     String location = name + ", line " + line;
-    boolean exported = !topic.isEmpty() && fields.partition >= 0 && fields.offset >= 0;
+    boolean hasOriginalPosition = !topic.isEmpty() && fields.partition >= 0 && fields.offset >= 0;
     return Copy.of(
         fields.partition,
         fields.data,
-        exported ? Copy.origin(topic, fields.partition, fields.offset) : "line " + line,
+        hasOriginalPosition ? Copy.origin(topic, fields.partition, fields.offset) : "line " + line,
         location);
   }
 
@@ -153,8 +154,8 @@ final class ReplayFile {
     }
     while (parser.nextToken() != JsonToken.END_ARRAY) {
       RecordHeader.Builder header = RecordHeader.newBuilder();
-      int fields = 0;
-      for (; parser.nextToken() == JsonToken.FIELD_NAME; fields++) {
+      int fieldCount = 0;
+      for (; parser.nextToken() == JsonToken.FIELD_NAME; fieldCount++) {
         parser.nextToken();
         switch (parser.currentName()) {
           case "key" -> header.setKey(text("key"));
@@ -162,14 +163,17 @@ final class ReplayFile {
           default -> throw invalid(expected);
         }
       }
-      if (fields != 2) {
+      if (fieldCount != 2) {
         throw invalid(expected);
       }
       data.addHeaders(header);
     }
   }
 
-  /** Reads null, a string, or an object with one field that names an encoding. */
+  /**
+   * Reads a key or value, which is null, a string, or an object such as {@code {"base64":"..."}}
+   * whose only field names the encoding.
+   */
   private Optional<ByteString> bytes(String field) throws IOException {
     if (isNull()) {
       return Optional.empty();
@@ -179,7 +183,7 @@ final class ReplayFile {
     String encoding = parser.hasToken(JsonToken.START_OBJECT) ? parser.nextFieldName() : "";
     Optional<ByteFormat> format =
         Stream.of(ByteFormat.values())
-            .filter(known -> known != ByteFormat.TEXT && known.toString().equals(encoding))
+            .filter(candidate -> candidate != ByteFormat.TEXT && candidate.toString().equals(encoding))
             .findAny();
     if (format.isPresent() && parser.nextToken() == JsonToken.VALUE_STRING) {
       String encoded = parser.getText();
@@ -203,6 +207,7 @@ final class ReplayFile {
     }
     String text = parser.getText();
     try {
+      // Throws if the text contains an unpaired surrogate.
       int unused = Utf8.encodedLength(text);
       return text;
     } catch (IllegalArgumentException e) {

@@ -5,9 +5,9 @@ import java.io.Closeable;
 import java.io.Flushable;
 import java.io.IOException;
 
-/** The records that a replay copies. */
+/** Supplies the records that the replay command copies, either from a topic or from a file. */
 interface ReplayInput extends Closeable {
-  /** Receives the records of each range in order. */
+  /** Receives the records of each offset range in order. */
   interface Sink extends Flushable {
     void add(Copy copy, ExportRange range, long offset) throws IOException;
 
@@ -31,7 +31,7 @@ interface ReplayInput extends Closeable {
   ReplayState plan(ReplayState.Identity identity, Destination destination)
       throws IOException, InterruptedException;
 
-  /** Passes the records of the state's remaining ranges to the sink. */
+  /** Passes the records that have not been copied yet, according to {@code state}, to the sink. */
   void read(ReplayState state, Sink sink) throws IOException, InterruptedException;
 
   @Override

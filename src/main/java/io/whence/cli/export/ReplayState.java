@@ -22,8 +22,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the offset ranges that a replay has not copied yet, and saves them in the resume file. The
- * file records only progress that the destination has acknowledged. Thread-safe.
+ * Tracks the offset ranges that the replay command has not copied yet, and saves them in the resume
+ * file ({@code --resume}), from which an interrupted replay can continue. The file records only
+ * progress that the destination has acknowledged. Thread-safe.
  */
 final class ReplayState {
   private static final int VERSION = 1;
@@ -40,10 +41,10 @@ final class ReplayState {
   /**
    * The settings that must be unchanged for a replay to resume.
    *
-   * @param options a hash of the options and of any input file; the options themselves are not
-   *     stored, because they can contain personal data
-   * @param clusters the addresses of the origin and the destination, which are compared only if a
-   *     topic has no real topic ID
+   * @param options a hash of the command-line options and of any input file; the options themselves
+   *     are not stored, because they can contain personal data
+   * @param clusters the addresses of the clusters that the replay reads from and writes to; they
+   *     are compared only if Kafka provides no ID for one of the topics
    */
   record Identity(
       String options, String topic, String topicId, int partitionCount, String clusters) {
@@ -63,8 +64,13 @@ final class ReplayState {
     }
   }
 
+  /**
+   * An offset range in the resume file. {@code next} is the next offset to copy, and {@code end} is
+   * exclusive.
+   */
   private record Range(String topic, String topicId, int partition, long next, long end) {}
 
+  /** The JSON contents of the resume file. */
   private record Document(
       int version,
       @Nullable Identity replay,
@@ -93,7 +99,7 @@ final class ReplayState {
     ranges.forEach(range -> remaining.put(ExportPlan.partition(range), range));
   }
 
-  /** Reads the file of an earlier run of the same replay. */
+  /** Loads the resume file, and throws if it was written by a replay with different settings. */
   static ReplayState load(Path file, Identity identity) {
     Document saved = read(file);
     Identity savedIdentity = saved == null ? null : saved.replay();
@@ -101,17 +107,17 @@ final class ReplayState {
         || savedIdentity == null
         || saved.remaining() == null
         || saved.version() != VERSION) {
-      throw invalid(file, "is not a resume file; name a new file to start a replay");
+      throw invalid(file, "is not a resume file; specify a new file to start a replay");
     }
     if (!identity.options().equals(savedIdentity.options())) {
       throw invalid(
           file,
-          "belongs to a replay with other options or another input file; repeat the original command, or name a new file");
+          "belongs to a replay with other options or another input file; repeat the original command, or specify a new resume file");
     }
     if (!identity.hasSameDestination(savedIdentity)) {
       throw invalid(
           file,
-          "was written before %s was recreated or repartitioned, or for another cluster; name a new file to replay from the start"
+          "was written before %s was recreated or repartitioned, or for another cluster; specify a new resume file to replay from the start"
               .formatted(identity.topic()));
     }
     ReplayState state =
@@ -125,7 +131,7 @@ final class ReplayState {
           file,
           "belongs to a replay "
               + savedIdentity.clusters()
-              + "; repeat the original command, or name a new file");
+              + "; repeat the original command, or specify a new resume file");
     }
     state.copied = saved.copied();
     state.bounded = saved.bounded();
@@ -159,7 +165,7 @@ final class ReplayState {
         || range.topicId() == null
         || range.next() < 0
         || range.next() >= range.end()) {
-      throw invalid(file, "has an invalid range; name a new file to replay from the start");
+      throw invalid(file, "has an invalid range; specify a new resume file to replay from the start");
     }
     return ExportRange.newBuilder()
         .setTopic(range.topic())
@@ -175,8 +181,8 @@ final class ReplayState {
   }
 
   /**
-   * Marks the replay as bounded: it skips offsets that could contain out-of-order records of the
-   * time window.
+   * Marks the replay as bounded, which means that it skips some offsets and can therefore miss
+   * records whose timestamps are out of order.
    */
   synchronized void markBounded() {
     bounded = true;
@@ -190,17 +196,22 @@ final class ReplayState {
     return List.copyOf(remaining.values());
   }
 
-  /** Returns the number of acknowledged copies, including those of earlier runs. */
+  /**
+   * Returns the number of records that the destination has acknowledged, including in earlier runs.
+   */
   synchronized long copied() {
     return copied;
   }
 
   /**
-   * Advances the remaining ranges to the given next offsets. {@code positions} can have several
-   * entries for one partition, in which case the highest offset applies.
+   * Records acknowledged progress by advancing the start of each remaining range.
+   *
+   * @param nextOffsets the next offset to copy in each range; if several ranges belong to one
+   *     partition, the highest offset applies
+   * @param records the number of newly acknowledged records
    */
-  synchronized void acknowledge(Map<ExportRange, Long> positions, int records) throws IOException {
-    positions.forEach(
+  synchronized void acknowledge(Map<ExportRange, Long> nextOffsets, int records) throws IOException {
+    nextOffsets.forEach(
         (readRange, next) ->
             remaining.computeIfPresent(
                 ExportPlan.partition(readRange),

@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  * caller reads further records. Not thread-safe.
  */
 final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
-  /** With two senders, one can encode a request while the broker is writing the other's request. */
+  /**
+   * The number of sender threads. With two, one thread can encode a request while the other waits
+   * for the broker.
+   */
   private static final int SENDERS = 2;
 
   private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -39,8 +42,8 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
   private Group currentGroup = new Group();
 
   /**
-   * Wraps a failed Append call, so that {@link ExportReader} does not mistake it for a failed
-   * ExportRecords call, which it would retry.
+   * Wraps the exception of a failed Append call. Without the wrapper, {@link ExportReader} would
+   * mistake the exception for a failure of its own ExportRecords call and retry that call.
    */
   static final class AppendFailedException extends IOException {
     private static final long serialVersionUID = 1L;
@@ -99,7 +102,7 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
     currentGroup.positions.put(range, nextOffset);
   }
 
-  /** Queues the pending group of batches for sending if it is older than the linger time. */
+  /** Queues the current group of batches for sending if the group is older than the linger time. */
   @Override
   public void flush() throws IOException {
     if (System.nanoTime() - currentGroup.startNanos >= LINGER_NANOS) {
@@ -141,24 +144,24 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
         queue.acknowledge(written);
       }
     } catch (InterruptedException | RuntimeException | Error e) {
-      // The reader thread rethrows the failure in stop().
+      // The thread that adds the records rethrows this failure when it stops the senders.
       queue.fail(e);
     }
   }
 
-  /** Waits for the senders, and throws their first failure. */
+  /** Waits for the sender threads to finish, and throws the first failure, if any. */
   private void stop() throws IOException {
     close();
     Throwable failure = queue.failure();
     if (failure instanceof CallFailedException failed) {
       throw new AppendFailedException(failed);
     } else if (failure instanceof IOException failed) {
-      long unsaved = queue.recordsSinceCheckpoint();
-      throw unsaved == 0
+      long recordsSinceCheckpoint = queue.recordsSinceCheckpoint();
+      throw recordsSinceCheckpoint == 0
           ? failed
           : new IOException(
               "%s; the replay also wrote %s that the next run will write again"
-                  .formatted(failed.getMessage(), TopicWords.count(unsaved, "record")),
+                  .formatted(failed.getMessage(), TopicWords.count(recordsSinceCheckpoint, "record")),
               failed);
     } else if (failure != null) {
       throw new IllegalStateException(failure);

@@ -6,22 +6,25 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options that decide which offsets are searched for a window. Populated by picocli. */
+/**
+ * The command-line options that determine which offsets an export or replay searches for the
+ * records of a time window. Populated by picocli.
+ */
 final class SearchOptions {
   @Option(
       names = "--event-time",
       paramLabel = "SPEC",
       description =
-          "Select by the time in header:NAME, value:/json/pointer or key:/json/pointer, optionally"
-              + " followed by ,unit=s|ms|us|ns and ,zone=ZONE. Reads the whole topic, or only"
-              + " --max-lateness around the window.")
+          "Select records by a time field: header:NAME, value:/json/pointer or key:/json/pointer,"
+              + " optionally followed by ,unit=s|ms|us|ns and ,zone=ZONE. Reads the whole topic unless"
+              + " --max-lateness is set.")
   private @Nullable String eventTime;
 
   @Mixin final LatenessOption lateness = new LatenessOption();
 
   @Option(
       names = "--allow-bounded",
-      description = "Without an index, do not search the rest of the log for late records.")
+      description = "If the topic is not indexed, do not search the rest of the log for out-of-order records.")
   boolean allowBounded;
 
   /**
@@ -35,7 +38,10 @@ final class SearchOptions {
     return eventTime == null ? "" : eventTime.strip();
   }
 
-  /** Returns whether reading the event time can require the Schema Registry. */
+  /**
+   * Returns whether the event time is in the record's key or value, in which case reading it can
+   * require the Schema Registry.
+   */
   boolean readsPayloads() {
     return !eventTime().isEmpty() && !eventTime().startsWith("header:");
   }

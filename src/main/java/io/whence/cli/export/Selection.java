@@ -28,7 +28,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The record selection options that the export and replay commands share. Not thread-safe. */
+/**
+ * The options with which the export and replay commands select records, and the logic that resolves
+ * these options to offset ranges.
+ *
+ * <p>A <em>late record</em> has a timestamp in the requested time window, but is stored outside the
+ * window's offset range because its timestamp is out of order. A <em>bounded result</em> may omit
+ * late records. Not thread-safe.
+ */
 final class Selection {
   /** The number of records that are sampled to explain an empty result. */
   private static final int SAMPLE_RECORDS = 20;
@@ -131,17 +138,19 @@ final class Selection {
     }
     warnAboutPlan(plan, window);
     if (last != null) {
-      ExportRecordsRequest matches = request(source, isolation, plan.fromMs, plan.toMs);
+      ExportRecordsRequest filterRequest = request(source, isolation, plan.fromMs, plan.toMs);
       Map<ExportRange, Long> starts =
           new LastRecords(
-                  (ranges, sink) -> scan(client, matches, ranges, sink, Long.MAX_VALUE), last)
+                  (ranges, sink) -> scan(client, filterRequest, ranges, sink, Long.MAX_VALUE), last)
               .starts(plan.mergedRanges());
       plan.clip(partition -> starts.getOrDefault(partition, 0L), toOffset);
     }
     return plan;
   }
 
-  /** Returns the request for a resolved window, without ranges. */
+  /**
+   * Returns an ExportRecords request for the given time window. The caller adds the offset ranges.
+   */
   ExportRecordsRequest request(String source, IsolationLevel isolation, long fromMs, long toMs) {
     ExportRecordsRequest.Builder request =
         filters
@@ -156,8 +165,8 @@ final class Selection {
   }
 
   /**
-   * Exports one offset, so that the server rejects an invalid {@code --event-time} before the
-   * command prints a download estimate.
+   * Exports a single offset as a test, so that the server rejects an invalid {@code --event-time}
+   * before the command prints how much data it will read.
    */
   private void validateEventTime(Client client, ExportRecordsRequest request, ExportPlan plan)
       throws IOException, InterruptedException {
@@ -178,15 +187,15 @@ final class Selection {
               + " is incomplete, because these partitions failed:");
       plan.tally.printFailuresToStderr(output);
     }
-    PartitionSet trimmed = plan.partitionsAffectedByRetention(startOffset());
-    if (!trimmed.isEmpty() && (fromOffset != null || !window.startsAtEarliest())) {
-      output.warn("retention may have deleted records of this window in " + trimmed);
+    PartitionSet affectedByRetention = plan.partitionsAffectedByRetention(startOffset());
+    if (!affectedByRetention.isEmpty() && (fromOffset != null || !window.startsAtEarliest())) {
+      output.warn("retention may have deleted records of this window in " + affectedByRetention);
     }
     if (!plan.fullScanPartitions.isEmpty()) {
       output.warn(
           "reading all of "
               + plan.fullScanPartitions
-              + ", because locating the window needs a scan");
+              + ", because the offsets of the time window cannot be found without a scan");
     }
     if (!plan.skipped.isEmpty()) {
       output.warn(
@@ -217,29 +226,35 @@ final class Selection {
     }
   }
 
-  /** Returns the partitions that have a match at or above the last stable offset. */
+  /**
+   * Returns the partitions in which an open transaction blocks the export, because a matching
+   * record is at or above the last stable offset.
+   */
   PartitionSet partitionsBlockedByTransactions(
       Client client, ExportRecordsRequest request, ExportPlan plan)
       throws IOException, InterruptedException {
-    PartitionSet heldBack = new PartitionSet();
+    PartitionSet blockedPartitions = new PartitionSet();
     scan(
         client,
         request.toBuilder()
             .setIsolationLevel(IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED)
             .build(),
         plan.unstable,
-        (range, record) -> heldBack.add(range.getTopic(), range.getPartition()),
+        (range, record) -> blockedPartitions.add(range.getTopic(), range.getPartition()),
         Long.MAX_VALUE);
-    return heldBack;
+    return blockedPartitions;
   }
 
-  static String describeBlockedPartitions(PartitionSet heldBack) {
+  static String describeBlockedPartitions(PartitionSet blockedPartitions) {
     return "an open transaction holds back records in "
-        + heldBack
+        + blockedPartitions
         + "; retry after it ends, or use --isolation-level read_uncommitted instead";
   }
 
-  /** Reports that no record matches, with a hint if the filters do not fit the data's encoding. */
+  /**
+   * Reports that no record matches. Adds a hint if the encoding of the keys or values prevents the
+   * filters from matching.
+   */
   void reportNoMatch(Client client, ExportRecordsRequest request, List<ExportRange> ranges)
       throws IOException, InterruptedException {
     output().warn("no records match");

@@ -9,7 +9,7 @@ final class StandardOutput extends FileOutputStream {
   /** The exit code that shells report for a process that was terminated by SIGPIPE. */
   static final int CLOSED_PIPE = 141;
 
-  /** The reading process, such as {@code head}, has exited. */
+  /** Thrown when the process that reads from the pipe, such as {@code head}, has exited. */
   static final class ClosedPipeException extends IOException {
     private static final long serialVersionUID = 1L;
   }
@@ -30,8 +30,9 @@ final class StandardOutput extends FileOutputStream {
   }
 
   /**
-   * Detects a pipe by the fact that it is not seekable. Java does not expose EPIPE, and the
-   * exception's message is localized.
+   * Returns whether standard output is a pipe, by testing whether it is seekable. The write error
+   * itself cannot identify a closed pipe, because Java does not expose EPIPE and the exception's
+   * message is localized.
    */
   private boolean isPipe() {
     try {

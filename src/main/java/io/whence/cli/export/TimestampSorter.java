@@ -36,22 +36,26 @@ final class TimestampSorter implements RecordSink, Closeable {
   private final long memoryBytes;
   private final long limit;
   private final List<Entry> buffer = new ArrayList<>();
+
+  /** The temporary files, each of which holds one sorted run of records. */
   private final List<FileChannel> runs = new ArrayList<>();
+
   private long bufferedBytes;
 
   private record Entry(ExportRange range, ReadRecord record) {}
 
+  /** The next entry of a sorted run, and the stream of the run's remaining entries. */
   private record RunHead(Entry entry, InputStream rest) {}
 
-  /** Creates a sorter that keeps the first {@code limit} records. */
+  /** Creates a sorter that outputs only the first {@code limit} records in sorted order. */
   TimestampSorter(long memoryBytes, long limit) {
     this.memoryBytes = memoryBytes;
     this.limit = limit;
   }
 
   /**
-   * Returns the event time if the export uses one, and otherwise the record timestamp. Returns 0 if
-   * that time is missing.
+   * Returns the time to sort by: the event time (a timestamp in the key, value or a header) if the
+   * export uses one, and otherwise the record timestamp. Returns 0 if the record lacks that time.
    */
   private static long timeMs(ReadRecord record) {
     return record.hasEventTimeMs() || !record.getEventTimeProblem().isEmpty()
@@ -74,21 +78,21 @@ final class TimestampSorter implements RecordSink, Closeable {
       return;
     }
     spill();
-    Queue<RunHead> heads = new PriorityQueue<>(Comparator.comparing(RunHead::entry, ORDER));
+    Queue<RunHead> cursors = new PriorityQueue<>(Comparator.comparing(RunHead::entry, ORDER));
     for (FileChannel run : runs) {
-      advance(new BufferedInputStream(Channels.newInputStream(run.position(0))), heads);
+      advance(new BufferedInputStream(Channels.newInputStream(run.position(0))), cursors);
     }
-    for (long count = 0; count < limit && !heads.isEmpty(); count++) {
-      RunHead head = heads.remove();
-      sink.accept(head.entry().range(), head.entry().record());
-      advance(head.rest(), heads);
+    for (long count = 0; count < limit && !cursors.isEmpty(); count++) {
+      RunHead cursor = cursors.remove();
+      sink.accept(cursor.entry().range(), cursor.entry().record());
+      advance(cursor.rest(), cursors);
     }
   }
 
-  private static void advance(InputStream run, Queue<RunHead> heads) throws IOException {
+  private static void advance(InputStream run, Queue<RunHead> cursors) throws IOException {
     ExportRange range = ExportRange.parseDelimitedFrom(run);
     if (range != null) {
-      heads.add(new RunHead(new Entry(range, ReadRecord.parseDelimitedFrom(run)), run));
+      cursors.add(new RunHead(new Entry(range, ReadRecord.parseDelimitedFrom(run)), run));
     }
   }
 

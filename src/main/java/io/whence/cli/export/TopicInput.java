@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Supplies the records that an export with the same options would print. Not thread-safe. */
+/**
+ * Supplies the replay command with records from topics. It selects the same records that the export
+ * command would print with the same options. Not thread-safe.
+ */
 record TopicInput(
     Client client,
     String source,
@@ -23,8 +26,9 @@ record TopicInput(
     OutputOptions output)
     implements ReplayInput {
   /**
-   * Returns the isolation level and each topic's event time setting. The setting is included
-   * because two sources can index the same topic by different times.
+   * Returns the isolation level and each topic's event time setting, which names the record field
+   * that the topic is indexed by. The setting is included because it determines which records a
+   * time window selects, and two Whence sources can use different settings for the same topic.
    */
   @Override
   public String fingerprint() {
@@ -42,19 +46,19 @@ record TopicInput(
     if (plan.tally.hasFailures()) {
       throw new IOException("retry, or exclude the failed partitions with --partitions");
     }
-    PartitionSet heldBack =
+    PartitionSet blockedPartitions =
         selection.partitionsBlockedByTransactions(client, request(plan.fromMs, plan.toMs), plan);
-    if (!heldBack.isEmpty()) {
-      throw new IOException(Selection.describeBlockedPartitions(heldBack));
+    if (!blockedPartitions.isEmpty()) {
+      throw new IOException(Selection.describeBlockedPartitions(blockedPartitions));
     }
-    List<ExportRange> spans = plan.mergedRanges();
+    List<ExportRange> partitionRanges = plan.mergedRanges();
     if (destination.comparesPartitionCounts()) {
-      for (String topic : spans.stream().map(ExportRange::getTopic).distinct().toList()) {
+      for (String topic : partitionRanges.stream().map(ExportRange::getTopic).distinct().toList()) {
         destination.requireSamePartitionCount(TopicSummaries.of(client, source, topic));
       }
     }
-    for (ExportRange span : spans) {
-      destination.requirePartition(span.getPartition(), span.getTopic());
+    for (ExportRange partitionRange : partitionRanges) {
+      destination.requirePartition(partitionRange.getPartition(), partitionRange.getTopic());
     }
     if (!plan.eventTimes.isEmpty()) {
       output.warn(
@@ -64,14 +68,17 @@ record TopicInput(
     }
     selection.announceSearch(
         plan, Stream.concat(plan.earlier.stream(), plan.later.stream()).toList());
-    ReplayState state = new ReplayState(identity, plan.fromMs, plan.toMs, spans);
+    ReplayState state = new ReplayState(identity, plan.fromMs, plan.toMs, partitionRanges);
     if (!plan.skipped.isEmpty()) {
       state.markBounded();
     }
     return state;
   }
 
-  /** Builds the export request. A replay copies raw bytes, so it decodes only for a filter. */
+  /**
+   * Builds the export request. A replay copies raw bytes, so the request enables decoding only if a
+   * key or value filter needs it.
+   */
   private ExportRecordsRequest request(long fromMs, long toMs) {
     ExportRecordsRequest request = selection.request(source, isolation, fromMs, toMs);
     return selection.filters.hasKeyOrValueFilter()
@@ -81,7 +88,7 @@ record TopicInput(
 
   @Override
   public void read(ReplayState state, Sink sink) throws IOException, InterruptedException {
-    RecordSink copies =
+    RecordSink copyingSink =
         new RecordSink() {
           @Override
           public void accept(ExportRange range, ReadRecord record) throws IOException {
@@ -98,7 +105,7 @@ record TopicInput(
     ExportRecordsRequest request = request(state.fromMs, state.toMs);
     ExportReader reader =
         new ExportReader(
-            client, copies, sink, new ExportProgress(output), selection.limit() - copiedEarlier);
+            client, copyingSink, sink, new ExportProgress(output), selection.limit() - copiedEarlier);
     reader.read(request, ranges);
     reader.reportOmissions(request, output);
     if (copiedEarlier + reader.records() == 0) {

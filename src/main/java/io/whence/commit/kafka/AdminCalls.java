@@ -10,13 +10,17 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaFuture;
 
-/** Bounded waits for AdminClient responses. */
+/** Sends AdminClient requests and waits asynchronously for their responses, up to a deadline. */
 final class AdminCalls {
   private AdminCalls() {}
 
   /**
-   * Sends AdminClient calls, and returns a {@code Uni} that completes when all of them have
-   * finished or timed out. Read each result with {@link AdminFutures#result}.
+   * Sends AdminClient requests, and returns a {@code Uni} that completes when all of them have
+   * finished or timed out. Read each response with {@link AdminFutures#result}.
+   *
+   * @param wait limits the number of callers that wait for brokers at the same time
+   * @param send sends the requests and returns the AdminClient result, which the {@code Uni} emits
+   * @param responses extracts the futures to wait for from that result
    */
   static <T> Uni<T> send(
       BrokerWait wait,
@@ -26,9 +30,9 @@ final class AdminCalls {
     return wait.await(
         deadline.remaining().plusMillis(AdminFutures.GRACE_MS),
         send,
-        sent ->
+        result ->
             responses
-                .apply(sent)
+                .apply(result)
                 .<CompletableFuture<?>>map(
                     response -> response.toCompletionStage().toCompletableFuture())
                 .toList());

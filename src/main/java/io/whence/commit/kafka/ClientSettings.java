@@ -6,13 +6,13 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The settings of the Kafka clients that read and commit group offsets. The operator's settings
- * override these defaults.
+ * Builds the settings of the Kafka clients that read and commit group offsets. Client properties
+ * that the operator has configured override the defaults in this class.
  */
 final class ClientSettings {
   /**
-   * The transaction timeout, which limits how long a crashed server's transaction blocks
-   * OffsetFetch.
+   * The transaction timeout. If a Whence server crashes during a transactional commit, the open
+   * transaction blocks the group's OffsetFetch requests for at most this long.
    */
   private static final Duration TRANSACTION_LIMIT = Duration.ofSeconds(10);
 
@@ -24,17 +24,18 @@ final class ClientSettings {
   /** Returns the settings of an admin client, whose client ID ends with {@code role}. */
   static Map<String, Object> admin(KafkaGroupOptions options, String role) {
     Map<String, Object> settings = common(options, role);
-    // AdminClient tries each group protocol in turn to describe a group, with this backoff.
+    // To describe a group, AdminClient tries one group protocol after another and waits for the
+    // retry backoff between attempts. A short backoff keeps these calls fast.
     settings.put("retry.backoff.ms", ADMIN_PAUSE_MS);
     if (!options.clientConfig().containsKey(REQUEST_TIMEOUT)) {
-      settings.put(
-          "default.api.timeout.ms", timeoutMs(options)); // Must not be below the request timeout.
+      // AdminClient requires default.api.timeout.ms to be at least request.timeout.ms.
+      settings.put("default.api.timeout.ms", timeoutMs(options));
     }
     settings.putAll(options.clientConfig());
     return settings;
   }
 
-  /** Returns the settings of the connections that carry commits. */
+  /** Returns the settings of the broker connections that are used to commit offsets. */
   static Map<String, Object> commits(KafkaGroupOptions options) {
     Map<String, Object> settings = common(options, "transactions");
     settings.put("transaction.timeout.ms", (int) TRANSACTION_LIMIT.toMillis());

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Consecutive commits of one group that share a queued task and a transaction. Commits are added
- * under the lock of {@link GroupQueues}, before the task starts.
+ * Consecutive offset commits of one consumer group that run as a single queued task and in a single
+ * transaction. Commits are added only before the task starts, while the lock of {@link GroupQueues}
+ * is held.
  */
 final class CommitBatch implements Supplier<Boolean> {
   private static final int MAX_COMMITS = 128;
@@ -27,12 +28,12 @@ final class CommitBatch implements Supplier<Boolean> {
 
   private long bytes;
 
-  CommitBatch(PendingCommit first, CommitWork work, Duration timeout) {
-    this.work = work;
+  CommitBatch(PendingCommit first, CommitWork executor, Duration timeout) {
+    this.work = executor;
     this.timeout = timeout;
     commits.add(first);
     shareable =
-        work.usesTransaction(first.request()) && first.request().partitionCounts().isEmpty();
+        executor.usesTransaction(first.request()) && first.request().partitionCounts().isEmpty();
     for (CommitEntry entry : first.request().entries()) {
       bytes +=
           OffsetBatches.recordBytes(
@@ -42,8 +43,8 @@ final class CommitBatch implements Supplier<Boolean> {
 
   /**
    * Tries to merge {@code next}, which holds a single commit, into this batch, and returns whether
-   * it succeeded. A retry never joins the batch of its original request, because it needs that
-   * request's stored result.
+   * the merge succeeded. A retried request is never merged into the batch that contains the
+   * original request, because the retry must be able to read the stored result of the original.
    */
   boolean tryMerge(CommitBatch next) {
     PendingCommit commit = next.commits.get(0);

@@ -22,11 +22,11 @@ import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
 /**
- * The result of checking a commit request's guards (preconditions, such as an expected offset)
- * against the committed offsets. Immutable.
+ * Determines which entries of a commit request are written, by checking the request's guards
+ * (preconditions, such as an expected offset) against the group's committed offsets. Immutable.
  *
- * @param before the offsets that the guards were checked against
- * @param results one per entry, in order
+ * @param before the committed offsets that the guards were checked against
+ * @param results the result of each entry, in request order
  * @param writes the entries to commit, by partition
  */
 record CommitDecision(
@@ -36,15 +36,15 @@ record CommitDecision(
       CommitRequest request, List<EntryPrecheck> prechecks, Group before, long nowMs) {
     List<CommitResult> results = new ArrayList<>(prechecks.size());
     Map<TopicPartition, CommitEntry> writes = new LinkedHashMap<>();
-    List<CommitResult> checked = CommitRules.validate(request, prechecks, before, nowMs);
-    for (int i = 0; i < checked.size(); i++) {
-      CommitResult result = checked.get(i);
+    List<CommitResult> validationResults = CommitRules.validate(request, prechecks, before, nowMs);
+    for (int i = 0; i < validationResults.size(); i++) {
+      CommitResult result = validationResults.get(i);
       CommitEntry entry = request.entries().get(i);
       if (result.outcome() == CommitOutcome.COMMITTED) {
         writes.put(prechecks.get(i).partition(), entry);
         Optional<CommittedOffset> stored = before.offset(prechecks.get(i).partition());
-        boolean same = stored.isPresent() && isSame(entry, stored.get());
-        result = same ? unchanged(result) : result;
+        boolean alreadyStored = stored.isPresent() && isSame(entry, stored.get());
+        result = alreadyStored ? unchanged(result) : result;
       }
       results.add(result);
     }
@@ -61,7 +61,10 @@ record CommitDecision(
         && entry.metadata().equals(stored.metadata());
   }
 
-  /** Returns the partitions whose committed offsets the coordinator can report. */
+  /**
+   * Returns the partitions whose committed offsets can be fetched from the group coordinator. This
+   * excludes partitions that are unknown, unauthorized or without a leader.
+   */
   static List<TopicPartition> readable(List<EntryPrecheck> prechecks) {
     return prechecks.stream()
         .filter(CommitDecision::isReadable)
@@ -83,20 +86,23 @@ record CommitDecision(
   }
 
   /**
-   * Returns whether the committed offsets of all partitions to be written are unchanged in a later
-   * read.
+   * Returns whether this decision is still valid, given a newer read of the group's offsets. It is
+   * valid if the committed offset of every partition to be written is unchanged.
    */
-  boolean isStillValidFor(Group later) {
+  boolean isStillValidFor(Group current) {
     return writes.keySet().stream()
-        .allMatch(partition -> later.offset(partition).equals(before.offset(partition)));
+        .allMatch(partition -> current.offset(partition).equals(before.offset(partition)));
   }
 
-  /** Returns whether a later read shows all of the writes. */
-  boolean isAppliedIn(Group now) {
+  /**
+   * Returns whether a newer read of the group's offsets contains every offset that this decision
+   * writes.
+   */
+  boolean isAppliedIn(Group current) {
     return writes.entrySet().stream()
         .allMatch(
             write ->
-                now.offset(write.getKey())
+                current.offset(write.getKey())
                     .filter(stored -> isSame(write.getValue(), stored))
                     .isPresent());
   }
@@ -115,8 +121,8 @@ record CommitDecision(
   }
 
   /**
-   * Merges the writes of consecutive decisions, keeping the last one per partition. The merged
-   * decision has an empty {@code results} list.
+   * Merges the writes of consecutive decisions, keeping the last write to each partition. The
+   * merged decision has an empty {@code results} list.
    */
   static CommitDecision combine(List<CommitDecision> sequence) {
     Map<TopicPartition, CommitEntry> writes = new LinkedHashMap<>();
@@ -128,7 +134,7 @@ record CommitDecision(
     return writes.keySet();
   }
 
-  /** Returns the writes in Kafka's types. */
+  /** Returns the offsets to commit, converted to the types of the Kafka client. */
   Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> offsets() {
     Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
     writes.forEach(
@@ -136,7 +142,7 @@ record CommitDecision(
     return offsets;
   }
 
-  /** Returns the results after the coordinator has rejected some of the writes. */
+  /** Returns the results, with each write that the coordinator rejected marked as failed. */
   List<CommitResult> withRejections(
       List<EntryPrecheck> prechecks, Map<TopicPartition, WhenceException> rejected) {
     List<CommitResult> updated = new ArrayList<>(results);

@@ -20,8 +20,11 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * Runs commits in a transaction or as a plain OffsetCommit. Blocking. Thread-safe, provided that
- * calls for the same group do not overlap.
+ * Commits consumer group offsets, either in a transaction or with a plain OffsetCommit request. A
+ * <em>guarded</em> commit has preconditions, such as an expected current offset, and needs a
+ * transaction to check and write atomically.
+ *
+ * <p>The methods block. Thread-safe, provided that calls for the same group do not overlap.
  */
 final class CommitWork {
   private final OffsetRequests requests;
@@ -32,18 +35,18 @@ final class CommitWork {
   CommitWork(
       OffsetRequests requests,
       TopicChecks checks,
-      GuardedCommitContext guarded,
+      GuardedCommitContext commitContext,
       TransactionSupport transactions) {
     this.requests = requests;
     this.checks = checks;
-    this.guarded = guarded;
+    this.guarded = commitContext;
     this.transactions = transactions;
   }
 
   /**
-   * Returns whether a request runs in a transaction. Guarded (conditional) commits do if possible.
-   * When Whence runs as a cluster, requests with an ID also do, because their result is stored in
-   * the same transaction.
+   * Returns whether a request runs in a transaction. A guarded commit uses a transaction if
+   * transactions are available. When Whence runs as a cluster, a commit with a request ID also uses
+   * one, because its result is stored in the same transaction to deduplicate retries.
    */
   boolean usesTransaction(CommitRequest request) {
     if (request.dryRun()) {
@@ -74,10 +77,10 @@ final class CommitWork {
     }
   }
 
-  /** Fails the commits if the work throws. */
-  private void attempt(List<PendingCommit> commits, Runnable work) {
+  /** Runs the action, and marks the commits as failed if it throws. */
+  private void attempt(List<PendingCommit> commits, Runnable action) {
     try {
-      work.run();
+      action.run();
     } catch (KafkaException | WhenceException e) {
       commits.forEach(
           commit -> commit.fail(guarded.failures().ofGroup(e, commit.request().group())));
@@ -115,14 +118,14 @@ final class CommitWork {
    * metadata, and fails only the entries that the coordinator rejects.
    */
   private void retryAlone(PendingCommit commit, Deadline deadline) {
-    Map<TopicPartition, WhenceException> failed = new HashMap<>();
+    Map<TopicPartition, WhenceException> earlierRejections = new HashMap<>();
     Backoff backoff = Backoff.forFailures();
     while (true) {
       commit.setPrechecks(
           checks.precheck(commit.request(), deadline).stream()
               .map(
                   precheck -> {
-                    WhenceException failure = failed.get(precheck.partition());
+                    WhenceException failure = earlierRejections.get(precheck.partition());
                     return failure == null
                         ? precheck
                         : EntryPrecheck.rejected(precheck.partition(), failure);
@@ -133,14 +136,15 @@ final class CommitWork {
       if (rejected.isEmpty()) {
         return;
       }
-      // Retry, because the coordinator's metadata may not include a new partition yet. If the
-      // partition was deleted instead, the next topic check fails its entry.
+      // Retry unknown partitions, because the coordinator's metadata may not include a new
+      // partition yet. If the partition was deleted instead, the precheck at the start of the next
+      // attempt rejects its entry.
       if (rejected
           .values()
           .removeIf(failure -> failure.reason() == ErrorReason.UNKNOWN_PARTITION)) {
         backoff.pause(deadline);
       }
-      failed.putAll(rejected);
+      earlierRejections.putAll(rejected);
     }
   }
 
@@ -198,7 +202,11 @@ final class CommitWork {
     return decision.withRejections(checked.prechecks(), rejected);
   }
 
-  /** Refreshes the topic cache, and distinguishes a deleted topic from a missing partition. */
+  /**
+   * Replaces the coordinator's errors with more specific ones, based on fresh topic metadata. For
+   * example, this distinguishes a deleted topic from a missing partition. Also refreshes the topic
+   * cache.
+   */
   private void refineRejections(
       CommitRequest request, Map<TopicPartition, WhenceException> rejected, Deadline deadline) {
     try {
@@ -209,7 +217,8 @@ final class CommitWork {
         }
       }
     } catch (WhenceException e) {
-      // The other entries are committed, so report the coordinator's errors unchanged.
+      // The metadata request failed. Do not throw, because the accepted entries are already
+      // committed. The rejected entries keep the coordinator's errors.
     }
   }
 
@@ -231,24 +240,26 @@ final class CommitWork {
 
   private Map<TopicPartition, WhenceException> toClientErrors(
       String group, Map<org.apache.kafka.common.TopicPartition, KafkaException> rejected) {
-    Map<TopicPartition, WhenceException> explained = new HashMap<>();
+    Map<TopicPartition, WhenceException> clientErrors = new HashMap<>();
     rejected.forEach(
         (key, failure) -> {
           TopicPartition partition = KafkaTypes.partition(key);
-          // A plain commit that was split can time out after its first requests succeeded.
-          explained.put(
+          // A large non-transactional commit is split into several OffsetCommit requests. One of
+          // them can time out after earlier ones succeeded, which leaves its outcome unknown.
+          clientErrors.put(
               partition,
               failure instanceof TimeoutException
                   ? guarded.failures().unknownCommit(failure, group)
                   : guarded.failures().ofPartition(failure, partition));
         });
-    return explained;
+    return clientErrors;
   }
 
   private WhenceException groupFailure(KafkaException failure, String group, Deadline deadline) {
     return switch (KafkaErrors.GROUP.reason(failure)) {
       case GROUP_ACTIVE -> guarded.members().activeGroupError(group, deadline);
-      // OffsetCommit creates a missing group, so the ID must belong to another group type.
+      // OffsetCommit creates the group if it does not exist, so this error means that the group ID
+      // belongs to a group of another type.
       case UNKNOWN_GROUP ->
           guarded
               .members()

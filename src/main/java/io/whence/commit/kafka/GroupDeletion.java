@@ -25,8 +25,8 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes committed offsets and groups. Blocking. Thread-safe, provided that calls for the same
- * group do not overlap.
+ * Deletes consumer groups and their committed offsets. The methods block. Thread-safe, provided
+ * that calls for the same group do not overlap.
  */
 final class GroupDeletion {
   private final ReconnectingAdmin admin;
@@ -50,9 +50,9 @@ final class GroupDeletion {
       Group before = reads.stableOrLatest(group, partitions, deadline);
       List<DeletedOffset> deleted =
           partitions.stream().map(partition -> deleted(before, partition)).toList();
-      List<DeletedOffset> present = deleted.stream().filter(d -> d.before() >= 0).toList();
-      if (!present.isEmpty()) {
-        remove(group, present, deadline);
+      List<DeletedOffset> existingOffsets = deleted.stream().filter(entry -> entry.before() >= 0).toList();
+      if (!existingOffsets.isEmpty()) {
+        remove(group, existingOffsets, deadline);
       }
       return deleted;
     } catch (RuntimeException e) {
@@ -65,24 +65,24 @@ final class GroupDeletion {
         partition, before.offset(partition).map(CommittedOffset::nextOffset).orElse(-1L));
   }
 
-  private void remove(String group, List<DeletedOffset> present, Deadline deadline) {
+  private void remove(String group, List<DeletedOffset> existingOffsets, Deadline deadline) {
     int maxRecordBytes = OffsetBatches.recordBytes(group, "", "") + TopicName.MAX_LENGTH;
     RuntimeException firstFailure = null;
-    Map<String, Long> removed = new LinkedHashMap<>();
+    Map<String, Long> deletedOffsets = new LinkedHashMap<>();
     for (List<DeletedOffset> batch :
-        Lists.partition(present, OffsetBatches.MAX_BYTES / maxRecordBytes)) {
+        Lists.partition(existingOffsets, OffsetBatches.MAX_BYTES / maxRecordBytes)) {
       DeleteConsumerGroupOffsetsResult response = send(group, batch, deadline);
       for (DeletedOffset offset : batch) {
         RuntimeException failure = failure(response, offset.partition(), deadline);
         if (failure != null) {
           firstFailure = firstFailure == null ? failure : firstFailure;
         } else {
-          removed.put(offset.partition().toString(), offset.before());
+          deletedOffsets.put(offset.partition().toString(), offset.before());
         }
       }
     }
     if (firstFailure != null) {
-      throw PartialDeletion.annotate(toClientError(firstFailure, group, deadline), removed);
+      throw PartialDeletion.annotate(toClientError(firstFailure, group, deadline), deletedOffsets);
     }
   }
 

@@ -23,8 +23,9 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
- * Describes a batch of groups of any type. Kafka has one API per type, and each reports groups of
- * other types as not found. Not thread-safe.
+ * Describes a batch of groups of any type. Kafka has separate describe APIs for consumer, streams
+ * and share groups, and each API reports groups of the other types as not found. This class
+ * therefore tries the APIs in turn. Not thread-safe.
  */
 final class GroupDescriber {
   private final ReconnectingAdmin admin;
@@ -39,18 +40,21 @@ final class GroupDescriber {
     this.wait = wait;
   }
 
-  /** Describes the groups. The {@code Uni} yields this describer once every group has a result. */
+  /** Describes the groups. The {@code Uni} emits this object once every group has a result. */
   Uni<GroupDescriber> run(List<String> names) {
-    // No member can join the group with the empty ID, and ConsumerGroupDescribe rejects that ID.
+    // Treat the group whose ID is the empty string as having no members. Consumers cannot join that
+    // group, and ConsumerGroupDescribe rejects its ID.
     found.put("", new Membership(GroupKind.SIMPLE, Membership.State.EMPTY, List.of()));
-    List<String> named = names.stream().filter(name -> !name.isEmpty()).toList();
-    return describe(named, this::consumerGroups, KafkaMemberships::ofConsumers)
-        .chain(rest -> describe(rest, this::streamsGroups, KafkaMemberships::ofStreams))
-        .chain(rest -> describe(rest, this::shareGroups, KafkaMemberships::ofShare))
+    List<String> nonEmptyNames = names.stream().filter(name -> !name.isEmpty()).toList();
+    return describe(nonEmptyNames, this::consumerGroups, KafkaMemberships::ofConsumers)
+        .chain(remainingNames -> describe(remainingNames, this::streamsGroups, KafkaMemberships::ofStreams))
+        .chain(remainingNames -> describe(remainingNames, this::shareGroups, KafkaMemberships::ofShare))
         .replaceWith(this);
   }
 
-  /** Returns a group's membership, or throws its failure. */
+  /**
+   * Returns a group's membership, or throws the exception that occurred while describing the group.
+   */
   Membership membership(String name) {
     RuntimeException failure = failures.get(name);
     if (failure != null) {
@@ -59,7 +63,10 @@ final class GroupDescriber {
     return found.getOrDefault(name, Membership.ABSENT);
   }
 
-  /** Describes groups with one group type's API, and emits the names that it did not find. */
+  /**
+   * Describes groups with the API for one group type, and emits the names of the groups that were
+   * not found.
+   */
   private <D> Uni<List<String>> describe(
       List<String> names,
       Function<List<String>, Map<String, KafkaFuture<D>>> api,
@@ -67,7 +74,7 @@ final class GroupDescriber {
     if (names.isEmpty()) {
       return Uni.createFrom().item(names);
     }
-    return AdminCalls.send(wait, deadline, () -> api.apply(names), sent -> sent.values().stream())
+    return AdminCalls.send(wait, deadline, () -> api.apply(names), futures -> futures.values().stream())
         .map(responses -> read(responses, convert));
   }
 

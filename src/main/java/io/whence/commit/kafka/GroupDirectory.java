@@ -30,11 +30,13 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 
 /**
- * Lists a Kafka cluster's groups and reads their offsets. Every unreadable group is reported as a
- * failure, except that groups hidden by ACLs count as absent. Thread-safe.
+ * Lists a Kafka cluster's groups and reads their offsets. A group that cannot be read is reported
+ * as a failure. A group that ACLs hide is omitted, as if it did not exist. Thread-safe.
  */
 final class GroupDirectory {
-  /** The groups per OffsetFetch batch. Each batch needs only one request per coordinator. */
+  /**
+   * The number of groups per OffsetFetch batch. Each batch needs only one request per coordinator.
+   */
   private static final int BATCH_SIZE = 500;
 
   private static final String CONSUMERS = "consumer";
@@ -50,55 +52,62 @@ final class GroupDirectory {
   }
 
   /**
-   * Emits the groups whose IDs start with a prefix, including share groups and others without
-   * offsets. Fails if any cannot be read.
+   * Emits the groups whose IDs start with a prefix, including groups that have no committed
+   * offsets, such as share groups. Fails if any of the groups cannot be read.
    */
   Uni<Collection<Group>> groups(String prefix, Deadline deadline, BrokerWait wait) {
-    Predicate<GroupListing> listed =
+    Predicate<GroupListing> hasSupportedType =
         group -> mayHaveOffsets(group) || kind(group) == GroupKind.SHARE;
-    return matching(listed.and(group -> group.groupId().startsWith(prefix)), deadline, wait)
+    return matching(hasSupportedType.and(group -> group.groupId().startsWith(prefix)), deadline, wait)
         .map(
-            read -> {
-              if (!read.failures().isEmpty()) {
-                throw read.failures().get(0);
+            result -> {
+              if (!result.failures().isEmpty()) {
+                throw result.failures().get(0);
               }
-              return read.groups();
+              return result.groups();
             });
   }
 
-  /** Emits the readable groups and the failures of the others. Fails if none is readable. */
-  Uni<GroupsRead> groups(Predicate<String> wanted, Deadline deadline, BrokerWait wait) {
-    return matching(group -> mayHaveOffsets(group) && wanted.test(group.groupId()), deadline, wait);
+  /**
+   * Emits the groups whose IDs match the filter, together with an error for each group that cannot
+   * be read. Fails if there are errors and no group could be read.
+   */
+  Uni<GroupsRead> groups(Predicate<String> filter, Deadline deadline, BrokerWait wait) {
+    return matching(group -> mayHaveOffsets(group) && filter.test(group.groupId()), deadline, wait);
   }
 
   private Uni<GroupsRead> matching(
-      Predicate<GroupListing> wanted, Deadline deadline, BrokerWait wait) {
-    // ListGroups waits for an unresponsive broker until it times out, so it gets only half of
-    // the remaining time. The other half is reserved for OffsetFetch.
+      Predicate<GroupListing> filter, Deadline deadline, BrokerWait wait) {
+    // If a broker is unresponsive, ListGroups waits until its timeout. Limit ListGroups to half of
+    // the remaining time, so that the other half is left for OffsetFetch.
     Deadline listingDeadline = deadline.within(deadline.remaining().dividedBy(2));
-    List<WhenceException> failed = new ArrayList<>();
+    List<WhenceException> errors = new ArrayList<>();
     return AdminCalls.send(wait, listingDeadline, () -> list(listingDeadline), Listing::responses)
-        .map(listing -> listed(listing, wanted, failed))
+        .map(listing -> listed(listing, filter, errors))
         .chain(
-            listed ->
+            listings ->
                 AdminCalls.send(
                     wait,
                     deadline,
-                    () -> fetchOffsets(listed, deadline),
+                    () -> fetchOffsets(listings, deadline),
                     batches -> batches.stream().flatMap(Batch::responses)))
         .map(
             batches -> {
               List<Group> groups = new ArrayList<>();
-              batches.forEach(batch -> read(batch, groups, failed));
-              if (groups.isEmpty() && !failed.isEmpty()) {
-                throw failed.get(0);
+              batches.forEach(batch -> read(batch, groups, errors));
+              if (groups.isEmpty() && !errors.isEmpty()) {
+                throw errors.get(0);
               }
-              return new GroupsRead(groups, failed);
+              return new GroupsRead(groups, errors);
             })
         .onFailure(KafkaException.class)
         .transform(failures::ofCluster);
   }
 
+  /**
+   * The pending ListGroups result, and the pending description of {@code __consumer_offsets}. The
+   * description reveals leaderless partitions, whose groups would be missing from the result.
+   */
   private record Listing(ListGroupsResult groups, KafkaFuture<TopicDescription> offsetsTopic) {
     Stream<KafkaFuture<?>> responses() {
       return Stream.of(groups.valid(), groups.errors(), offsetsTopic);
@@ -111,11 +120,11 @@ final class GroupDirectory {
   }
 
   private List<GroupListing> listed(
-      Listing listing, Predicate<GroupListing> wanted, List<WhenceException> failed) {
-    leaders.failure(listing.offsetsTopic()).ifPresent(failed::add);
+      Listing listing, Predicate<GroupListing> filter, List<WhenceException> errors) {
+    leaders.failure(listing.offsetsTopic()).ifPresent(errors::add);
     AdminFutures.result(listing.groups().errors())
-        .forEach(error -> failed.add(failures.ofCluster(error)));
-    return AdminFutures.result(listing.groups().valid()).stream().filter(wanted).toList();
+        .forEach(error -> errors.add(failures.ofCluster(error)));
+    return AdminFutures.result(listing.groups().valid()).stream().filter(filter).toList();
   }
 
   /** One OffsetFetch batch and its pending result. */
@@ -125,11 +134,11 @@ final class GroupDirectory {
     }
   }
 
-  private List<Batch> fetchOffsets(List<GroupListing> listed, Deadline deadline) {
+  private List<Batch> fetchOffsets(List<GroupListing> listings, Deadline deadline) {
     List<Batch> batches = new ArrayList<>();
-    for (int from = 0; from < listed.size(); from += BATCH_SIZE) {
+    for (int from = 0; from < listings.size(); from += BATCH_SIZE) {
       List<GroupListing> batchGroups =
-          listed.subList(from, Math.min(listed.size(), from + BATCH_SIZE));
+          listings.subList(from, Math.min(listings.size(), from + BATCH_SIZE));
       Map<String, ListConsumerGroupOffsetsSpec> specs = new HashMap<>();
       batchGroups.forEach(group -> specs.put(group.groupId(), new ListConsumerGroupOffsetsSpec()));
       batches.add(
@@ -150,31 +159,32 @@ final class GroupDirectory {
     GroupType type = group.type().orElse(GroupType.CLASSIC);
     return switch (type) {
       case CONSUMER, STREAMS -> true;
-      // isSimpleConsumerGroup() is false if the broker reports no group type, as before Kafka 3.8.
+      // Check the protocol directly, because isSimpleConsumerGroup() returns false if the broker
+      // reports no group type. Brokers older than Kafka 3.8 report none.
       case CLASSIC -> group.protocol().isEmpty() || group.protocol().equals(CONSUMERS);
       default -> false;
     };
   }
 
-  private void read(Batch batch, List<Group> groups, List<WhenceException> failed) {
+  private void read(Batch batch, List<Group> groups, List<WhenceException> errors) {
     for (GroupListing group : batch.listed()) {
       try {
         read(group, batch.result()).ifPresent(groups::add);
       } catch (WhenceException e) {
-        failed.add(e);
+        errors.add(e);
       }
     }
   }
 
-  private Optional<Group> read(GroupListing listed, ListConsumerGroupOffsetsResult result) {
+  private Optional<Group> read(GroupListing listing, ListConsumerGroupOffsetsResult result) {
     try {
       return Optional.of(
           OffsetReads.group(
-              listed.groupId(),
-              state(listed),
-              AdminFutures.result(result.partitionsToOffsetAndMetadata(listed.groupId()))));
+              listing.groupId(),
+              state(listing),
+              AdminFutures.result(result.partitionsToOffsetAndMetadata(listing.groupId()))));
     } catch (RuntimeException e) {
-      WhenceException failure = failures.ofGroup(e, listed.groupId());
+      WhenceException failure = failures.ofGroup(e, listing.groupId());
       // The group was deleted, or hidden by an ACL, after it was listed.
       if (failure.reason() == ErrorReason.UNKNOWN_GROUP
           || failure.reason() == ErrorReason.NOT_AUTHORIZED) {
@@ -193,6 +203,8 @@ final class GroupDirectory {
                     state == org.apache.kafka.common.GroupState.EMPTY
                         || state == org.apache.kafka.common.GroupState.DEAD)
             .isPresent();
+    // ListGroups reports neither the member count nor the time of the last state change, so both
+    // are -1 (unknown), except that an empty group has 0 members.
     return new GroupState(kind(group), empty ? 0 : -1, -1);
   }
 

@@ -40,7 +40,7 @@ class AccessLifecycleTest {
   }
 
   @Test
-  void auditFile_isRecreatedAfterRotationAndReportsEventsItCannotWrite(@TempDir Path directory)
+  void auditFileRotation_recreatesFileAndReportsEventsThatCouldNotBeWritten(@TempDir Path directory)
       throws IOException {
     Path path = directory.resolve("audit.jsonl");
     List<String> unwritten = new ArrayList<>();
@@ -61,7 +61,7 @@ class AccessLifecycleTest {
   }
 
   @Test
-  void nonLoopbackAddress_warnsUnlessPolicyAndTlsAreSet() {
+  void listeningOnNonLoopbackAddress_warnsUnlessAccessPolicyAndTlsAreConfigured() {
     assertThat(AccessLifecycle.exposure("127.0.0.1", false, false)).isEmpty();
     assertThat(AccessLifecycle.exposure("0.0.0.0", true, true)).isEmpty();
     assertThat(AccessLifecycle.exposure("0.0.0.0", false, true).orElseThrow()).contains("--policy");

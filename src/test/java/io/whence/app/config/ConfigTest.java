@@ -36,7 +36,7 @@ class ConfigTest {
   }
 
   @Test
-  void emptyPolicy_isRejected() {
+  void emptyAccessPolicySetting_isRejected() {
     assertThat(List.of("", "${unset}", "${unset:}"))
         .allSatisfy(
             value -> {
@@ -108,7 +108,7 @@ class ConfigTest {
   }
 
   @Test
-  void archiveSettings_areMappedBySourceName() {
+  void archiveSourceSettings_areParsedAndKeyedBySourceName() {
     WhenceConfig config =
         config(Map.of("whence.archive.old.dirs", "/a,/b", "whence.archive.old.salvage", "true"));
     assertThat(config.archive().get("old").dirs()).hasSize(2);
@@ -188,7 +188,7 @@ class ConfigTest {
     "-1h, false",
     "7 days, false",
   })
-  void kafkaStart_acceptsAKeywordOrADuration(String start, boolean isValid) {
+  void kafkaSourceStartSetting_acceptsKeywordSuchAsEarliestOrDuration(String start, boolean isValid) {
     List<String> problems =
         ConfigChecks.problems(
             config(
@@ -216,7 +216,7 @@ class ConfigTest {
     "index-retention, 0s, 1",
     "index-retention, 99999d, 1"
   })
-  void kafkaIndexLimitOutOfRange_isRejected(String name, String value, int problems) {
+  void outOfRangeIndexingSettingOfKafkaSource_isRejected(String name, String value, int problems) {
     String key = "whence.kafka.prod." + name;
     assertThat(
             ConfigChecks.problems(
@@ -296,7 +296,7 @@ class ConfigTest {
   }
 
   @Test
-  void defaultPermitKeepAliveTime_isHalfOfGrpcClientMinimum() {
+  void defaultPermitKeepAliveTime_isHalfOfGrpcClientsMinimumPingInterval() {
     // gRPC clients ping at most every 10 s, and jitter must not get them disconnected.
     assertThat(config(Map.of()).grpc().permitKeepAliveTime()).isEqualTo(Duration.ofSeconds(5));
   }
@@ -384,7 +384,7 @@ class ConfigTest {
     "0.0.0.0, http.api=on http.allow-plaintext=true, NEEDS_TLS",
     "0.0.0.0, http.api=on grpc.allow-plaintext=true grpc.tls.certificate=a, TLS_PORT"
   })
-  void httpApiMode_selectsPortAccordingToGrpcTlsSettings(
+  void httpApi_isServedOnPlaintextPortOrTlsPortOrDisabledDependingOnSettings(
       String httpHost, String settings, HttpExposure expected) {
     WhenceConfig config =
         config(
@@ -413,7 +413,7 @@ class ConfigTest {
     "grpc.tls.client-ca=, '', grpc.tls.client-ca=a",
     "kafka.p.topics=${unset:}, '', kafka.p.topics=a"
   })
-  void ineffectiveSetting_warnsUnlessItsPrerequisiteIsSet(
+  void settingWithoutItsPrerequisite_logsWarningThatItHasNoEffect(
       String setting, String context, String remedy) {
     assertThat(unused(Map.of(), context)).isEmpty();
     assertThat(unused(Map.of(), context, setting))
@@ -424,7 +424,7 @@ class ConfigTest {
   }
 
   @Test
-  void cliOrKafkaEnvironmentVariable_warnsWithoutLoggingItsValue() {
+  void environmentVariableIgnoredByServer_logsWarningWithoutItsValue() {
     Map<String, String> variables =
         Map.of("WHENCE_TLS_CERT", "secret", "WHENCE_TOKEN", "secret", "KAFKA_OPTS", "-Dx=secret");
     assertThat(unused(variables)).hasSize(3).noneMatch(warning -> warning.contains("secret"));

@@ -53,7 +53,7 @@ class EventTimeSettingsTest {
           d.bootstrap=a:1 d.event-time=key:/t                | d
           f.bootstrap=a:1 f.event-time=key:/t f.commit-as=p  | p
           """)
-  void eventTimeSource_usesTransactionalIdsOfOtherSourceOnSameKafkaCluster(
+  void eventTimeAndRegularSourceOnSameKafkaCluster_shareTransactionalIds(
       String settings, String expected) {
     WhenceConfig config = config(EVENTS + settings);
     assertThat(ConfigChecks.problems(config)).isEmpty();
@@ -62,7 +62,7 @@ class EventTimeSettingsTest {
   }
 
   @Test
-  void perTopicEventTime_appliesToTopicNameWithDots() {
+  void perTopicEventTimeSetting_supportsTopicNamesContainingDots() {
     WhenceConfig config = config(EVENTS + "e.event-time-topics.db.Orders=header:at,unit=s");
     var setting = EventTimeSettings.of(config.kafka().get("e")).orElseThrow();
     assertThat(setting.of("db.Orders")).hasToString("header:at,unit=s");

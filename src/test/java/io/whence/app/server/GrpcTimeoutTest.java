@@ -26,7 +26,7 @@ class GrpcTimeoutTest {
   }
 
   @Test
-  void callEndingJustBeforeItsTimeout_countsAsExpired() {
+  void elapsedTimeWithinTenPercentOfTimeout_isTreatedAsExpired() {
     assertThat(GrpcTimeout.hasPassed("10S", TimeUnit.MILLISECONDS.toNanos(9_001))).isTrue();
     assertThat(GrpcTimeout.hasPassed("10S", TimeUnit.MILLISECONDS.toNanos(8_999))).isFalse();
     assertThat(GrpcTimeout.hasPassed("15m", 0)).isTrue();

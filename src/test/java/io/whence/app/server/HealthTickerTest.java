@@ -66,7 +66,7 @@ class HealthTickerTest {
   }
 
   @Test
-  void loadingSource_keepsGrpcHealthNotServingUntilReady() {
+  void sourceStillLoading_grpcHealthIsNotServingUntilSourceIsReady() {
     set("embedded", State.READY);
     set("prod", State.LOADING);
     ticker.start();
@@ -82,7 +82,7 @@ class HealthTickerTest {
   }
 
   @Test
-  void readySourceAtStart_setsGrpcHealthServingImmediately() {
+  void sourceReadyAtStartup_grpcHealthIsServingImmediately() {
     set("embedded", State.READY);
     ticker.start();
     assertThat(isServing()).isTrue();

@@ -35,7 +35,7 @@ class FairPoolTest {
   }
 
   @Test
-  void tasksFromSeveralOwners_runRoundRobinDespiteOneOwnersBacklog() throws InterruptedException {
+  void tasksFromSeveralClients_runRoundRobinEvenIfOneClientHasBacklog() throws InterruptedException {
     blockPool();
     for (int i = 0; i < 5; i++) {
       submit("greedy", "g" + i);
@@ -65,7 +65,7 @@ class FairPoolTest {
   }
 
   @Test
-  void estimatedQueueTime_growsWithNumberOfTasksQueuedBySameOwner() throws InterruptedException {
+  void estimatedQueueTime_growsWithNumberOfTasksQueuedBySameClient() throws InterruptedException {
     assertThat(pool.expectedWaitNanos("a")).isZero();
     CountDownLatch slow = new CountDownLatch(1);
     pool.execute("a", () -> spin(TimeUnit.MILLISECONDS.toNanos(20)));
@@ -85,7 +85,7 @@ class FairPoolTest {
   }
 
   @Test
-  void tasksBlockedOnKafka_releaseTheirSlotsToOtherTasks() throws InterruptedException {
+  void tasksBlockedOnKafka_doNotPreventOtherTasksFromRunning() throws InterruptedException {
     CountDownLatch waiting = new CountDownLatch(5);
     for (int i = 0; i < 5; i++) {
       pool.execute("greedy", () -> blockOnKafka(waiting));
@@ -110,7 +110,7 @@ class FairPoolTest {
   }
 
   @Test
-  void brokerWaitsBeyondTheLimit_areRejectedWithoutLeakingSlots() throws InterruptedException {
+  void tooManyTasksBlockedOnKafka_excessTasksAreRejectedAndPoolStaysUsable() throws InterruptedException {
     FairPool largePool = new FairPool("whence-test", 2, CALLS);
     AtomicInteger rejected = new AtomicInteger();
     for (int i = 0; i < CALLS; i++) {

@@ -19,7 +19,7 @@ class FatalErrorsTest {
     "periodic-exception, 0, periodic task failed: thread=loop-1",
     "call, 0, call-1",
   })
-  void uncaughtThrowable_haltsProcessOnlyForErrorOnBackgroundThread(
+  void uncaughtThrowable_haltsProcessOnlyIfItIsAnErrorOnABackgroundThread(
       String mode, int exitCode, String expectedLogText) throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(

@@ -102,7 +102,7 @@ class GrpcTlsConfigurationTest {
   }
 
   @Test
-  void chainWithDuplicateIssuer_failsEveryReloadAndKeepsOldCertificate() throws Exception {
+  void reloadOfChainWithDuplicateIssuer_failsAndKeepsOldCertificate() throws Exception {
     GrpcTlsConfiguration configuration = open();
     Certificate before = servedCertificate(configuration);
     installChainWithDuplicateIssuer();
@@ -133,7 +133,7 @@ class GrpcTlsConfigurationTest {
   }
 
   @Test
-  void issuerWithTheSameNameButAnotherKey_isRejected() throws Exception {
+  void chainWhoseIssuerHasMatchingNameButWrongKey_isRejected() throws Exception {
     Files.writeString(
         files.certificate(), validFor10Days.own() + Files.readString(sameNameAuthority.file()));
 
@@ -176,7 +176,7 @@ class GrpcTlsConfigurationTest {
   }
 
   @Test
-  void unchangedCertificatesExpire_noReloadFailureIsReported() throws Exception {
+  void reloadWithExpiredButUnchangedCertificateFiles_reportsNoFailure() throws Exception {
     useClientCas(validFor10Days);
     GrpcTlsConfiguration configuration = open();
     clock.advance(Duration.ofDays(11).toMillis());
@@ -191,7 +191,7 @@ class GrpcTlsConfigurationTest {
   }
 
   @Test
-  void clientCaValidity_usesLatestCaExpiryAndUpdatesOnReload() throws Exception {
+  void timeUntilClientCaExpiry_usesLastCaToExpireAndUpdatesOnReload() throws Exception {
     assertThat(open().timeUntilClientCaExpiry()).isEmpty();
     useClientCas(validFor10Days);
     GrpcTlsConfiguration configuration = open();

@@ -34,7 +34,7 @@ class ReportTest {
   }
 
   @Test
-  void combiningBenchmarkRuns_reportsMedianOfEachCellAndRangeOfRatios() {
+  void combiningBenchmarkRuns_reportsMedianValuesAndMinToMaxRange() {
     Report medians = Medians.of(List.of(run(3.0, 12.4), run(1.0, 9.0), run(2.0, 10.0)));
 
     assertThat(medians.sections().get(0).tables().get(0).rows())
@@ -55,7 +55,7 @@ class ReportTest {
   }
 
   @Test
-  void sectionAsMarkdown_containsTablesGoalsAndConditions() {
+  void markdownOutput_containsResultTablesPerformanceGoalsAndTestConditions() {
     assertThat(SPEED.lines())
         .contains(
             "| peer | n | ms |",
@@ -118,7 +118,7 @@ class ReportTest {
   }
 
   @Test
-  void whenceAndKafkaResults_giveSpeedupColumnsAndProportionalChartBars() {
+  void comparingWhenceWithKafka_computesSpeedupAndScalesChartBarsByLatency() {
     Table results =
         new Table(
             "Lookups",

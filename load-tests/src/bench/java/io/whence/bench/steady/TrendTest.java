@@ -22,13 +22,13 @@ class TrendTest {
   }
 
   @Test
-  void heapGrowingATenthPercentPerMinute_hasFlatTrend() {
+  void heapGrowthOfOneTenthPercentPerMinute_isClassifiedAsFlat() {
     assertThat(trend(LongStream.range(0, 10).map(i -> 10_000 + 10 * i).toArray()).isFlat())
         .isTrue();
   }
 
   @Test
-  void heapGrowingOnePercentPerMinute_hasGrowingTrend() {
+  void heapGrowthOfOnePercentPerMinute_isClassifiedAsGrowing() {
     Trend trend = trend(LongStream.range(0, 10).map(i -> 10_000 + 100 * i).toArray());
     assertThat(trend.isFlat()).isFalse();
     assertThat(trend.growth()).isCloseTo(900, within(1e-6));
@@ -41,7 +41,7 @@ class TrendTest {
   }
 
   @Test
-  void decreasingMetric_hasFlatTrend() {
+  void decreasingMetric_isNotClassifiedAsGrowing() {
     assertThat(trend(500, 400, 300, 200).isFlat()).isTrue();
   }
 
