@@ -1,12 +1,9 @@
 package io.whence.timeline;
 
 /**
- * Decodes one frame of {@link RecordFrames}, which starts at index {@code frameStart} of {@code
- * words}. A row is a run of records with consecutive offsets and one timestamp, usually a single
- * record. Each timestamp and offset is stored as its distance above a straight line fitted to its
- * column. The timestamps thus fall within a band, which extends from that line up to the largest
- * distance, and a search decodes only the rows where the band contains the requested time.
- * Stateless.
+ * Decodes one frame of {@link RecordFrames}. A <em>frame</em> is a bit-packed block of a few hundred rows that starts at index {@code frameStart} of the array {@code words}. A <em>row</em> is a run of records with consecutive offsets and one timestamp, usually a single record. Stateless.
+ *
+ * <p>A straight line is fitted to the timestamps, and another to the offsets. Each value is stored as its distance above its line. A row's <em>band</em> is the range of timestamps that the row could have: from the line's value at that row to that value plus the frame's largest distance. A search decodes only the rows whose band contains the requested time.
  *
  * <pre>
  * word 0  header fields, from the lowest bit:
@@ -34,8 +31,7 @@ final class Frame {
   static final int LENGTH = 2;
 
   /**
-   * An upper bound on how much a fitted line rises within one frame. Any smaller rise can be
-   * shifted into the fixed-point scale without overflow.
+   * An upper bound on how much the value of a fitted line increases within one frame. An increase up to this bound can be converted to the slope's fixed-point format without overflow.
    */
   private static final long MAX_RISE = 1L << 40;
 
@@ -149,8 +145,8 @@ final class Frame {
     if (band(words, frameStart) == NO_BAND || width == 0) {
       return firstIn(words, frameStart, fromRow, timestampMs, Long.MAX_VALUE);
     }
-    // Compare in the fixed-point scale of the slope, and load the packed distances 64 bits at a
-    // time.
+    // For speed, compare the values in the slope's fixed-point format, and load the packed
+    // distances 64 bits at a time.
     int slope = (int) words[frameStart + 1];
     long rise = Math.max(0, timestampMs - words[frameStart + 2]);
     long requiredDistance = (rise << Steps.SLOPE_BITS) - (long) slope * fromRow;
@@ -171,7 +167,7 @@ final class Frame {
     }
   }
 
-  /** Returns the first row from {@code fromRow} in a non-negative, inclusive time range, or -1. */
+  /** Returns the first row, starting at {@code fromRow}, whose timestamp is in {@code [fromMs, lastMs]}, or -1 if there is none. The time bounds must not be negative. */
   static int firstIn(long[] words, int frameStart, int fromRow, long fromMs, long lastMs) {
     int rows = rows(words, frameStart);
     for (int row = Math.max(fromRow, rowsBefore(words, frameStart, fromMs)); row < rows; row++) {
@@ -183,7 +179,7 @@ final class Frame {
     return -1;
   }
 
-  /** Returns the last row below {@code end} in a non-negative, inclusive time range, or -1. */
+  /** Returns the last row before row {@code end} whose timestamp is in {@code [fromMs, lastMs]}, or -1 if there is none. The time bounds must not be negative. */
   static int lastIn(long[] words, int frameStart, int end, long fromMs, long lastMs) {
     for (int row = end - 1; row >= 0; row--) {
       long ms = timestampMs(words, frameStart, row);
@@ -199,8 +195,7 @@ final class Frame {
   }
 
   /**
-   * Counts the leading rows that must be earlier than a non-negative time, because the top of the
-   * band at those rows is below that time.
+   * Returns the number of leading rows whose band lies entirely below {@code timestampMs}. A search can skip these rows without decoding them. The timestamp must not be negative.
    */
   static int rowsBefore(long[] words, int frameStart, long timestampMs) {
     int band = band(words, frameStart);
@@ -208,8 +203,7 @@ final class Frame {
   }
 
   /**
-   * Returns the first row from which all rows must be later than a non-negative time, because the
-   * bottom of the band at those rows is above that time.
+   * Returns the first row whose band lies entirely above {@code lastMs}, or the row count if there is none. A search can skip that row and all later rows. The timestamp must not be negative.
    */
   static int rowsUpTo(long[] words, int frameStart, long lastMs) {
     return (lastMs == Long.MAX_VALUE || band(words, frameStart) == NO_BAND)
@@ -232,7 +226,7 @@ final class Frame {
         : (int) Math.min(rows(words, frameStart), ((rise << Steps.SLOPE_BITS) + slope - 1) / slope);
   }
 
-  /** Adds the records in {@code [startOffset, endOffset)} to a tally. */
+  /** Counts the records in {@code [startOffset, endOffset)} in a {@link RecordTally}, which may be a histogram with time buckets. */
   static void tally(
       long[] words, int frameStart, long startOffset, long endOffset, RecordTally tally) {
     int from = rowFrom(words, frameStart, startOffset);
@@ -255,7 +249,7 @@ final class Frame {
     }
   }
 
-  /** Tallies a range of rows, and decodes only those rows whose band contains a bucket boundary. */
+  /** Counts a range of rows into the histogram's buckets. A row is decoded only if its band contains a bucket boundary. */
   private static void tallyAlongBand(
       long[] words, int frameStart, int from, int to, RecordTally tally) {
     int row = from;

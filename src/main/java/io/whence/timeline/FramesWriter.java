@@ -7,18 +7,17 @@ import java.util.Arrays;
 /**
  * Packs records, in offset order, into {@link RecordFrames}. Not thread-safe.
  *
- * <p>A run is a sequence of records with consecutive offsets and one timestamp. See {@link Frame}
- * for the encoding.
+ * <p>A run is a sequence of records with consecutive offsets and one timestamp. A frame is a bit-packed block of a few hundred rows, each of which stores one run. See {@link Frame} for the encoding.
  */
 final class FramesWriter {
   /**
-   * The maximum number of runs per frame. It is half of the row limit, because {@link #expandRuns}
-   * can almost double the number of rows.
+   * The maximum number of runs per frame. It is half of the row limit, because {@link #expandRuns} may replace the runs with one row per record, which can almost double the number of rows.
    */
   private static final int FRAME_RUNS = (Frame.MAX_ROWS + 1) / 2;
 
   private static final int COLUMNS = 3;
   private static final int INITIAL_WORDS = 64;
+  /** The largest start value of a fitted timestamp line for which {@link #band} is safe from overflow. */
   private static final long MAX_BANDED_MS = 1L << 62;
 
   private final long[] timestampMs;
@@ -59,9 +58,9 @@ final class FramesWriter {
   /** Returns the packed frames. At least one record must have been added. */
   RecordFrames toFrames(PartSummary summary, RecordAttributes attributes) {
     writeFrame();
-    PartSummary disorderedSummary =
+    PartSummary unorderedSummary =
         new PartSummary(summary.firstOffset(), summary.firstMs(), summary.lastOffset(), false);
-    return new RecordFrames(disorderedSummary, attributes, LongBuffer.wrap(words, 0, wordCount))
+    return new RecordFrames(unorderedSummary, attributes, LongBuffer.wrap(words, 0, wordCount))
         .withSparseStaircases();
   }
 

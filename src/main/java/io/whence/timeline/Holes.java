@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The ranges of unused offsets (holes) inside runs of records with equal timestamps. The time index
  * of a log with ordered timestamps stores only the first and last offset of each run, so it needs
  * this list to count records exactly. Holes result from compaction, transaction markers and aborted
- * records. Each row stores the exclusive end of a hole and the total size of all holes up to that
- * end. Immutable.
+ * records. The holes are stored in a packed table ({@link Steps}) with one row per hole. Each row holds the hole's exclusive end offset and the cumulative size of all holes up to that offset. Immutable.
  */
 final class Holes {
   private static final int END = 0;
@@ -26,8 +25,8 @@ final class Holes {
   /** Counts the unused offsets below an offset. */
   long countBelow(long offset) {
     int row = rows.firstAtOrAfter(offset);
-    long before = totalBefore(row);
-    return row == rows.rowCount() ? before : before + Math.max(0, offset - start(row));
+    long earlierHolesSize = totalBefore(row);
+    return row == rows.rowCount() ? earlierHolesSize : earlierHolesSize + Math.max(0, offset - start(row));
   }
 
   /** Returns the end of the hole that contains an offset, or else the offset itself. */
@@ -57,7 +56,7 @@ final class Holes {
     return row == 0 ? 0 : rows.value(row - 1, TOTAL);
   }
 
-  /** Returns the holes that follow the record at an offset. */
+  /** Returns only the holes that come after the record at the given offset. */
   Holes after(long offset) {
     Writer remainingHoles = new Writer();
     remainingHoles.addFrom(this, rows.firstAtOrAfter(offset + 1));

@@ -5,12 +5,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The packed index of a range of consecutive data records in a segment. Every part can serve
- * timestamp lookups. A <em>complete</em> part describes each record, so it can also serve counts,
- * time windows and offset lookups.
+ * One part of a log segment's time index. It covers a range of consecutive data records, in bit-packed form. Every part can serve timestamp lookups. A <em>complete</em> part stores the offset and timestamp of every record, so it can also count records, search time ranges and look up offsets.
  *
- * <p>A part's <em>staircases</em> are the running maxima and minima of its timestamps, as described
- * in {@link Timeline}. Implementations are immutable.
+ * <p>A part's <em>staircases</em> are two sorted lists of records: those whose timestamp is larger than all earlier ones, and those whose timestamp is smaller than all later ones. A timestamp lookup can only return one of these records; see {@link Timeline}. Implementations are immutable.
  */
 sealed interface Part permits Timeline, RecordFrames {
   PartSummary summary();
@@ -35,17 +32,16 @@ sealed interface Part permits Timeline, RecordFrames {
   /** Returns the staircases, and computes them if necessary. */
   Timeline toStaircases();
 
-  /** Returns the number of packed rows, which is proportional to the cost of a merge. */
+  /** Returns the number of stored rows. The cost of merging this part with another is proportional to that number. */
   int rowCount();
 
   /**
-   * Returns the lowest offset from which this part remains exact if the log start moves to {@code
-   * startOffset}, which must fall within this part. See {@link SegmentTimeline#firstExactOffset}.
+   * Returns the lowest offset from which this part still gives correct lookup results after the records below {@code startOffset} are deleted. {@code startOffset} must fall within this part. See {@link SegmentTimeline#firstExactOffset}.
    */
   long firstExactOffset(long startOffset);
 
   /**
-   * Returns a part without the records below an offset, which must be a result of {@link
+   * Returns a copy of this part without the records below an offset. The offset must be a result of {@link
    * #firstExactOffset}.
    */
   Part from(long offset);
@@ -59,7 +55,8 @@ sealed interface Part permits Timeline, RecordFrames {
 
   void writeTo(ByteBuffer out);
 
-  // The remaining methods require a complete part. Time ranges are inclusive and not negative.
+  // The remaining methods require a complete part. The bounds of a time range are inclusive, and
+  // must not be negative. A search stores its result in "hit" and returns whether it found a record.
 
   long recordCount();
 
@@ -80,7 +77,7 @@ sealed interface Part permits Timeline, RecordFrames {
 
   boolean lastIn(long fromMs, long lastMs, TimelineHit hit);
 
-  /** Adds the records in an offset range to a tally. The range must overlap this part. */
+  /** Counts the records of an offset range in {@code tally}. The range must overlap this part. */
   void tally(long startOffset, long endOffset, RecordTally tally);
 
   /** Passes all records to a writer. */

@@ -21,7 +21,7 @@ final class RecordAttributes {
   private final int runCount;
 
   /**
-   * The values of the only run, if there is just one. Caching them here avoids reading the arrays.
+   * If there is exactly one run, this field and {@link #onlyType} cache its values, so that lookups need not read the arrays.
    */
   private final int onlyLeaderEpoch;
 
@@ -40,7 +40,7 @@ final class RecordAttributes {
     return logAppendTime[run] ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME;
   }
 
-  /** Appends a run that starts at an offset. */
+  /** Returns these attributes with an additional run that starts at the given offset. */
   RecordAttributes plus(long offset, TimestampType type, int leaderEpoch) {
     boolean appendTime = type == TimestampType.LOG_APPEND_TIME;
     int count = offsets.length;
@@ -58,7 +58,7 @@ final class RecordAttributes {
     return new RecordAttributes(allOffsets, allEpochs, allTypes);
   }
 
-  /** Appends the attributes of later records. */
+  /** Returns these attributes followed by {@code next}, which describes later records. */
   RecordAttributes plus(RecordAttributes next) {
     int count = offsets.length;
     int skipped =
@@ -99,7 +99,7 @@ final class RecordAttributes {
   }
 
   /**
-   * Returns whether all records here and in {@code other} have the same timestamp type and leader
+   * Returns whether all records in this instance and in {@code other} have the same timestamp type and leader
    * epoch.
    */
   boolean isUniformWith(RecordAttributes other) {
@@ -141,7 +141,7 @@ final class RecordAttributes {
   static RecordAttributes readFrom(ByteBuffer in) {
     int count = in.getInt();
     if (count < 0 || (long) count * RUN_BYTES > in.remaining()) {
-      throw new IllegalArgumentException("run count " + count);
+      throw new IllegalArgumentException("invalid run count " + count);
     }
     long[] offsets = new long[count];
     int[] leaderEpochs = new int[count];

@@ -8,17 +8,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores the offset and timestamp of every record in a {@link Part} (a range of a segment's
  * records) whose timestamps are out of order. The records are packed in {@link Frame frames}, which
- * are bit-packed blocks of a few hundred rows. A tree summarizes the frames, with 16 children per
- * node. A query decodes only the frames that contain the start or end of the queried range, and an
+ * are bit-packed blocks of a few hundred rows. A row is a run of records with consecutive offsets and one timestamp. The frames are the leaves of a tree with 16 children per node, and each node has a summary of the timestamps and record counts below it. A query decodes only the frames that contain the start or end of the queried range, and an
  * outlier timestamp affects only its own frame. Immutable.
  *
- * <p>If the timestamps are widely shuffled, the scan within a frame is slow, but there are few
- * running maxima and minima (the staircases of {@link Timeline}). In that case the staircases are
- * stored as well and serve timestamp lookups.
+ * <p>The <em>staircases</em> are the running maxima and minima of the timestamps; see {@link Timeline}. If the timestamps are far out of order, scanning a frame is slow, but the staircases are small. In that case the staircases are stored as well, and timestamp lookups use them instead of the frames.
  *
  * <pre>
  * File layout:
- *   {@link Timeline.PartSummary} with kind 2, then {@link RecordAttributes}
+ *   {@link Timeline.PartSummary} with type tag 2, then {@link RecordAttributes}
  *   int32  memory size of the staircases
  *   int32  word count, then for each frame its summary and its words
  *   int8   1 if the staircases follow
@@ -51,8 +48,7 @@ final class RecordFrames implements Part {
   private final @Nullable Timeline staircases;
 
   /**
-   * Holds three sections: the summaries of all tree nodes (grouped by field, top level first), the
-   * position of each frame, and the frames. Using a single array avoids several cache misses per
+   * Holds three sections: the summaries of all tree nodes, the start index of each frame, and the frames. The summaries are stored as one column per summary field, and each column lists the tree's levels from the top down. Using a single array avoids several cache misses per
    * search.
    */
   private final long[] words;
@@ -114,7 +110,7 @@ final class RecordFrames implements Part {
       count++;
     }
     if (count == 0 || frameStart != packed.limit()) {
-      throw new IllegalArgumentException(count + " frames in " + packed.limit() + " words");
+      throw new IllegalArgumentException("the sizes of the " + count + " frames do not match the buffer size of " + packed.limit() + " words");
     }
     return count;
   }
@@ -189,7 +185,7 @@ final class RecordFrames implements Part {
   }
 
   /**
-   * Loads the top of the tree and the first frame positions into the CPU cache. The return value
+   * Loads the top of the tree and the start indexes of the first frames into the CPU cache. The return value
    * only keeps the JIT compiler from removing the reads.
    */
   long prefetchSummaries() {
@@ -202,35 +198,35 @@ final class RecordFrames implements Part {
   }
 
   /**
-   * Returns the position of the first frame with a record at or after a time. Such a frame must
+   * Returns the start index in {@link #words} of the first frame with a record at or after a time. Such a frame must
    * exist.
    */
   int firstPositionReaching(long timestampMs) {
     int node = 0;
-    int start = 0;
+    int levelStart = 0;
     for (int level = topLevel; level >= 0; level--) {
       node <<= FAN_OUT_LOG2;
-      while (words[start + node] < timestampMs) {
+      while (words[levelStart + node] < timestampMs) {
         node++;
       }
-      start += nodesOnLevel(level);
+      levelStart += nodesOnLevel(level);
     }
     return position(node);
   }
 
-  /** Returns the first frame from {@code fromFrame} that overlaps a time range, or -1. */
+  /** Returns the first frame at or after {@code fromFrame} that overlaps a time range, or -1 if there is none. */
   private int firstFrame(int fromFrame, long fromMs, long lastMs) {
     return firstFrame(topLevel, 0, 0, fromFrame, fromMs, lastMs);
   }
 
-  private int firstFrame(int level, int start, int parent, int from, long fromMs, long lastMs) {
+  private int firstFrame(int level, int levelStart, int parent, int from, long fromMs, long lastMs) {
     int end = childrenEnd(level, parent);
     for (int i = Math.max(parent << FAN_OUT_LOG2, from >>> (level * FAN_OUT_LOG2)); i < end; i++) {
-      if (overlaps(start + i, fromMs, lastMs)) {
+      if (overlaps(levelStart + i, fromMs, lastMs)) {
         int frame =
             level == 0
                 ? i
-                : firstFrame(level - 1, start + nodesOnLevel(level), i, from, fromMs, lastMs);
+                : firstFrame(level - 1, levelStart + nodesOnLevel(level), i, from, fromMs, lastMs);
         if (frame >= 0) {
           return frame;
         }
@@ -239,19 +235,19 @@ final class RecordFrames implements Part {
     return -1;
   }
 
-  /** Returns the last frame up to {@code lastFrame} that overlaps a time range, or -1. */
+  /** Returns the last frame at or before {@code lastFrame} that overlaps a time range, or -1 if there is none. */
   int lastFrame(int lastFrame, long fromMs, long lastMs) {
     return lastFrame(topLevel, 0, 0, lastFrame, fromMs, lastMs);
   }
 
-  private int lastFrame(int level, int start, int parent, int last, long fromMs, long lastMs) {
+  private int lastFrame(int level, int levelStart, int parent, int last, long fromMs, long lastMs) {
     int i = Math.min(childrenEnd(level, parent) - 1, last >> (level * FAN_OUT_LOG2));
     for (; i >= parent << FAN_OUT_LOG2; i--) {
-      if (words[nodeCount + start + i] <= lastMs && words[start + i] >= fromMs) {
+      if (words[nodeCount + levelStart + i] <= lastMs && words[levelStart + i] >= fromMs) {
         int frame =
             level == 0
                 ? i
-                : lastFrame(level - 1, start + nodesOnLevel(level), i, last, fromMs, lastMs);
+                : lastFrame(level - 1, levelStart + nodesOnLevel(level), i, last, fromMs, lastMs);
         if (frame >= 0) {
           return frame;
         }
@@ -378,23 +374,23 @@ final class RecordFrames implements Part {
     }
   }
 
-  /** Tallies the frames in {@code [from, to)} that are descendants of a parent node. */
-  private void tallyFrames(int level, int start, int parent, int from, int to, RecordTally tally) {
+  /** Counts the records of the frames in {@code [from, to)} that are descendants of a parent node. */
+  private void tallyFrames(int level, int levelStart, int parent, int from, int to, RecordTally tally) {
     int shift = level * FAN_OUT_LOG2;
     int end = Math.min(childrenEnd(level, parent), ((to - 1) >>> shift) + 1);
     for (int i = Math.max(parent << FAN_OUT_LOG2, from >>> shift); i < end; i++) {
       boolean covered = i << shift >= from && Math.min((i + 1) << shift, frameCount) <= to;
-      long counts = words[COUNTS * nodeCount + start + i];
-      long minMs = words[nodeCount + start + i];
+      long counts = words[COUNTS * nodeCount + levelStart + i];
+      long minMs = words[nodeCount + levelStart + i];
       if (covered
           && tally.addSummary(
-              counts >>> Integer.SIZE, timestampedCountOf(counts), minMs, words[start + i])) {
+              counts >>> Integer.SIZE, timestampedCountOf(counts), minMs, words[levelStart + i])) {
         continue;
       }
       if (level == 0) {
         Frame.tally(words, position(i), 0, Long.MAX_VALUE, tally);
       } else {
-        tallyFrames(level - 1, start + nodesOnLevel(level), i, from, to, tally);
+        tallyFrames(level - 1, levelStart + nodesOnLevel(level), i, from, to, tally);
       }
     }
   }
@@ -443,6 +439,7 @@ final class RecordFrames implements Part {
     return rowCount;
   }
 
+  /** Returns a copy that also stores the staircases if they are small enough (see {@link #SPARSE_RATIO}), or else this instance. */
   RecordFrames withSparseStaircases() {
     Timeline sparse = StaircaseExtractor.extract(this, rowCount / SPARSE_RATIO);
     return sparse == null ? this : new RecordFrames(this, sparse);

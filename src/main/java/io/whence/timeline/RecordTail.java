@@ -4,11 +4,10 @@ import io.whence.timeline.Timeline.PartSummary;
 import java.util.Arrays;
 
 /**
- * The newest records of an active segment, kept in plain arrays until there are enough to pack. The
- * arrays may be shared with a newer instance, which also uses the elements beyond {@code count}.
+ * The offsets and timestamps of the newest records in an active segment. They are kept in plain arrays until there are enough records to compress into a {@link Part} of the segment's time index. Only the first {@code count} elements belong to this instance; a newer instance may share the arrays and use more elements.
  * Searches return an index into the arrays. Immutable.
  *
- * @param timestampMs negative for a record without a timestamp
+ * @param timestampMs the timestamp of each record; negative for a record without a timestamp
  * @param attributes the timestamp types and leader epochs, which may also cover earlier records
  * @param ordered whether all records have timestamps and the timestamps never decrease
  * @param minMs a lower bound of the timestamps
@@ -135,7 +134,7 @@ record RecordTail(
     return timestampMs[count - 1];
   }
 
-  /** Counts the elements below a value. */
+  /** Returns how many of the first {@code count} elements are less than a value. */
   private int rank(long[] sorted, long value) {
     if (count == 0 || sorted[0] >= value) {
       return 0;
@@ -154,15 +153,15 @@ record RecordTail(
   }
 
   RecordTail startingAt(long offset) {
-    int deleted = firstFrom(offset);
-    return deleted == 0
+    int firstRetained = firstFrom(offset);
+    return firstRetained == 0
         ? this
         : new RecordTail(
-            Arrays.copyOfRange(offsets, deleted, count),
-            Arrays.copyOfRange(timestampMs, deleted, count),
-            count - deleted,
+            Arrays.copyOfRange(offsets, firstRetained, count),
+            Arrays.copyOfRange(timestampMs, firstRetained, count),
+            count - firstRetained,
             attributes,
-            isOrderedFrom(deleted),
+            isOrderedFrom(firstRetained),
             minMs);
   }
 

@@ -1,7 +1,7 @@
 package io.whence.timeline;
 
 /**
- * Counts records, and either distributes them over time buckets or tracks their timestamp range.
+ * Counts records, and either builds a histogram of their timestamps in fixed-width buckets or tracks their smallest and largest timestamp.
  * Not thread-safe.
  */
 public final class RecordTally {
@@ -54,37 +54,36 @@ public final class RecordTally {
 
   /**
    * Returns the largest timestamp, or -1 if there is none. The result is undefined for a tally with
-   * buckets. It is only an upper bound if a tallied offset range ended before the last record of
-   * the time index that it was counted from.
+   * buckets. The result can be too high when only part of a time index was bucketStartIndex, because the index's largest timestamp may belong to a record after the counted offset range.
    */
   public long maxMs() {
     return maxMs;
   }
 
   /**
-   * Adds a group of records from its summary, unless the group spans a bucket boundary.
+   * Adds a group of records, given only their counts and timestamp range. Adds nothing if that range spans a bucket boundary; the caller must then add the records in smaller groups.
    *
-   * @param timestampedCount the number of records with a timestamp; if it is 0, both time bounds
+   * @param groupTimestampedCount the number of records with a timestamp; if it is 0, both time bounds
    *     are ignored
    * @return whether the group was added
    */
-  public boolean addSummary(long records, long timestampedCount, long groupMinMs, long groupMaxMs) {
-    if (timestampedCount > 0 && groupMaxMs >= fromMs && groupMinMs < toMs) {
+  public boolean addSummary(long records, long groupTimestampedCount, long groupMinMs, long groupMaxMs) {
+    if (groupTimestampedCount > 0 && groupMaxMs >= fromMs && groupMinMs < toMs) {
       if (groupMaxMs >= boundaryAfter(groupMinMs)) {
         return false;
       }
-      counts[bucketOf(groupMinMs)] += timestampedCount;
+      counts[bucketOf(groupMinMs)] += groupTimestampedCount;
     }
     recordCount += records;
-    if (timestampedCount > 0) {
-      timedCount += timestampedCount;
+    if (groupTimestampedCount > 0) {
+      timedCount += groupTimestampedCount;
       minMs = Math.min(minMs, groupMinMs);
       maxMs = Math.max(maxMs, groupMaxMs);
     }
     return true;
   }
 
-  /** Adds records that share a timestamp, which is negative if they have none. */
+  /** Adds a number of records that have the same timestamp. A negative value means that the records have no timestamp. */
   public void add(long timestampMs, long records) {
     recordCount += records;
     if (timestampMs < 0) {
@@ -113,13 +112,13 @@ public final class RecordTally {
       return;
     }
     long ms = Math.max(fromMs, records.minMs());
-    long counted = Math.max(start, records.countBefore(ms));
-    while (ms < toMs && counted < end) {
+    long bucketStartIndex = Math.max(start, records.countBefore(ms));
+    while (ms < toMs && bucketStartIndex < end) {
       int bucket = bucketOf(ms);
       ms = endOf(bucket);
-      long upTo = Math.max(counted, Math.min(end, records.countBefore(ms)));
-      counts[bucket] += upTo - counted;
-      counted = upTo;
+      long bucketEndIndex = Math.max(bucketStartIndex, Math.min(end, records.countBefore(ms)));
+      counts[bucket] += bucketEndIndex - bucketStartIndex;
+      bucketStartIndex = bucketEndIndex;
     }
   }
 
@@ -141,8 +140,7 @@ public final class RecordTally {
   }
 
   /**
-   * Returns the bucket of a timestamp. It multiplies to avoid a division per record, and then
-   * corrects the result, because rounding can put it off by one.
+   * Returns the bucket of a timestamp. To avoid a division per record, this method multiplies by the reciprocal of the bucket width. It then corrects any off-by-one error caused by rounding.
    */
   private int bucketOf(long timestampMs) {
     long elapsedMs = timestampMs - fromMs;

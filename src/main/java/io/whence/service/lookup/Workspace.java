@@ -17,7 +17,7 @@ public final class Workspace {
   private final SearchBatch batch = new SearchBatch();
   private boolean batchUsed;
 
-  /** Returns how many results fit without allocating. */
+  /** Returns the number of results that the buffers can hold without growing. */
   public int capacity() {
     return results.capacity();
   }

@@ -8,7 +8,7 @@ public final class Workspaces {
 
   private final AtomicReferenceArray<Workspace> pool = new AtomicReferenceArray<>(POOL_SIZE);
 
-  /** Returns a workspace for exclusive use. */
+  /** Removes a workspace from the pool, or creates one if the pool is empty. The caller has exclusive use of it. */
   public Workspace take() {
     int first = firstSlot();
     for (int i = 0; i < POOL_SIZE; i++) {
@@ -23,7 +23,7 @@ public final class Workspaces {
     return new Workspace();
   }
 
-  /** Returns a workspace to the pool. */
+  /** Puts a workspace back into the pool, unless the workspace is too large or the pool is full. */
   public void release(Workspace workspace) {
     if (workspace.clear()) {
       int first = firstSlot();

@@ -73,7 +73,7 @@ class KafkaGroupOutageIT {
    * The guard check reads the clock just before the write, so the test's clock pauses the broker.
    */
   @Test
-  void brokerHangsAfterPreconditionCheck_outcomeIsUnknownOnlyIfCommitWasSent() {
+  void brokerHangsDuringCommit_outcomeIsUnknownOnlyIfCommitRequestWasSent() {
     try (GroupBroker cluster = GroupBroker.start(Map.of())) {
       AtomicBoolean hangs = new AtomicBoolean();
       InstantSource clock =
@@ -143,7 +143,7 @@ class KafkaGroupOutageIT {
   }
 
   @Test
-  void workCancelledWhileQueued_neverStarts() {
+  void commitOrDeleteCancelledWhileQueued_leavesOffsetsUnchanged() {
     try (GroupBroker cluster = GroupBroker.start(Map.of())) {
       KafkaGroupOffsets offsets = cluster.open();
       Cancellation cancelled =

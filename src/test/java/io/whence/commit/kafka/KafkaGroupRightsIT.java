@@ -85,7 +85,7 @@ class KafkaGroupRightsIT {
   }
 
   @Test
-  void deniedTransactions_fallBackToPlainCommitsWithAWarning() {
+  void transactionalIdUnauthorized_commitsWithoutTransactionAndWarns() {
     KafkaGroupOffsets offsets = cluster.open(GroupBroker.TIMEOUT, DENIED_PREFIX);
     assertThat(offsets.warnings()).isEmpty();
 
@@ -103,7 +103,7 @@ class KafkaGroupRightsIT {
   }
 
   @Test
-  void transactionsDisabled_checksCommitPreconditionsAndWarnsOnlyInCommitResponses() {
+  void transactionsDisabled_stillRejectsOffsetRewindAndWarnsOnlyInCommitResponses() {
     KafkaGroupOffsets offsets = cluster.open(GroupBroker.TIMEOUT, "");
     commit(offsets, request("unwanted", write(0, 5)));
     CommitResult rejected = commit(offsets, request("unwanted", write(0, 4))).get(0);
@@ -113,7 +113,7 @@ class KafkaGroupRightsIT {
   }
 
   @Test
-  void commitToUnauthorizedTopic_failsOnlyThatEntry() {
+  void commitIncludingUnauthorizedTopic_failsOnlyForThatTopic() {
     KafkaGroupOffsets offsets = cluster.open();
     for (boolean guarded : List.of(true, false)) {
       var permitted = guarded ? write(0, 5) : anywhere(0, 5);

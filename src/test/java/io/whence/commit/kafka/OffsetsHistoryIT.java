@@ -74,7 +74,7 @@ class OffsetsHistoryIT {
   }
 
   @Test
-  void groupsInDifferentOffsetsPartitions_historyIsFound() {
+  void groupsInDifferentConsumerOffsetsPartitions_historyReturnsEachGroupsCommit() {
     // The last name hashes to Integer.MIN_VALUE.
     for (String group : List.of("a", "orders-billing", "polygenelubricants")) {
       commit(offsets, request(group, write(0, 4)));

@@ -110,7 +110,7 @@ class RequestIdCacheTest {
   }
 
   @Test
-  void retryOfPartlyAppliedRequest_runsOnlyRetriableEntries() {
+  void retryOfPartlyAppliedCommit_resubmitsOnlyPartitionsWithRetriableErrors() {
     CommitRequest three = named(request("g", write(0, 5), write(1, 6), write(2, 7)), "r");
     CommitResult committed = RESULTS.get(0);
     CommitResult rejected = failed(ErrorReason.CONFLICT);
@@ -194,7 +194,7 @@ class RequestIdCacheTest {
   }
 
   @Test
-  void requestWindowElapses_cachedResultExpires() {
+  void deduplicationWindowElapses_cachedResultExpires() {
     submit(REQUEST);
     work.get(0).complete(RESULTS);
     clock.advance(9_999);

@@ -130,7 +130,7 @@ class LagForecasterTest {
   }
 
   @Test
-  void consumerSlowsDown_trendIsFallingBehindWithinSixMinutes() {
+  void consumerSlowsDown_isReportedAsFallingBehindWithinSixMinutes() {
     script(1_000_000, 100, 200);
     assertThat(poll(40, 30_000).trend()).isEqualTo(LagTrend.CATCHING_UP);
     consumedPerSecond = 50;
@@ -142,7 +142,7 @@ class LagForecasterTest {
   }
 
   @Test
-  void constantBacklog_trendIsSteadyWithoutCatchUpTime() {
+  void constantBacklog_reportsSteadyTrendAndNoCatchUpEstimate() {
     script(50_000, 100, 100);
 
     LagForecast forecast = poll(20, 31_000);
@@ -152,7 +152,7 @@ class LagForecasterTest {
   }
 
   @Test
-  void healthyConsumer_staysSteadyBetweenItsCommits() {
+  void consumerKeepingUp_lagTrendStaysSteadyBetweenCommits() {
     script(0, 1_000, 10_000);
     advance(1_300);
     var unused = poll(10, 1_100);
@@ -178,7 +178,7 @@ class LagForecasterTest {
   }
 
   @Test
-  void onlyUnreadOffsetMayBeTransactionMarker_groupIsNotReportedAsStalled() {
+  void lagOfOneThatCouldBeATransactionMarker_groupIsNotReportedAsStalled() {
     assertThat(trendWithoutReadAcl("marker", 1)).isEqualTo(LagTrend.UNKNOWN);
     assertThat(trendWithoutReadAcl("records", 2)).isEqualTo(LagTrend.STALLED);
   }
@@ -272,7 +272,7 @@ class LagForecasterTest {
   }
 
   @Test
-  void severalPartitions_combinedForecastIsTheWorst() {
+  void combiningPartitionForecasts_returnsTheWorstForecast() {
     LagForecast slow = forecast(LagTrend.CATCHING_UP, 900);
     LagForecast stalled = forecast(LagTrend.STALLED, -1);
 

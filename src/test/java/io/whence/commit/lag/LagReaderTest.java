@@ -45,7 +45,7 @@ class LagReaderTest {
   }
 
   @Test
-  void committedOffsetInAGap_timeLagUsesTimestampOfNextRecord() {
+  void noRecordAtCommittedOffset_timeLagUsesTimestampOfNextRecord() {
     load(written().write("0:10 1:20 | 7:50 8:90"));
 
     PartitionLag lag = lag(5, 1_000);
@@ -59,7 +59,7 @@ class LagReaderTest {
   }
 
   @Test
-  void offsetBeyondLogEnd_reportsZeroLagAndTheDistance() {
+  void committedOffsetBeyondLogEnd_reportsZeroLagAndHowFarAheadItIs() {
     load(written().write(""));
 
     PartitionLag lag = lag(100, NOW_MS);
@@ -87,7 +87,7 @@ class LagReaderTest {
   }
 
   @Test
-  void topicIdMissingFromCommitOrLog_lagIsKnown() {
+  void topicIdMissingFromCommitOrLog_lagIsStillComputed() {
     load(written().segment(0, batch(0, 10, i -> i)));
 
     assertThat(lag(Commits.offset(4, OLD), Optional.empty(), READ_UNCOMMITTED).recordLag())
@@ -114,7 +114,7 @@ class LagReaderTest {
   }
 
   @Test
-  void futureTimestamp_isFlaggedWithZeroTimeLag() {
+  void nextRecordHasFutureTimestamp_reportsZeroTimeLagAndSetsFutureTimestampFlag() {
     long future = NOW_MS + 600_000;
     load(written().write("0:10 1:" + future + " 2:20"));
 
@@ -143,7 +143,7 @@ class LagReaderTest {
 
   @ParameterizedTest
   @CsvSource({"READ_COMMITTED", "READ_UNCOMMITTED"})
-  void onlyTransactionMarkerUnread_isCaughtUp(IsolationLevel isolation) {
+  void onlyTransactionMarkerRemainsUnread_groupIsCaughtUp(IsolationLevel isolation) {
     byte[] data = transactional(0, 10, 7);
     load(written().segment(0, data, BatchBuilder.commit(10, 7, 0, 10)));
 

@@ -118,7 +118,7 @@ class LagSurveyTest {
   }
 
   @Test
-  void somePartitionsFail_pollCountsThemAndReportsTheRest() {
+  void somePartitionsFail_pollCountsFailuresAndReportsLagOfOtherPartitions() {
     logs.fail(new TopicPartition("orders", 0), new IllegalStateException("a fault"));
     logs.behind(
         new TopicPartition("events", 0),
@@ -143,7 +143,7 @@ class LagSurveyTest {
   }
 
   @Test
-  void oneGroupFails_pollCountsItAndReportsTheRest() {
+  void oneGroupFails_pollCountsFailureAndReportsLagOfOtherGroups() {
     LagPollResult found =
         poll(
             List.of(WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "group 'c': unreachable")),

@@ -66,7 +66,7 @@ class ArchivedGroupEdgeCasesTest {
   }
 
   @Test
-  void completeArchive_unknownGroupIsAbsentWithoutWarning() {
+  void unknownGroupInCompleteArchive_lookupReturnsEmptyWithoutWarning() {
     ArchivedGroupOffsets offsets = open();
 
     assertThat(offsets.warnings()).isEmpty();
@@ -84,7 +84,7 @@ class ArchivedGroupEdgeCasesTest {
   }
 
   @Test
-  void missingOffsetsPartition_failsOnlyGroupsStoredInIt() {
+  void missingConsumerOffsetsPartition_lookupFailsOnlyForGroupsStoredThere() {
     Directories.delete(archive.resolve("__consumer_offsets-1"));
     ArchivedGroupOffsets offsets = open();
 
@@ -95,7 +95,7 @@ class ArchivedGroupEdgeCasesTest {
   }
 
   @Test
-  void highestOffsetsPartitionOnAnotherBroker_isDetectedAsMissingFromGroupHashes()
+  void lastConsumerOffsetsPartitionNotArchived_lookupOfGroupStoredThereFails()
       throws IOException {
     Directories.delete(archive.resolve("__consumer_offsets-3"));
     Files.delete(archive.resolve(OffsetCheckpoint.RECOVERY_POINT));
@@ -107,7 +107,7 @@ class ArchivedGroupEdgeCasesTest {
   }
 
   @Test
-  void offsetsTopicExcludedOrNotCopied_groupLookupFailsWithUnknownPartition() {
+  void offsetsTopicExcludedOrMissingFromArchive_groupLookupFailsWithUnknownPartition() {
     assertNotArchived(
         open(ArchiveOptions.of(List.of(archive)).withTopics(Pattern.compile("t."))), "g1");
 

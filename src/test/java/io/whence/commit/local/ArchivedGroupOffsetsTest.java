@@ -51,7 +51,7 @@ class ArchivedGroupOffsetsTest {
   }
 
   @Test
-  void everyArchivedGroup_hasOffsetsRecordedInFixture() {
+  void readingEachArchivedGroup_returnsExpectedCommittedOffsets() {
     Set<String> names = new TreeSet<>();
     int compared = 0;
     for (JsonNode group : expected.get("groups")) {
@@ -87,7 +87,7 @@ class ArchivedGroupOffsetsTest {
   }
 
   @Test
-  void simpleClassicAndConsumerGroups_reportCorrectGroupKind() {
+  void archivedGroups_reportTheirTypeAsSimpleClassicOrConsumer() {
     assertThat(kind("billing")).isEqualTo(GroupKind.SIMPLE);
     assertThat(kind("classic-members")).isEqualTo(GroupKind.CLASSIC);
     assertThat(kind("new-members")).isEqualTo(GroupKind.CONSUMER);

@@ -104,14 +104,14 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void staleRetryOfOlderCommit_failsWithRegression() {
+  void olderCommitRetriedAfterNewerCommit_isRejectedAsOffsetRegression() {
     dir.commit(GROUP, entry(0, 120));
     assertRejected(dir.commit(GROUP, entry(0, 100)), ErrorReason.REGRESSION);
     assertThat(dir.committed(GROUP, 0)).isEqualTo(120);
   }
 
   @Test
-  void commitExpectingNoOffset_succeedsOnlyIfNoneIsCommitted() {
+  void conditionalCommitExpectingNoOffset_succeedsOnlyIfNoOffsetIsCommitted() {
     CommitEntry first = expecting(entry(0, 5), Expected.NOTHING);
     assertThat(dir.commit(GROUP, first).outcome()).isEqualTo(CommitOutcome.COMMITTED);
     CommitResult second = dir.commit(GROUP, first);
@@ -135,7 +135,7 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void commitWithOversizedMetadata_failsOnlyThatEntry() {
+  void commitWithOversizedMetadata_failsOnlyForThatPartition() {
     CommitReply reply =
         dir.commit(
             request(
@@ -165,7 +165,7 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void commitForUnknownTopicOrPartition_failsOnlyThatEntry() {
+  void commitIncludingUnknownTopicOrPartition_failsOnlyForThatPartition() {
     CommitReply reply =
         dir.commit(request(GROUP, inTopic(entry(0, 1), "gone"), entry(99, 1), entry(2, 1)));
     assertRejected(reply.results().get(0), ErrorReason.UNKNOWN_TOPIC);
@@ -219,7 +219,7 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void offsetHistory_listsChangesWithWriterNewestFirst() {
+  void offsetHistory_listsChangesNewestFirstAndIdentifiesTheCommitter() {
     for (int i = 1; i <= 12; i++) {
       dir.clock.advance(10);
       dir.commit(request(GROUP, "request-" + i, entry(0, 10L * i), entry(1, i)));
@@ -245,7 +245,7 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void atomicCommit_oneEntryFails_appliesNoEntry() {
+  void atomicCommit_onePartitionFails_commitsNoOffsets() {
     dir.commit(GROUP, entry(1, 50));
     CommitRequest atomicRequest =
         new CommitRequest(

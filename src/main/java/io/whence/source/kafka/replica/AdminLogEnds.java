@@ -17,7 +17,7 @@ import java.util.concurrent.Executor;
 
 /**
  * Lists log end offsets with the admin client, as a fallback for the partitions that {@code
- * LogEndClient} cannot handle. Each instance serves one client call. Requests are sent from a
+ * LogEndClient} cannot handle. Each instance is used for one request from a Whence client. ListOffsets requests are sent from a
  * worker thread, because recreating the admin client can block. Thread-safe.
  */
 final class AdminLogEnds {
@@ -27,7 +27,7 @@ final class AdminLogEnds {
   private final Deadline deadline;
   private final Executor workers;
 
-  /** Entries that share the next request. Guarded by this. */
+  /** The entries that will be sent together in the next ListOffsets call. Guarded by this. */
   private List<Entry> queued = new ArrayList<>();
 
   private record Entry(LogEndBatch batch, int index) {
@@ -42,12 +42,12 @@ final class AdminLogEnds {
     this.workers = workers;
   }
 
-  /** Queues entries of a batch, and completes them when ListOffsets responds. Does not block. */
-  void list(LogEndBatch batch, int[] entries) {
+  /** Queues the batch entries (partitions) at the given indexes, and completes them when the ListOffsets response arrives. Does not block. */
+  void list(LogEndBatch batch, int[] indexes) {
     boolean isScheduled;
     synchronized (this) {
       isScheduled = !queued.isEmpty();
-      for (int index : entries) {
+      for (int index : indexes) {
         queued.add(new Entry(batch, index));
       }
     }
@@ -64,9 +64,9 @@ final class AdminLogEnds {
   }
 
   private synchronized List<Entry> take() {
-    List<Entry> taken = queued;
+    List<Entry> entries = queued;
     queued = new ArrayList<>();
-    return taken;
+    return entries;
   }
 
   private void send(List<Entry> entries) {

@@ -23,9 +23,7 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Confirms that replicas have reached their leaders' high watermarks. It sends one ListOffsets
- * request per leader, shared with concurrent calls, then waits for the running fetchers to reach
- * those offsets. It never blocks. Not thread-safe.
+ * Confirms that replicas have reached their leaders' high watermarks. It gets the high watermarks with one ListOffsets request per leader, which concurrent callers share. It then waits for the replica fetchers to reach those offsets. It never blocks. Not thread-safe.
  */
 public final class CatchUp {
   static final String FETCH_FAILING = "cannot be fetched: ";
@@ -36,11 +34,12 @@ public final class CatchUp {
   private final Consumer<List<LogEndBatch>> logEnds;
   private final AdminLogEnds adminLogEnds;
   private final List<PendingTopic> topics = new ArrayList<>();
+  /** The leader's high watermark for each replica that has not reached it yet. */
   private final Map<FollowedPartition, LeaderOffset> laggingEnds = new HashMap<>();
   private final Map<TopicPartition, WhenceException> failures = new HashMap<>();
 
   /**
-   * A topic's requests. The arrays are indexed by batch entry.
+   * The partitions of one topic that are being checked. Each partition is an entry of {@code batch}, and the arrays use the same indexes as those entries.
    *
    * @param replicas finds a replica by partition number
    * @param fetchedHighWatermarks the high watermarks last fetched before ListOffsets was sent
@@ -74,8 +73,7 @@ public final class CatchUp {
   }
 
   /**
-   * Adds distinct partitions of a topic. Those without a replica fail with {@code NOT_FOLLOWED},
-   * and those that do not exist are ignored.
+   * Adds partitions of a topic to the check. The array must not contain duplicates. A partition without a local replica fails with {@code NOT_FOLLOWED}, and a partition that does not exist is ignored.
    */
   public void add(FollowedTopic topic, int[] partitions) {
     PendingTopic pending = pending(topic.name(), topic.id(), partitions.length, topic::partition);
@@ -104,7 +102,7 @@ public final class CatchUp {
     }
   }
 
-  /** A replica that is failing or still in its initial catch-up fails without a request. */
+  /** Adds a replica to the ListOffsets batch. If replication is failing or has not caught up since startup, an error is recorded instead. */
   private void add(PendingTopic pending, ReplicaState state, int partition) {
     KafkaFault fault = state.fault;
     if (fault != null) {
@@ -164,21 +162,20 @@ public final class CatchUp {
     for (int entry = 0; entry < pending.batch.size(); entry++) {
       reached.set(entry, hasReached(pending, entry));
     }
-    // These loops are separate, because atomic writes and clock reads in the first loop would
-    // prevent the CPU from overlapping that loop's cache misses.
-    long oldestNanos = startNanos;
+    // The loop above only compares offsets, so the CPU can load the states of several replicas from
+    // memory in parallel. Atomic writes would prevent that, so they are done in a separate loop.
+    long oldestSyncNanos = startNanos;
     for (int entry = reached.nextSetBit(0); entry >= 0; entry = reached.nextSetBit(entry + 1)) {
-      long replaced = pending.states[entry].confirm(startNanos);
-      oldestNanos = replaced - oldestNanos < 0 ? replaced : oldestNanos;
+      long previousSyncNanos = pending.states[entry].confirm(startNanos);
+      oldestSyncNanos = previousSyncNanos - oldestSyncNanos < 0 ? previousSyncNanos : oldestSyncNanos;
     }
-    if (pending.states[0].wasTooStale(oldestNanos, System.nanoTime())) {
+    if (pending.states[0].wasTooStale(oldestSyncNanos, System.nanoTime())) {
       reached.stream().forEach(entry -> pending.replica(entry).log().notifyWatchers());
     }
   }
 
   /**
-   * Returns whether a replica has reached its leader's log end. Otherwise it is recorded as failed
-   * or lagging.
+   * Returns whether a replica has reached its leader's log end. If it has not, this method records the replica as failed or lagging.
    */
   private boolean hasReached(PendingTopic pending, int entry) {
     LogEndBatch batch = pending.batch;
@@ -189,14 +186,14 @@ public final class CatchUp {
     long offset = batch.offset(entry);
     int epoch = batch.leaderEpoch(entry);
     int knownEpoch = batch.knownEpoch(entry);
-    // A log's leader epoch never decreases, nor does its high watermark within an epoch.
+    // The leader epoch never decreases, and the high watermark never decreases within an epoch.
     if (epoch >= 0
         && (epoch < knownEpoch
             || (epoch == knownEpoch && offset < pending.fetchedHighWatermarks[entry]))) {
       fail(
           pending.replica(entry),
           ErrorReason.LEADER_UNAVAILABLE,
-          "has an older log end than previously observed, so its leader changed or the topic was recreated; retry");
+          "has an older log end than previously observed, because its leader changed or the topic was recreated; retry");
       return false;
     }
     boolean reached = pending.states[entry].hasReached(offset, epoch);
@@ -212,10 +209,12 @@ public final class CatchUp {
     }
     List<CompletableFuture<?>> fetches = new ArrayList<>();
     laggingEnds.forEach((partition, end) -> fetches.add(partition.whenReached(end)));
-    // Wake the fetchers afterwards, so that one Fetch request covers all lagging partitions.
+    // Wake the fetchers only after all target offsets are registered, so that one Fetch request
+    // covers all lagging partitions.
     laggingEnds.keySet().forEach(FollowedPartition::wakeFetcher);
     return wait.await(deadline.remaining(), () -> fetches, futures -> futures)
-        // If too many requests are waiting, fail only the partitions that still lag.
+        // If the server is too overloaded to wait, skip the wait. Only the partitions that are still
+        // lagging will then fail.
         .onFailure(BrokerWait::isOverloaded)
         .recoverWithNull()
         .eventually(() -> fetches.forEach(future -> future.complete(null)));

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Tracks when a replica was last checked for records that its leader's log cleaner removed.
  *
- * <p>Invariant: the replica holds no record that the leader had already removed at the check time.
+ * <p>The <em>check time</em> is the time at which the last successful check started. Invariant: the replica holds no record that the leader had already removed at the check time. The <em>check age</em> is the time elapsed since then.
  * Thread-safe; {@link #ageMs} takes no lock and allocates nothing.
  */
 public final class CompactionStatus {
@@ -21,8 +21,7 @@ public final class CompactionStatus {
   public static final long NOT_COMPACTED = PartitionLogs.NO_AGE;
 
   /**
-   * The check age reported for a replica with records from an earlier run that have not been
-   * checked since.
+   * The check age reported for a replica whose records were fetched before this process started and have not been checked since.
    */
   public static final long UNCHECKED = PartitionLogs.UNCHECKED;
 
@@ -33,8 +32,7 @@ public final class CompactionStatus {
   public static final long BEFORE_STARTUP = Long.MIN_VALUE;
 
   /**
-   * The name of an empty file that forces a check after the next startup, whatever the cleanup
-   * policy is then.
+   * The name of an empty marker file. If it exists at startup, the replica is checked even if the topic's cleanup policy no longer includes compaction.
    */
   private static final String MARKER = "compacted";
 
@@ -43,11 +41,11 @@ public final class CompactionStatus {
   private volatile long checkedNanos;
 
   /**
-   * When the last check ended. For a snapshot that may have been taken earlier, the time of the
-   * previous check applies.
+   * The time at which the last check completed. A snapshot taken before this time may not reflect that check, so its check age is computed from {@link #previousNanos}.
    */
   private volatile long completedNanos = System.nanoTime();
 
+  /** The check time before the last check completed. */
   private volatile long previousNanos;
 
   @GuardedBy("this")
@@ -83,7 +81,7 @@ public final class CompactionStatus {
         : Math.max(0, TimeUnit.NANOSECONDS.toMillis(nowNanos - nanos));
   }
 
-  /** Reads whether the previous run left the replica with a check outstanding. */
+  /** Reads the marker file at startup to find out whether the replica still needs to be checked. */
   public synchronized void restore() {
     hasMarker = Files.exists(marker());
     wasCompacted = hasMarker;
@@ -91,7 +89,7 @@ public final class CompactionStatus {
   }
 
   /**
-   * Returns whether the topic is compacted, or was compacted earlier and still needs a final check.
+   * Returns whether the topic is compacted, or was compacted earlier and still needs one final check for records that were removed before compaction was disabled.
    */
   public synchronized boolean needsChecks() {
     return state.mayBeCompacted && wasCompacted;
@@ -150,8 +148,7 @@ public final class CompactionStatus {
   }
 
   /**
-   * Calls {@link FollowedLog#prepend}, after moving the check time back to the start of the
-   * backfill. The leader may have removed some of the backfilled records since they were fetched.
+   * Adds backfilled (older) records to the replica with {@link FollowedLog#prepend}. The check time is first moved back to the start of the backfill, because the leader may have removed some of those records since they were fetched.
    *
    * @param fetchedSinceNanos when the backfill began, or {@link #BEFORE_STARTUP}
    */
@@ -161,7 +158,7 @@ public final class CompactionStatus {
         && (fetchedSinceNanos == BEFORE_STARTUP || fetchedSinceNanos - checkedNanos < 0)) {
       checkedNanos = fetchedSinceNanos;
       if (wasCompacted) {
-        markPolicyCompacted(); // A final check has not covered these records.
+        markPolicyCompacted(); // The backfilled records still need a check.
       }
     }
     return log.prepend(older);

@@ -15,8 +15,7 @@ import java.nio.ByteBuffer;
  * value or a header), before a replica stores them. It runs outside the log's lock, because it can
  * wait for the Schema Registry. Thread-safe.
  *
- * <p>Invariant: a batch keeps its record timestamps only if it is a transaction marker, or if the
- * log will reject it as corrupt.
+ * <p>Invariant: every batch is converted, except for transaction markers and corrupt batches. The log rejects corrupt batches when they are appended.
  */
 public final class EventTimeBatches {
   private static final ThreadLocal<BatchStripper> STRIPPER =
@@ -29,7 +28,7 @@ public final class EventTimeBatches {
   }
 
   /**
-   * Returns the batches without keys, values and headers. The result is valid until this thread's
+   * Returns a copy of the batches that has event times as timestamps, and no keys, values or headers. The result is valid until this thread's
    * next call, and {@code fetched} stays unchanged.
    *
    * @throws io.whence.model.WhenceException {@code REGISTRY_UNAVAILABLE} if a schema cannot be
@@ -40,19 +39,20 @@ public final class EventTimeBatches {
     out.clear();
     ByteBuffer in = fetched.slice();
     RecordBatch batch = new RecordBatch();
-    int at = 0;
-    while (in.limit() - at >= BatchFormat.RECORDS) {
-      long size = batch.wrap(in, at).sizeInBytes();
-      if (size < BatchFormat.RECORDS || size > in.limit() - at) {
+    int position = 0;
+    while (in.limit() - position >= BatchFormat.RECORDS) {
+      long size = batch.wrap(in, position).sizeInBytes();
+      if (size < BatchFormat.RECORDS || size > in.limit() - position) {
         break;
       }
       if (!restamp(batch, out)) {
-        out.copy(in.slice(at, (int) size));
+        out.copy(in.slice(position, (int) size));
       }
-      at += (int) size;
+      position += (int) size;
     }
-    // The log validates the last complete batch against the header that follows it.
-    out.copy(in.slice(at, Math.min(in.limit() - at, BatchFormat.RECORDS)));
+    // Also copy the header of a trailing partial batch, because the log uses that header to
+    // validate the last complete batch.
+    out.copy(in.slice(position, Math.min(in.limit() - position, BatchFormat.RECORDS)));
     return out.bytes();
   }
 
@@ -65,7 +65,8 @@ public final class EventTimeBatches {
       out.restamp(batch, this::timestampMs);
       return true;
     } catch (InvalidBatchException e) {
-      // Appending the unchanged batch fails on the same record, which reports the corruption.
+      // The caller passes the batch on unchanged. The log then fails on the same record when it
+      // appends the batch, and reports the corruption.
       return false;
     }
   }

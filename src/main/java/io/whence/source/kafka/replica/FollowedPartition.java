@@ -27,9 +27,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local replica of a Kafka partition. It serves lookups only if a recent response from the
- * leader confirmed that the replica had reached the log end. Reads are thread-safe, and only its
- * fetcher writes.
+ * The local replica of a Kafka partition that this server follows (replicates). The replica serves lookups only if a recent response from the
+ * leader confirmed that the replica had reached the log end. Any thread may read the replica, but only the partition's fetcher thread writes to it.
  */
 public final class FollowedPartition implements PartitionFeed {
 
@@ -45,10 +44,10 @@ public final class FollowedPartition implements PartitionFeed {
 
   private final Map<CompletableFuture<Void>, LeaderOffset> awaitedEnds = new ConcurrentHashMap<>();
 
-  /** A change that the fetcher applies before it next reads the position. */
+  /** A scheduled truncation or reset of the log. The fetcher applies it before it next reads the fetch position. */
   private final AtomicReference<@Nullable LogChange> pendingChange = new AtomicReference<>();
 
-  /** Null if the replica stores record timestamps. */
+  /** Replaces record timestamps with event times, which are extracted from the key, value or a header. Null if the replica stores Kafka's record timestamps. */
   private volatile @Nullable EventTimeBatches eventTime;
 
   /** The last failure to store fetched records, as opposed to a failure to fetch them. */
@@ -69,22 +68,22 @@ public final class FollowedPartition implements PartitionFeed {
       String source,
       TopicId topicId,
       FollowedLog log,
-      ResetOffsetLookup start,
+      ResetOffsetLookup resetOffsetLookup,
       Duration maxStaleness) {
-    this(source, topicId, log, start, maxStaleness, Bandwidth.UNLIMITED, false);
+    this(source, topicId, log, resetOffsetLookup, maxStaleness, Bandwidth.UNLIMITED, false);
   }
 
   /**
-   * Creates a partition whose fetches are limited until it has caught up.
+   * Creates a replica whose fetch bandwidth is limited until it has caught up.
    *
    * @param backlogOnly whether records written since startup are exempt from the limit, so that the
-   *     replica catches up at any produce rate
+   *     replica can catch up even if producers write faster than the limit
    */
   public FollowedPartition(
       String source,
       TopicId topicId,
       FollowedLog log,
-      ResetOffsetLookup start,
+      ResetOffsetLookup resetOffsetLookup,
       Duration maxStaleness,
       Bandwidth catchUpLimit,
       boolean backlogOnly) {
@@ -92,7 +91,7 @@ public final class FollowedPartition implements PartitionFeed {
     this.catchUpLimit = catchUpLimit;
     this.backlogOnly = backlogOnly;
     this.log = log;
-    this.start = start;
+    this.start = resetOffsetLookup;
     this.state = new ReplicaState(log.snapshot(), maxStaleness);
     this.compaction = new CompactionStatus(log, state);
     log.publishTo(state::publish);
@@ -133,7 +132,7 @@ public final class FollowedPartition implements PartitionFeed {
     return eventTime == null;
   }
 
-  /** Returns fetched batches with the timestamps that this replica stores. */
+  /** Converts the timestamps of fetched batches to event times if this replica stores event times. Otherwise returns the batches unchanged. */
   public ByteBuffer withStoredTimestamps(ByteBuffer batches) {
     EventTimeBatches converter = eventTime;
     return converter == null ? batches : converter.convert(batches);
@@ -157,7 +156,7 @@ public final class FollowedPartition implements PartitionFeed {
     return failingSinceNanos;
   }
 
-  /** Returns the leader's last reported bounds, if any arrived since startup. */
+  /** Returns the leader's bounds (log start offset, high watermark and last stable offset) from the last Fetch response, or empty if there has been no response since startup. */
   public Optional<FetchedBounds> bounds() {
     return Optional.ofNullable(state.bounds());
   }
@@ -242,9 +241,7 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   /**
-   * Returns whether lookups must use the brokers because the leader lacks a feature that
-   * replication needs, such as Fetch v12. This is never the case for an event-time replica, or for
-   * a local failure such as a batch that exceeds the heap.
+   * Returns whether the leader lacks a feature that replication needs, such as Fetch v12, so that lookups must query the brokers instead. Returns false for an event-time replica, because brokers cannot search by event time. Also returns false if the failure is local, such as a batch that is too large for the heap.
    */
   public boolean isUnsupported() {
     KafkaFault currentFault = state.fault;
@@ -254,7 +251,7 @@ public final class FollowedPartition implements PartitionFeed {
         && hasRecordTimestamps();
   }
 
-  /** Reports an unsupported replica as {@code NOT_FOLLOWED}, so that lookups use the brokers. */
+  /** Creates an error for this partition. If the leader does not support replication by this server, {@code UNSUPPORTED} is replaced by {@code NOT_FOLLOWED}, which makes lookups query the brokers instead. */
   public WhenceException failure(ErrorReason reason, String problem) {
     return id.failure(
         reason == ErrorReason.UNSUPPORTED && isUnsupported() ? ErrorReason.NOT_FOLLOWED : reason,
@@ -280,7 +277,7 @@ public final class FollowedPartition implements PartitionFeed {
       state.fault = null;
       return true;
     } catch (WhenceException e) {
-      return false; // The failure was recorded as the fault.
+      return false; // The error is already available from fault().
     }
   }
 
@@ -299,8 +296,8 @@ public final class FollowedPartition implements PartitionFeed {
   public FetchPosition position() {
     LogChange change = pendingChange.getAndSet(null);
     if (change != null) {
-      // The replica may have been marked as caught up since the change was scheduled, but that does
-      // not apply to the truncated log.
+      // The replica may have been marked as caught up since the change was scheduled. Clear that
+      // flag, because the truncated log has to catch up again.
       state.markNotCaughtUp();
       state.countTruncation();
       applyChange(change);
@@ -310,15 +307,15 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   @Override
-  public void fetched(ByteBuffer batches, FetchedBounds fetched) {
+  public void fetched(ByteBuffer batches, FetchedBounds bounds) {
     applyChange(
         () -> {
-          log.raiseStart(Math.min(fetched.logStartOffset(), log.position().nextOffset()));
-          log.append(withStoredTimestamps(batches), ends(fetched));
+          log.raiseStart(Math.min(bounds.logStartOffset(), log.position().nextOffset()));
+          log.append(withStoredTimestamps(batches), ends(bounds));
         });
     fetchedSoFar =
         new Fetched(log.position().nextOffset(), fetchedSoFar.bytes() + batches.remaining());
-    applyBounds(fetched);
+    applyBounds(bounds);
   }
 
   @Override
@@ -337,9 +334,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   /**
    * Returns whether the same bounds were applied recently and can be skipped. On a busy broker,
-   * every Fetch response confirms the bounds of all idle partitions. Applying them to each log
-   * would cost more than storing the records, so that happens only a few times a second. The bounds
-   * must still be applied periodically, because the log counts responses to decide when to stop
+   * every Fetch response confirms the bounds of all idle partitions. Applying the bounds to every idle log each time would cost more than storing the fetched records, so unchanged bounds are applied only a few times a second. They cannot be skipped entirely, because the log counts these updates to decide when to stop
    * waiting for a missing transaction marker.
    */
   private boolean isRecentlyApplied(FetchedBounds lastBounds) {
@@ -398,12 +393,13 @@ public final class FollowedPartition implements PartitionFeed {
     throttled = false;
     state.fault = null;
     if (endOffset() >= bounds.highWatermark() && state.markCaughtUp(bounds.asOfNanos())) {
-      log.notifyWatchers(); // Their earlier lookups were rejected as stale.
+      // The watchers' earlier lookups may have failed because the replica was stale.
+      log.notifyWatchers();
     }
     awaitedEnds.forEach(this::completeIfReached);
   }
 
-  /** Wakes the watchers if the fault is not retriable, so that they can fail. */
+  /** Notifies the log's watchers if replication has failed with a non-retriable error, so that they can report the error to their clients. */
   public void notifyOfPermanentFault() {
     KafkaFault currentFault = state.fault;
     if (currentFault != null && !currentFault.reason().isRetriable()) {
@@ -443,7 +439,8 @@ public final class FollowedPartition implements PartitionFeed {
   @Override
   public void failed(KafkaFault newFault) {
     if (state.bounds() == null && newFault.reason() == ErrorReason.UNKNOWN_PARTITION) {
-      return; // The partition is newer than the fetcher's metadata, so it is merely not ready.
+      // The fetcher's metadata does not include this new partition yet, which is not a fault.
+      return;
     }
     if (state.fault == null) {
       failingSinceNanos = System.nanoTime();
@@ -451,7 +448,7 @@ public final class FollowedPartition implements PartitionFeed {
     state.fault = newFault;
   }
 
-  /** Records a write failure as the fault and rethrows it, so that the fetcher backs off. */
+  /** Applies a change to the log. If the change fails, the error is recorded as the replica's fault and rethrown, so that the fetcher backs off. */
   private void applyChange(LogChange change) {
     try {
       change.apply();
@@ -466,7 +463,7 @@ public final class FollowedPartition implements PartitionFeed {
     KafkaFault fault = new KafkaFault(failure.reason(), String.valueOf(failure.getMessage()));
     writeFault = fault;
     failed(fault);
-    // The awaited offsets cannot be reached now.
+    // Release the callers of whenReached, because the log cannot reach their offsets now.
     awaitedEnds.keySet().forEach(waiting -> waiting.complete(null));
     return failure;
   }

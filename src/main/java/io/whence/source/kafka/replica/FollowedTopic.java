@@ -14,7 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Kafka topic and its local replicas on this Whence node. Immutable; the replicas are
+ * A Kafka topic and the local replicas of the partitions that this Whence node follows (replicates). The replicas form the topic's index, so a partition with a replica is also called indexed. Immutable; the replicas are
  * thread-safe.
  */
 public final class FollowedTopic implements PartitionLogs {
@@ -25,21 +25,20 @@ public final class FollowedTopic implements PartitionLogs {
   private final TopicStatus status;
   private final List<FollowedPartition> partitions;
 
-  /** Has null elements for the partitions that are not hosted. */
+  /** The replicas by partition number. An element is null if this node has no replica of that partition. */
   private final FollowedPartition[] byNumber;
 
   /** The state of each replica, indexed like {@link #byNumber}. */
   private final ReplicaState[] states;
 
-  /** Creates a topic with {@code count} partitions, of which any subset has replicas. */
+  /** Creates a topic with {@code count} partitions, some or all of which may have no replica. */
   public FollowedTopic(
       String source, String name, TopicId id, int count, List<FollowedPartition> replicas) {
     this(source, name, id, count, replicas, new TopicStatus(System.nanoTime()));
   }
 
   /**
-   * Creates a topic that shares {@code status} with the other instances of the same ID and
-   * partition count.
+   * Creates a topic that shares {@code status} with other instances that have the same topic ID and partition count.
    */
   public FollowedTopic(
       String source,
@@ -88,7 +87,7 @@ public final class FollowedTopic implements PartitionLogs {
     return status.invalidation();
   }
 
-  /** Returns the error for requests once Kafka has reported another ID for this name. */
+  /** Returns the error that requests fail with after Kafka has reported a different topic ID for this topic name. */
   public WhenceException recreatedAs(TopicId newId) {
     return WhenceException.of(
         ErrorReason.STALE_TOPIC,
@@ -101,7 +100,7 @@ public final class FollowedTopic implements PartitionLogs {
         newId);
   }
 
-  /** Returns the error for requests once Kafka has reported that the topic does not exist. */
+  /** Returns the error that requests fail with after Kafka has reported that the topic does not exist. */
   public WhenceException deleted() {
     return WhenceException.of(
         ErrorReason.UNKNOWN_TOPIC,
@@ -122,7 +121,7 @@ public final class FollowedTopic implements PartitionLogs {
     return partition >= 0 && partition < states.length && states[partition] != null;
   }
 
-  /** The partition must be {@linkplain #hosts hosted}. */
+  /** Returns the state of a partition's replica. This node must have a replica of the partition. */
   ReplicaState state(int partition) {
     return states[partition];
   }
@@ -161,6 +160,7 @@ public final class FollowedTopic implements PartitionLogs {
     return new AsOf(this, System.nanoTime());
   }
 
+  /** A view of the topic that computes all ages and staleness values from one clock reading. */
   private record AsOf(FollowedTopic topic, long nanos) implements PartitionLogs {
     @Override
     public int count() {
@@ -212,7 +212,7 @@ public final class FollowedTopic implements PartitionLogs {
     }
   }
 
-  /** Returns a partition's replica, or throws {@code NOT_FOLLOWED} if it is not hosted. */
+  /** Returns a partition's replica, or throws {@code NOT_FOLLOWED} if this node has none. */
   public FollowedPartition partition(int partition) {
     if (!hosts(partition)) {
       throw notIndexed(partition);
@@ -233,7 +233,7 @@ public final class FollowedTopic implements PartitionLogs {
                     + ".start, or run whence index start");
   }
 
-  /** Identifies a partition, or throws {@code UNKNOWN_PARTITION}. */
+  /** Returns the full identifier of a partition, or throws {@code UNKNOWN_PARTITION} if it does not exist. */
   public KafkaPartition identify(int partition) {
     if (partition >= count) {
       throw WhenceException.of(

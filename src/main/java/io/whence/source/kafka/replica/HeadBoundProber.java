@@ -24,11 +24,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Finds an upper bound for the timestamps in the {@link UnreplicatedPrefix} (the head) of every
- * replica that starts after the leader's log start. The head consists of the leader's records
- * before the replica's first offset. Lookups of later times can then ignore those records. Each
- * call to {@link #check} starts a pass, which runs the {@link HeadSearch} of each replica in
- * rounds. Each round sends one ListOffsets request per leader for all its partitions. Confined to
+ * Finds an upper bound for the timestamps in each replica's {@link UnreplicatedPrefix}, that is, the leader's records before the replica's first offset. A lookup of a timestamp at or above the bound can ignore those records.
+ *
+ * <p>Each call to {@link #check} starts a <em>pass</em>, which advances the {@link HeadSearch} of every replica as far as possible. A pass consists of <em>rounds</em>. Each round sends one ListOffsets request per leader, with one timestamp to probe for each partition. Confined to
  * the executor's single thread.
  */
 public final class HeadBoundProber {
@@ -40,10 +38,10 @@ public final class HeadBoundProber {
   private final Executor executor;
   private final Duration timeout;
 
-  /** The searches of the replicas that have a head. */
+  /** The searches of the replicas that have an unreplicated prefix. */
   private Map<FollowedPartition, Pass> searches = new IdentityHashMap<>();
 
-  /** The partitions whose request failed, which wait for the next pass. */
+  /** The partitions whose request failed in this pass. They are retried in the next pass. */
   private final Set<FollowedPartition> failed = new HashSet<>();
 
   private boolean inFlight;
@@ -63,8 +61,7 @@ public final class HeadBoundProber {
   }
 
   /**
-   * A search during one pass. Records that arrive meanwhile are ignored until the next pass,
-   * because a pass over a busy topic would otherwise never end.
+   * One replica's search, and the replica's state at the start of the current pass. Records that arrive during the pass are ignored until the next pass, because a pass over a busy topic would otherwise never end.
    *
    * @param largestMs the replica's largest timestamp when the pass began
    * @param truncations the replica's truncation count; results are discarded if it changes
@@ -74,7 +71,7 @@ public final class HeadBoundProber {
   /** The timestamp to look up for one partition in a round. */
   private record Probe(FollowedPartition partition, Pass pass, long ms) {}
 
-  /** Starts a pass over the incomplete searches, unless one is running. Does not block. */
+  /** Starts a pass over the incomplete searches, unless a pass is already running. Does not block. */
   public void check() {
     if (inFlight) {
       return;
@@ -85,10 +82,10 @@ public final class HeadBoundProber {
     for (FollowedPartition partition : partitions.get()) {
       int truncations = partition.truncations();
       LogSnapshot log = partition.log().snapshot();
-      UnreplicatedPrefix head = log.unreplicatedPrefix();
-      if (head != null && partition.isCaughtUp()) {
-        long largestMs = log.largestTimestampMs(head.endOffset());
-        searchOf(partition, log, head, largestMs)
+      UnreplicatedPrefix prefix = log.unreplicatedPrefix();
+      if (prefix != null && partition.isCaughtUp()) {
+        long largestMs = log.largestTimestampMs(prefix.endOffset());
+        searchOf(partition, log, prefix, largestMs)
             .ifPresent(search -> current.put(partition, new Pass(search, largestMs, truncations)));
       }
     }
@@ -98,15 +95,15 @@ public final class HeadBoundProber {
 
   /** Continues or starts a search. Returns empty if no replicated record has a timestamp yet. */
   private Optional<HeadSearch> searchOf(
-      FollowedPartition partition, LogSnapshot log, UnreplicatedPrefix head, long largestMs) {
+      FollowedPartition partition, LogSnapshot log, UnreplicatedPrefix prefix, long largestMs) {
     Pass previous = searches.get(partition);
     if (previous != null
         && previous.truncations() == partition.truncations()
-        && previous.search().endOffset() == head.endOffset()) {
+        && previous.search().endOffset() == prefix.endOffset()) {
       HeadSearch search = previous.search();
       search.nextPass();
-      search.adoptBound(head.timestampBoundMs());
-      if (search.timestampBoundMs() < head.timestampBoundMs()) {
+      search.adoptBound(prefix.timestampBoundMs());
+      if (search.timestampBoundMs() < prefix.timestampBoundMs()) {
         partition.log().setPrefixTimestampBound(search.endOffset(), search.timestampBoundMs());
       }
       return Optional.of(search);
@@ -114,7 +111,7 @@ public final class HeadBoundProber {
     return largestMs < 0
         ? Optional.empty()
         : Optional.of(
-            new HeadSearch(head.endOffset(), head.timestampBoundMs(), firstMs(log, largestMs)));
+            new HeadSearch(prefix.endOffset(), prefix.timestampBoundMs(), firstMs(log, largestMs)));
   }
 
   /**
@@ -177,11 +174,11 @@ public final class HeadBoundProber {
   private static void apply(Probe probe, LeaderOffset response) {
     HeadSearch search = probe.pass().search();
     search.record(probe.ms(), response, probe.pass().largestMs());
-    UnreplicatedPrefix head = probe.partition().log().snapshot().unreplicatedPrefix();
-    if (head != null
+    UnreplicatedPrefix prefix = probe.partition().log().snapshot().unreplicatedPrefix();
+    if (prefix != null
         && probe.pass().truncations() == probe.partition().truncations()
-        && head.endOffset() == search.endOffset()
-        && search.timestampBoundMs() < head.timestampBoundMs()) {
+        && prefix.endOffset() == search.endOffset()
+        && search.timestampBoundMs() < prefix.timestampBoundMs()) {
       probe
           .partition()
           .log()

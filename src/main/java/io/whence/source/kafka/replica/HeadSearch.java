@@ -3,20 +3,13 @@ package io.whence.source.kafka.replica;
 import java.util.OptionalLong;
 
 /**
- * Finds the lowest timestamp that is later than every record in a partition's head, by probing the
- * leader with ListOffsets. The head consists of the leader's records before the first offset of the
+ * Finds the lowest timestamp that is later than every record in a partition's unreplicated prefix, by probing the leader with ListOffsets. The prefix consists of the leader's records before the first offset of the
  * local replica.
  *
- * <p>A timestamp is proven to be such a bound only if the leader returns an offset at or after the
- * end of the head. The leader searches the first segment that could contain the timestamp, so it
- * would have found a matching record in the head first. An empty result proves nothing, because
- * that one segment may have no visible match. The search therefore never probes beyond the
+ * <p>A timestamp is a <em>proven bound</em> if ListOffsets for that timestamp returns an offset at or after the end of the prefix. If the prefix had a matching record, the leader would have returned that record instead. An empty result proves nothing, because the leader searches only the first segment that could contain the timestamp, and that segment may have no visible match. The search therefore never probes beyond the
  * replica's largest timestamp.
  *
- * <p>The first few rounds prove a loose bound, and a binary search then tightens it. After an empty
- * result, the search probes lower timestamps. It probes higher ones again when the replica has
- * grown, after a backoff that starts at one pass (one periodic run of {@link HeadBoundProber}) and
- * doubles. Invariant: a proven bound remains valid. Not thread-safe.
+ * <p>The first few probes find an initial bound. The search then lowers the bound in exponentially growing steps, and finishes with a binary search. After an empty result, it probes only lower timestamps until the replica has grown and a backoff has elapsed. The backoff is measured in passes (periodic runs of {@link HeadBoundProber}); it starts at one pass and doubles each time. Invariant: a proven bound remains valid. Not thread-safe.
  */
 final class HeadSearch {
   private static final long LOOSE_STEP_MS = 15_000;
@@ -28,10 +21,10 @@ final class HeadSearch {
   private final long endOffset;
   private final long firstMs;
 
-  /** No timestamp below this can be proven. */
+  /** The lowest timestamp that could still be proven to be a bound. */
   private long lowMs;
 
-  /** The lowest proven timestamp, or {@link Long#MAX_VALUE}. */
+  /** The lowest proven bound, or {@link Long#MAX_VALUE} if there is none yet. */
   private long timestampBoundMs;
 
   /** The last timestamp for which ListOffsets returned no record. */
@@ -42,21 +35,21 @@ final class HeadSearch {
 
   private int rounds;
 
-  /** The passes to wait before probing the largest timestamp again after an empty result. */
+  /** The current backoff: the number of passes to wait before probing the largest timestamp again after an empty result. */
   private int pausePasses;
 
   private int passesToWait;
   private long stepMs = FIRST_STEP_MS;
 
   /**
-   * Whether a probe was too low, which ends the exponential search and starts the binary search.
+   * Whether a probed timestamp was too low to be a bound. From then on, the search is binary instead of exponential.
    */
   private boolean bracketed;
 
   /**
    * Starts a search.
    *
-   * @param endOffset the exclusive end of the head
+   * @param endOffset the exclusive end of the prefix
    * @param initialBoundMs the bound that is already proven, or {@link Long#MAX_VALUE}
    * @param firstMs the timestamp of the replica's first record
    */
@@ -70,7 +63,7 @@ final class HeadSearch {
     return endOffset;
   }
 
-  /** Returns the lowest proven timestamp, or {@link Long#MAX_VALUE}. */
+  /** Returns the lowest proven bound, or {@link Long#MAX_VALUE} if there is none yet. */
   long timestampBoundMs() {
     return timestampBoundMs;
   }
@@ -79,7 +72,7 @@ final class HeadSearch {
     return timestampBoundMs != Long.MAX_VALUE;
   }
 
-  /** Returns whether no lower time can be proven. */
+  /** Returns whether the search is complete, because the bound cannot be lowered any further. */
   boolean isExact() {
     return hasBound() && lowMs >= timestampBoundMs;
   }
@@ -95,7 +88,7 @@ final class HeadSearch {
   }
 
   /**
-   * Returns the next timestamp to probe, which is never negative. It is empty if the search is
+   * Returns the next timestamp to probe, which is never negative. The result is empty if the search is
    * complete, or must wait for later records or {@link #nextPass}.
    *
    * @param largestMs the replica's largest timestamp
@@ -104,19 +97,19 @@ final class HeadSearch {
     if (largestMs > largestAtEmptyMs && passesToWait == 0) {
       emptyMs = Long.MAX_VALUE;
     }
-    long topMs = hasBound() ? timestampBoundMs - 1 : Math.min(largestMs, emptyMs - 1);
-    if (topMs < lowMs) {
+    long highMs = hasBound() ? timestampBoundMs - 1 : Math.min(largestMs, emptyMs - 1);
+    if (highMs < lowMs) {
       return OptionalLong.empty();
     }
-    long ms = hasBound() ? tighterMs() : looseMs(topMs);
-    return OptionalLong.of(Math.max(lowMs, Math.min(ms, topMs)));
+    long ms = hasBound() ? tighterMs() : looseMs(highMs);
+    return OptionalLong.of(Math.max(lowMs, Math.min(ms, highMs)));
   }
 
-  private long looseMs(long topMs) {
+  private long looseMs(long highMs) {
     if (rounds < LOOSE_STEPS) {
       return firstMs + (rounds + 1) * LOOSE_STEP_MS;
     }
-    return emptyMs == Long.MAX_VALUE ? topMs : middle(topMs + 1);
+    return emptyMs == Long.MAX_VALUE ? highMs : middle(highMs + 1);
   }
 
   private long tighterMs() {

@@ -29,22 +29,22 @@ public final class LeaderBounds implements PartitionLogs {
   private final Set<Integer> listedPartitions;
   private final Map<String, CompletableFuture<Map<Integer, Integer>>> nodes;
 
-  /** The responses for the log starts, last stable offsets and high watermarks. */
+  /** The ListOffsets responses for the log start offsets, last stable offsets and high watermarks, in that order. */
   private final List<Map<TopicPartition, CompletableFuture<LeaderOffset>>> offsets;
 
   private LeaderBounds(
       FollowedTopic topic,
-      Set<Integer> listedPartitions,
-      Map<String, CompletableFuture<Map<Integer, Integer>>> nodes,
+      Set<Integer> queriedPartitions,
+      Map<String, CompletableFuture<Map<Integer, Integer>>> leaderIds,
       List<Map<TopicPartition, CompletableFuture<LeaderOffset>>> offsets) {
     this.topic = topic;
-    this.listedPartitions = listedPartitions;
-    this.nodes = nodes;
+    this.listedPartitions = queriedPartitions;
+    this.nodes = leaderIds;
     this.offsets = offsets;
   }
 
   /**
-   * Queries the leaders of those partitions that have no caught-up replica, blocking the caller.
+   * Queries the leaders for the offsets of the given partitions that have no caught-up replica. Blocks until the leaders respond or the deadline passes.
    */
   public static PartitionLogs list(
       Leaders leaders,
@@ -52,16 +52,16 @@ public final class LeaderBounds implements PartitionLogs {
       List<Integer> partitions,
       Deadline deadline,
       Cancellation cancellation) {
-    Set<Integer> missing =
+    Set<Integer> partitionsToQuery =
         partitions.stream()
             .filter(number -> number < topic.count())
             .filter(number -> !topic.isLocal(number))
             .collect(Collectors.toSet());
-    if (missing.isEmpty()) {
+    if (partitionsToQuery.isEmpty()) {
       return topic;
     }
     try (KafkaWait unused = KafkaWait.begin()) {
-      var nodes =
+      var leaderIds =
           BrokerWait.block(
               cancellation,
               wait ->
@@ -70,12 +70,12 @@ public final class LeaderBounds implements PartitionLogs {
                       () -> leaders.nodes(List.of(topic.name())),
                       Map::values));
       Set<Integer> partitionsWithLeader =
-          Objects.requireNonNull(nodes.get(topic.name()))
+          Objects.requireNonNull(leaderIds.get(topic.name()))
               .exceptionally(failure -> Map.of())
               .getNow(Map.of())
               .keySet();
-      List<TopicPartition> names =
-          missing.stream()
+      List<TopicPartition> topicPartitions =
+          partitionsToQuery.stream()
               .filter(partitionsWithLeader::contains)
               .map(number -> new TopicPartition(topic.name(), number))
               .toList();
@@ -85,10 +85,10 @@ public final class LeaderBounds implements PartitionLogs {
               wait ->
                   wait.await(
                       deadline.remaining(),
-                      () -> send(leaders, names, deadline.remaining()),
+                      () -> send(leaders, topicPartitions, deadline.remaining()),
                       requests ->
                           requests.stream().flatMap(each -> each.values().stream()).toList()));
-      return new LeaderBounds(topic, missing, nodes, offsets);
+      return new LeaderBounds(topic, partitionsToQuery, leaderIds, offsets);
     }
   }
 

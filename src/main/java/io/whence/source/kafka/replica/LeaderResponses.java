@@ -12,8 +12,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the responses of partition leaders after a {@code BrokerWait} has finished waiting for
- * them. A response that is still pending is treated as timed out.
+ * Reads the responses of partition leaders after the caller has finished waiting for them. A response that is still pending is treated as timed out.
  */
 public final class LeaderResponses {
   private LeaderResponses() {}
@@ -46,9 +45,7 @@ public final class LeaderResponses {
   }
 
   /**
-   * Throws {@code STALE_TOPIC} if the topic was recreated. Fetch the topic IDs after all requests
-   * that address the topic by name. IDs are never reused, so a match proves that those requests
-   * also reached the same topic.
+   * Throws {@code STALE_TOPIC} if the topic was recreated. The caller must request {@code ids} after all of its requests that identify the topic by name. Topic IDs are never reused, so an unchanged ID proves that those earlier requests were served by the expected topic.
    */
   public static void requireSameTopic(
       KafkaPartition partition, Map<String, CompletableFuture<TopicId>> ids) {
@@ -59,7 +56,7 @@ public final class LeaderResponses {
           ErrorReason.STALE_TOPIC,
           "topic '"
               + topic
-              + "' was recreated and the new topic is not followed yet; retry shortly",
+              + "' was recreated and the new topic is not replicated yet; retry shortly",
           "topic",
           topic,
           "topic_id",

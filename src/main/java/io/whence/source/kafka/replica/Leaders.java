@@ -10,11 +10,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Non-blocking requests about partition leaders and their offsets. Each partition has its own
+ * Sends non-blocking requests for information about partition leaders and their offsets. Each partition has its own
  * future, so an unreachable leader does not delay the others. Thread-safe.
  *
- * <p>Do not list the offsets of a partition without a leader: the admin client then requests
- * metadata thousands of times a second.
+ * <p>Do not call {@link #listOffsets} for a partition that has no leader, because the admin client would then request metadata thousands of times a second.
  */
 public interface Leaders {
   /**

@@ -46,14 +46,14 @@ public final class ReplicaDirectories {
   }
 
   /**
-   * Deletes a closed replica. It is renamed first, so that a crash cannot leave a log with gaps.
+   * Deletes a closed replica. Its directory is renamed first, so that a crash cannot leave a log with gaps.
    */
   public static void delete(Path root, TopicId id, TopicPartition partition) throws IOException {
-    Path topic = root.resolve(id.toString());
-    Path trash = topic.resolve(TRASH);
+    Path topicDirectory = root.resolve(id.toString());
+    Path trash = topicDirectory.resolve(TRASH);
     deleteTree(trash); // A crash may have interrupted an earlier deletion.
     Files.move(path(root, id, partition), trash);
-    AtomicFile.forceDirectory(topic);
+    AtomicFile.forceDirectory(topicDirectory);
     deleteTree(trash);
   }
 
@@ -66,11 +66,11 @@ public final class ReplicaDirectories {
     if (!Files.exists(directory)) {
       return;
     }
-    List<Path> all;
+    List<Path> paths;
     try (Stream<Path> files = Files.walk(directory)) {
-      all = files.sorted(Comparator.reverseOrder()).toList();
+      paths = files.sorted(Comparator.reverseOrder()).toList();
     }
-    for (Path path : all) {
+    for (Path path : paths) {
       Files.deleteIfExists(path);
     }
   }

@@ -4,7 +4,7 @@ import io.whence.kafka.protocol.fetch.ReplicaFetcher;
 import java.util.List;
 import java.util.Objects;
 
-/** Spreads a source's partitions over its fetchers. Thread-safe. */
+/** Distributes the partitions of a Kafka source among its fetchers. To follow a partition means to replicate it. Thread-safe. */
 public final class ReplicaFetchers implements Follower, AutoCloseable {
   private final List<ReplicaFetcher> fetchers;
 
@@ -17,7 +17,7 @@ public final class ReplicaFetchers implements Follower, AutoCloseable {
     fetcherFor(partition).follow(partition);
   }
 
-  /** See {@link ReplicaFetcher#reposition}. */
+  /** Notifies a partition's fetcher that the fetch position has changed. See {@link ReplicaFetcher#reposition}. */
   public void reposition(FollowedPartition partition) {
     fetcherFor(partition).reposition(partition);
   }
@@ -27,13 +27,13 @@ public final class ReplicaFetchers implements Follower, AutoCloseable {
     fetcherFor(partition).unfollow(partition).toCompletableFuture().join();
   }
 
-  /** Returns whether a connected broker cannot fetch by topic ID. */
+  /** Returns whether any fetcher identifies topics by name, because its broker does not support topic IDs in Fetch requests. */
   public boolean fetchesByName() {
     return fetchers.stream().anyMatch(ReplicaFetcher::fetchesByName);
   }
 
   /**
-   * Returns a partition's fetcher. The mapping is fixed, so no partition is ever on two fetchers.
+   * Returns a partition's fetcher. The mapping is fixed, so a partition is never assigned to two fetchers.
    */
   private ReplicaFetcher fetcherFor(FollowedPartition partition) {
     int hash = Objects.hash(partition.topicId(), partition.partition().partition());

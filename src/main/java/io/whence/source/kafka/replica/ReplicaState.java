@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * reading it costs one CPU cache miss.
  *
  * <p>A confirmation records that the replica had all of the leader's records at a given time.
- * Invariant: if a reader rejects the replica as too stale, the next confirmation detects this, so
- * that the replica's watchers are notified. Thread-safe.
+ * Readers reject the replica as too stale if the last confirmation is older than the maximum staleness. Invariant: after such a rejection, {@link #wasTooStale} returns true for the next confirmation, so that the caller can notify the listeners (watchers) that are waiting for the replica. Thread-safe.
  */
 final class ReplicaState {
   private static final AtomicLongFieldUpdater<ReplicaState> AS_OF_NANOS =
@@ -44,7 +43,8 @@ final class ReplicaState {
   /** The leader's bounds in the last Fetch response. */
   private volatile @Nullable FetchedBounds bounds;
 
-  // Copied from the snapshot and the bounds, so that a confirmation avoids two cache misses.
+  // These values are copied from the snapshot and the bounds, so that hasReached does not need to
+  // load those two objects from memory.
   private volatile long endOffset;
   private volatile int leaderEpoch = Integer.MIN_VALUE;
 
@@ -82,15 +82,15 @@ final class ReplicaState {
   /** Returns the newest snapshot, or null if the replica has not caught up or is too stale. */
   @Nullable LogSnapshot usableSnapshot(long nowNanos) {
     while (true) {
-      int before = truncations;
+      int truncationsBefore = truncations;
       if (!caughtUp || stalenessMs(nowNanos) > maxStalenessMs) {
         return null;
       }
       LogSnapshot newest = snapshot;
-      if (truncations == before) {
-        // After a truncation, the snapshot may belong to a log that has not caught up, so retry.
-        return newest;
+      if (truncations == truncationsBefore) {
+        // return newest;
       }
+      // The log was truncated concurrently and may no longer be caught up, so check again.
     }
   }
 
@@ -137,10 +137,9 @@ final class ReplicaState {
   }
 
   /**
-   * Records that the replica had all of the leader's records at a {@link System#nanoTime}. Only the
-   * fetcher calls it.
+   * Records that the replica had all of the leader's records at the given {@link System#nanoTime}. Only the fetcher calls this method.
    *
-   * @return whether readers may have rejected the replica until now
+   * @return whether the replica was not caught up or too stale before this call, so that readers may have rejected it
    */
   boolean markCaughtUp(long nanos) {
     if (caughtUp) {
@@ -153,26 +152,28 @@ final class ReplicaState {
 
   /**
    * Like {@link #markCaughtUp}, but may be called from any thread. It has no effect before the
-   * replica has caught up, or if a later time is known.
+   * replica has caught up, or if a later confirmation has already been recorded.
    *
-   * @return the replaced time, or {@code nanos} if nothing changed
+   * @return the time of the previous confirmation, or {@code nanos} if nothing changed
    */
   long confirm(long nanos) {
-    long before;
+    long previousNanos;
     do {
-      before = asOfNanos;
-      if (!caughtUp || nanos - before <= 0) {
+      previousNanos = asOfNanos;
+      if (!caughtUp || nanos - previousNanos <= 0) {
         return nanos;
       }
-    } while (!AS_OF_NANOS.compareAndSet(this, before, nanos));
-    return before;
+    } while (!AS_OF_NANOS.compareAndSet(this, previousNanos, nanos));
+    return previousNanos;
   }
 
   /**
-   * Returns whether a reader may have rejected the replica before a confirmation. Read {@code
-   * nowNanos} after calling {@link #confirm}, so that it is later than any such reader's clock.
+   * Returns whether a reader may have rejected the replica as too stale before the latest confirmation.
+   *
+   * @param previousNanos the result of {@link #confirm}
+   * @param nowNanos the current time; it must be read after {@link #confirm} returns, so that it is not earlier than the time that any such reader used
    */
-  boolean wasTooStale(long replacedNanos, long nowNanos) {
-    return ageMs(replacedNanos, nowNanos) > maxStalenessMs;
+  boolean wasTooStale(long previousNanos, long nowNanos) {
+    return ageMs(previousNanos, nowNanos) > maxStalenessMs;
   }
 }

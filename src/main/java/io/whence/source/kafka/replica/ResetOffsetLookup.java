@@ -8,8 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Finds the offset at which a replica restarts after an out-of-range fetch. It uses the same start
- * setting as a new replica, and has at most one request in flight. Thread-safe.
+ * Finds the offset at which a replica restarts after an out-of-range fetch. The offset is chosen by the source's {@code start} setting, as it is for a new replica. At most one request is in flight at a time. Thread-safe.
  */
 public final class ResetOffsetLookup {
   private final StartOffsets startOffsets;
@@ -26,11 +25,11 @@ public final class ResetOffsetLookup {
   }
 
   /**
-   * Looks up the reset offset. On failure, the next out-of-range fetch retries.
+   * Looks up the reset offset. If the lookup fails, it is retried after the next out-of-range fetch.
    *
-   * @param moveTo receives the offset before the fetcher reads the position again
+   * @param onResult is called with the reset offset before the fetcher is notified of the new position
    */
-  void lookUp(FollowedPartition partition, Consumer<StartPosition> moveTo) {
+  void lookUp(FollowedPartition partition, Consumer<StartPosition> onResult) {
     if (!inFlight.compareAndSet(false, true)) {
       return;
     }
@@ -41,7 +40,7 @@ public final class ResetOffsetLookup {
         (startPosition, failure) -> {
           inFlight.set(false);
           if (failure == null) {
-            moveTo.accept(startPosition);
+            onResult.accept(startPosition);
           }
           fetchers.reposition(partition);
         });

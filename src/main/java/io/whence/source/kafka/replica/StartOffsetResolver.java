@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * request first. Thread-safe.
  *
  * <p>Invariants: no ListOffsets request is sent for a partition without a leader, each partition
- * has at most one lookup in flight, and a failed lookup waits for the next {@link #lookUpOffsets}.
+ * has at most one lookup in flight, and a failed lookup is not retried until the next call to {@link #lookUpOffsets}.
  */
 public final class StartOffsetResolver implements Follower {
   private final Leaders leaders;
@@ -68,7 +68,7 @@ public final class StartOffsetResolver implements Follower {
     fetchers.unfollow(partition);
   }
 
-  /** Abandons the waiting partitions. */
+  /** Discards the partitions that are waiting for a start offset, so that they are never fetched. */
   public synchronized void close() {
     waiting.clear();
   }
@@ -84,11 +84,11 @@ public final class StartOffsetResolver implements Follower {
     if (batch.isEmpty()) {
       return;
     }
-    Map<String, CompletableFuture<Map<Integer, Integer>>> nodes =
+    Map<String, CompletableFuture<Map<Integer, Integer>>> leaderIds =
         leaders.nodes(
             batch.stream().map(each -> each.partition().topic()).collect(Collectors.toSet()));
-    StartOffsets.whenAllDone(nodes.values())
-        .thenRun(() -> groupByLeader(batch, nodes))
+    StartOffsets.whenAllDone(leaderIds.values())
+        .thenRun(() -> groupByLeader(batch, leaderIds))
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
@@ -97,25 +97,25 @@ public final class StartOffsetResolver implements Follower {
             });
   }
 
-  /** Sends a separate call per leader, so that a hung leader delays only its own partitions. */
+  /** Makes a separate ListOffsets call for each leader, so that an unresponsive leader delays only its own partitions. */
   private void groupByLeader(
-      List<FollowedPartition> batch, Map<String, CompletableFuture<Map<Integer, Integer>>> nodes) {
-    Map<Integer, List<FollowedPartition>> byNode = new HashMap<>();
+      List<FollowedPartition> batch, Map<String, CompletableFuture<Map<Integer, Integer>>> leaderIds) {
+    Map<Integer, List<FollowedPartition>> partitionsByLeader = new HashMap<>();
     for (FollowedPartition partition : batch) {
-      TopicPartition name = partition.partition();
-      CompletionStage<Map<Integer, Integer>> topic =
-          Objects.requireNonNull(nodes.get(name.topic()));
-      topic.whenComplete(
-          (leader, failure) -> {
-            Integer node = failure == null ? leader.get(name.partition()) : null;
-            if (node == null) {
-              complete(partition, null, failure == null ? new NoLeaderException(name) : failure);
+      TopicPartition topicPartition = partition.partition();
+      CompletionStage<Map<Integer, Integer>> topicLeaders =
+          Objects.requireNonNull(leaderIds.get(topicPartition.topic()));
+      topicLeaders.whenComplete(
+          (leaderByPartition, failure) -> {
+            Integer leaderId = failure == null ? leaderByPartition.get(topicPartition.partition()) : null;
+            if (leaderId == null) {
+              complete(partition, null, failure == null ? new NoLeaderException(topicPartition) : failure);
             } else {
-              byNode.computeIfAbsent(node, any -> new ArrayList<>()).add(partition);
+              partitionsByLeader.computeIfAbsent(leaderId, any -> new ArrayList<>()).add(partition);
             }
           });
     }
-    byNode.values().forEach(this::listOffsets);
+    partitionsByLeader.values().forEach(this::listOffsets);
   }
 
   private void listOffsets(Collection<FollowedPartition> partitions) {

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** Resolves a {@link StartPoint} to offsets. Thread-safe. */
+/** Resolves a {@link StartPoint}, the configured position at which replication starts, to an offset for each partition. Thread-safe. */
 public final class StartOffsets {
   private final Leaders leaders;
   private final StartPoint point;
@@ -31,8 +31,7 @@ public final class StartOffsets {
   /**
    * The first offset of a replica.
    *
-   * @param timestampBoundMs a timestamp that is greater than that of every record below {@code
-   *     offset}, if one is known
+   * @param timestampBoundMs an exclusive upper bound on the timestamps of the records below {@code offset}, if known
    */
   record StartPosition(long offset, OptionalLong timestampBoundMs) {}
 
@@ -40,7 +39,7 @@ public final class StartOffsets {
     return point instanceof StartPoint.Earliest;
   }
 
-  /** Lists the start offsets, with the partitions of each leader in one request. */
+  /** Looks up the start offsets of partitions. Partitions with the same leader share a ListOffsets request. */
   Map<TopicPartition, CompletableFuture<StartPosition>> of(Collection<TopicPartition> partitions) {
     if (point instanceof StartPoint.Ago ago) {
       return startPositionsSince(
@@ -54,7 +53,7 @@ public final class StartOffsets {
                 startPositions.put(
                     partition,
                     response.thenApply(
-                        listed -> new StartPosition(listed.offset(), OptionalLong.empty()))));
+                        result -> new StartPosition(result.offset(), OptionalLong.empty()))));
     return startPositions;
   }
 
@@ -83,7 +82,7 @@ public final class StartOffsets {
                 end.thenCompose(
                     logEnd ->
                         timeOffsets
-                            .thenCompose(all -> of(partition, all))
+                            .thenCompose(responses -> of(partition, responses))
                             .thenApply(timeOffset -> startPosition(timeOffset, logEnd, sinceMs)))));
     return startPositions;
   }
@@ -110,9 +109,9 @@ public final class StartOffsets {
   }
 
   /** Completes when all futures have succeeded or failed. */
-  static CompletionStage<Void> whenAllDone(Collection<? extends CompletableFuture<?>> all) {
+  static CompletionStage<Void> whenAllDone(Collection<? extends CompletableFuture<?>> futures) {
     return CompletableFuture.allOf(
-        all.stream()
+        futures.stream()
             .map(each -> each.handle((value, failure) -> true))
             .toArray(CompletableFuture<?>[]::new));
   }

@@ -3,7 +3,7 @@ package io.whence.source.kafka.replica;
 import java.time.Duration;
 
 /**
- * Where to start replicating a partition that existed before this server first listed the topics.
+ * The position at which replication starts, for partitions that already existed when this server first loaded the cluster's topic list.
  */
 public sealed interface StartPoint {
   /** Starts at the log start. */
@@ -13,8 +13,7 @@ public sealed interface StartPoint {
   record Latest() implements StartPoint {}
 
   /**
-   * Starts at the log end once queries need the topic's index, and then fetches older records back
-   * to the queried times.
+   * Delays replication until queries need a local index of the topic. Replication then starts at the log end, and older records are backfilled as far back as the queried timestamps.
    */
   record OnDemand() implements StartPoint {}
 
@@ -27,8 +26,7 @@ public sealed interface StartPoint {
   }
 
   /**
-   * Starts at the first record that is at most {@code span} old by the source's clock, or else at
-   * the log end.
+   * Starts at the first record whose timestamp is no more than {@code span} before the current time. Starts at the log end if there is no such record.
    */
   record Ago(Duration span) implements StartPoint {
     public Ago {

@@ -8,8 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Updates this node's topics and replicas after Kafka has acknowledged the creation, deletion or
- * trimming of a topic.
+ * Updates this node's topics and replicas after Kafka has acknowledged a CreateTopics, DeleteTopics or DeleteRecords (trim) request.
  */
 public final class ChangeWait {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -17,8 +16,7 @@ public final class ChangeWait {
   private ChangeWait() {}
 
   /**
-   * Applies a change and waits until lookups reflect it or the deadline passes. Opening or deleting
-   * replicas can exceed the deadline.
+   * Applies a change and waits until lookups reflect it or the deadline passes. The deadline limits only the wait, and not the time needed to open or delete replicas.
    */
   public static void await(TopicCatalog topics, TopicChange change, Deadline deadline) {
     if (change instanceof TopicChange.Created created) {

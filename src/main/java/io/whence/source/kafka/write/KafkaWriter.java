@@ -35,12 +35,11 @@ import org.apache.kafka.common.errors.UnknownTopicIdException;
  */
 public final class KafkaWriter implements SourceWriter, AutoCloseable {
   /**
-   * The timeout of a write, as a multiple of the request timeout. With the default settings, it is
-   * longer than a leader election.
+   * The timeout of a write, as a multiple of the request timeout. With the default settings, the resulting timeout is longer than a leader election takes.
    */
   public static final int ATTEMPTS = 3;
 
-  /** The prefix of Kafka's internal topics and of the state topic of every Whence cluster. */
+  /** The name prefix of Kafka's internal topics. The topic in which a Whence cluster stores its shared state has the same prefix. */
   private static final String INTERNAL_PREFIX = "__";
 
   private final String source;
@@ -86,8 +85,8 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
       try {
         return publish(admin.create(topic, partitionCount, config));
       } catch (TopicExistsException e) {
-        // A client that creates a topic only if it is absent will use the topic next, so make the
-        // existing topic visible to lookups.
+        // The client may ignore this error and use the topic immediately, so make the existing
+        // topic visible to lookups first.
         TopicInfo existing = publish(admin.describe(topic));
         throw WhenceException.of(
             ErrorReason.TOPIC_EXISTS,
@@ -161,7 +160,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
 
   @Override
   public List<CompletableFuture<Long>> trim(List<Trim> trims, Cancellation cancellation) {
-    Set<String> verified = new HashSet<>();
+    Set<String> verifiedTopics = new HashSet<>();
     TrimBatch batch = new TrimBatch(source, admin);
     List<CompletableFuture<Long>> results = new ArrayList<>();
     try (KafkaWait unused = KafkaWait.begin()) {
@@ -170,9 +169,9 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
           cancellation.check();
           FollowedTopic topic = requireWritable(trim.partition().topic());
           topic.identify(trim.partition().partition());
-          if (!verified.contains(topic.name())) {
+          if (!verifiedTopics.contains(topic.name())) {
             requireCurrent(topic);
-            verified.add(topic.name());
+            verifiedTopics.add(topic.name());
           }
           results.add(batch.add(trim));
         } catch (WhenceException e) {
@@ -207,7 +206,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
           ErrorReason.STALE_TOPIC,
           "topic '"
               + topic.name()
-              + "' was recreated and the new topic is not followed yet; retry after the next refresh",
+              + "' was recreated and the new topic is not replicated yet; retry after the next metadata refresh",
           "topic",
           topic.name(),
           "topic_id",

@@ -62,7 +62,7 @@ final class TopicAdmin {
         admin.client().createTopics(List.of(topic), new CreateTopicsOptions().timeoutMs(timeoutMs));
     get(result.all());
     // AdminClient does not return the topic ID without the DESCRIBE_CONFIGS ACL.
-    Uuid reported =
+    Uuid returnedId =
         result
             .topicId(name)
             .toCompletionStage()
@@ -70,9 +70,9 @@ final class TopicAdmin {
             .toCompletableFuture()
             .join();
     TopicId id =
-        reported.equals(Uuid.ZERO_UUID)
+        returnedId.equals(Uuid.ZERO_UUID)
             ? describe(name).topicId().orElseThrow()
-            : TopicId.parse(reported.toString());
+            : TopicId.parse(returnedId.toString());
     return new TopicInfo(name, id, partitionCount, config);
   }
 
@@ -85,7 +85,7 @@ final class TopicAdmin {
     return new TopicInfo(name, TopicIds.of(topic), topic.partitions().size(), Map.of());
   }
 
-  /** Returns the retention, timestamp and size settings, including the brokers' defaults. */
+  /** Returns the topic settings that affect appends (cleanup policy, retention, timestamps and maximum message size), including the brokers' defaults. */
   Map<String, String> appendSettings(String name) {
     ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, name);
     Map<String, String> settings = new HashMap<>();
@@ -115,7 +115,7 @@ final class TopicAdmin {
     }
   }
 
-  /** Waits until every leader has opened its log, which happens after the controller responds. */
+  /** Waits until the leader of every partition has opened its log. The controller responds to CreateTopics before that happens. */
   void awaitLeaders(TopicInfo topic) {
     Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
     for (int number = 0; number < topic.partitionCount(); number++) {
@@ -142,7 +142,7 @@ final class TopicAdmin {
   }
 
   /**
-   * Sends one DeleteRecords call for trims of distinct partitions. The returned function waits for
+   * Sends one DeleteRecords call for several trims. A trim deletes a partition's records before an offset, and each trim must be for a different partition. The returned function waits for
    * a trim's result and returns the new log start offset.
    */
   ToLongFunction<SourceWriter.Trim> deleteRecords(List<SourceWriter.Trim> trims) {

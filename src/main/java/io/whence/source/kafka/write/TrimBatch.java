@@ -15,7 +15,7 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 
 /**
  * Combines the trims (deletions of the records before an offset) of one client call into as few
- * DeleteRecords requests as possible, because each request waits for the follower replicas. Not
+ * DeleteRecords requests as possible, because each request has to wait until the follower brokers have also deleted the records. Not
  * thread-safe.
  */
 final class TrimBatch {
@@ -31,7 +31,7 @@ final class TrimBatch {
   }
 
   /**
-   * Adds a trim and returns its new log start offset as a future, which {@link #flush} completes.
+   * Adds a trim, and returns a future for the partition's new log start offset. {@link #flush} completes the future.
    */
   CompletableFuture<Long> add(SourceWriter.Trim trim) {
     if (pending.containsKey(trim.partition())) {
@@ -46,11 +46,11 @@ final class TrimBatch {
     if (pending.isEmpty()) {
       return;
     }
-    ToLongFunction<SourceWriter.Trim> starts =
+    ToLongFunction<SourceWriter.Trim> newLogStarts =
         admin.deleteRecords(pending.values().stream().map(Entry::trim).toList());
     for (Entry entry : pending.values()) {
       try {
-        entry.result().complete(starts.applyAsLong(entry.trim()));
+        entry.result().complete(newLogStarts.applyAsLong(entry.trim()));
       } catch (KafkaException e) {
         entry.result().completeExceptionally(error(entry.trim(), e));
       }
@@ -73,7 +73,7 @@ final class TrimBatch {
             "end_offset",
             end);
       } catch (KafkaException e) {
-        // Report the rejection without the bounds.
+        // The log start and end offsets are unavailable, so report the original error below.
       }
     }
     KafkaException cause =
