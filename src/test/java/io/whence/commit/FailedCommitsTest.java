@@ -57,7 +57,7 @@ class FailedCommitsTest {
   }
 
   @Test
-  void commitRetriedFromFailureCallback_isDurable() {
+  void commitRetriedFromCallbackAfterFsyncFailure_isPersisted() {
     List<CompletableFuture<Void>> retries = new ArrayList<>();
     for (int partition = 0; partition < 2; partition++) {
       CommitRequest request = request("g", "id-" + partition, zero(partition));
@@ -87,7 +87,7 @@ class FailedCommitsTest {
   }
 
   @Test
-  void fsyncFails_dependentCommitFailsAndRetrySucceeds() {
+  void fsyncFails_twoIdenticalPendingCommitsFailAndRetrySucceeds() {
     CompletableFuture<Void> first = durable(request("g", zero(0)));
     CompletableFuture<Void> duplicate = durable(request("g", zero(0)));
     disk.failForce("Input/output error");

@@ -112,7 +112,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void validHistoryWithCallsChangedToOverlap_hasNoViolations() {
+  void validHistoryWithOverlappingCalls_hasNoViolations() {
     for (int i = 0; i < ops.size(); i++) {
       makeConcurrent(i);
       assertThat(violations()).isEmpty();
@@ -126,7 +126,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void lastChangeMissingFromLog_isAViolation() {
+  void lastOffsetChangeMissingFromLog_isAViolation() {
     log.remove(log.size() - 1);
     assertThat(violations()).isNotEmpty();
   }
@@ -207,7 +207,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void groupReadAsEmptyBeforeDeletion_isAViolation() {
+  void readReturnsNoOffsetsBeforeGroupIsDeleted_isAViolation() {
     replaceResponse(READ_SEVEN, new RecordedOp.Seen(Map.of()));
     assertThat(violations()).isNotEmpty();
   }
@@ -227,7 +227,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void unjustifiedRequestIdReusedError_isAViolation() {
+  void requestIdReusedErrorWhenNoOtherRequestUsedTheId_isAViolation() {
     replaceResponse(REPLAY, new RecordedOp.Rejected(ErrorReason.REQUEST_ID_REUSED));
     assertThat(violations().toString()).contains("no other request used");
   }

@@ -151,7 +151,7 @@ class ResetOverStoreTest {
   }
 
   @Test
-  void identicalCommitBySameWriter_keepsThePlanValid() {
+  void sameOffsetRecommittedWithSameWriterEpoch_resetPlanStaysValid() {
     ResetPlan plan = plan(10);
     dir.commit(GROUP, withEpochs(entry(5, 50), -1, 3));
     assertThat(apply(plan)).hasSize(PARTITIONS);
@@ -159,7 +159,7 @@ class ResetOverStoreTest {
   }
 
   @Test
-  void commitByANewerWriter_invalidatesTheResetPlan() {
+  void sameOffsetRecommittedWithHigherWriterEpoch_invalidatesTheResetPlan() {
     ResetPlan plan = plan(10);
     dir.commit(GROUP, withEpochs(entry(5, 50), -1, 4));
     assertThatThrownBy(() -> apply(plan)).hasMessageContaining("orders-5 changed");

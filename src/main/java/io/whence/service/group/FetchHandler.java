@@ -20,12 +20,12 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Handles one FetchOffset call. A failure in one group does not affect the others. Not thread-safe.
+ * Handles one FetchOffset call, which returns the committed offsets of consumer groups and, optionally, the history of changes to each offset. A failure in one group does not affect the others. Not thread-safe.
  */
 public final class FetchHandler {
   private static final int MAX_HISTORY = 100;
 
-  /** Limits the history entries per call, because each one reads a log batch on a worker thread. */
+  /** The maximum number of history entries per call. The limit is low because a worker thread must read a record batch from the log for each entry. */
   private static final int MAX_CHANGES = 2_000;
 
   private final FetchOffsetRequest request;
@@ -33,7 +33,7 @@ public final class FetchHandler {
   private final FetchedGroups groups;
   private final OffsetProtos protos;
 
-  /** The partition limit, which also counts the partitions that a query selects implicitly. */
+  /** Enforces the call's partition limit. A query without a partition list counts as all of the partitions that it expands to. */
   private final PartitionBudget partitions;
 
   private final PartitionBudget changes;
@@ -108,8 +108,8 @@ public final class FetchHandler {
   }
 
   private GroupOffsetsResult readGroup(GroupQuery query, FieldPath field) {
-    Optional<Group> found = groups.group(query.getGroup());
-    Group group = found.orElseGet(() -> Group.empty(query.getGroup()));
+    Optional<Group> fetchedGroup = groups.group(query.getGroup());
+    Group group = fetchedGroup.orElseGet(() -> Group.empty(query.getGroup()));
     GroupOffsetsResult.Builder result =
         GroupOffsetsResult.newBuilder().setGroup(query.getGroup()).setExists(!group.isEmpty());
     if (query.getTopicsCount() == 0) {
@@ -118,10 +118,10 @@ public final class FetchHandler {
           (topic, partition, offset) -> result.addOffsets(protos.of(group, topic, partition)));
       return result.build();
     }
-    Map<String, List<Integer>> committed = GroupChecks.partitionsByTopic(group);
+    Map<String, List<Integer>> committedPartitions = GroupChecks.partitionsByTopic(group);
     for (TopicPartitions topic : query.getTopicsList()) {
       List<Integer> selectedPartitions =
-          selectedPartitions(topic, committed.getOrDefault(topic.getTopic(), List.of()));
+          selectedPartitions(topic, committedPartitions.getOrDefault(topic.getTopic(), List.of()));
       take(selectedPartitions.size(), field);
       for (int partition : selectedPartitions) {
         result.addOffsets(protos.of(group, topic.getTopic(), partition));
@@ -135,19 +135,19 @@ public final class FetchHandler {
     changes.take(count, request.getHistory(), FieldPath.of("history"));
   }
 
-  private List<Integer> selectedPartitions(TopicPartitions topic, List<Integer> committed) {
+  private List<Integer> selectedPartitions(TopicPartitions topic, List<Integer> committedPartitions) {
     if (topic.getPartitionsCount() > 0) {
       return topic.getPartitionsList();
     }
-    TreeSet<Integer> all = new TreeSet<>(committed);
+    TreeSet<Integer> allPartitions = new TreeSet<>(committedPartitions);
     int count = protos.partitionCount(topic.getTopic());
     for (int partition = 0; partition < count; partition++) {
-      all.add(partition);
+      allPartitions.add(partition);
     }
-    if (all.isEmpty()) {
-      // One result is needed to report the unknown topic.
-      all.add(0);
+    if (allPartitions.isEmpty()) {
+      // The topic is unknown. Use partition 0 as a placeholder, so that the response has a result in which to report this.
+      allPartitions.add(0);
     }
-    return List.copyOf(all);
+    return List.copyOf(allPartitions);
   }
 }

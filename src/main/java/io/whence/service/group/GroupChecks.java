@@ -39,8 +39,7 @@ final class GroupChecks {
   }
 
   /**
-   * Validates a group to read or delete. An empty group ID is allowed except in the embedded
-   * source, because Kafka brokers can store offsets for it.
+   * Validates the ID of a group that is to be read or deleted. An empty ID is allowed, because Kafka brokers can store offsets under it. The exception is the embedded source (Whence's own log storage), which requires a non-empty ID.
    */
   static void requireStoredGroup(String group, FieldPath field, String source, CallScope scope) {
     if (!group.isEmpty() || scope.source(source).kind() == SourceKind.EMBEDDED) {
@@ -56,8 +55,7 @@ final class GroupChecks {
   }
 
   /**
-   * Rejects a name that is too long to serialize, because it would terminate the I/O thread of the
-   * shared AdminClient.
+   * Rejects a name that is too long for a string in the Kafka protocol. Serializing such a name would throw an exception that terminates the I/O thread of the shared AdminClient.
    */
   static void requireKafkaString(String name, FieldPath field) {
     if (name.getBytes(StandardCharsets.UTF_8).length > Short.MAX_VALUE) {
@@ -74,6 +72,7 @@ final class GroupChecks {
     budget.take(Math.max(1, topic.getPartitionsCount()), field);
   }
 
+  /** Validates the length of the writer name, which identifies the client that commits an offset. */
   static void requireWriter(String writer) {
     requireMaxLength(writer, MAX_WRITER_CHARS, FieldPath.of("writer"));
   }
@@ -86,7 +85,7 @@ final class GroupChecks {
     }
   }
 
-  /** Returns the partitions with a committed offset by topic, in ascending order. */
+  /** Maps each topic to its partitions that have a committed offset, in ascending order. */
   static Map<String, List<Integer>> partitionsByTopic(Group group) {
     Map<String, List<Integer>> partitions = new HashMap<>();
     group.forEach(

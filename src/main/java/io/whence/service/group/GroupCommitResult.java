@@ -13,12 +13,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commit results of one group. Immutable.
+ * The results of committing offsets for one consumer group. Immutable.
  *
- * @param results one per entry, in order
+ * @param results one result for each offset in the request, in request order
  * @param replayed whether the request was a retry that received the stored results of the first
  *     attempt
- * @param rejection why the whole group was rejected, or null
+ * @param rejection the error that rejected all of the group's commits, or null if there was none
  */
 record GroupCommitResult(
     List<CommitResult> results, boolean replayed, @Nullable WhenceException rejection) {
@@ -27,7 +27,7 @@ record GroupCommitResult(
     return new GroupCommitResult(reply.results(), reply.replayed(), null);
   }
 
-  /** Fails every entry and reports the group's unchanged offsets. */
+  /** Creates a result in which every commit entry has failed and reports the offset that is still committed. */
   static GroupCommitResult rejected(
       List<CommitEntry> entries, Optional<Group> current, WhenceException rejection) {
     List<CommitResult> results = new ArrayList<>(entries.size());

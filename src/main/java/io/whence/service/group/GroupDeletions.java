@@ -66,18 +66,18 @@ public final class GroupDeletions {
     }
   }
 
-  /** Returns the partitions in the order of the request, each once. */
+  /** Returns the partitions whose offsets are to be deleted, in request order and without duplicates. */
   private static Set<TopicPartition> partitions(
       DeleteOffsetRequest request, Optional<Group> group) {
     Map<String, List<Integer>> committed =
         group.map(GroupChecks::partitionsByTopic).orElse(Map.of());
     Set<TopicPartition> partitions = new LinkedHashSet<>();
     for (TopicPartitions topic : request.getTopicsList()) {
-      List<Integer> listed =
+      List<Integer> partitionNumbers =
           topic.getPartitionsCount() > 0
               ? topic.getPartitionsList()
               : committed.getOrDefault(topic.getTopic(), List.of());
-      listed.forEach(partition -> partitions.add(new TopicPartition(topic.getTopic(), partition)));
+      partitionNumbers.forEach(partition -> partitions.add(new TopicPartition(topic.getTopic(), partition)));
     }
     return partitions;
   }

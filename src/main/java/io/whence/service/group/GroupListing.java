@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Lists groups, page by page. */
+/** Handles ListGroups, which returns the groups one page at a time in name order. */
 public final class GroupListing {
   private static final int DEFAULT_PAGE_SIZE = 1000;
   private static final int MAX_PAGE_SIZE = 10_000;
@@ -32,7 +32,7 @@ public final class GroupListing {
   public static Uni<ListGroupsResponse> list(ListGroupsRequest request, CallScope scope) {
     int size = request.hasPageSize() ? request.getPageSize() : DEFAULT_PAGE_SIZE;
     QueryChecks.requireBetween1And(MAX_PAGE_SIZE, size, FieldPath.of("page_size"));
-    PageToken after =
+    PageToken pageToken =
         request.getPageToken().isEmpty()
             ? null
             : PageToken.parse(
@@ -41,8 +41,8 @@ public final class GroupListing {
     return scope
         .groupOffsets(source)
         .fetchAll(request.getPrefix(), scope.brokerWait())
-        .map(all -> request.getIncludeMembers() ? all : withoutShareGroups(all))
-        .map(all -> page(all, after, size + 1))
+        .map(allGroups -> request.getIncludeMembers() ? allGroups : withoutShareGroups(allGroups))
+        .map(allGroups -> page(allGroups, pageToken, size + 1))
         .chain(
             page -> {
               ListGroupsResponse response = response(page, size, source, scope);
@@ -56,7 +56,7 @@ public final class GroupListing {
     return groups.stream().filter(group -> kind(group) != GroupKind.GROUP_KIND_SHARE).toList();
   }
 
-  /** Reports Streams groups as consumer groups, as clients that predate include_members expect. */
+  /** Reports Kafka Streams groups as consumer groups. Older clients, which do not set {@code include_members}, do not know the Streams group kind. */
   private static ListGroupsResponse withoutStreamsKind(ListGroupsResponse response) {
     ListGroupsResponse.Builder result = response.toBuilder();
     for (int i = 0; i < response.getGroupsCount(); i++) {
@@ -101,17 +101,17 @@ public final class GroupListing {
   /**
    * Returns the next {@code size} groups in name order, without sorting the groups of later pages.
    */
-  private static List<Group> page(Collection<Group> groups, @Nullable PageToken after, int size) {
-    PriorityQueue<Group> first = new PriorityQueue<>(BY_NAME.reversed());
+  private static List<Group> page(Collection<Group> groups, @Nullable PageToken pageToken, int size) {
+    PriorityQueue<Group> smallestByName = new PriorityQueue<>(BY_NAME.reversed());
     for (Group group : groups) {
-      if (after == null || group.name().compareTo(after.lastName()) > 0) {
-        first.add(group);
-        if (first.size() > size) {
-          first.remove();
+      if (pageToken == null || group.name().compareTo(pageToken.lastName()) > 0) {
+        smallestByName.add(group);
+        if (smallestByName.size() > size) {
+          smallestByName.remove();
         }
       }
     }
-    List<Group> page = new ArrayList<>(first);
+    List<Group> page = new ArrayList<>(smallestByName);
     page.sort(BY_NAME);
     return page;
   }
@@ -130,8 +130,8 @@ public final class GroupListing {
 
   private static void addTimes(
       GroupSummary.Builder summary, Group group, CommittedOffset offset, GroupOffsets groups) {
-    boolean known = offset.commitTimeMs() >= 0;
-    if (known
+    boolean hasCommitTime = offset.commitTimeMs() >= 0;
+    if (hasCommitTime
         && (!summary.hasLastCommitTimeMs()
             || offset.commitTimeMs() > summary.getLastCommitTimeMs())) {
       summary.setLastCommitTimeMs(offset.commitTimeMs());

@@ -51,7 +51,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Handles GetGroupLag. A failure in one group does not affect the others. Thread-safe. */
+/** Handles GetGroupLag, which compares the committed offsets of consumer groups with the partitions' logs. A failure in one group does not affect the others. Thread-safe. */
 public final class LagHandler {
   private final LagMonitors monitors;
 
@@ -121,7 +121,7 @@ public final class LagHandler {
     }
   }
 
-  /** A query's group snapshot and partitions, or the error from reading the group. */
+  /** One query with its group's committed offsets and the partitions that it selects, or with the error from reading the group. */
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
   private record Selection(
       GroupQuery query,
@@ -136,12 +136,12 @@ public final class LagHandler {
     boolean coversAllPartitions(String topic) {
       return query.getTopicsCount() == 0
           || query.getTopicsList().stream()
-              .anyMatch(named -> named.getTopic().equals(topic) && named.getPartitionsCount() == 0);
+              .anyMatch(requested -> requested.getTopic().equals(topic) && requested.getPartitionsCount() == 0);
     }
 
     List<Lookup> lookups() {
       return partitions.stream()
-          .map(partition -> new Lookup(partition, group.flatMap(known -> known.offset(partition))))
+          .map(partition -> new Lookup(partition, group.flatMap(fetchedGroup -> fetchedGroup.offset(partition))))
           .toList();
     }
   }
@@ -151,6 +151,7 @@ public final class LagHandler {
   /** A partition's lag and its protobuf form, which includes any error. */
   private record Row(PartitionLag lag, io.whence.v1.PartitionLag message) {}
 
+  /** The state of one GetGroupLag call. */
   private static final class Call {
     private final CallScope scope;
     private final PartitionReads logs;
@@ -174,9 +175,7 @@ public final class LagHandler {
     }
 
     /**
-     * Selects the partitions of each query, and enforces the partition limit before any lookup. All
-     * groups are read before any log. Because logs only grow, a log snapshot that is taken later
-     * includes the committed offsets.
+     * Selects the partitions of each query, and enforces the partition limit before any lookup. The committed offsets of all groups are read before any log is read. Logs only grow, so this order prevents a valid committed offset from appearing to be beyond the log end.
      */
     List<Selection> select(List<GroupQuery> queries, Groups groups) {
       LagPartitions partitions = new LagPartitions(logs, budget);
@@ -202,8 +201,7 @@ public final class LagHandler {
     }
 
     /**
-     * Builds the response. Each local replica first catches up to its leader's log end, because it
-     * may not have reached the committed offset yet.
+     * Builds the response. First waits for each of Whence's local replicas to catch up with the partition leader, because a replica may not have reached the committed offset yet.
      */
     Uni<GetGroupLagResponse> respond(List<Selection> selected) {
       List<Lookup> keys = selected.stream().flatMap(query -> query.lookups().stream()).toList();
@@ -229,7 +227,7 @@ public final class LagHandler {
       return response.build();
     }
 
-    /** Returns false for a topic that was deleted, or that the source excludes. */
+    /** Returns false for a topic that was deleted, or that the source's topic filter excludes. */
     private static boolean isTopicServed(io.whence.v1.PartitionLag row) {
       return row.getStatus() != io.whence.v1.LagStatus.LAG_STATUS_UNKNOWN_TOPIC
           && row.getError().getReason() != io.whence.v1.ErrorReason.ERROR_REASON_UNKNOWN_TOPIC;
@@ -238,7 +236,7 @@ public final class LagHandler {
     private Selection select(
         GroupQuery query, Groups groups, LagPartitions partitions, FieldPath field) {
       Optional<Group> group =
-          groups.offsets.group(query.getGroup()).filter(known -> !known.isEmpty());
+          groups.offsets.group(query.getGroup()).filter(fetchedGroup -> !fetchedGroup.isEmpty());
       LagMembers members = groups.members(query.getGroup());
       return new Selection(
           query, group, members, partitions.of(query, group, members, field), null);
@@ -280,8 +278,7 @@ public final class LagHandler {
 
     /**
      * Records a topic's total lag in the lag history, and adds that history to the result if
-     * requested. History is returned only for topics in the group's snapshot, which excludes the
-     * topics that the caller may not access.
+     * requested. History is returned only for topics that appear in the group's fetched offsets. This enforces access control, because the fetched offsets omit the topics that the caller may not access.
      */
     private void addHistory(Selection selected, String topic, LagSum sum, GroupLag.Builder result) {
       if (selected.coversAllPartitions(topic)) {
@@ -314,8 +311,8 @@ public final class LagHandler {
         log = access.view();
         var unused = logs.source().topic(partition.topic()); // Throws if the topic was deleted.
       } catch (WhenceException e) {
-        PartitionLag none = PartitionLag.none(statusWithoutLog(e, partition, committed), committed);
-        return new Row(none, LagProtos.partition(partition, none).build());
+        PartitionLag lagWithoutLog = PartitionLag.none(statusWithoutLog(e, partition, committed), committed);
+        return new Row(lagWithoutLog, LagProtos.partition(partition, lagWithoutLog).build());
       }
       PartitionLag lag = measurement.lag(partition.topic(), committed, log, scope.serverTimeMs());
       if (lag.recordsError() != null && !lag.lacksReadAcl()) {
@@ -342,8 +339,8 @@ public final class LagHandler {
     }
 
     private boolean isStale(TopicPartition partition, Optional<CommittedOffset> committed) {
-      Optional<TopicId> now = logs.source().topic(partition.topic()).topicId();
-      return committed.filter(offset -> offset.isStaleFor(now)).isPresent();
+      Optional<TopicId> currentTopicId = logs.source().topic(partition.topic()).topicId();
+      return committed.filter(offset -> offset.isStaleFor(currentTopicId)).isPresent();
     }
 
     void report() {

@@ -21,7 +21,7 @@ import java.util.function.Function;
 
 /**
  * Expands lag queries to partitions. A topic without a partition list expands to all its current
- * partitions, plus any deleted partition that still has a committed offset. Not thread-safe.
+ * partitions, plus any partition that no longer exists but still has a committed offset. Not thread-safe.
  */
 final class LagPartitions {
   private final PartitionReads logs;
@@ -50,7 +50,7 @@ final class LagPartitions {
     try {
       return groups.group(group).map(Group::topics).orElse(List.of());
     } catch (RuntimeException e) {
-      return List.of(); // The group's result reports the failure.
+      return List.of(); // The failure is reported later, in the result for this group.
     }
   }
 
@@ -90,7 +90,7 @@ final class LagPartitions {
     int count = partitionCount(topic);
     List<Integer> deletedPartitions =
         committed.stream().filter(partition -> partition >= count).toList();
-    // An unknown topic without offsets needs one result to report it.
+    // If the topic is unknown and has no committed offsets, use partition 0 as a placeholder, so that the response has a result in which to report the unknown topic.
     int resultCount = count == 0 && deletedPartitions.isEmpty() ? 1 : count;
     budget.take(resultCount + deletedPartitions.size(), field);
     for (int partition = 0; partition < resultCount; partition++) {

@@ -14,7 +14,7 @@ import io.whence.v1.PartitionLag;
 import io.whence.v1.TopicLagHistory;
 import java.util.List;
 
-/** Converts lag to protobuf. */
+/** Converts consumer lag to protobuf messages. In these messages, "staleness" means time lag: the age of the next unread record. */
 final class LagProtos {
   private LagProtos() {}
 
@@ -75,9 +75,7 @@ final class LagProtos {
   }
 
   /**
-   * Converts a group's total lag. Unless the client accepts inexact results ({@code allowBounded}),
-   * partitions whose records were not counted are also reported in {@code partitions_failed},
-   * because older clients check only that field to detect an incomplete total.
+   * Converts a group's total lag. The total is incomplete if the request's scan limit prevented counting the records of some partitions. Older clients check only {@code partitions_failed} to detect an incomplete total, so those partitions are also added to that field, unless the client accepts inexact results ({@code allowBounded}).
    */
   static LagSum sum(io.whence.commit.lag.LagSum sum, boolean allowBounded) {
     LagSum.Builder result =

@@ -15,8 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Maps topic names for a reset that copies a group's position from another source, such as another
- * Kafka cluster. Each original topic is mapped to its mirrored copy in the source being reset.
+ * Maps topic names for an offset reset that copies a group's position from another source, such as another Kafka cluster. Each topic in that other source (the original topic) is mapped to its mirror, which is the copy of the topic in the source where the offsets are being reset.
  */
 final class MirrorTopics {
   private static final FieldPath TARGET = FieldPath.of("target").child("source_group");
@@ -24,12 +23,12 @@ final class MirrorTopics {
 
   private MirrorTopics() {}
 
-  static ResetTarget target(ResetToSourceGroup request, LogSource origin, Group group) {
+  static ResetTarget target(ResetToSourceGroup request, LogSource originalSource, Group group) {
     validate(request, group);
-    Map<String, String> originals = new HashMap<>();
+    Map<String, String> originalTopicByMirror = new HashMap<>();
     for (String topic : group.topics()) {
       String mirror = mirror(request, topic);
-      String conflictingTopic = originals.put(mirror, topic);
+      String conflictingTopic = originalTopicByMirror.put(mirror, topic);
       if (conflictingTopic != null) {
         throw BadRequests.invalid(
             NAMES,
@@ -38,14 +37,14 @@ final class MirrorTopics {
                 .formatted(conflictingTopic, topic, mirror));
       }
     }
-    SortedMap<String, SortedMap<Integer, CommittedOffset>> renamed = new TreeMap<>();
+    SortedMap<String, SortedMap<Integer, CommittedOffset>> offsetsByMirror = new TreeMap<>();
     group.forEach(
         (topic, partition, offset) ->
-            renamed
+            offsetsByMirror
                 .computeIfAbsent(mirror(request, topic), name -> new TreeMap<>())
                 .put(partition, offset));
     return new ResetTarget.OfSourceGroup(
-        origin, Group.of(group.name(), group.state(), renamed), originals);
+        originalSource, Group.of(group.name(), group.state(), offsetsByMirror), originalTopicByMirror);
   }
 
   private static String mirror(ResetToSourceGroup request, String topic) {
@@ -55,12 +54,12 @@ final class MirrorTopics {
   private static void validate(ResetToSourceGroup request, Group group) {
     GroupChecks.requireMaxLength(
         request.getTopicPrefix(), TopicName.MAX_LENGTH, TARGET.child("topic_prefix"));
-    Set<String> committed = Set.copyOf(group.topics());
+    Set<String> committedTopics = Set.copyOf(group.topics());
     request
         .getTopicNamesMap()
         .forEach(
             (topic, mirror) -> {
-              if (!committed.contains(topic)) {
+              if (!committedTopics.contains(topic)) {
                 throw BadRequests.invalid(
                     NAMES,
                     topic,

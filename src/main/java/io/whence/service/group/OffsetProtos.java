@@ -26,8 +26,7 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
- * Converts committed offsets to results with status, expiry and history. Looks up each topic once
- * per call. Not thread-safe.
+ * Converts committed offsets to the protobuf results of a FetchOffset call, including each offset's status, expiry time and change history. Topic metadata is cached for the duration of the call. Not thread-safe.
  */
 final class OffsetProtos {
   private static final String STATUS_PREFIX = "OFFSET_STATUS_";
@@ -42,18 +41,18 @@ final class OffsetProtos {
       histories = new HashMap<>();
   private final EnumMap<OffsetStatus, Integer> counts = new EnumMap<>(OffsetStatus.class);
 
-  /** {@code history} is the number of changes to return per offset. */
-  OffsetProtos(CallScope scope, LogSource source, GroupOffsets groups, int history) {
-    this(scope, source, groups, history, EpochEnds.local(source));
+  /** Creates a converter that returns up to {@code maxChanges} history entries per offset. */
+  OffsetProtos(CallScope scope, LogSource source, GroupOffsets groups, int maxChanges) {
+    this(scope, source, groups, maxChanges, EpochEnds.local(source));
   }
 
   OffsetProtos(
-      CallScope scope, LogSource source, GroupOffsets groups, int history, EpochEnds epochEnds) {
+      CallScope scope, LogSource source, GroupOffsets groups, int maxChanges, EpochEnds epochEnds) {
     this.epochEnds = epochEnds;
     this.scope = scope;
     this.source = source;
     this.groups = groups;
-    this.history = history;
+    this.history = maxChanges;
   }
 
   /** Returns a topic's partition count, or 0 if the topic cannot be looked up. */
@@ -61,7 +60,7 @@ final class OffsetProtos {
     try {
       return topic(topic).map(TopicInfo::partitionCount).orElse(0);
     } catch (RuntimeException e) {
-      return 0; // Each partition reports the error.
+      return 0; // The error is reported later, in each partition's result.
     }
   }
 
@@ -83,7 +82,7 @@ final class OffsetProtos {
     return result;
   }
 
-  /** Counts an unreadable group. */
+  /** Counts a group that could not be read as one failed result in the metrics. */
   void countFailed() {
     counts.merge(OffsetStatus.OFFSET_STATUS_FAILED, 1, Integer::sum);
   }
@@ -119,7 +118,7 @@ final class OffsetProtos {
     return result.build();
   }
 
-  /** Returns the truncation point if the log is known to be truncated below the offset. */
+  /** Returns the offset at which the log was truncated, if the end offset of the commit's leader epoch shows that the log was truncated below the committed offset. */
   private OptionalLong truncatedAt(TopicPartition partition, CommittedOffset offset) {
     if (offset.leaderEpoch().isEmpty()) {
       return OptionalLong.empty();
@@ -128,7 +127,7 @@ final class OffsetProtos {
     try {
       end = epochEnds.of(partition, offset.leaderEpoch().getAsInt());
     } catch (WhenceException e) {
-      return OptionalLong.empty(); // Return the offset even if its log is unavailable.
+      return OptionalLong.empty(); // An unavailable log must not fail the offset fetch.
     }
     return end.isPresent() && end.getAsLong() < offset.nextOffset() ? end : OptionalLong.empty();
   }
@@ -147,8 +146,7 @@ final class OffsetProtos {
   private OffsetStatus status(String name, int partition, Optional<CommittedOffset> committed) {
     Optional<TopicInfo> topic = topic(name);
     if (topic.isEmpty()) {
-      // Kafka deletes offsets with their topic, so if a topic that this source's filter excludes
-      // still has an offset, that offset is current.
+      // The topic may exist in Kafka but be excluded by this source's topic filter. Kafka deletes committed offsets when their topic is deleted, so an offset of such a topic is still valid.
       return committed.isPresent() && ExcludedTopic.find(source, name).isPresent()
           ? OffsetStatus.OFFSET_STATUS_CURRENT
           : OffsetStatus.OFFSET_STATUS_UNKNOWN_TOPIC;

@@ -11,7 +11,7 @@ import io.whence.service.access.CallAccess;
 import java.util.List;
 import java.util.Set;
 
-/** Authorizes reset plans. A plan is atomic, so one denied topic rejects all of it. */
+/** Authorizes creating and applying offset reset plans. A plan is applied atomically, so the whole plan is rejected if the caller is denied access to any of its topics. */
 final class PlanAccess {
   private PlanAccess() {}
 
@@ -21,22 +21,20 @@ final class PlanAccess {
     access.requireOffsets(source, reset.group().name(), topics.stream());
     if (!reset.explicitPartitions()) {
       access.requireNoHiddenOffsets(source, reset.group().name());
-      if (reset.target() instanceof ResetTarget.OfGroup origin) {
-        access.requireNoHiddenOffsets(source, origin.group().name());
+      if (reset.target() instanceof ResetTarget.OfGroup copyFrom) {
+        access.requireNoHiddenOffsets(source, copyFrom.group().name());
       }
     }
-    // When copying from another source, fail the plan if the caller may not see one of the group's
-    // topics there. Otherwise that topic would be skipped as if the group had no offsets for it.
-    if (reset.target() instanceof ResetTarget.OfSourceGroup origin
+    // When offsets are copied from a group in another source (such as another Kafka cluster), the caller must be allowed to see all of that group's topics. Otherwise a hidden topic would be skipped as if the group had no offsets for it.
+    if (reset.target() instanceof ResetTarget.OfSourceGroup copyFrom
         && (!reset.explicitPartitions()
-            || !Set.copyOf(origin.group().topics()).containsAll(topics))) {
-      access.requireNoHiddenOffsets(origin.source().name(), origin.group().name());
+            || !Set.copyOf(copyFrom.group().topics()).containsAll(topics))) {
+      access.requireNoHiddenOffsets(copyFrom.source().name(), copyFrom.group().name());
     }
   }
 
   /**
-   * Requires the reset permission. The error omits the plan's group and topics, so that a plan ID
-   * does not reveal them.
+   * Requires the reset permission. The error omits the plan's group and topics, so that an unauthorized caller who knows the plan ID cannot learn their names.
    */
   static void authorizeApply(ResetPlan plan, CallAccess access) {
     try {

@@ -35,8 +35,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Handles PlanReset. It reads the committed offsets before the logs, so that a valid offset cannot
- * appear to be beyond the log end. Thread-safe.
+ * Handles PlanReset, which computes and stores the new offsets for a consumer group without committing them. The handler reads the committed offsets before it reads the logs, so that a valid committed offset cannot appear to be beyond the log end. Thread-safe.
  */
 public final class PlanResetHandler {
   private final ResetPlanner planner;
@@ -83,19 +82,19 @@ public final class PlanResetHandler {
       LogSource source,
       CallScope scope) {
     List<String> topics = ResetPartitions.topics(request, target, group);
-    Uni<Void> checked =
+    Uni<Void> metadataRefresh =
         PartitionLookups.checkTopics(source, MetadataCheck.CURRENT, topics, scope.brokerWait());
     if (!(target instanceof ResetTarget.OfSourceGroup sourceGroup)) {
-      return checked;
+      return metadataRefresh;
     }
-    List<String> originals =
+    List<String> originalTopicNames =
         topics.stream()
             .map(topic -> sourceGroup.originalTopics().getOrDefault(topic, topic))
             .toList();
-    return checked.chain(
+    return metadataRefresh.chain(
         () ->
             PartitionLookups.checkTopics(
-                sourceGroup.source(), MetadataCheck.CURRENT, originals, scope.brokerWait()));
+                sourceGroup.source(), MetadataCheck.CURRENT, originalTopicNames, scope.brokerWait()));
   }
 
   private Uni<PlanResetResponse> checkAndPlan(
@@ -107,9 +106,9 @@ public final class PlanResetHandler {
     PlanAccess.authorizePlan(reset, source.name(), scope.access());
     return ResetRisks.check(reset, source, scope)
         .chain(
-            risks ->
+            groupWarnings ->
                 plan(reset, wholeTopics, source, limits, scope)
-                    .map(plan -> plan.toBuilder().mergeFrom(risks).build()));
+                    .map(plan -> plan.toBuilder().mergeFrom(groupWarnings).build()));
   }
 
   private Uni<PlanResetResponse> plan(
@@ -124,7 +123,7 @@ public final class PlanResetHandler {
             source,
             limits,
             scope.brokerWait(),
-            (partition, fault) -> reportInternalError(scope, partition, fault),
+            (partition, exception) -> reportInternalError(scope, partition, exception),
             PeerReplicas.pinned(scope.peers()))
         .invoke(planned -> report(planned, scope))
         .map(planned -> plans.store(source.name(), reset.group().name(), planned, wholeTopics))
@@ -135,8 +134,8 @@ public final class PlanResetHandler {
   }
 
   private static WhenceException reportInternalError(
-      CallScope scope, TopicPartition partition, RuntimeException fault) {
-    var unused = PartitionGuard.error(scope, partition.topic(), partition.partition(), fault);
+      CallScope scope, TopicPartition partition, RuntimeException exception) {
+    var unused = PartitionGuard.error(scope, partition.topic(), partition.partition(), exception);
     return CallErrors.internal();
   }
 

@@ -19,26 +19,26 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Selects the partitions of a reset plan. */
+/** Selects the partitions whose committed offsets a PlanReset request will reset. */
 final class ResetPartitions {
   private static final FieldPath TOPICS = FieldPath.of("topics");
 
   private ResetPartitions() {}
 
-  /** Rejects malformed or oversized requests without reading the source. */
+  /** Rejects malformed or oversized requests without reading any topic metadata. */
   static void check(PlanResetRequest request, CallLimits limits) {
     PartitionBudget budget = budget(limits);
     for (int i = 0; i < request.getTopicsCount(); i++) {
       GroupChecks.requireTopic(request.getTopics(i), FieldPath.of("topics", i), budget);
     }
-    boolean listed = request.getTarget().hasOffsets();
-    if (listed && request.getTopicsCount() > 0) {
+    boolean hasExplicitOffsets = request.getTarget().hasOffsets();
+    if (hasExplicitOffsets && request.getTopicsCount() > 0) {
       throw BadRequests.invalid(
           TOPICS,
           request.getTopicsCount() + " topics",
           "target.offsets already selects the partitions; omit topics");
     }
-    if (listed) {
+    if (hasExplicitOffsets) {
       budget.take(
           request.getTarget().getOffsets().getOffsetsCount(),
           FieldPath.of("target").child("offsets"));
@@ -90,7 +90,7 @@ final class ResetPartitions {
               + name
               + "' has no committed offsets in source '"
               + source.name()
-              + "'; check the name, or select topics to give it its first offsets",
+              + "'; check the name, or select topics to create the group",
           "field",
           "topics",
           "value",
@@ -102,11 +102,12 @@ final class ResetPartitions {
     return committed.partitions();
   }
 
+  /** Returns the group whose committed offsets determine the partitions when the request lists no topics: the group being copied, if any, and otherwise the group being reset. */
   private static Group referenceGroup(ResetTarget target, Group group) {
-    if (target instanceof ResetTarget.OfGroup origin) {
-      return origin.group();
+    if (target instanceof ResetTarget.OfGroup copyFrom) {
+      return copyFrom.group();
     }
-    return target instanceof ResetTarget.OfSourceGroup origin ? origin.group() : group;
+    return target instanceof ResetTarget.OfSourceGroup copyFrom ? copyFrom.group() : group;
   }
 
   private static PartitionBudget budget(CallLimits limits) {

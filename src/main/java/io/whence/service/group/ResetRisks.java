@@ -19,14 +19,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Produces the warnings of a reset plan: the group has active members, its offsets may expire
+ * Produces the warnings for a plan to reset a consumer group's offsets. It warns if the group has active members, its offsets may expire
  * early, it does not exist (its name may be misspelled), or the plan omits some partitions.
  */
 final class ResetRisks {
   private ResetRisks() {}
 
   /**
-   * Emits a response with only the group-level findings, to merge into the plan. Rejects share
+   * Returns a partial response that contains only the group-level warnings and flags. The caller merges this response into the plan. Rejects share
    * groups.
    */
   static Uni<PlanResetResponse> check(ResetRequest reset, LogSource source, CallScope scope) {
@@ -43,44 +43,42 @@ final class ResetRisks {
   }
 
   /**
-   * Returns warnings about the topics and partitions that are skipped if the request names no
-   * topics.
+   * Returns warnings about the topics and partitions that a plan skips by default, when the request does not list any topics.
    */
   private static List<String> omissions(ResetRequest reset, LogSource source) {
     if (reset.explicitPartitions()) {
       return List.of();
     }
-    List<String> internal = new ArrayList<>();
-    List<String> partial = new ArrayList<>();
+    List<String> streamsInternalTopics = new ArrayList<>();
+    List<String> partiallyResetTopics = new ArrayList<>();
     reset.partitions().stream()
         .collect(Collectors.groupingBy(TopicPartition::topic, TreeMap::new, Collectors.counting()))
         .forEach(
-            (topic, planned) -> {
+            (topic, plannedPartitionCount) -> {
               if (reset.skipsStreamsTopic(topic)) {
-                internal.add(topic);
+                streamsInternalTopics.add(topic);
               } else if (resolvesWithoutOffset(reset.target())
-                  && planned < partitionCount(source, topic)) {
-                partial.add(topic);
+                  && plannedPartitionCount < partitionCount(source, topic)) {
+                partiallyResetTopics.add(topic);
               }
             });
     List<String> warnings = new ArrayList<>();
-    if (!internal.isEmpty()) {
+    if (!streamsInternalTopics.isEmpty()) {
       warnings.add(
           "Kafka Streams internal topics are skipped unless named: "
-              + String.join(", ", internal)
+              + String.join(", ", streamsInternalTopics)
               + ". State stores keep their contents; kafka-streams-application-reset clears them");
     }
-    if (!partial.isEmpty()) {
+    if (!partiallyResetTopics.isEmpty()) {
       warnings.add(
           "partitions without a committed offset are not reset; to include them, name their topics: "
-              + String.join(", ", partial));
+              + String.join(", ", partiallyResetTopics));
     }
     return warnings;
   }
 
   /**
-   * Returns whether the target can reset a partition that has no committed offset. Other targets
-   * skip such a partition even if the request names it.
+   * Returns whether the reset target can be applied to a partition that has no committed offset. If it cannot, such a partition is skipped even when the request lists it.
    */
   private static boolean resolvesWithoutOffset(ResetTarget target) {
     return !(target instanceof ResetTarget.ShiftBy
@@ -89,7 +87,7 @@ final class ResetRisks {
         || target instanceof ResetTarget.OfSourceGroup);
   }
 
-  /** Returns 0 for an unavailable topic, whose rows in the plan report the error. */
+  /** Returns the topic's partition count, or 0 if the topic is unavailable. In that case the plan reports the error for each of the topic's partitions. */
   private static int partitionCount(LogSource source, String topic) {
     try {
       return source.topic(topic).partitionCount();
@@ -117,15 +115,15 @@ final class ResetRisks {
     } else if (membership.kind() == GroupKind.CLASSIC) {
       plan.setMayExpireEarly(true)
           .addWarnings(
-              "start the consumers soon: offsets expire offsets.retention.minutes (7 days by"
-                  + " default) after the last member left, and a reset does not restart that timer");
+              "start the consumers soon: offsets expire once the group has been empty for"
+                  + " offsets.retention.minutes (7 days by default), and a reset does not restart"
+                  + " that timer");
     }
     return plan;
   }
 
   /**
-   * Returns the membership for a source without a coordinator, where a group has no members and
-   * exists only if it has offsets.
+   * Derives a group's membership when there is no group coordinator to query, as for offsets that Whence stores itself. Such a group has no members, and exists only if it has committed offsets.
    */
   private static Membership membershipFromOffsets(Group group) {
     return group.isEmpty()

@@ -21,13 +21,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Validates and converts protobuf reset targets. */
+/** Validates the target of a PlanReset request, which specifies where a group's offsets should move, and converts it from protobuf. */
 final class ResetTargets {
   private static final FieldPath TARGET = FieldPath.of("target");
 
   private ResetTargets() {}
 
-  /** Validates the target, and fetches the group that it names, if any. */
+  /** Validates and converts the target. If the target copies another group's offsets, also fetches that group. */
   static Uni<ResetTarget> of(PlanResetRequest request, TimePoints times, CallScope scope) {
     io.whence.v1.ResetTarget target = request.getTarget();
     return switch (target.getKindCase()) {
@@ -91,19 +91,19 @@ final class ResetTargets {
       throw BadRequests.missing(field, "specify the source to copy from");
     }
     GroupChecks.requireKafkaString(target.getGroup(), TARGET.child("source_group").child("group"));
-    LogSource origin = scope.source(target.getSource());
-    if (origin.name().equals(scope.source(request.getSource()).name())) {
+    LogSource sourceToCopyFrom = scope.source(target.getSource());
+    if (sourceToCopyFrom.name().equals(scope.source(request.getSource()).name())) {
       throw BadRequests.invalid(
           field,
           target.getSource(),
           "is the source being reset; use target.group to copy offsets within a source");
     }
     String name = target.getGroup().isEmpty() ? request.getGroup() : target.getGroup();
-    return fetchGroup(origin, name, scope)
+    return fetchGroup(sourceToCopyFrom, name, scope)
         .map(
             group ->
                 MirrorTopics.target(
-                    target, origin, requireOffsets(group, "target.source_group.group")));
+                    target, sourceToCopyFrom, requireOffsets(group, "target.source_group.group")));
   }
 
   private static ResetTarget offset(long offset) {

@@ -27,10 +27,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Adds the lag of share groups to a GetGroupLag response. OffsetFetch returns no offsets for a
- * share group, so any group without committed offsets is described to find out whether it is a
- * share group. A share group acknowledges records in any order, so its lag comes from the broker
- * and not from the log. Immutable.
+ * Adds the lag of share groups to a GetGroupLag response. OffsetFetch returns no offsets for a share group, so this class describes every group that has no committed offsets to find out whether it is a share group. A share group acknowledges records in any order, so its lag cannot be computed from the log and is requested from the broker instead. Immutable.
  */
 public final class ShareGroupLag {
   private final GetGroupLagRequest request;
@@ -108,13 +105,13 @@ public final class ShareGroupLag {
   }
 
   private GroupLag result(GroupLag group, List<ShareOffset> offsets, boolean allTopics) {
-    Map<TopicPartition, PartitionLag> known = new LinkedHashMap<>();
-    offsets.forEach(offset -> known.put(offset.partition(), row(offset)));
+    Map<TopicPartition, PartitionLag> rowsByPartition = new LinkedHashMap<>();
+    offsets.forEach(offset -> rowsByPartition.put(offset.partition(), row(offset)));
     List<PartitionLag> rows =
         allTopics
-            ? List.copyOf(known.values())
+            ? List.copyOf(rowsByPartition.values())
             : group.getPartitionsList().stream()
-                .map(row -> known.getOrDefault(partition(row), withoutMember(row)))
+                .map(row -> rowsByPartition.getOrDefault(partition(row), withoutMember(row)))
                 .toList();
     return group.toBuilder()
         .setKind(io.whence.v1.GroupKind.GROUP_KIND_SHARE)
@@ -130,7 +127,7 @@ public final class ShareGroupLag {
   }
 
   /**
-   * Clears the consumer fields, because several members of a share group can consume one partition.
+   * Clears the fields that identify the assigned member, because several members of a share group can consume one partition.
    */
   private static PartitionLag withoutMember(PartitionLag row) {
     return row.toBuilder().clearMemberId().clearClientId().clearHost().build();
@@ -162,8 +159,7 @@ public final class ShareGroupLag {
   }
 
   /**
-   * Sums the rows. A partition that is behind is counted in {@code partitions_uncounted}, because
-   * its record_lag is unknown.
+   * Sums the lag of the partitions. For a partition that is behind, the exact number of unread records ({@code record_lag}) is unknown, so the partition is reported in {@code partitions_uncounted}.
    */
   private LagSum sum(List<PartitionLag> requested) {
     List<PartitionLag> rows = requested.stream().distinct().toList();

@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves the timestamp lookups that Whence's replicas cannot serve, by querying the Kafka brokers
- * in one batch. If one lookup of a partition needs the brokers, all of that partition's lookups are
- * resolved here, so that their results come from the same view of the log. Not thread-safe.
+ * in one batch. If any lookup for a partition must be sent to the brokers, all lookups for that partition are sent, so that their results come from the same view of the log. Not thread-safe.
  */
 final class BrokerFallback {
   private final PartitionLookups lookups;
@@ -47,10 +46,10 @@ final class BrokerFallback {
   }
 
   /** Resolves the request's lookups on the partitions that were passed to {@link #add}. */
-  Uni<Void> resolveAll(Stream<Lookup> all) {
+  Uni<Void> resolveAll(Stream<Lookup> allLookups) {
     return lookups
         .run(
-            all.filter(lookup -> partitions.contains(lookup.partition())).toList(),
+            allLookups.filter(lookup -> partitions.contains(lookup.partition())).toList(),
             Lookup::partition,
             FreshnessRule.when((lookup, log) -> true, this::needsLogEnd),
             this::resolve)
@@ -58,6 +57,7 @@ final class BrokerFallback {
         .replaceWithVoid();
   }
 
+  /** Returns whether the result must be checked against the leader's current log end offset. */
   private boolean needsLogEnd(Lookup lookup, TimestampAnswer answer) {
     Position position = lookup.target().position();
     Outcome outcome = answer.hasOffset() ? Outcome.FOUND : Outcome.AFTER_END;
@@ -67,9 +67,9 @@ final class BrokerFallback {
 
   private TimestampAnswer resolve(Lookup lookup, PartitionAccess log) {
     int partition = lookup.partition().partition();
-    if (lookup.target().position() instanceof Position.Tiered boundary) {
+    if (lookup.target().position() instanceof Position.Tiered tieredPosition) {
       return new TimestampProtos(serverTimeMs, 0)
-          .answer(partition, lookup.target(), log.leader().resolve(boundary));
+          .answer(partition, lookup.target(), log.leader().resolve(tieredPosition));
     }
     Bounded<Resolution> result = log.view().resolve(lookup.target().position());
     TimestampAnswer.Builder answer =
@@ -82,7 +82,7 @@ final class BrokerFallback {
 
   /**
    * Returns the result of a lookup that {@link #resolveAll} ran, or throws the lookup's error.
-   * Returns null if it did not run the lookup.
+   * Returns null if the lookup has not been run.
    */
   @Nullable TimestampAnswer result(Lookup lookup) {
     return results != null && partitions.contains(lookup.partition()) ? results.of(lookup) : null;

@@ -9,7 +9,7 @@ import io.whence.v1.LogBounds;
 import io.whence.v1.RecordInfo;
 
 /**
- * Encodes the nested protobuf messages that occur in both timestamp and window results. Each method
+ * Encodes the nested protobuf messages that occur in both ResolveTimestamp and ResolveWindow responses. Each method
  * writes at {@code start} and returns the buffer position after the written bytes.
  */
 final class CommonFields {
@@ -19,17 +19,17 @@ final class CommonFields {
   static int record(
       byte[] buffer,
       int start,
-      int field,
+      int fieldNumber,
       long offset,
       long timestampMs,
-      long type,
+      long timestampType,
       long leaderEpoch) {
-    int bodyStart = beginShort(buffer, start, field);
+    int bodyStart = beginShort(buffer, start, fieldNumber);
     int position = numberUnlessZero(buffer, bodyStart, RecordInfo.OFFSET_FIELD_NUMBER, offset);
     if (timestampMs >= 0) {
       position = number(buffer, position, RecordInfo.TIMESTAMP_MS_FIELD_NUMBER, timestampMs);
     }
-    position = numberUnlessZero(buffer, position, RecordInfo.TIMESTAMP_TYPE_FIELD_NUMBER, type);
+    position = numberUnlessZero(buffer, position, RecordInfo.TIMESTAMP_TYPE_FIELD_NUMBER, timestampType);
     if (leaderEpoch >= 0) {
       position = number(buffer, position, RecordInfo.LEADER_EPOCH_FIELD_NUMBER, leaderEpoch);
     }
@@ -37,8 +37,8 @@ final class CommonFields {
     return position;
   }
 
-  static int bounds(byte[] buffer, int start, int field, long logStartOffset, long endOffset) {
-    int bodyStart = beginShort(buffer, start, field);
+  static int bounds(byte[] buffer, int start, int fieldNumber, long logStartOffset, long endOffset) {
+    int bodyStart = beginShort(buffer, start, fieldNumber);
     int position =
         numberUnlessZero(
             buffer, bodyStart, LogBounds.LOG_START_OFFSET_FIELD_NUMBER, logStartOffset);

@@ -16,8 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Runs a timestamp request that another Whence node forwarded. Fails if the two nodes have
- * different IDs for one of the requested topics.
+ * Runs a ResolveTimestamp request that another Whence node forwarded to this node. The request fails if the two nodes have different topic IDs for a requested topic, which happens if the topic was recreated.
  */
 public final class ForwardedLookup implements SlicedTask<BytesValue> {
   private final LogSource source;

@@ -32,7 +32,7 @@ import io.whence.v1.PositionKind;
 import java.util.List;
 import java.util.function.Function;
 
-/** Handles one GetHistogram call. Not thread-safe. */
+/** Handles one GetHistogram call, which counts a topic's records per partition and time bucket. Not thread-safe. */
 public final class HistogramHandler {
   private final CallScope scope;
   private final PartitionLookups lookups;
@@ -58,8 +58,7 @@ public final class HistogramHandler {
     LookupOptions options =
         PeerReplicas.options(scope, isolation, ScanLimits.DEFAULT)
             .withLocalOnly(request.getLocalOnly());
-    // A local-only request keeps an existing on-demand index from expiring, but never starts a new
-    // index.
+    // Whence can index a topic on demand when it is queried, and deletes the index when it is idle. A local-only request counts as a use of an existing index, but never creates a new index.
     if (request.getLocalOnly()) {
       options = options.withoutIndexRequests();
       scope.source(request.getSource()).recordQuery(request.getTopic(), false);
@@ -106,20 +105,20 @@ public final class HistogramHandler {
 
   private PartitionHistogram count(TopicPartition partition, PartitionAccess log) {
     TopicReads topic = lookups.topic(partition.topic());
-    int number = partition.partition();
-    // Read the staleness before the snapshot. Otherwise, if the replica catches up between the two
+    int partitionNumber = partition.partition();
+    // Read the staleness (the time since the replica was last known to be up to date) before taking the snapshot. Otherwise, if the replica catches up between the two
     // reads, an outdated snapshot would be reported as current.
-    long stalenessMs = allowsStale ? topic.currentStalenessMs(number) : 0;
-    LogSnapshot staleSnapshot = allowsStale ? topic.expiredSnapshot(number) : null;
+    long stalenessMs = allowsStale ? topic.currentStalenessMs(partitionNumber) : 0;
+    LogSnapshot staleSnapshot = allowsStale ? topic.expiredSnapshot(partitionNumber) : null;
     if (staleSnapshot == null) {
       return result(
-          number, log.view().histogram(buckets), log.stalenessMs(), log.compactionCheckAgeMs());
+          partitionNumber, log.view().histogram(buckets), log.stalenessMs(), log.compactionCheckAgeMs());
     }
     return result(
-        number,
+        partitionNumber,
         new CombinedView(staleSnapshot, null, isolation, scope.cancellation()).histogram(buckets),
         stalenessMs,
-        topic.compactionCheckAgeMs(number));
+        topic.compactionCheckAgeMs(partitionNumber));
   }
 
   private static PartitionHistogram result(

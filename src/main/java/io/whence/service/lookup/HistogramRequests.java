@@ -19,7 +19,7 @@ import java.util.Set;
 final class HistogramRequests {
   private static final int DEFAULT_BUCKETS = 100;
 
-  /** Keeps a response below the 4 MiB that gRPC clients accept by default. */
+  /** The maximum number of bucket counts in a response, summed over all partitions. It keeps a response below the 4 MiB that gRPC clients accept by default. */
   private static final int MAX_COUNTS = 500_000;
 
   private HistogramRequests() {}

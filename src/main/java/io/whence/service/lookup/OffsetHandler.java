@@ -35,7 +35,7 @@ import io.whence.v1.ResolveOffsetRequest;
 import io.whence.v1.ResolveOffsetResponse;
 import java.util.List;
 
-/** Handles ResolveOffset. Thread-safe. */
+/** Handles ResolveOffset, which looks up the record and timestamp at each requested offset. An "answer" is the result for one offset. Thread-safe. */
 public final class OffsetHandler {
   private final PartitionResolver resolver;
 
@@ -81,6 +81,7 @@ public final class OffsetHandler {
       LookupResults<TopicPartition, LogBounds> bounds,
       LookupResults<Lookup, OffsetAnswer> answers) {}
 
+  /** The state of one ResolveOffset call. */
   private final class Call {
     private final CallScope scope;
     private final PartitionLookups lookups;
@@ -101,8 +102,7 @@ public final class OffsetHandler {
                       query.getOffsetsList().stream()
                           .map(offset -> new Lookup(partition(query), offset)))
               .toList();
-      // Resolve the offsets first, because a response from another Whence node also contains the
-      // log bounds, which saves a second request.
+      // Resolve the offsets before reading the log bounds. If another Whence node serves the lookup, its response already contains the bounds, so this order saves a second request.
       return lookups
           .run(keys, Lookup::partition, freshness(), this::resolve)
           .chain(
@@ -130,9 +130,7 @@ public final class OffsetHandler {
     }
 
     /**
-     * Requires the replica to catch up with its leader if no record was found, because the leader
-     * may already have the record. Results from another Whence node are exempt, because that node
-     * does the same check.
+     * Returns the rule for when the local replica must catch up with the partition leader. It must catch up if no record was found, because the leader may already have the record. Results from another Whence node are exempt, because that node applies the same rule.
      */
     private FreshnessRule<Lookup, OffsetAnswer> freshness() {
       return FreshnessRule.when(

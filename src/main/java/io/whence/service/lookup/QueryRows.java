@@ -10,9 +10,10 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One query and its range of rows in {@link TimestampResults}. A row holds the query's result for
+ * One query of a ResolveTimestamp request, and the range of rows that it occupies in {@link TimestampResults}. A row holds the query's result for
  * one partition. Immutable.
  *
+ * @param count the number of rows
  * @param partitionCount the topic's partition count, if known
  * @param error set if the whole query failed, in which case it has no rows
  */
@@ -25,11 +26,11 @@ record QueryRows(
     OptionalInt partitionCount,
     @Nullable PartitionError error) {
   static QueryRows of(TimestampQuery query, Target target, TopicReads topic, int firstRow) {
-    int listed = query.getPartitionsCount();
+    int requestedPartitionCount = query.getPartitionsCount();
     try {
       OptionalInt partitions =
-          topic.check(listed, query.hasExpectPartitionCount(), query.getExpectPartitionCount());
-      return new QueryRows(query, target, topic, firstRow, topic.cost(listed), partitions, null);
+          topic.check(requestedPartitionCount, query.hasExpectPartitionCount(), query.getExpectPartitionCount());
+      return new QueryRows(query, target, topic, firstRow, topic.cost(requestedPartitionCount), partitions, null);
     } catch (WhenceException e) {
       return new QueryRows(
           query, target, topic, firstRow, 0, OptionalInt.empty(), PartitionGuard.queryError(e));

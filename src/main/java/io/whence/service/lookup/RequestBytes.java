@@ -4,20 +4,19 @@ import com.google.protobuf.CodedOutputStream;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.TimestampQuery;
 
-/** Estimates a request's heap size from its wire size. Immutable. */
+/** Estimates the heap size of a parsed request from its serialized size. Immutable. */
 public final class RequestBytes {
   /**
-   * Heap bytes per wire byte. Measurements gave 12 for queries with one partition and a timestamp,
-   * 20 for minimal queries, and up to 32 for unknown fields.
+   * The estimated heap bytes per serialized byte. The measured ratio was 12 for queries with one partition and a timestamp, 20 for the smallest possible queries, and up to 32 for unknown protobuf fields.
    */
   private static final int PER_WIRE_BYTE = 20;
 
-  /** Heap bytes per listed partition. Measurements gave less than 6. */
+  /** The estimated heap bytes per partition number in a query. The measured value was below 6. */
   private static final int PER_PARTITION = 8;
 
   private RequestBytes() {}
 
-  /** Returns the estimated heap size in bytes. It usually overestimates. */
+  /** Returns the estimated heap size in bytes. The estimate is usually higher than the actual size. */
   public static long of(ResolveTimestampRequest request) {
     long partitions = 0;
     long partitionBytes = 0;

@@ -14,9 +14,7 @@ import org.jspecify.annotations.Nullable;
  * result for one partition. {@link RowResolver} handles the rows that the batch cannot resolve,
  * using the log snapshots taken here.
  *
- * <p>Batches run before the request's confirmation completes. A confirmation fetches the log end
- * offsets from the leaders and waits for the replicas to reach them. The result of a partition that
- * is deferred until the confirmation is provisional.
+ * <p>A request may need a <i>confirmation</i>: it fetches the log end offsets from the partition leaders and waits for Whence's local replicas to reach them. A partition that needs one is <i>deferred</i>. Batches run before the confirmation completes, so the result of a deferred partition is provisional. A replica's <i>staleness</i> is the time since it was last confirmed.
  *
  * <p>Not thread-safe.
  */
@@ -39,25 +37,24 @@ final class RowBatch {
   private boolean hasSnapshots;
 
   /**
-   * Creates a batch. {@code distinct} may be true only if no partition occurs twice in the request.
+   * Creates a batch. {@code hasNoDuplicatePartitions} may be true only if no partition occurs twice in the request.
    */
   RowBatch(
       PartitionResolver resolver,
       PartitionReads reads,
       Workspace workspace,
       IsolationLevel isolation,
-      boolean distinct) {
+      boolean hasNoDuplicatePartitions) {
     this.resolver = resolver;
     this.reads = reads;
     this.workspace = workspace;
     this.results = workspace.results();
     this.isolation = isolation;
-    this.distinct = distinct;
+    this.distinct = hasNoDuplicatePartitions;
   }
 
   /**
-   * Returns the number of consecutive resolved rows, starting at {@code index}. Runs the next batch
-   * if the row is beyond the current one, so calls must use ascending indexes.
+   * Returns the number of consecutive resolved rows, starting at the query's row {@code index}. If that row is beyond the current batch, runs the next batch first. Successive calls must use ascending indexes.
    */
   int resolveFrom(QueryRows query, int index, @Nullable TimestampRouter router) {
     int row = query.firstRow() + index;
@@ -77,9 +74,9 @@ final class RowBatch {
   private void resolve(QueryRows query, int first, int count, @Nullable TimestampRouter router) {
     SearchBatch batch = workspace.batch();
     Position position = query.target().position();
-    long maxFreshMs = reads.maxFreshMs(position);
+    long maxStalenessMs = reads.maxFreshMs(position);
     TopicReads topic = query.topic();
-    long fresh = 0;
+    long freshRowsMask = 0;
     try {
       for (int i = 0; i < count; i++) {
         int partition = query.partition(first + i);
@@ -90,21 +87,21 @@ final class RowBatch {
           // Store a staleness of 0, which will be correct once the confirmation succeeds.
           results.stalenessMs[start + i] = 0;
           batch.set(i, topic.isOutdated(partition) ? null : topic.snapshot(partition));
-          fresh |= 1L << i;
+          freshRowsMask |= 1L << i;
         } else {
-          // Cache the snapshot for the request only if the partition may occur again.
-          long ageMs =
+          // Cache the snapshot only if the same partition may occur again in this request.
+          long stalenessMs =
               distinct ? topic.currentStalenessMs(partition) : topic.stalenessMs(partition);
-          results.stalenessMs[start + i] = ageMs;
+          results.stalenessMs[start + i] = stalenessMs;
           batch.set(i, distinct ? topic.currentSnapshot(partition) : topic.snapshot(partition));
-          fresh |= ageMs <= maxFreshMs ? 1L << i : 0;
+          freshRowsMask |= stalenessMs <= maxStalenessMs ? 1L << i : 0;
         }
       }
     } catch (RuntimeException e) {
-      return; // RowResolver reports the failure.
+      return; // RowResolver retries each row and reports the failure.
     }
     hasSnapshots = true;
-    resolved = fresh & resolver.resolveBatch(batch, count, position, isolation);
+    resolved = freshRowsMask & resolver.resolveBatch(batch, count, position, isolation);
     results.set(start, count, batch, position);
   }
 

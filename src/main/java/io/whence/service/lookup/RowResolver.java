@@ -20,14 +20,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves one row (a query's result for one partition) of a timestamp request at a time: from
- * memory, from the log files, or from the Kafka brokers.
+ * Resolves the rows of a ResolveTimestamp request one at a time. A row is a query's result for one partition. It is resolved from memory, from the local log files, or by querying the Kafka brokers.
  *
- * <p>A partition is deferred if it needs a confirmation, which fetches the log end offset from the
- * leader and waits for the replica to reach it. Its results are provisional until then.
+ * <p>A <i>confirmation</i> fetches a partition's log end offset from the leader and waits for Whence's local replica to reach it. A partition that needs a confirmation is <i>deferred</i>, and its results are provisional until the confirmation completes. A replica's <i>staleness</i> is the time since it was last confirmed.
  *
- * <p>The scratch objects are allocated per request instead of being pooled, because G1's write
- * barrier adds a memory fence when a reference is stored in an old-generation object. Not
+ * <p>This object and its reusable result holder are allocated per request instead of being pooled. Pooled objects would be promoted to the old generation, where G1's write barrier adds a memory fence to reference stores. Not
  * thread-safe.
  */
 final class RowResolver {
@@ -102,7 +99,7 @@ final class RowResolver {
     TopicReads topic = query.topic();
     if (!reads.isFresh(topic, partition, query.target().position(), answer.outcome(), stalenessMs)
         && !topic.defer(partition)) {
-      throw new IllegalStateException("a snapshot of a partition that does not exist");
+      throw new IllegalStateException("found a log snapshot for a partition that does not exist");
     }
     // A provisional result gets a staleness of 0, which will be correct once the confirmation
     // succeeds.
@@ -110,8 +107,7 @@ final class RowResolver {
   }
 
   /**
-   * Postpones a deferred partition's lookup until after the confirmation, and returns whether it
-   * did. This avoids file I/O or an error for a result that would only be provisional.
+   * If the partition is waiting for a confirmation, postpones its lookup until the confirmation completes and returns true. Postponing avoids file I/O or an error for a result that would only be provisional.
    */
   private boolean postpone(TopicReads topic, int partition) {
     return isProvisional(topic, partition) && topic.deferWithoutResult(partition);
@@ -126,14 +122,14 @@ final class RowResolver {
     return brokerFallback != null && !brokerFallback.isResolved();
   }
 
-  Uni<Void> resolveOnBrokers(Stream<BrokerFallback.Lookup> all) {
-    return Objects.requireNonNull(brokerFallback, "rows that need the brokers").resolveAll(all);
+  Uni<Void> resolveOnBrokers(Stream<BrokerFallback.Lookup> allLookups) {
+    return Objects.requireNonNull(brokerFallback, "no rows are waiting for a broker lookup").resolveAll(allLookups);
   }
 
-  /** Returns false if the brokers cannot serve the partition. */
+  /** Schedules the partition for a later lookup on the Kafka brokers. Returns false if such a lookup is not possible. */
   private boolean deferToBroker(QueryRows query, int partition) {
     if (scope.caller().isPeer()) {
-      // The node that received the client's request decides whether to query the brokers.
+      // Another Whence node forwarded this request, and that node decides whether to query the brokers.
       return false;
     }
     if (!reads.hasConfirmed()) {
@@ -148,16 +144,16 @@ final class RowResolver {
     return true;
   }
 
-  private boolean takeFromBroker(BrokerFallback resolved, QueryRows query, int partition, int row) {
-    TopicPartition name = new TopicPartition(query.query().getTopic(), partition);
-    TimestampAnswer result = resolved.result(new BrokerFallback.Lookup(name, query.target()));
+  private boolean takeFromBroker(BrokerFallback fallback, QueryRows query, int partition, int row) {
+    TopicPartition topicPartition = new TopicPartition(query.query().getTopic(), partition);
+    TimestampAnswer result = fallback.result(new BrokerFallback.Lookup(topicPartition, query.target()));
     if (result != null) {
       results.set(row, result);
     }
     return result != null;
   }
 
-  /** Fails one partition. Only an expired deadline fails the whole call. */
+  /** Stores an error as the row's result. If the error is an expired deadline, throws it instead, which fails the whole call. */
   private void fail(QueryRows query, int partition, int row, RuntimeException failure) {
 
     PartitionError error =

@@ -24,26 +24,22 @@ import java.util.Map;
 
 /**
  * Encodes a {@link ResolveTimestampResponse} into a reusable buffer without allocating per
- * partition. Fields are written in field-number order, so that the output is identical to that of
- * the generated protobuf classes.
+ * partition. Fields are written in field-number order, so that the output is identical to that of the generated protobuf classes. A response has one <i>result</i> per query, and each result has one <i>answer</i> per partition. Each answer is read from one row of {@link TimestampResults}.
  *
- * <p>Length prefixes are written after their content. A message that is always under 128 bytes
- * reserves one byte for its length. Each query result reserves space for the longest prefix; unused
- * bytes are removed afterwards. A stream message's header goes into space reserved at the start of
- * the buffer. Not thread-safe.
+ * <p>The length of a nested message is not known in advance, so the encoder reserves space for the length prefix and fills it in after writing the content. It reserves one byte for a message that is always under 128 bytes. For a query result it reserves space for the longest possible prefix, and removes the unused bytes afterwards. It also reserves space at the start of the buffer for the header that a streaming RPC adds to the response. Not thread-safe.
  */
 public final class TimestampEncoder {
   /**
-   * The header of a stream message: two protobuf field keys, the client's correlation tag and the
+   * The maximum size of the header of a streaming response, which consists of two protobuf field keys, the client's correlation tag and the
    * response length.
    */
   private static final int STREAM_HEADER_BYTES = 1 + 10 + 1 + 5;
 
-  /** The space reserved for a query result's tag and length. */
+  /** The space reserved for a query result's field key and length. */
   private static final int RESULT_PREFIX_BYTES = 1 + 5;
 
   /**
-   * A partition's result without an error takes less than 128 bytes, its tag and length included.
+   * The maximum size of an answer without an error, including its field key and length.
    */
   private static final int MAX_ANSWER_BYTES = 128;
 
@@ -83,7 +79,7 @@ public final class TimestampEncoder {
     out.number(TimestampQueryResult.PARTITION_COUNT_FIELD_NUMBER, count);
   }
 
-  /** Writes the age of the partition list. Call it after writing the query's answers. */
+  /** Writes the time since the topic's partition list was last checked with Kafka. Call it after writing the query's answers. */
   void partitionListAge(long ageMs) {
     if (ageMs != PartitionLogs.NO_AGE) {
       out.ensure(MessageBytes.MAX_NUMBER_BYTES);
@@ -91,7 +87,7 @@ public final class TimestampEncoder {
     }
   }
 
-  /** Writes one partition's result as a nested {@link TimestampAnswer}. */
+  /** Writes the answer for one partition as a nested {@link TimestampAnswer}. */
   void answer(TimestampResults rows, int row, Target target) {
     TimestampAnswer message = rows.message(row);
     if (message != null) {
@@ -102,38 +98,38 @@ public final class TimestampEncoder {
     byte[] buffer = out.array();
 
     boolean found = rows.outcome[row] == Outcome.OUTCOME_FOUND_VALUE;
-    long recordMs = rows.timestampMs[row];
+    long recordTimestampMs = rows.timestampMs[row];
     int bodyStart = beginShort(buffer, out.position(), TimestampQueryResult.ANSWERS_FIELD_NUMBER);
-    int at =
+    int position =
         numberUnlessZero(
             buffer, bodyStart, TimestampAnswer.PARTITION_FIELD_NUMBER, rows.partition[row]);
-    at = number(buffer, at, TimestampAnswer.OUTCOME_FIELD_NUMBER, rows.outcome[row]);
+    position = number(buffer, position, TimestampAnswer.OUTCOME_FIELD_NUMBER, rows.outcome[row]);
     if (found) {
-      at = number(buffer, at, TimestampAnswer.OFFSET_FIELD_NUMBER, rows.offset[row]);
+      position = number(buffer, position, TimestampAnswer.OFFSET_FIELD_NUMBER, rows.offset[row]);
     }
     if (rows.hasRecord(row)) {
-      at = record(buffer, at, rows, row);
+      position = record(buffer, position, rows, row);
     }
-    at =
+    position =
         CommonFields.bounds(
             buffer,
-            at,
+            position,
             TimestampAnswer.BOUNDS_FIELD_NUMBER,
             rows.logStartOffset[row],
             rows.endOffset[row]);
-    if (found && target.timed() && recordMs >= 0) {
-      long distanceMs = TimestampProtos.distance(recordMs, target.timestampMs());
-      at = number(buffer, at, TimestampAnswer.DISTANCE_MS_FIELD_NUMBER, distanceMs);
+    if (found && target.timed() && recordTimestampMs >= 0) {
+      long distanceMs = TimestampProtos.distance(recordTimestampMs, target.timestampMs());
+      position = number(buffer, position, TimestampAnswer.DISTANCE_MS_FIELD_NUMBER, distanceMs);
     }
-    at = flags(buffer, at, rows, row, target);
-    endShort(buffer, bodyStart, at);
-    out.moveTo(at);
+    position = flags(buffer, position, rows, row, target);
+    endShort(buffer, bodyStart, position);
+    out.moveTo(position);
   }
 
-  private static int record(byte[] buffer, int at, TimestampResults rows, int row) {
+  private static int record(byte[] buffer, int position, TimestampResults rows, int row) {
     return CommonFields.record(
         buffer,
-        at,
+        position,
         TimestampAnswer.RECORD_FIELD_NUMBER,
         rows.recordOffset[row],
         rows.timestampMs[row],
@@ -142,26 +138,26 @@ public final class TimestampEncoder {
   }
 
   private int flags(byte[] buffer, int start, TimestampResults rows, int row, Target target) {
-    int at =
+    int position =
         numberUnlessZero(buffer, start, TimestampAnswer.START_CUT_FIELD_NUMBER, rows.startCut[row]);
     if (rows.timestampMs[row] > Math.max(serverTimeMs, -1)) {
-      at = number(buffer, at, TimestampAnswer.FUTURE_TIMESTAMP_FIELD_NUMBER, 1);
+      position = number(buffer, position, TimestampAnswer.FUTURE_TIMESTAMP_FIELD_NUMBER, 1);
     }
     if (target.position() instanceof Position.AllAfter) {
-      at =
+      position =
           number(
-              buffer, at, TimestampAnswer.BOUNDARY_OFFSET_FIELD_NUMBER, rows.boundaryOffset[row]);
+              buffer, position, TimestampAnswer.BOUNDARY_OFFSET_FIELD_NUMBER, rows.boundaryOffset[row]);
     }
-    at = number(buffer, at, TimestampAnswer.ORIGIN_FIELD_NUMBER, rows.origin[row]);
-    at = number(buffer, at, TimestampAnswer.STALENESS_MS_FIELD_NUMBER, rows.stalenessMs[row]);
-    long compactionMs = rows.compactionCheckAgeMs[row];
-    return compactionMs == PartitionLogs.NO_AGE
-        ? at
-        : number(buffer, at, TimestampAnswer.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER, compactionMs);
+    position = number(buffer, position, TimestampAnswer.ORIGIN_FIELD_NUMBER, rows.origin[row]);
+    position = number(buffer, position, TimestampAnswer.STALENESS_MS_FIELD_NUMBER, rows.stalenessMs[row]);
+    long compactionCheckAgeMs = rows.compactionCheckAgeMs[row];
+    return compactionCheckAgeMs == PartitionLogs.NO_AGE
+        ? position
+        : number(buffer, position, TimestampAnswer.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER, compactionCheckAgeMs);
   }
 
   /** Writes the rows {@code [first, end)} as packed arrays. */
-  void columns(TimestampResults rows, int first, int end, Target target, boolean compacted) {
+  void columns(TimestampResults rows, int first, int end, Target target, boolean hasCompactionCheckAges) {
     int bodyStart = out.beginLong(TimestampQueryResult.COLUMNS_FIELD_NUMBER);
     if (first < end) {
       PackedFields packed = new PackedFields(out, first, end);
@@ -184,13 +180,14 @@ public final class TimestampEncoder {
     if (rows.hasMessages()) {
       errorsAndBounds(rows, first, end);
     }
-    if (compacted) {
+    if (hasCompactionCheckAges) {
       new PackedFields(out, first, end)
           .sint64(TimestampColumns.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER, rows.compactionCheckAgeMs);
     }
     out.endLong(bodyStart);
   }
 
+  /** Writes the details of the rows that failed or are "bounded". A bounded answer may be inexact, because part of the log was not searched. */
   private void errorsAndBounds(TimestampResults rows, int first, int end) {
     for (int i = 0; i < end - first; i++) {
       TimestampAnswer message = rows.message(first + i);
@@ -218,25 +215,25 @@ public final class TimestampEncoder {
   void endResult() {
     int end = out.position();
     int length = end - resultStart;
-    int header = resultStart - 1 - MessageBytes.varintBytes(length);
+    int prefixStart = resultStart - 1 - MessageBytes.varintBytes(length);
     int reservedStart = resultStart - RESULT_PREFIX_BYTES;
-    int unusedBytes = header - reservedStart;
-    out.moveTo(header);
+    int unusedBytes = prefixStart - reservedStart;
+    out.moveTo(prefixStart);
     out.lengthDelimited(ResolveTimestampResponse.RESULTS_FIELD_NUMBER, length);
     byte[] bytes = out.array();
-    if (reservedStart - start < end - header) {
+    if (reservedStart - start < end - prefixStart) {
       System.arraycopy(bytes, start, bytes, start + unusedBytes, reservedStart - start);
       start += unusedBytes;
       out.moveTo(end);
     } else {
-      System.arraycopy(bytes, header, bytes, reservedStart, end - header);
+      System.arraycopy(bytes, prefixStart, bytes, reservedStart, end - prefixStart);
       out.moveTo(end - unusedBytes);
     }
   }
 
-  /** Writes the topics' event-time specs. Call it after the last result. */
-  void eventTimes(Map<String, String> specs) {
-    out.fields(ResolveTimestampResponse.newBuilder().putAllEventTimes(specs).build());
+  /** Writes the map from each topic to the record field that its event times are read from. Call it after the last result. */
+  void eventTimes(Map<String, String> eventTimeFieldByTopic) {
+    out.fields(ResolveTimestampResponse.newBuilder().putAllEventTimes(eventTimeFieldByTopic).build());
   }
 
   /** Returns the encoded response, which is valid until the next {@link #begin}. */
@@ -244,7 +241,7 @@ public final class TimestampEncoder {
     return new EncodedMessage(out.array(), start, out.position() - start);
   }
 
-  /** Returns the response as a message of a stream. */
+  /** Returns the response wrapped in a streaming RPC message that carries the client's correlation tag. */
   EncodedMessage streamResponse(long tag) {
     int end = out.position();
     int length = end - start;

@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one ResolveTimestamp request. Each partition of each query is a row. The lookup visits
+ * Executes one ResolveTimestamp request. The result for one partition of one query is called a <i>row</i>. The lookup visits
  * the rows in request order, once per {@link Pass}, and stores each result without allocating. It
  * can pause before any row and resume on another thread. {@link RowResolver} resolves rows from
  * local replicas, {@link TimestampRouter} forwards rows to other Whence nodes, and {@link
@@ -40,29 +40,29 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If a result may depend on records that are not replicated yet, the request runs a
  * confirmation: it fetches the log end offsets from the leaders and waits for the replicas to reach
- * them. Such results are provisional until then. {@link PartitionLookups} describes the full
+ * them. A partition that needs a confirmation is <i>deferred</i>, and its results are provisional until the confirmation completes. The time since a replica or a cached partition list was last checked with Kafka is its <i>staleness</i>. {@link PartitionLookups} describes the full
  * sequence.
  *
  * <p>Not thread-safe.
  */
 public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   /**
-   * A request with more rows than this needs tens of KiB of buffers. It yields before acquiring the
-   * buffers, so that the scheduler can limit the number of concurrent large requests.
+   * A request with more rows than this needs tens of KiB of buffers. Such a request yields before acquiring the buffers, so that the scheduler can limit the number of concurrent large requests.
    */
   static final int LARGE_REQUEST_ROWS = 256;
 
+  /** The maximum number of partitions in a confirmation that runs on the event loop thread. */
   private static final int MAX_CONFIRMED_ON_LOOP = 2_048;
 
-  /** The memory for the result, snapshot, encoded answer and confirmation of one partition. */
+  /** The estimated memory for one row: its result, log snapshot, encoded form and confirmation state. */
   private static final long BYTES_PER_ROW = 256;
 
   private enum Pass {
     /**
-     * Predicts which partitions need a confirmation, so that it can run concurrently with the next
-     * pass.
+     * Anticipates which partitions will need a confirmation, so that the confirmation can be started early and run concurrently with the next pass.
      */
     ANTICIPATE,
+    /** Looks up every row. */
     RESOLVE,
     /**
      * Repeats every lookup of a partition that changed during the confirmation, so that all of the
@@ -118,7 +118,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
             true);
   }
 
-  /** Creates a lookup whose response is wrapped in a tagged stream message. */
+  /** Creates a lookup for the streaming RPC, whose response carries the request's correlation tag. */
   public static TimestampLookup streamed(
       PartitionResolver resolver,
       StreamResolveTimestampRequest message,
@@ -171,9 +171,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   }
 
   /**
-   * Returns whether this thread may run the confirmation. A confirmation cannot yield while it is
-   * being started or applied, so one with very many partitions must run on a worker instead of the
-   * event loop.
+   * Returns whether this thread may run the confirmation. Starting a confirmation and processing its outcome cannot be split into time slices. A confirmation of very many partitions must therefore run on a worker thread instead of the event loop.
    */
   private boolean mayConfirm(TimeSlice slice) {
     return onWorker
@@ -227,7 +225,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     scope.cancellation().check();
     onWorker = true;
     mayUseLargeBuffers = true;
-    // A worker may block on file I/O, so advance() returns early only for a network request.
+    // A worker may block on file I/O, so advance() returns early only when it needs a network request.
     Step step = advance(TimeSlice.unlimited());
     if (step == Step.DONE) {
       return Uni.createFrom().voidItem();
@@ -300,7 +298,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   }
 
   /**
-   * Validates the request and acquires a workspace. Returns early if the task must yield or the
+   * Validates the request and acquires a workspace, which is a pooled set of buffers. Returns early if the task must yield or the
    * topic metadata must be refreshed first.
    */
   private Step prepare(TimeSlice slice) {
@@ -314,9 +312,10 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
       return Step.NEEDS_IO;
     }
     if (queries.partitionCount() > LARGE_REQUEST_ROWS) {
-      Optional<String> unread = scope.caller().connection().unread().rejection();
-      if (unread.isPresent()) {
-        throw Overload.error(unread.get(), 0);
+      // Reject a large request if too many earlier responses have not been read by clients yet.
+      Optional<String> overloadReason = scope.caller().connection().unread().rejection();
+      if (overloadReason.isPresent()) {
+        throw Overload.error(overloadReason.get(), 0);
       }
     }
     workspace = workspaces.take();
@@ -335,9 +334,9 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   }
 
   private boolean mustYieldForLargeBuffers(int size) {
-    boolean queue = size > LARGE_REQUEST_ROWS && !mayUseLargeBuffers;
-    mayUseLargeBuffers |= queue;
-    return queue;
+    boolean mustYield = size > LARGE_REQUEST_ROWS && !mayUseLargeBuffers;
+    mayUseLargeBuffers |= mustYield;
+    return mustYield;
   }
 
   private void beginPass(Pass next) {
@@ -360,18 +359,18 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   }
 
   private Step predictConfirmations(QueryRows query, TimeSlice slice) {
-    int[] local = requireWorkspace().partitions();
+    int[] localPartitions = requireWorkspace().partitions();
     while (nextIndex < query.count()) {
       int count = 0;
-      for (int end = Math.min(query.count(), nextIndex + local.length);
+      for (int end = Math.min(query.count(), nextIndex + localPartitions.length);
           nextIndex < end;
           nextIndex++) {
-        local[count] = query.partition(nextIndex);
-        count += router != null && router.forwards(query, local[count]) ? 0 : 1;
+        localPartitions[count] = query.partition(nextIndex);
+        count += router != null && router.forwards(query, localPartitions[count]) ? 0 : 1;
       }
       query
           .topic()
-          .deferIfConfirmationLikely(local, count, query.target().position(), options.isolation());
+          .deferIfConfirmationLikely(localPartitions, count, query.target().position(), options.isolation());
       if (nextIndex < query.count()) {
         slice.checkNext();
         if (scope.shouldYield(slice)) {
@@ -387,10 +386,10 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
       if (scope.shouldYield(slice)) {
         return Step.YIELD;
       }
-      int done = batch().resolveFrom(query, nextIndex, router);
-      if (done > 0) {
-        slice.count(done - 1);
-        nextIndex += done;
+      int resolvedRowCount = batch().resolveFrom(query, nextIndex, router);
+      if (resolvedRowCount > 0) {
+        slice.count(resolvedRowCount - 1);
+        nextIndex += resolvedRowCount;
       } else if (resolveRow(query, slice)) {
         nextIndex++;
       } else {

@@ -30,12 +30,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Forwards part of a timestamp request to another Whence node (a peer). The forwarded request uses
- * absolute times and requests a columnar response.
+ * Forwards part of a timestamp request to another Whence node (a peer). Relative times are converted to absolute timestamps before forwarding. The peer is asked for a columnar response, which has one array per result field.
  */
 record TimestampProtocol(ResolveTimestampRequest original)
     implements HedgedRequests.Protocol<TimestampProtocol.Partition, List<TimestampProtocol.Cell>> {
-  /** One query's result for one partition. {@code number} is its index in this node's results. */
+  /** Identifies one query's result for one partition. {@code number} is the row's index in this node's {@link TimestampResults}. */
   record Row(QueryRows query, int number) {}
 
   /**
@@ -44,15 +43,15 @@ record TimestampProtocol(ResolveTimestampRequest original)
    */
   record Partition(TopicInfo topic, int number, List<Member> replicas, List<Row> rows) {}
 
-  /** A row's position in the peer's response. */
+  /** The peer's result for one row, which is stored at {@code index} in each of the column arrays. */
   record Cell(TimestampColumns columns, int index) {
     boolean isFailed() {
       return columns.getOutcomeValue(index) == Outcome.OUTCOME_FAILED_VALUE;
     }
 
     PartitionError error() {
-      List<Integer> failed = Lists.transform(columns.getErrorsList(), IndexedError::getIndex);
-      return columns.getErrors(Collections.binarySearch(failed, index)).getError();
+      List<Integer> failedIndexes = Lists.transform(columns.getErrorsList(), IndexedError::getIndex);
+      return columns.getErrors(Collections.binarySearch(failedIndexes, index)).getError();
     }
   }
 
@@ -72,13 +71,13 @@ record TimestampProtocol(ResolveTimestampRequest original)
             .setColumnar(true)
             .setAllowUnusualTime(true);
     Set<TopicRef> topics = new HashSet<>();
-    IdentityHashMap<QueryRows, Integer> indexes = new IdentityHashMap<>();
+    IdentityHashMap<QueryRows, Integer> queryIndexes = new IdentityHashMap<>();
     for (Partition partition : partitions) {
       for (Row row : partition.rows()) {
-        Integer index = indexes.get(row.query());
+        Integer index = queryIndexes.get(row.query());
         if (index == null) {
-          index = indexes.size();
-          indexes.put(row.query(), index);
+          index = queryIndexes.size();
+          queryIndexes.put(row.query(), index);
           topics.add(PeerProtos.topic(partition.topic()));
           request
               .addQueriesBuilder()
@@ -92,7 +91,7 @@ record TimestampProtocol(ResolveTimestampRequest original)
             PeerMethod.TIMESTAMPS,
             ForwardedTimestamps.newBuilder().addAllTopics(topics).setRequest(request).build(),
             timeout)
-        .thenApply(bytes -> cells(parse(bytes), partitions, indexes));
+        .thenApply(bytes -> cells(parse(bytes), partitions, queryIndexes));
   }
 
   private static Position position(QueryRows query) {
@@ -112,25 +111,25 @@ record TimestampProtocol(ResolveTimestampRequest original)
   private static List<List<Cell>> cells(
       ResolveTimestampResponse response,
       List<Partition> partitions,
-      IdentityHashMap<QueryRows, Integer> indexes) {
-    int[] next = new int[indexes.size()];
-    List<List<Cell>> all = new ArrayList<>(partitions.size());
+      IdentityHashMap<QueryRows, Integer> queryIndexes) {
+    int[] nextIndexByQuery = new int[queryIndexes.size()];
+    List<List<Cell>> resultsByPartition = new ArrayList<>(partitions.size());
     for (Partition partition : partitions) {
-      List<Cell> cells = new ArrayList<>(partition.rows().size());
+      List<Cell> peerResults = new ArrayList<>(partition.rows().size());
       for (Row row : partition.rows()) {
-        int query = Objects.requireNonNull(indexes.get(row.query()));
+        int query = Objects.requireNonNull(queryIndexes.get(row.query()));
         TimestampColumns columns = response.getResults(query).getColumns();
-        cells.add(new Cell(columns, Objects.checkIndex(next[query]++, columns.getOutcomeCount())));
+        peerResults.add(new Cell(columns, Objects.checkIndex(nextIndexByQuery[query]++, columns.getOutcomeCount())));
       }
-      all.add(cells);
+      resultsByPartition.add(peerResults);
     }
-    return all;
+    return resultsByPartition;
   }
 
   @Override
-  public boolean isComplete(List<Cell> cells) {
-    for (Cell cell : cells) {
-      if (cell.isFailed()) {
+  public boolean isComplete(List<Cell> peerResults) {
+    for (Cell peerResult : peerResults) {
+      if (peerResult.isFailed()) {
         return false;
       }
     }

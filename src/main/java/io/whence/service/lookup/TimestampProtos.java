@@ -13,7 +13,7 @@ import io.whence.v1.TimestampAnswer;
  * Converts the results of timestamp lookups to protobuf messages. Immutable.
  *
  * @param serverTimeMs the server's clock, in epoch milliseconds
- * @param stalenessMs the staleness of the replica that served the lookup
+ * @param stalenessMs the time since the replica that served the lookup was last known to be up to date with its leader
  */
 public record TimestampProtos(long serverTimeMs, long stalenessMs) {
 
@@ -52,7 +52,7 @@ public record TimestampProtos(long serverTimeMs, long stalenessMs) {
         .build();
   }
 
-  /** Subtracts with saturation, because allow_unusual_time permits any long as the target. */
+  /** Returns {@code timestampMs - targetMs}, clamped to the range of a long. The difference can overflow, because a request that sets {@code allow_unusual_time} may use any long as its target timestamp. */
   static long distance(long timestampMs, long targetMs) {
     long distance = timestampMs - targetMs;
     boolean overflow = ((timestampMs ^ targetMs) & (timestampMs ^ distance)) < 0;

@@ -20,13 +20,11 @@ import java.util.stream.Stream;
 
 /**
  * Validates the queries of a ResolveTimestamp request and counts their partitions before any
- * lookup, so that rejecting a request is cheap. Both steps can pause when their time slice ends,
- * and resume later. Not thread-safe.
+ * lookup, so that rejecting a request is cheap. Both steps run on an event loop in short time slices: they pause when a slice ends, and resume later. Not thread-safe.
  */
 final class TimestampQueries {
   /**
-   * Validating a query with more partitions than this is slow enough to warrant checking whether
-   * the time slice has ended.
+   * After validating a query with more partitions than this, check whether the time slice has ended, because such a query is slow to validate.
    */
   private static final int MANY_PARTITIONS = 64;
 
@@ -54,7 +52,7 @@ final class TimestampQueries {
     budget = new PartitionBudget(limit, "partitions");
   }
 
-  /** Returns false if the slice ended before all queries were validated. */
+  /** Returns false if the time slice ended before all queries were validated. */
   boolean validate(TimeSlice slice) {
     for (; validatedQueries < queries.size(); validatedQueries++) {
       if (scope.shouldYield(slice)) {
@@ -75,7 +73,7 @@ final class TimestampQueries {
     return true;
   }
 
-  /** Returns false if the slice ended before all partitions were counted. */
+  /** Returns false if the time slice ended before all partitions were counted. */
   boolean countPartitions(PartitionReads reads, TimeSlice slice) {
     for (; countedQueries < queries.size(); countedQueries++) {
       if (scope.shouldYield(slice)) {
@@ -101,7 +99,7 @@ final class TimestampQueries {
     return needsPartitionListRefresh;
   }
 
-  /** Lists the topics whose partition count a query depends on. */
+  /** Lists the topics of the queries that select all partitions or specify an expected partition count. */
   List<String> topicsNeedingPartitionCount() {
     return queries.stream()
         .filter(TimestampQueries::usesPartitionList)
@@ -113,14 +111,13 @@ final class TimestampQueries {
     return budget.taken();
   }
 
-  /** Returns true only if no partition occurs twice. Call it after {@link #countPartitions}. */
+  /** Returns true if the request is known to contain no partition twice. The check is conservative: it also returns false if a partition list is unsorted or a topic is repeated. Call it after {@link #countPartitions}. */
   boolean areDistinct(PartitionReads reads) {
     return ascending && reads.topicCount() == queries.size();
   }
 
   /**
-   * Returns a query's result rows, one per partition. The first call for each query must be in
-   * request order.
+   * Returns a query's result rows, one per partition. The rows are assigned on first access, so the queries must first be accessed in request order.
    */
   QueryRows rows(int index, PartitionReads reads) {
     if (index == planned.size()) {
@@ -131,7 +128,7 @@ final class TimestampQueries {
     return planned.get(index);
   }
 
-  /** Returns the queries for which {@link #rows} was called. */
+  /** Returns the queries that {@link #rows} has assigned rows to so far. */
   List<QueryRows> planned() {
     return planned;
   }

@@ -7,11 +7,10 @@ import io.whence.v1.PartitionError;
 import java.util.List;
 
 /**
- * Encodes a request's results and counts them for metrics. It can pause when its time slice ends,
- * and resume later. Not thread-safe.
+ * Encodes the results of a ResolveTimestamp request and counts them for metrics. A row is one query's result for one partition. The writer runs on an event loop in short time slices: it pauses when a slice ends, and resumes later. Not thread-safe.
  */
 final class TimestampResponseWriter {
-  /** The number of partition results to encode between checks of the time slice. */
+  /** The number of rows to encode between checks of whether to yield the event loop. */
   private static final int ROWS_PER_UNIT = 8;
 
   private final Workspace workspace;
@@ -60,14 +59,14 @@ final class TimestampResponseWriter {
       encoder.partitionCount(query.partitionCount().getAsInt());
     }
     int end = query.firstRow() + query.count();
-    boolean compacted =
+    boolean hasCompactionCheckAges =
         workspace.results().setCompactionCheckAges(query.topic(), query.firstRow(), end);
     PartitionError error = query.error();
     if (error != null) {
       encoder.failedResult(error);
       workspace.tally().failed(query.target().kind());
     } else if (columnar) {
-      encoder.columns(workspace.results(), query.firstRow(), end, query.target(), compacted);
+      encoder.columns(workspace.results(), query.firstRow(), end, query.target(), hasCompactionCheckAges);
     }
   }
 

@@ -19,9 +19,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The results of one request, with one row per queried partition. Rows are indexed in request
- * order, but can be filled in any order. The arrays are the columns of {@code TimestampColumns},
- * with enums as their protobuf numbers. Reused between requests. Not thread-safe.
+ * The results of one ResolveTimestamp request, with one row per queried partition. Rows are indexed in request
+ * order, but can be filled in any order. Each array corresponds to a field of the {@code TimestampColumns} protobuf message, and enum values are stored as their protobuf numbers. An instance is reused between requests. Not thread-safe.
  */
 final class TimestampResults {
   private static final byte NO_RECORD = 0;
@@ -38,10 +37,20 @@ final class TimestampResults {
   int[] leaderEpoch = {};
   long[] logStartOffset = {};
   long[] endOffset = {};
+
+  /** 1 if records that were deleted from the start of the log could have changed the result. */
   byte[] startCut = {};
+
+  /** For an all_after query, the lowest offset from which no record is older than the target. */
   long[] boundaryOffset = {};
+
+  /** Where the result came from, such as memory or another Whence node. */
   byte[] origin = {};
+
+  /** The time since the local replica was last known to be up to date with its leader. */
   long[] stalenessMs = {};
+
+  /** The time since the replica of a compacted partition was last compared with its leader. */
   long[] compactionCheckAgeMs = {};
 
   private byte[] content = {};
@@ -74,28 +83,28 @@ final class TimestampResults {
   }
 
   /** Stores a local result without allocating. */
-  void set(int row, int partitionNumber, PositionResult answer, long ageMs) {
-    boolean record = answer.hasRecord();
-    content[row] = record ? HAS_RECORD : NO_RECORD;
+  void set(int row, int partitionNumber, PositionResult answer, long replicaStalenessMs) {
+    boolean hasRecord = answer.hasRecord();
+    content[row] = hasRecord ? HAS_RECORD : NO_RECORD;
     partition[row] = partitionNumber;
     outcome[row] = (byte) Protos.outcome(answer.outcome()).getNumber();
     offset[row] = answer.outcome() == Outcome.FOUND ? answer.offset() : UNSET;
-    recordOffset[row] = record ? answer.recordOffset() : UNSET;
-    timestampMs[row] = record ? Math.max(UNSET, answer.recordMs()) : UNSET;
+    recordOffset[row] = hasRecord ? answer.recordOffset() : UNSET;
+    timestampMs[row] = hasRecord ? Math.max(UNSET, answer.recordMs()) : UNSET;
     timestampType[row] =
-        record ? (byte) Protos.timestampType(answer.timestampType()).getNumber() : 0;
-    leaderEpoch[row] = record ? Math.max(UNSET, answer.leaderEpoch()) : UNSET;
+        hasRecord ? (byte) Protos.timestampType(answer.timestampType()).getNumber() : 0;
+    leaderEpoch[row] = hasRecord ? Math.max(UNSET, answer.leaderEpoch()) : UNSET;
     logStartOffset[row] = answer.logStartOffset();
     endOffset[row] = answer.endOffset();
     startCut[row] = toByte(answer.isStartCut());
     boundaryOffset[row] = answer.boundaryOffset();
     origin[row] = (byte) Protos.origin(answer.origin()).getNumber();
-    stalenessMs[row] = ageMs;
+    stalenessMs[row] = replicaStalenessMs;
     compactionCheckAgeMs[row] = UNSET;
   }
 
   /**
-   * Copies a batch to the rows from {@code first}, except for their partition and staleness. Rows
+   * Copies the results of a batch search into {@code count} rows, starting at row {@code first}. The partition and staleness columns are not written. Rows
    * that the batch did not resolve must be set afterwards.
    */
   void set(int first, int count, SearchBatch batch, Position position) {
@@ -124,8 +133,8 @@ final class TimestampResults {
     System.arraycopy(batch.timestampsMs(), 0, timestampMs, first, count);
     System.arraycopy(batch.leaderEpochs(), 0, leaderEpoch, first, count);
     Arrays.fill(timestampType, first, first + count, (byte) TIMESTAMP_TYPE_CREATE_TIME_VALUE);
-    for (long rest = batch.appendTimes(); rest != 0; rest &= rest - 1) {
-      timestampType[first + Long.numberOfTrailingZeros(rest)] =
+    for (long logAppendTimeMask = batch.appendTimes(); logAppendTimeMask != 0; logAppendTimeMask &= logAppendTimeMask - 1) {
+      timestampType[first + Long.numberOfTrailingZeros(logAppendTimeMask)] =
           TIMESTAMP_TYPE_LOG_APPEND_TIME_VALUE;
     }
   }
@@ -156,46 +165,46 @@ final class TimestampResults {
   }
 
   /** Copies a successful result from another Whence node. */
-  void setFromPeer(int row, TimestampColumns from, int index) {
-    content[row] = from.getRecordOffset(index) == UNSET ? NO_RECORD : HAS_RECORD;
-    partition[row] = from.getPartition(index);
-    outcome[row] = (byte) from.getOutcomeValue(index);
-    offset[row] = from.getOffset(index);
-    recordOffset[row] = from.getRecordOffset(index);
-    timestampMs[row] = from.getTimestampMs(index);
-    timestampType[row] = (byte) from.getTimestampTypeValue(index);
-    leaderEpoch[row] = from.getLeaderEpoch(index);
-    logStartOffset[row] = from.getLogStartOffset(index);
-    endOffset[row] = from.getEndOffset(index);
-    stalenessMs[row] = from.getStalenessMs(index);
-    startCut[row] = toByte(from.getStartCut(index));
+  void setFromPeer(int row, TimestampColumns peerColumns, int index) {
+    content[row] = peerColumns.getRecordOffset(index) == UNSET ? NO_RECORD : HAS_RECORD;
+    partition[row] = peerColumns.getPartition(index);
+    outcome[row] = (byte) peerColumns.getOutcomeValue(index);
+    offset[row] = peerColumns.getOffset(index);
+    recordOffset[row] = peerColumns.getRecordOffset(index);
+    timestampMs[row] = peerColumns.getTimestampMs(index);
+    timestampType[row] = (byte) peerColumns.getTimestampTypeValue(index);
+    leaderEpoch[row] = peerColumns.getLeaderEpoch(index);
+    logStartOffset[row] = peerColumns.getLogStartOffset(index);
+    endOffset[row] = peerColumns.getEndOffset(index);
+    stalenessMs[row] = peerColumns.getStalenessMs(index);
+    startCut[row] = toByte(peerColumns.getStartCut(index));
     boundaryOffset[row] =
-        from.getBoundaryOffsetCount() == 0 ? UNSET : from.getBoundaryOffset(index);
+        peerColumns.getBoundaryOffsetCount() == 0 ? UNSET : peerColumns.getBoundaryOffset(index);
     origin[row] = Origin.ORIGIN_PEER_VALUE;
     compactionCheckAgeMs[row] =
-        from.getCompactionCheckAgeMsCount() == 0 ? UNSET : from.getCompactionCheckAgeMs(index);
+        peerColumns.getCompactionCheckAgeMsCount() == 0 ? UNSET : peerColumns.getCompactionCheckAgeMs(index);
   }
 
   /**
    * Sets the time since the last compaction check for the locally resolved rows in {@code [first,
-   * end)}, and returns whether any row has one.
+   * end)}, and returns whether any row in the range has such a time.
    */
   boolean setCompactionCheckAges(TopicReads topic, int first, int end) {
-    boolean any = false;
+    boolean anyRowHasAge = false;
     for (int row = first; row < end; row++) {
       if (content[row] != HAS_MESSAGE && origin[row] != Origin.ORIGIN_PEER_VALUE) {
         compactionCheckAgeMs[row] = topic.compactionCheckAgeMs(partition[row]);
       }
-      any |= compactionCheckAgeMs[row] != UNSET;
+      anyRowHasAge |= compactionCheckAgeMs[row] != UNSET;
     }
-    return any;
+    return anyRowHasAge;
   }
 
   private static byte toByte(boolean value) {
     return (byte) (value ? 1 : 0);
   }
 
-  /** Returns whether a row without a {@link #message} has a record. */
+  /** Returns whether the row describes a record. Applies only to rows for which {@link #message} returns null. */
   boolean hasRecord(int row) {
     return content[row] == HAS_RECORD;
   }
@@ -204,7 +213,7 @@ final class TimestampResults {
     return !messages.isEmpty();
   }
 
-  /** Returns the message that a row was set from, if any. */
+  /** Returns the protobuf message that was stored for the row, or null if there is none. */
   @Nullable TimestampAnswer message(int row) {
     return content[row] == HAS_MESSAGE ? messages.get(row) : null;
   }

@@ -26,8 +26,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards the lookups of a timestamp request to other Whence nodes (peers) if they host the
- * partition. Each lookup fills one row of the request's results. Not thread-safe.
+ * Forwards each lookup of a timestamp request to another Whence node (a peer) if that node hosts the partition's replica. Each lookup fills one row of the request's results. Not thread-safe.
  */
 final class TimestampRouter {
   private final Cluster cluster;
@@ -36,8 +35,7 @@ final class TimestampRouter {
   private final List<Partition> pending = new ArrayList<>();
 
   /**
-   * Records where each partition of a topic is resolved. The choice is kept even if a replica opens
-   * or closes during the request, so that a partition's results come from one snapshot.
+   * Records where each partition of a topic is resolved. The route does not change even if a local replica is opened or closed during the request, so that a partition's results come from one snapshot.
    */
   private record Routes(BitSet local, Map<Integer, Partition> forwarded) {}
 
@@ -93,7 +91,7 @@ final class TimestampRouter {
           ? null
           : new Partition(topic, partition, replicas, new ArrayList<>(1));
     } catch (WhenceException e) {
-      return null; // The topic was just deleted, which the local lookup reports.
+      return null; // The topic was just deleted. The local lookup will report the error.
     }
   }
 
@@ -102,8 +100,7 @@ final class TimestampRouter {
   }
 
   /**
-   * Stores the peers' results, and marks the partitions that no peer could serve for a later lookup
-   * on the Kafka brokers.
+   * Sends the queued rows to the peers and stores the results. If no peer could serve a partition, the partition is marked so that it is later looked up on the Kafka brokers.
    */
   Uni<Void> resolve(ResolveTimestampRequest request, CallScope scope, TimestampResults results) {
     TimestampProtocol protocol = new TimestampProtocol(request);
@@ -112,11 +109,11 @@ final class TimestampRouter {
             replies -> {
               for (int i = 0; i < replies.size(); i++) {
                 Partition partition = pending.get(i);
-                List<Cell> cells = replies.get(i).orElse(null);
-                if (reads.usesBrokers() && (cells == null || !protocol.isComplete(cells))) {
+                List<Cell> peerResults = replies.get(i).orElse(null);
+                if (reads.usesBrokers() && (peerResults == null || !protocol.isComplete(peerResults))) {
                   partition.rows().get(0).query().topic().deferWithoutResult(partition.number());
                 } else {
-                  store(partition, cells, results);
+                  store(partition, peerResults, results);
                 }
               }
               pending.clear();
@@ -125,16 +122,16 @@ final class TimestampRouter {
   }
 
   private static void store(
-      Partition partition, @Nullable List<Cell> cells, TimestampResults results) {
+      Partition partition, @Nullable List<Cell> peerResults, TimestampResults results) {
     for (int i = 0; i < partition.rows().size(); i++) {
       int row = partition.rows().get(i).number();
-      Cell cell = cells == null ? null : cells.get(i);
-      if (cell != null && !cell.isFailed()) {
-        results.setFromPeer(row, cell.columns(), cell.index());
+      Cell peerResult = peerResults == null ? null : peerResults.get(i);
+      if (peerResult != null && !peerResult.isFailed()) {
+        results.setFromPeer(row, peerResult.columns(), peerResult.index());
       } else {
-        TopicPartition name = new TopicPartition(partition.topic().name(), partition.number());
+        TopicPartition topicPartition = new TopicPartition(partition.topic().name(), partition.number());
         PartitionError error =
-            cell == null ? CallErrors.partitionError(PeerProtos.noReplica(name)) : cell.error();
+            peerResult == null ? CallErrors.partitionError(PeerProtos.noReplica(topicPartition)) : peerResult.error();
         results.set(row, TimestampProtos.failed(partition.number(), error));
       }
     }

@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes a {@link ResolveWindowResponse} directly into a buffer. The generated protobuf builders
- * would allocate five messages per partition. Not thread-safe.
+ * would allocate five messages per partition. A response has one <i>result</i> per query, and each result has one <i>answer</i> per partition. Not thread-safe.
  */
 final class WindowEncoder {
-  /** A {@link WindowAnswer} has 19 numeric fields and four nested messages. */
+  /** The maximum encoded size of a {@link WindowAnswer}, which has 19 numeric fields and four nested messages. */
   private static final int MAX_ANSWER_BYTES = 24 * MessageBytes.MAX_NUMBER_BYTES;
 
   private static final int TYPICAL_ANSWER_BYTES = 80;
@@ -37,9 +37,9 @@ final class WindowEncoder {
   private final MessageBytes out = new MessageBytes();
   private int resultStart;
 
-  WindowEncoder(String source, long serverTimeMs, int answers) {
+  WindowEncoder(String source, long serverTimeMs, int answerCount) {
     out.text(ResolveWindowResponse.SOURCE_FIELD_NUMBER, source);
-    out.ensure(MAX_ANSWER_BYTES + answers * TYPICAL_ANSWER_BYTES);
+    out.ensure(MAX_ANSWER_BYTES + answerCount * TYPICAL_ANSWER_BYTES);
     out.numberUnlessZero(ResolveWindowResponse.SERVER_TIME_MS_FIELD_NUMBER, serverTimeMs);
   }
 
@@ -65,7 +65,7 @@ final class WindowEncoder {
             .build());
   }
 
-  /** Writes one partition's result. The output is identical to that of the generated classes. */
+  /** Writes the answer for one partition. The output is identical to that of the generated classes. */
   void answer(
       int partition,
       Bounded<WindowResolution> result,
@@ -81,40 +81,40 @@ final class WindowEncoder {
 
   private void fields(int partition, WindowResolution window, long stalenessMs, int bodyStart) {
     byte[] buffer = out.array();
-    int at = numberUnlessZero(buffer, bodyStart, WindowAnswer.PARTITION_FIELD_NUMBER, partition);
-    at =
+    int position = numberUnlessZero(buffer, bodyStart, WindowAnswer.PARTITION_FIELD_NUMBER, partition);
+    position =
         number(
             buffer,
-            at,
+            position,
             WindowAnswer.OUTCOME_FIELD_NUMBER,
             Protos.outcome(window.outcome()).getNumber());
-    at = range(buffer, at, window.range());
-    at = numberUnlessZero(buffer, at, WindowAnswer.RECORD_COUNT_FIELD_NUMBER, window.recordCount());
-    at =
+    position = range(buffer, position, window.range());
+    position = numberUnlessZero(buffer, position, WindowAnswer.RECORD_COUNT_FIELD_NUMBER, window.recordCount());
+    position =
         numberUnlessZero(
-            buffer, at, WindowAnswer.OUTSIDE_COUNT_FIELD_NUMBER, window.outsideCount());
-    at = record(buffer, at, WindowAnswer.FIRST_RECORD_FIELD_NUMBER, window.firstRecord());
-    at = record(buffer, at, WindowAnswer.LAST_RECORD_FIELD_NUMBER, window.lastRecord());
-    at =
+            buffer, position, WindowAnswer.OUTSIDE_COUNT_FIELD_NUMBER, window.outsideCount());
+    position = record(buffer, position, WindowAnswer.FIRST_RECORD_FIELD_NUMBER, window.firstRecord());
+    position = record(buffer, position, WindowAnswer.LAST_RECORD_FIELD_NUMBER, window.lastRecord());
+    position =
         CommonFields.bounds(
             buffer,
-            at,
+            position,
             WindowAnswer.BOUNDS_FIELD_NUMBER,
             window.bounds().logStartOffset(),
             window.bounds().endOffset());
-    at =
+    position =
         numberUnlessZero(
-            buffer, at, WindowAnswer.START_CUT_FIELD_NUMBER, window.startCut() ? 1 : 0);
-    at =
+            buffer, position, WindowAnswer.START_CUT_FIELD_NUMBER, window.startCut() ? 1 : 0);
+    position =
         number(
             buffer,
-            at,
+            position,
             WindowAnswer.ORIGIN_FIELD_NUMBER,
             Protos.origin(window.origin()).getNumber());
-    out.moveTo(number(buffer, at, WindowAnswer.STALENESS_MS_FIELD_NUMBER, stalenessMs));
+    out.moveTo(number(buffer, position, WindowAnswer.STALENESS_MS_FIELD_NUMBER, stalenessMs));
   }
 
-  /** Writes the age of the partition list. Call it after writing the query's answers. */
+  /** Writes the time since the topic's partition list was last checked with Kafka. Call it after writing the query's answers. */
   void partitionListAge(long ageMs) {
     age(WindowQueryResult.PARTITION_LIST_AGE_MS_FIELD_NUMBER, ageMs);
   }
@@ -131,20 +131,20 @@ final class WindowEncoder {
       return start;
     }
     int bodyStart = beginShort(buffer, start, WindowAnswer.RANGE_FIELD_NUMBER);
-    int at =
+    int position =
         numberUnlessZero(
             buffer, bodyStart, OffsetRange.START_OFFSET_FIELD_NUMBER, range.startOffset());
-    at = numberUnlessZero(buffer, at, OffsetRange.END_OFFSET_FIELD_NUMBER, range.endOffset());
-    endShort(buffer, bodyStart, at);
-    return at;
+    position = numberUnlessZero(buffer, position, OffsetRange.END_OFFSET_FIELD_NUMBER, range.endOffset());
+    endShort(buffer, bodyStart, position);
+    return position;
   }
 
-  private static int record(byte[] buffer, int at, int field, @Nullable RecordStamp record) {
+  private static int record(byte[] buffer, int position, int field, @Nullable RecordStamp record) {
     return record == null
-        ? at
+        ? position
         : CommonFields.record(
             buffer,
-            at,
+            position,
             field,
             record.offset(),
             record.timestampMs(),
@@ -161,10 +161,10 @@ final class WindowEncoder {
     out.endLong(resultStart);
   }
 
-  /** Writes the topics' event-time specs. Call it after the last result. */
-  void eventTimes(Map<String, String> specs) {
-    if (!specs.isEmpty()) {
-      out.fields(ResolveWindowResponse.newBuilder().putAllEventTimes(specs).build());
+  /** Writes the map from each topic to the record field that its event times are read from. Call it after the last result. */
+  void eventTimes(Map<String, String> eventTimeFieldByTopic) {
+    if (!eventTimeFieldByTopic.isEmpty()) {
+      out.fields(ResolveWindowResponse.newBuilder().putAllEventTimes(eventTimeFieldByTopic).build());
     }
   }
 

@@ -24,7 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Validates ResolveWindow requests for {@link WindowLookup}. Thread-safe. */
+/** Handles ResolveWindow, which maps time windows to offset ranges. This class validates the request and passes it to {@link WindowLookup}. Thread-safe. */
 public final class WindowHandler {
   private final PartitionResolver resolver;
 
@@ -45,17 +45,15 @@ public final class WindowHandler {
     if (request.hasMaxStalenessMs()) {
       long limitMs = QueryChecks.requireStaleness(request.getMaxStalenessMs());
       check = new MetadataCheck(limitMs, true);
-      // The replica's staleness matters only with local_only. Without it, the lookup waits for the
-      // replica to reach the leader's log end, or the source is a read-only archive that has no
-      // leader.
+      // The staleness limit (the maximum time since the last check with Kafka) applies to the local replica only if local_only is set. Otherwise the replica cannot be stale: either the lookup waits for it to reach the leader's log end, or the source is a read-only set of log files that has no leader.
       options = request.getLocalOnly() ? options.withMaxStalenessMs(limitMs) : options;
     }
-    List<String> wholeTopics =
+    List<String> topicsNeedingPartitionCount =
         request.getQueriesList().stream()
             .filter(query -> query.getPartitionsCount() == 0 || query.hasExpectPartitionCount())
             .map(WindowQuery::getTopic)
             .toList();
-    return PartitionLookups.open(scope.source(request.getSource()), options, check, wholeTopics)
+    return PartitionLookups.open(scope.source(request.getSource()), options, check, topicsNeedingPartitionCount)
         .chain(
             lookups ->
                 new WindowLookup(resolver, scope, lookups, isolation)

@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
-/** Executes one ResolveWindow request. Not thread-safe. */
+/** Executes one ResolveWindow request, which maps time windows to offset ranges. Not thread-safe. */
 final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResolution>> {
   private final PartitionResolver resolver;
   private final CallScope scope;
@@ -42,11 +42,13 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
   private final List<Query> queries = new ArrayList<>();
   private final List<Key> keys = new ArrayList<>();
 
+  /** Identifies the lookup of one time window in one partition. */
   record Key(TopicPartition partition, TimeWindow window) {}
 
   /**
-   * A validated query. {@code endKey} is the exclusive end index of its entries in {@code keys}.
+   * A validated query.
    *
+   * @param endKey the exclusive end index of this query's entries in the {@code keys} list
    * @param error set if the whole query failed, in which case it has no keys
    */
   private record Query(
@@ -89,13 +91,13 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
   private Query addKeys(WindowQuery request, TimeWindow window) {
     String name = request.getTopic();
     TopicReads topic = lookups.topic(name);
-    int listed = request.getPartitionsCount();
+    int requestedPartitionCount = request.getPartitionsCount();
     try {
       OptionalInt partitionCount =
-          topic.check(listed, request.hasExpectPartitionCount(), request.getExpectPartitionCount());
-      for (int i = 0; i < topic.cost(listed); i++) {
+          topic.check(requestedPartitionCount, request.hasExpectPartitionCount(), request.getExpectPartitionCount());
+      for (int i = 0; i < topic.cost(requestedPartitionCount); i++) {
         keys.add(
-            new Key(new TopicPartition(name, listed == 0 ? i : request.getPartitions(i)), window));
+            new Key(new TopicPartition(name, requestedPartitionCount == 0 ? i : request.getPartitions(i)), window));
       }
       return new Query(name, window, partitionCount, keys.size(), null);
     } catch (WhenceException e) {
@@ -122,15 +124,15 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
         : null;
   }
 
-  private EncodedMessage response(LookupResults<Key, Bounded<WindowResolution>> results, int rows) {
+  private EncodedMessage response(LookupResults<Key, Bounded<WindowResolution>> results, int resultCount) {
     WindowEncoder encoder =
-        new WindowEncoder(lookups.reads().source().name(), scope.serverTimeMs(), rows);
-    int next = 0;
+        new WindowEncoder(lookups.reads().source().name(), scope.serverTimeMs(), resultCount);
+    int keyIndex = 0;
     for (int index = 0; index < queries.size(); index++) {
       Query query = queries.get(index);
       encoder.beginResult(index, query.topic(), query.window(), query.partitionCount());
-      for (; next < query.endKey(); next++) {
-        write(encoder, results, next);
+      for (; keyIndex < query.endKey(); keyIndex++) {
+        write(encoder, results, keyIndex);
       }
       PartitionError error = query.error();
       if (error != null) {
@@ -141,7 +143,7 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
       }
       encoder.endResult();
     }
-    tally.report(scope, rows);
+    tally.report(scope, resultCount);
     encoder.eventTimes(
         ClockFields.of(lookups.reads().source(), queries.stream().map(Query::topic)));
     return encoder.response();
@@ -150,7 +152,7 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
   private void write(
       WindowEncoder encoder, LookupResults<Key, Bounded<WindowResolution>> results, int index) {
     TopicPartition partition = keys.get(index).partition();
-    PositionKind none = PositionKind.POSITION_KIND_UNSPECIFIED;
+    PositionKind noPositionKind = PositionKind.POSITION_KIND_UNSPECIFIED;
     try {
       Bounded<WindowResolution> result = results.at(index);
       encoder.answer(
@@ -159,13 +161,13 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
           results.stalenessMs(index),
           results.compactionCheckAgeMs(index));
       WindowResolution window = result.value();
-      tally.count(none, Protos.outcome(window.outcome()), Protos.origin(window.origin()));
+      tally.count(noPositionKind, Protos.outcome(window.outcome()), Protos.origin(window.origin()));
     } catch (RuntimeException e) {
       encoder.failedAnswer(
           partition.partition(),
           PartitionGuard.errorUnlessDeadlineExceeded(
               scope, partition.topic(), partition.partition(), e));
-      tally.failed(none);
+      tally.failed(noPositionKind);
     }
   }
 }

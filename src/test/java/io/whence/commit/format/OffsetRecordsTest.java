@@ -96,7 +96,7 @@ class OffsetRecordsTest {
   }
 
   @Test
-  void randomOffsetValuesAndChangeMetadata_surviveEncodingAndParsing() {
+  void randomOffsetValuesWithMetadata_roundTripThroughSerialization() {
     long seed = Long.getLong("whence.seed", System.nanoTime());
     System.out.println("seed " + seed);
     Random random = new Random(seed);
@@ -128,7 +128,7 @@ class OffsetRecordsTest {
   }
 
   @Test
-  void storedResponse_survivesEncodingAndParsing() {
+  void storedCommitResponse_roundTripsThroughSerialization() {
     List<CommitResult> results = new ArrayList<>();
     results.add(new CommitResult(CommitOutcome.COMMITTED, -1, 7, null));
     results.add(
@@ -167,7 +167,7 @@ class OffsetRecordsTest {
   }
 
   @Test
-  void streamsGroupAndMemberRecords_areReplayedAsStreamsGroupWithMembers() {
+  void replayStreamsGroupRecords_restoresGroupTypeAndMemberCount() {
     GroupsBuilder builder = new GroupsBuilder();
     builder.add(0, key("0011 0001 67"), new byte[0], List.of());
     builder.add(1, key("0013 0001 67 0001 6d"), new byte[0], List.of());

@@ -167,7 +167,7 @@ class ClusterCommitsIT {
   }
 
   @Test
-  void retryQueuedBehindOriginalCommit_returnsTheStoredResult() {
+  void retryQueuedWhileOriginalCommitIsPending_returnsTheOriginalResult() {
     CommitRequest request = named(request("queued", swap(0, Expected.NOTHING, 1)), "r");
 
     assertThat(GroupBroker.enqueueTogether(owner, request, request))
@@ -177,7 +177,7 @@ class ClusterCommitsIT {
   }
 
   @Test
-  void nodeCrashesInTransaction_itsCommitResultIsDiscardedAndOtherGroupsCanCommit()
+  void nodeCrashesMidTransaction_otherGroupsCanCommitAndRetryIsApplied()
       throws Exception {
     RequestKey hash = RequestKey.of("dead", "r");
     byte[] key = ("request/" + new UUID(hash.high(), hash.low())).getBytes(StandardCharsets.UTF_8);
@@ -197,7 +197,7 @@ class ClusterCommitsIT {
   }
 
   @Test
-  void commitsForwardedToOwnerNode_doNotFenceItsProducer() {
+  void commitsForwardedToNodeThatOwnsGroup_doNotFenceThatNodesProducer() {
     KafkaGroupOffsets forwardingNode =
         node((member, message, timeout) -> owner.serveForwarded(message, Cancellation.NONE));
     commit(owner, named(request("owned", write(0, 1)), "r"));
@@ -213,7 +213,7 @@ class ClusterCommitsIT {
   }
 
   @Test
-  void ownerNodeResponseIsLost_commitIsReportedAsSuccessful() {
+  void responseToForwardedCommitIsLost_commitIsStillReportedAsSuccessful() {
     KafkaGroupOffsets forwardingNode =
         node(
             (member, message, timeout) ->
@@ -254,7 +254,7 @@ class ClusterCommitsIT {
   }
 
   @Test
-  void ownerNodeUnreachableAndLocalCommitFails_outcomeIsUnknown() {
+  void commitForwardingAndLocalRetryBothFail_outcomeIsReportedAsUnknown() {
     KafkaGroupOffsets forwardingNode =
         kafka.node(
             "test", "", InstantSource.system(), (member, message, timeout) -> lostResponse());
@@ -265,7 +265,7 @@ class ClusterCommitsIT {
   }
 
   @Test
-  void ownerNodeReturnsRetriableError_nextCommitIsStillForwarded() {
+  void forwardedCommitGetsRetriableError_nextCommitIsStillForwarded() {
     AtomicInteger sent = new AtomicInteger();
     Cancellation expired =
         () -> {
@@ -311,7 +311,7 @@ class ClusterCommitsIT {
   }
 
   @Test
-  void largePlanSharedBetweenNodes_isAppliedOnceAndExpires() {
+  void largeResetPlanSharedBetweenNodes_isAppliedOnlyOnceAndLaterExpires() {
     commit(owner, request("reset", write(0, 5)));
     TopicPartition moved = write(0, 0).partition();
     ResetStart start =
@@ -373,7 +373,7 @@ class ClusterCommitsIT {
   }
 
   @Test
-  void trimmedOrRecreatedStateTopic_isReadFromItsStart() {
+  void stateTopicRecordsDeletedOrTopicRecreated_nodesReadFromLogStartOffset() {
     String topic = "__whence-state-moving";
     KafkaGroupOffsets first = kafka.node("moving", "whence-", InstantSource.system(), null);
     CommitRequest request = named(request("moving", write(0, 1)), "r");
@@ -402,7 +402,7 @@ class ClusterCommitsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"settings", "replicas"})
-  void brokerRejectsTopicSettings_stateTopicIsCreatedWithOnlyRetention(String restricted)
+  void brokerRejectsTopicConfigs_stateTopicIsCreatedWithOnlyRetentionMsSet(String restricted)
       throws Exception {
     try (KafkaGroupOffsets node =
         kafka.node(
@@ -448,7 +448,7 @@ class ClusterCommitsIT {
   }
 
   @Test
-  void consumerJoinsDuringCommitWithoutMemberId_commitIsAborted() throws Exception {
+  void consumerJoinsGroupDuringTransactionalCommit_commitFailsWithGroupActive() throws Exception {
     AtomicBoolean joinAtNextWrite = new AtomicBoolean();
     try (var consumer = kafka.consumer("joining", Map.of())) {
       ServiceProfile service =
@@ -506,7 +506,7 @@ class ClusterCommitsIT {
   }
 
   @Test
-  void forwardedCommitWithWrongPartitionCount_isRejectedByOwnerNode() {
+  void forwardedCommitWithWrongPartitionCount_failsWithPartitionCountChanged() {
     KafkaGroupOffsets owner = node(null);
     KafkaGroupOffsets forwardingNode =
         node((member, message, timeout) -> owner.serveForwarded(message, Cancellation.NONE));

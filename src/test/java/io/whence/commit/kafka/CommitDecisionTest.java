@@ -80,7 +80,7 @@ class CommitDecisionTest {
   }
 
   @Test
-  void rejectedEntryOfAtomicRequest_leavesNothingToWrite() {
+  void atomicCommitWithOneRejectedPartition_writesNoOffsets() {
     CommitRequest request = atomic(request("g", write(0, 4), write(1, 4)));
     CommitDecision decision = decide(request, group(Map.of(P0, at(5))));
     assertThat(decision.isEmpty()).isTrue();
@@ -90,7 +90,7 @@ class CommitDecisionTest {
   }
 
   @Test
-  void offsetsChangeDuringCommit_onlyPartitionsBeingCommittedConflict() {
+  void concurrentOffsetChange_conflictsOnlyIfThatPartitionIsBeingCommitted() {
     CommitRequest request = request("g", write(0, 6), write(1, 4));
     CommitDecision decision = decide(request, group(Map.of(P0, at(5), P1, at(5))));
     assertThat(decision.partitions()).containsExactly(P0);
@@ -102,7 +102,7 @@ class CommitDecisionTest {
   }
 
   @Test
-  void coordinatorRejection_failsThatEntryOnly() {
+  void coordinatorRejectsOnePartition_onlyThatPartitionFails() {
     CommitRequest request = request("g", write(0, 6), write(1, 7));
     CommitDecision decision = decide(request, group(Map.of(P0, at(5))));
     List<CommitResult> results = decision.withRejections(facts(request), Map.of(P0, REJECTION));
@@ -113,7 +113,7 @@ class CommitDecisionTest {
   }
 
   @Test
-  void entryWithUnknownTopic_isExcludedFromOffsetFetch() {
+  void partitionOfUnknownTopic_isExcludedFromOffsetFetch() {
     assertThat(
             CommitDecision.readable(
                 List.of(

@@ -74,7 +74,7 @@ class GroupFailuresTest {
 
   @ParameterizedTest
   @MethodSource("reasons")
-  void wrappedKafkaException_mapsToTheSameErrorReason(
+  void wrappedKafkaException_mapsToSameErrorReasonAsUnwrappedException(
       RuntimeException failure, ErrorReason reason) {
     assertThat(KafkaErrors.GROUP.reason(failure)).isEqualTo(reason);
     assertThat(KafkaErrors.GROUP.reason(new ExecutionException(failure))).isEqualTo(reason);

@@ -60,7 +60,7 @@ class GroupMembersTest {
   }
 
   @Test
-  void unavailableMemberList_stillReportsAnActiveGroup() {
+  void activeGroupErrorWithoutMembers_statesThatMemberListIsUnavailable() {
     assertThat(GroupMembers.activeGroupError("g", List.of()).metadata().get("members"))
         .isEqualTo("member list unavailable");
   }

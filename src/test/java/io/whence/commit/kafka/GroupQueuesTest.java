@@ -84,7 +84,7 @@ class GroupQueuesTest {
   }
 
   @Test
-  void saturatedExecutor_rejectsTheTaskAndLeavesNoState() {
+  void executorRejectsTask_failsAsOverloadedAndNextTaskOfGroupStillRuns() {
     List<Boolean> full = new ArrayList<>(List.of(true));
     GroupQueues saturated =
         new GroupQueues(

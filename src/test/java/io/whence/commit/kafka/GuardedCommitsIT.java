@@ -257,7 +257,7 @@ class GuardedCommitsIT {
   }
 
   @Test
-  void queuedCommits_shareOneTransactionAndKeepTheirOwnResults() {
+  void queuedCommits_areBatchedInOneTransactionAndGetSeparateResults() {
     KafkaGroupOffsets offsets = cluster.open();
     commit(offsets, request("queued", write(0, 1)));
     int epoch = cluster.producerEpoch("queued");
@@ -319,7 +319,7 @@ class GuardedCommitsIT {
   }
 
   @Test
-  void cachedTopicIsTrimmedOrDeleted_commitIsRejected() {
+  void recordsOrTopicDeletedAfterMetadataIsCached_commitIsRejected() {
     cluster.createTopic("cached");
     Map<CommitRequest, KafkaGroupOffsets> servers = new HashMap<>();
     CommitRequest inRange = request("cached", Writes.inTopic(write(0, 3), "cached", null));

@@ -145,7 +145,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void groupWithoutCommits_isAbsent() {
+  void groupWithoutCommits_isReportedAsNonexistent() {
     assertThat(offsets.group("nobody")).isEmpty();
     assertThat(membership("nobody")).isEqualTo(Membership.ABSENT);
   }
@@ -288,7 +288,7 @@ class KafkaGroupOffsetsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"classic", "consumer"})
-  void changeToActiveGroup_isRejectedAndListsTheMembers(String protocol) {
+  void commitOrDeleteOnActiveGroup_failsWithErrorListingTheMembers(String protocol) {
     String group = "active-" + protocol;
     TopicPartition unsubscribed = commitToNewTopic(group);
     commit(offsets, request(group, write(0, 4)));
@@ -328,7 +328,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void emptyGroupId_isDescribedReadAndDeleted() {
+  void groupWithEmptyId_canBeListedReadAndDeleted() {
     commit(offsets, request("", anywhere(0, 3)));
 
     assertListedAs("", GroupKind.SIMPLE);
@@ -506,7 +506,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void groupsOfEachProtocol_areListedWithTheirKind() {
+  void listGroups_reportsSimpleClassicAndConsumerGroupTypes() {
     commit(offsets, request("listed-simple", write(0, 5)));
     try (KafkaConsumer<byte[], byte[]> classic =
             cluster.consumer("listed-classic", Map.of("group.protocol", "classic"));
@@ -565,7 +565,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void topicGrowsOrIsRecreatedAfterPlanning_resetIsRejected() {
+  void partitionsAddedOrTopicRecreatedAfterResetIsPlanned_resetIsRejected() {
     KafkaGroupOffsets offsets = cluster.open();
     String topic = "grown";
     KafkaTopics.create(cluster.admin, topic, 2);
