@@ -12,8 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Verifies credentials under one version of the policy. A token takes precedence over a
- * certificate, and an invalid token never falls back to another identity. Thread-safe and
+ * Verifies client credentials against one version of the access policy. A token takes precedence over a client certificate. If the token is invalid, the request is rejected instead of falling back to the certificate or to anonymous access. Thread-safe and
  * non-blocking.
  */
 public final class Authenticator {
@@ -24,7 +23,7 @@ public final class Authenticator {
   private final Executor executor;
   private final List<OidcTokens> issuers;
 
-  /** {@code executor} downloads keys and verifies signatures. It needs at least two threads. */
+  /** Creates an authenticator. {@code executor} runs signing key downloads and signature checks, and needs at least two threads. */
   public Authenticator(Policy policy, InstantSource clock, Executor executor) {
     this(policy, clock, executor, List.of());
   }
@@ -83,10 +82,10 @@ public final class Authenticator {
   }
 
   private Principal certificate(Credentials credentials) {
-    Principal direct = CertificateIdentity.of(credentials.tls());
-    return policy.identities().proxies().contains(credentials.address(), direct)
+    Principal tlsPrincipal = CertificateIdentity.of(credentials.tls());
+    return policy.identities().proxies().contains(credentials.address(), tlsPrincipal)
         ? CertificateIdentity.forwarded(credentials.forwardedCertificate())
-        : direct;
+        : tlsPrincipal;
   }
 
   private CompletableFuture<Principal> token(String header) {

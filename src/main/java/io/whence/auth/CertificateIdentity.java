@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class CertificateIdentity {
   private static final Integer URI_SAN = 6;
 
-  /** One {@code key=value} or {@code key="value"} of Envoy's header, and the separator after it. */
+  /** Matches one {@code key=value} or {@code key="value"} pair in Envoy's {@code x-forwarded-client-cert} header, and the separator after the pair. */
   private static final Pattern PAIR =
       Pattern.compile(" *+(\\w++)=(?:\"((?:[^\"\\\\]|\\\\.)*+)\"|([^\",;]*+))([,;]|\\z)");
 
@@ -80,7 +80,7 @@ public final class CertificateIdentity {
     try {
       names.addAll(subject.isEmpty() ? List.of() : SubjectNames.of(subject));
     } catch (IllegalArgumentException e) {
-      // A SPIFFE ID identifies the client without the subject.
+      // An unparsable subject is tolerated if a SPIFFE ID already identifies the client.
       if (names.isEmpty()) {
         throw Authenticator.rejected(
             "the subject in x-forwarded-client-cert is not an RFC 2253 name");

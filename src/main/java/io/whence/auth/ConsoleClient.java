@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * @param scope the scopes to request, separated by spaces
  * @param audience the {@code audience} parameter of the authorization request, or empty
  * @param usesIdToken whether API calls carry the ID token instead of the access token
- * @param tokenEndpoint replaces the endpoint in the issuer's discovery document, or empty
+ * @param tokenEndpoint the URL to use instead of the token endpoint in the issuer's discovery document, or empty
  */
 public record ConsoleClient(
     String issuer,

@@ -3,8 +3,7 @@ package io.whence.auth;
 import java.util.Set;
 
 /**
- * One entry of a policy's {@code grants}. {@code permissions} contains the listed permissions and
- * those that they imply, such as {@code commit} for {@code reset}.
+ * One entry in the {@code grants} section of an access policy. {@code permissions} contains both the explicitly granted and the implied permissions. For example, {@code reset} implies {@code commit}.
  */
 record Grant(
     NamePatterns principals,

@@ -2,7 +2,7 @@ package io.whence.auth;
 
 import java.util.stream.Stream;
 
-/** The grants of one principal. Anything that they do not allow is denied. Immutable. */
+/** The access policy grants that apply to one principal. Access is denied unless a grant allows it. Immutable. */
 public final class Grants {
   private final Grant[] grants;
 
@@ -31,7 +31,7 @@ public final class Grants {
   }
 
   /**
-   * Returns whether the principal has {@code lookup} on every topic of a source, or on every group,
+   * Returns whether the principal has the {@code lookup} permission on every topic of a source, or on every group,
    * depending on {@code type}.
    */
   public boolean allowsLookupOnAll(Resource.Type type, String source) {

@@ -24,8 +24,7 @@ import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches an issuer's signing keys, from OIDC discovery or a file. At most one download runs at a
- * time, and a token signed with a cached key never waits for it. Thread-safe.
+ * Caches an OIDC issuer's signing keys, which are downloaded through OIDC discovery or read from a file. At most one download runs at a time. Verifying a token that is signed with a cached key does not wait for a download. Thread-safe.
  */
 final class IssuerKeys {
   private static final Logger LOG = Logger.getLogger("io.whence.access");
@@ -79,9 +78,9 @@ final class IssuerKeys {
     return CompletableFuture.completedFuture(keys);
   }
 
-  boolean hasVerified(HashCode token) {
+  boolean hasVerified(HashCode tokenHash) {
     KeySet keys = cached;
-    return keys != null && keys.verified().getIfPresent(token) != null;
+    return keys != null && keys.verified().getIfPresent(tokenHash) != null;
   }
 
   boolean isFailing() {
@@ -89,8 +88,7 @@ final class IssuerKeys {
   }
 
   /**
-   * Refreshes the keys periodically, so that they and {@link #isFailing} stay current while no
-   * tokens arrive. An issuer that uses discovery is not contacted before its first token arrives.
+   * Starts a refresh if one is due. This is called periodically, so that the keys and {@link #isFailing} stay up to date even when no tokens arrive. If the keys come from OIDC discovery, the issuer is not contacted until a client first presents one of its tokens.
    */
   void refreshIfDue() {
     Download latest = lastDownload.get();
@@ -100,7 +98,7 @@ final class IssuerKeys {
     }
   }
 
-  /** Starts a download, or returns the previous one if it is running or recent. */
+  /** Starts a download. If the previous download is still running or started very recently, returns its result instead. */
   CompletableFuture<KeySet> refresh() {
     Download latest = lastDownload.get();
     long nowMs = clock.millis();

@@ -9,14 +9,14 @@ import org.jose4j.jwk.PublicJsonWebKey;
 import org.jose4j.lang.JoseException;
 import org.yaml.snakeyaml.reader.UnicodeReader;
 
-/** Reads an issuer's {@code keys-file}. */
+/** Reads an OIDC issuer's signing keys from the file named by its {@code keys-file} setting. */
 final class KeysFile {
   private static final String EXPECTED =
       "expected a JWK set with a public key, as served at the issuer's jwks_uri";
 
   private KeysFile() {}
 
-  /** Returns the JSON of a JWK set with at least one public key. Errors never quote the file. */
+  /** Returns the JSON of a JWK set with at least one public key. Error messages never include the file's contents. */
   static String read(Path file) throws IOException {
     String json =
         CharStreams.toString(new UnicodeReader(new ByteArrayInputStream(PolicyParser.read(file))));

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One issuer in the {@code oidc} section of a policy.
+ * One issuer in the {@code oidc} section of an access policy.
  *
  * @param qualifier {@code @NAME} for a named issuer, or empty. It appears in the issuer's principal
  *     names, as in {@code oidc@NAME:alice}, so one issuer cannot impersonate the users or roles of

@@ -49,7 +49,7 @@ final class OidcTokens {
     return issuerKeys;
   }
 
-  /** Completes immediately for a cached token. An unknown key triggers one refresh of the keys. */
+  /** Verifies a token and returns its principal. The future completes immediately if the token was verified before and is still cached. If the signing key is unknown, refreshes the keys and retries once. */
   CompletableFuture<Principal> verify(String token, HashCode hash) {
     return issuerKeys
         .current()

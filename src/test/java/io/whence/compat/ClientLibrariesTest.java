@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ClientLibrariesTest {
   @ParameterizedTest
   @MethodSource("io.whence.compat.Baseline#sinceClusterMode")
-  void releasedClientLibraryDeclarations_stillExist(Baseline baseline) throws IOException {
+  void publicApiOfEarlierRelease_stillExists(Baseline baseline) throws IOException {
     baseline.assertContainedIn(ClientLibraries.publicNames());
   }
 }

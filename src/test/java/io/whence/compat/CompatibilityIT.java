@@ -19,7 +19,7 @@ class CompatibilityIT {
 
   @ParameterizedTest
   @MethodSource("io.whence.compat.Baseline#all")
-  void releasedFlagsSettingsMetricsAndFields_stillExist(Baseline baseline) throws IOException {
+  void flagsSettingsMetricsAndFieldsOfEarlierRelease_stillExist(Baseline baseline) throws IOException {
     baseline.assertContainedIn(PublicNames.ofBuild());
   }
 
@@ -44,7 +44,7 @@ class CompatibilityIT {
 
   @ParameterizedTest
   @MethodSource("io.whence.compat.Baseline#sinceClusterMode")
-  void nodeUpgradedFromEarlierRelease_resumesBackfillAndKeepsPlansRequestIdsAndPolicy(
+  void nodeUpgradedFromEarlierRelease_resumesIndexingAndReturnsCompatibleResponses(
       Baseline baseline, @TempDir Path temp) throws Exception {
     Path work = temp.toRealPath();
     try (KafkaBroker broker = Deployment.startBroker(baseline.unpack("node-broker", work));

@@ -89,7 +89,7 @@ class EventTimeExtractorTest {
   }
 
   @Test
-  void documentTruncatedInsideTheNumber_isUndecodable() {
+  void jsonTruncatedInsideTimestampValue_isReportedAsUndecodable() {
     assertThat(value("value:/t,unit=s", "{\"t\":170994")).isEqualTo(Unusable.UNDECODABLE);
   }
 
@@ -108,7 +108,7 @@ class EventTimeExtractorTest {
   }
 
   @Test
-  void timeHeader_isReadAsBigEndianOrTextFromItsLastOccurrence() {
+  void timestampInHeader_isParsedAsBinaryOrText_andLastDuplicateHeaderWins() {
     assertThat(header("header:t", "x".getBytes(UTF_8), Longs.toByteArray(TIME)))
         .isEqualTo(new Found(TIME));
     assertThat(header("header:t,unit=ns", Longs.toByteArray(4_000_000_000_000_000_000L)))
@@ -122,7 +122,7 @@ class EventTimeExtractorTest {
   }
 
   @Test
-  void avroAndProtobufTimestampFields_areExtractedThroughTheRegistry() throws IOException {
+  void avroAndProtobufTimestampFields_areExtractedUsingSchemaRegistry() throws IOException {
     try (FakeRegistry registry = new FakeRegistry()) {
       Optional<RecordDecoder> decoder =
           RegistrySettings.of(Optional.of(registry.url()), Map.of()).map(RecordDecoder::new);
@@ -144,7 +144,7 @@ class EventTimeExtractorTest {
   }
 
   @Test
-  void failedRegistryRequest_pausesRequestsForFourTimesItsDuration() {
+  void failedSchemaRegistryRequest_backsOffForFourTimesTheRequestDuration() {
     AtomicLong nanos = new AtomicLong();
     AtomicInteger requests = new AtomicInteger();
     RegistryBackoff registry =
@@ -163,7 +163,7 @@ class EventTimeExtractorTest {
   }
 
   @Test
-  void reloadDuringARegistryOutage_returnsTheLastResponseAndFailsOnlyForNewSchemas() {
+  void schemaRegistryOutage_servesCachedSchemasAndFailsForUncachedSchemas() {
     JsonObject schema = new JsonObject();
     AtomicInteger requests = new AtomicInteger();
     RegistryBackoff registry =
@@ -198,14 +198,14 @@ class EventTimeExtractorTest {
           value:/t;unit=s          | separate options with commas
           value:/t,zone=CST        | abbreviations are ambiguous
           """)
-  void invalidSpec_isRejectedWithARemedy(String spec, String message) {
+  void invalidEventTimeSpec_isRejectedWithHelpfulMessage(String spec, String message) {
     assertThatThrownBy(() -> EventTimeSpec.parse(spec))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(message);
   }
 
   @Test
-  void equivalentSpecs_haveOneCanonicalText() {
+  void parsedEventTimeSpec_toStringReturnsCanonicalForm() {
     assertThat(EventTimeSpec.parse(" value:/a,b, zone=europe/berlin, unit=us "))
         .hasToString("value:/a,b,unit=us,zone=Europe/Berlin");
   }

@@ -48,7 +48,7 @@ class RecordDecoderTest {
 
   @ParameterizedTest
   @MethodSource("samples")
-  void recordFromConfluentSerializer_decodesToTheSerializerInput(Sample sample) throws IOException {
+  void recordFromConfluentSerializer_decodesToOriginalValue(Sample sample) throws IOException {
     Decoded decoded = sample.decode(decoder).orElseThrow();
 
     assertThat(decoded.error()).isEmpty();
@@ -106,7 +106,7 @@ class RecordDecoderTest {
           {"type":"fixed","name":"D","size":12,"logicalType":"duration"} | 0100000002000000ffffffff | {"months":1,"days":2,"milliseconds":4294967295}
           {"type":"fixed","name":"U","size":16,"logicalType":"uuid"}   | 123e4567e89b12d3a456426614174000 | "123e4567-e89b-12d3-a456-426614174000"
           """)
-  void avroTypesMissingFromTheFixtures_decodeToExpectedJson(
+  void lessCommonAvroTypes_decodeToExpectedJson(
       String schema, String hex, String expected) {
     registry.registerAvro(999, schema);
     assertThat(json(frame(999, hex))).isEqualTo(expected);
@@ -128,7 +128,7 @@ class RecordDecoderTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"Struct", "ListValue", "Value", "BoolValue"})
-  void recursiveRedefinitionOfAWellKnownProtobufType_returnsAPerRecordError(String name) {
+  void schemaRedefinesWellKnownProtobufTypeAsRecursive_returnsAPerRecordError(String name) {
     var file =
         FileDescriptorProto.newBuilder()
             .setName("google/protobuf/wrappers.proto")
@@ -155,7 +155,7 @@ class RecordDecoderTest {
   }
 
   @Test
-  void registryReturnsProtoSourceText_errorSaysSerializedFormatWasIgnored() {
+  void registryReturnsProtobufSchemaAsTextInsteadOfSerialized_decodeReturnsError() {
     registry.serializesProtobuf = false;
     assertThat(error(RegistryFixtures.named("protobuf").bytes())).contains("format=serialized");
   }
@@ -176,7 +176,7 @@ class RecordDecoderTest {
   }
 
   @Test
-  void knownAndUnknownSchemas_areFetchedOnce() {
+  void repeatedDecode_requestsEachSchemaIdOnlyOnceEvenIfNotFound() {
     for (int i = 0; i < 3; i++) {
       assertThat(json(RegistryFixtures.named("avro").bytes())).isNotEmpty();
       assertThat(error(frame(999, ""))).contains("the registry does not have it");

@@ -60,7 +60,7 @@ class GuidesIT {
   }
 
   @Test
-  void everyGuide_isCoveredByThisTestClass() {
+  void everyGuideInDocs_hasATest() {
     assertThat(GUIDES.toFile().list())
         .containsExactlyInAnyOrder(
             "deploy.md",
@@ -74,13 +74,13 @@ class GuidesIT {
   }
 
   @Test
-  void replayWindowGuide_commitsWindowStartForNewGroup() throws Exception {
+  void replayTimeWindowGuide_commitsStartOffsetsOfWindowForNewGroup() throws Exception {
     run(directory, steps("replay-a-window.md"));
     assertThat(ExampleData.committed(prod, "replay")).containsExactly(60L, 60L, 40L);
   }
 
   @Test
-  void deadLetterGuide_replaysRecordsAndRepairsTopicCopy() throws Exception {
+  void deadLetterReplayGuide_commandsProduceTheDocumentedOutput() throws Exception {
     ExampleData.createDeadLetters(prod);
     ExampleData.createInvoices(prod, minute -> true);
     ExampleData.createInvoices(west, minute -> minute / 10 != 1);
@@ -88,7 +88,7 @@ class GuidesIT {
   }
 
   @Test
-  void rewindGuide_undoesItsResetAndLeavesActiveGroupUnchanged() throws Exception {
+  void rewindGroupGuide_restoresOriginalOffsetsAndLeavesActiveGroupUnchanged() throws Exception {
     ExampleData.commit(prod, "shipping", List.of(7L, 8L, 9L));
     Map<String, Object> settings =
         Map.of(

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FuzzRegressionTest {
   @ParameterizedTest
   @ValueSource(strings = {"batches", "indexes", "checkpoints", "offsets", "requests", "frames"})
-  void fuzzTarget_acceptsSeedInputsAndRejectsInputsThatOnceExposedBugs(
+  void fuzzTarget_acceptsSeedInputsAndRejectsSavedRegressionInputs(
       String name, @TempDir Path scratch) throws Exception {
     try (FuzzTarget target = Fuzzer.open(name, scratch);
         DirectoryStream<Path> findings =

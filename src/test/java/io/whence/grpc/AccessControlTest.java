@@ -88,7 +88,7 @@ class AccessControlTest {
       PlanReset | group: 'billing' target {offsets {offsets {topic: 'NAME'}}} | payroll | PERMISSION_DENIED
       ListTopics | source: 'NAME' | b | PERMISSION_DENIED
       """)
-  void unauthorizedResource_failsOnlyItsEntryWithSameErrorAsMissingResource(
+  void unauthorizedResourceInBatch_failsOnlyThatEntryWithoutRevealingIfItExists(
       String rpc, String request, String hidden, String expected) {
     String existing = user.call(rpc, request.replace("NAME", hidden));
     String missing = user.call(rpc, request.replace("NAME", "missing"));
@@ -109,7 +109,7 @@ class AccessControlTest {
   }
 
   @Test
-  void rewindCommitWithoutResetPermission_isDeniedEvenAsRetry() {
+  void retryOfOffsetRewindAfterResetPermissionIsRevoked_isDenied() {
     String rewind =
         "group: 'billing' request_id: 'r' entries {topic: 'orders' next_offset: 0 allow_rewind: true}";
     user.ok("CommitOffset", rewind);
@@ -133,7 +133,7 @@ class AccessControlTest {
   }
 
   @Test
-  void planResetFromAnotherGroup_isDeniedOnlyIfThatGroupHasUnauthorizedTopics() {
+  void planResetToOffsetsOfAnotherGroup_isDeniedOnlyIfItWouldReadUnauthorizedTopics() {
     assertThat(assertDenied("PlanReset", "group: 'billing-new' target {group: 'billing'}"))
         .contains("group 'billing' of source 'a'");
     server.grant(
@@ -178,7 +178,7 @@ class AccessControlTest {
   }
 
   @Test
-  void planResetFromAnotherSource_requiresAccessToThatSourcesGroupAndTopics() {
+  void planResetToOffsetsFromAnotherCluster_requiresAccessToOriginGroupAndTopics() {
     server.commit("b", "billing", "payroll");
     String plan =
         "source: 'a' group: 'billing' topics {topic: 'orders'} target {source_group {source: 'b'}}";
@@ -240,7 +240,7 @@ class AccessControlTest {
   }
 
   @Test
-  void policyChange_endsWatchOnlyIfAccessToWatchedTopicIsRevoked() {
+  void policyChange_closesWatchStreamOnlyIfAccessToItsTopicIsRevoked() {
     TextCalls.Open watch = open(user, "WatchTimestamp", WATCH);
     server.grant("permissions: lookup, sources: a, topics: 'ord*'");
     assertSurvivesRechecks(watch);

@@ -45,7 +45,7 @@ class DispatcherTest {
 
   @ParameterizedTest
   @CsvSource({"0, 0", "64, 0", "65, 1", "10000, 1"})
-  void asyncResponseWithMoreThan64Results_isSentFromWorker(int results, int queued) {
+  void asyncResponseWithMoreThan64Results_isSentFromWorkerThread(int results, int queued) {
     start(results);
 
     handlerResult.complete("done");
@@ -58,7 +58,7 @@ class DispatcherTest {
   }
 
   @Test
-  void largeResponseWithFullWorkerPool_isSentFromCompletingThread() {
+  void largeResponseWhenWorkerPoolIsFull_isSentFromThreadThatCompletedTheFuture() {
     start(65);
     workers.fill(true);
 
@@ -69,7 +69,7 @@ class DispatcherTest {
   }
 
   @Test
-  void largeResponseCompletedOnWorker_isSentWithoutAnotherHandoff() {
+  void largeResponseCompletedOnWorkerThread_isSentFromTheSameThread() {
     handlerResult.complete("done");
 
     start(10_000);
@@ -79,7 +79,7 @@ class DispatcherTest {
   }
 
   @Test
-  void asyncFailure_isSentWithoutWorkerHandoff() {
+  void asyncHandlerFailure_isSentWithoutUsingTheWorkerPool() {
     start(10_000);
 
     handlerResult.completeExceptionally(CallErrors.internal());

@@ -67,7 +67,7 @@ class GrpcErrorsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"x", "漢"})
-  void statusWithLongTexts_fitsTheClientsTrailerLimit(String letter) {
+  void statusWithLongMessageAndMetadata_fitsWithinGrpcTrailerSizeLimit(String letter) {
     String text = letter.repeat(50_000);
     StatusRuntimeException status =
         GrpcErrors.status(

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class MessageCountTest {
   @Test
-  void requestAtTheCallLimits_isAccepted() throws IOException {
+  void requestWithMaximumAllowedQueries_isWithinMessageCountLimit() throws IOException {
     TimestampQuery query =
         TimestampQuery.newBuilder()
             .setTopic("orders")
@@ -29,14 +29,14 @@ class MessageCountTest {
   }
 
   @Test
-  void emptyQueriesBeyondMessageLimit_makeRequestTooLarge() throws IOException {
+  void requestWithTooManyEmptyQueries_exceedsMessageCountLimit() throws IOException {
     TimestampQuery empty = TimestampQuery.getDefaultInstance();
     assertThat(isTooLarge(Collections.nCopies(MessageCount.LIMIT, empty))).isFalse();
     assertThat(isTooLarge(Collections.nCopies(MessageCount.LIMIT + 1, empty))).isTrue();
   }
 
   @Test
-  void nestedEmptyRecordsBeyondMessageLimit_makeRequestTooLarge() throws IOException {
+  void requestWithTooManyNestedEmptyRecords_exceedsMessageCountLimit() throws IOException {
     AppendRequest request =
         AppendRequest.newBuilder()
             .addEntries(
@@ -49,7 +49,7 @@ class MessageCountTest {
   }
 
   @Test
-  void unknownFieldsBeyondMessageLimit_makeRequestTooLarge() throws IOException {
+  void requestWithTooManyUnknownFields_exceedsMessageCountLimit() throws IOException {
     byte[] bytes = new byte[2 * (MessageCount.LIMIT + 1)];
     for (int i = 0; i < bytes.length; i += 2) {
       bytes[i] = 15 << 3; // A varint field with the value 0.

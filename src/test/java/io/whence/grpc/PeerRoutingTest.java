@@ -113,7 +113,7 @@ class PeerRoutingTest {
   }
 
   @Test
-  void lookupsOnRandomLogs_matchBruteForceAndAStandaloneServer() throws IOException {
+  void lookupsOnRandomLogs_matchResultsOfLinearScanAndStandaloneServer() throws IOException {
     start(TIMEOUT);
     RandomLogs.check("PeerRoutingTest", 20, 10, this::checkLog);
   }
@@ -238,7 +238,7 @@ class PeerRoutingTest {
   }
 
   @Test
-  void lagPoll_countsRecordsOfPartitionsHostedByPeers() throws IOException {
+  void consumerLagPoll_includesPartitionsHostedByPeers() throws IOException {
     start(TIMEOUT);
     Group group =
         Commits.group("g", Map.of("t", Map.of(0, Commits.offset(10), 1, Commits.offset(95))));
@@ -332,7 +332,7 @@ class PeerRoutingTest {
   }
 
   @Test
-  void lookupOnLaggingPeer_waitsForCatchUpOrReportsStalenessInLocalOnlyMode() throws IOException {
+  void lookupOnLaggingPeer_waitsForCatchUp_orReportsStalenessIfLocalOnlyIsSet() throws IOException {
     start(TIMEOUT);
     LogSnapshot old = cluster.kafka.snapshot(FIRST);
     cluster.append(0, LongStream.of(300));
@@ -366,7 +366,7 @@ class PeerRoutingTest {
   }
 
   @Test
-  void peersWithAnotherTopicId_areNotUsed() throws IOException {
+  void peerReplicasWithDifferentTopicId_areNotUsedForLookups() throws IOException {
     start(TIMEOUT);
     entry.a.otherTopicId = new TopicId(new UUID(1, 2));
 
@@ -392,7 +392,7 @@ class PeerRoutingTest {
   }
 
   @Test
-  void planResetWhileLogGrows_usesOneSnapshotOnThePeer() throws IOException {
+  void planOffsetResetDuringAppends_readsOneConsistentLogSnapshotFromPeer() throws IOException {
     start(TIMEOUT);
     cluster.node(2).kill();
     cluster.node(1).onPeerRequest = () -> cluster.append(0, LongStream.of(333));
@@ -404,7 +404,7 @@ class PeerRoutingTest {
   }
 
   @Test
-  void resetPlan_restartsOnAnotherReplicaWhenItsPeerDies() throws IOException {
+  void peerDiesWhilePlanningOffsetReset_planningRestartsOnAnotherReplica() throws IOException {
     start(TIMEOUT);
     TestNode failingPeer = cluster.node(1);
     cluster.node(2).hosts = partition -> failingPeer.received.size() >= 2;
@@ -420,7 +420,7 @@ class PeerRoutingTest {
   }
 
   @Test
-  void manyClients_areNotSubjectToPerConnectionLimitsBetweenNodes() throws IOException {
+  void requestsForwardedForManyClients_areExemptFromPerConnectionLimitsOnPeer() throws IOException {
     start(TIMEOUT);
     cluster.node(2).kill();
     String large = "source: 'a'" + " queries {topic: 't' position {latest {}}}".repeat(150);
@@ -449,7 +449,7 @@ class PeerRoutingTest {
   }
 
   @Test
-  void watch_completesAfterPeerDeathAndPartitionReassignment() throws IOException {
+  void watchTimestamp_completesDespitePeerFailureAndPartitionReassignment() throws IOException {
     start(TIMEOUT);
     TextCalls.Open watch = watch(entry.calls);
     await(() -> cluster.node(1).watches.partitionCount() == 2);
@@ -467,7 +467,7 @@ class PeerRoutingTest {
   }
 
   @Test
-  void watchOfUnindexedOrDeletedTopic_failsEveryPartition() throws IOException {
+  void watchTimestampOnUnindexedOrDeletedTopic_reportsErrorForEveryPartition() throws IOException {
     start(TIMEOUT);
     cluster.nodes.forEach(node -> node.a.indexed = false);
     assertThat(watch(entry.calls).finish()).contains("NOT_FOLLOWED", "failed_count: 6");

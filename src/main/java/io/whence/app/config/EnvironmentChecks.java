@@ -21,7 +21,7 @@ public final class EnvironmentChecks {
   private static final Pattern SERVICE_LINK =
       Pattern.compile("WHENCE_SERVICE_(HOST|PORT(_.*)?)|WHENCE_PORT(_[0-9]+_(TCP|UDP)(_.*)?)?");
 
-  /** Variables of the launcher and the CLI, which may share the server's environment. */
+  /** Variables that the launcher script and the CLI read. They may also be set in the server's environment. */
   private static final Set<String> CLI_VARIABLES =
       Set.of(
           "WHENCE_SERVER",
@@ -38,9 +38,9 @@ public final class EnvironmentChecks {
   private EnvironmentChecks() {}
 
   /**
-   * Returns one problem per unknown variable. Quarkus checks the other configuration sources. A
-   * source whose name contains a dash cannot be defined by environment variables alone, because an
-   * underscore in a variable could stand for a dash or a dot.
+   * Returns one error message per unknown environment variable. Quarkus itself detects unknown settings in properties files and system properties.
+   *
+   * <p>A Kafka source or archive whose name contains a dash cannot be defined by environment variables alone, because an underscore in a variable name could stand for a dash or a dot.
    *
    * @param archives the names of all configured archives
    * @param kafkaSources the names of all configured Kafka sources

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Validates the event-time settings of Kafka sources and applies their defaults. */
+/** Validates the event-time settings of Kafka sources and applies their defaults. A source is a named connection to a Kafka cluster. With {@code event-time}, it indexes a time read from each record's key, value or header instead of the record timestamp. */
 public final class EventTimeSettings {
   /**
    * The nodes of a Whence cluster exchange their settings in JoinGroup metadata. A value longer
@@ -44,8 +44,7 @@ public final class EventTimeSettings {
   }
 
   /**
-   * Returns the name for the transactional IDs, or empty if the bootstrap addresses do not show
-   * which other source uses the same Kafka cluster.
+   * Returns the source name to use in transactional IDs. Returns empty if the bootstrap addresses are not enough to determine which other source connects to the same Kafka cluster.
    */
   private static Optional<String> findTransactionalIdSourceName(
       Map<String, KafkaConfig> sources, String name) {
@@ -75,10 +74,9 @@ public final class EventTimeSettings {
   }
 
   /**
-   * Returns the event-time settings as a suffix for the {@code start} value, which the nodes of a
-   * Whence cluster compare when they join. A separate key would not work: nodes ignore keys that
-   * only one of them has, so a node running an older release without event-time support could still
-   * join.
+   * Returns the event-time settings as text to append to the value of the {@code start} setting.
+   *
+   * <p>A node can join a Whence cluster only if its settings match those of the other nodes, but the comparison skips keys that only one node has. If the event-time settings had their own key, a node running an older release without event-time support could therefore still join. Appending them to {@code start}, which older releases also compare, prevents this.
    */
   static String startSettingSuffix(WhenceConfig config, String name, KafkaConfig kafka) {
     return of(kafka)
@@ -95,7 +93,7 @@ public final class EventTimeSettings {
         .orElse("");
   }
 
-  /** Returns the invalid settings, each starting with its key. */
+  /** Returns an error message for each invalid setting. Each message starts with the setting's key. */
   static List<String> problems(Map<String, KafkaConfig> sources) {
     List<String> problems = new ArrayList<>();
     sources.forEach(
@@ -111,7 +109,7 @@ public final class EventTimeSettings {
 
   private static List<String> problemsWithoutEventTime(KafkaConfig kafka) {
     if (!kafka.eventTimeTopics().isEmpty()) {
-      return List.of("event-time-topics: requires event-time, which applies to the other topics");
+      return List.of("event-time-topics: requires event-time, which sets the default for all other topics");
     }
     return kafka.commitAs().isPresent() ? List.of("commit-as: requires event-time") : List.of();
   }
@@ -130,9 +128,9 @@ public final class EventTimeSettings {
             problems.add(key + ": " + e.getMessage());
           }
         });
-    String cause = " with event-time, because the brokers cannot search unindexed records by it";
+    String cause = " with event-time, because the brokers cannot search unindexed records by event time";
     if (!kafka.start().equals(StartSetting.EARLIEST)) {
-      problems.add("start: must be earliest" + cause + "; limit the download with topics");
+      problems.add("start: must be earliest" + cause + "; to fetch less data, use the topics setting");
     }
     if (kafka.indexRetention().isPresent()) {
       problems.add("index-retention: cannot be used" + cause + "; remove it");

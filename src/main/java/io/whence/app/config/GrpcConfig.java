@@ -41,8 +41,7 @@ public interface GrpcConfig {
   Duration keepAliveTimeout();
 
   /**
-   * Minimum interval between a client's keepalive pings, which are also allowed on idle
-   * connections. Clients that ping more often are disconnected.
+   * Minimum interval between a client's keepalive pings. Clients that ping more often are disconnected. Pings are also allowed on idle connections.
    */
   @WithDefault("5s")
   Duration permitKeepAliveTime();
@@ -51,7 +50,7 @@ public interface GrpcConfig {
   @WithDefault("5m")
   Duration maxConnectionAge();
 
-  /** Time for calls to finish on an expired connection. */
+  /** Time for calls to finish after their connection reaches {@code max-connection-age}. */
   @WithDefault("30s")
   Duration maxConnectionAgeGrace();
 
@@ -59,7 +58,7 @@ public interface GrpcConfig {
   @WithDefault("1000")
   int maxConcurrentCallsPerConnection();
 
-  /** Cancellations allowed per 30 seconds before the connection is closed. */
+  /** Call cancellations (HTTP/2 stream resets) allowed per 30 seconds before the connection is closed. */
   @WithDefault("10000")
   int maxResetsPerConnection();
 }

@@ -15,7 +15,7 @@ public interface HttpConfig {
 
   /**
    * Allow a non-loopback address; this port is never encrypted. If {@code whence.http.host} is
-   * unset, {@code whence.grpc.allow-plaintext} also allows it.
+   * unset, {@code whence.grpc.allow-plaintext} has the same effect.
    */
   @WithDefault("false")
   boolean allowPlaintext();

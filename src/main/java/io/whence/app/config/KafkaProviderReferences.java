@@ -14,8 +14,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Escapes references to a source's Kafka config providers in its {@code client.*} settings.
- * SmallRye Config would expand <code>${env:PW}</code> as the property "env" with the default "PW".
+ * Escapes Kafka config provider references, such as <code>${env:PW}</code>, in the {@code client.*} settings of a Kafka source, so that Kafka's config providers can resolve them. SmallRye Config would otherwise expand this example as the property "env" with the default value "PW".
  */
 @Priority(Priorities.LIBRARY + 290) // Runs before expression expansion, whose priority is 300.
 public final class KafkaProviderReferences implements ConfigSourceInterceptor {
@@ -61,7 +60,7 @@ public final class KafkaProviderReferences implements ConfigSourceInterceptor {
     try {
       return Optional.ofNullable(ClientProperties.read(Path.of(file)).get(PROVIDERS));
     } catch (IOException | IllegalArgumentException e) {
-      return Optional.empty(); // Startup reports an unreadable file with the setting's name.
+      return Optional.empty(); // The unreadable file is reported later during startup.
     }
   }
 }

@@ -17,7 +17,7 @@ final class QuarkusSettings {
    */
   private static final int PACKAGED_ORDINAL = 250;
 
-  // Each dot also matches a dash, or the underscore of an environment variable.
+  // The dots in these patterns are deliberately unescaped, so that they also match dashes and the underscores in environment variable names.
   private static final Pattern IGNORED =
       Pattern.compile("(?i)quarkus.grpc.server.(host|port|ssl..+|netty..+)");
   private static final Pattern OVERRIDING =
@@ -31,7 +31,7 @@ final class QuarkusSettings {
   static List<String> warnings(Config config) {
     Map<String, String> warnings = new TreeMap<>();
     for (String name : config.getPropertyNames()) {
-      // An environment variable is listed under several spellings.
+      // Normalize the name, because each environment variable is listed under several spellings.
       String key = name.toLowerCase(Locale.ROOT).replaceAll("[_-]", ".");
       effect(name)
           .filter(effect -> isFromOperator(config.getConfigValue(name)))
@@ -40,7 +40,7 @@ final class QuarkusSettings {
     return List.copyOf(warnings.values());
   }
 
-  /** Returns false for a default or a packaged value. */
+  /** Returns whether the operator set the value, as opposed to a default or a value from the packaged application.properties. */
   static boolean isFromOperator(ConfigValue value) {
     return value.getSourceOrdinal() > PACKAGED_ORDINAL;
   }

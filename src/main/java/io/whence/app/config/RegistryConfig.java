@@ -3,7 +3,7 @@ package io.whence.app.config;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The Schema Registry that decodes a source's records. */
+/** The Schema Registry that provides the schemas for decoding a source's records. */
 public interface RegistryConfig {
   /**
    * Schema Registry URL, or several separated by commas. Default: {@code schema.registry.url} in

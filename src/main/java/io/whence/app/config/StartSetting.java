@@ -4,7 +4,7 @@ import io.quarkus.runtime.configuration.DurationConverter;
 import io.whence.source.kafka.replica.StartPoint;
 import java.time.Duration;
 
-/** Parses {@code whence.kafka.NAME.start}. */
+/** Parses {@code whence.kafka.NAME.start}, which sets where the indexing of each partition starts. */
 public final class StartSetting {
   /** Index each partition from its log start offset. */
   static final String EARLIEST = "earliest";
@@ -30,9 +30,9 @@ public final class StartSetting {
 
   private static Duration span(String text) {
     try {
-      Duration span = DurationConverter.parseDuration(text);
-      if (span != null && !span.isNegative() && !span.isZero() && span.compareTo(MAX_AGE) <= 0) {
-        return span;
+      Duration age = DurationConverter.parseDuration(text);
+      if (age != null && !age.isNegative() && !age.isZero() && age.compareTo(MAX_AGE) <= 0) {
+        return age;
       }
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(message(text), e);

@@ -10,7 +10,7 @@ public interface TlsConfig {
   /** PEM server certificate, followed by its issuers. Enables TLS. */
   Optional<Path> certificate();
 
-  /** Unencrypted PKCS#8 private key in PEM. */
+  /** Unencrypted PKCS#8 private key in PEM format. */
   Optional<Path> key();
 
   /**

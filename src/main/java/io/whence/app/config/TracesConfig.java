@@ -9,8 +9,7 @@ public interface TracesConfig {
   Optional<URI> endpoint();
 
   /**
-   * Sampling ratio, 0 to 1. Defaults to {@code OTEL_TRACES_SAMPLER}, or else 1. A client's {@code
-   * traceparent} overrides it.
+   * Sampling ratio, 0 to 1. Default: as configured by {@code OTEL_TRACES_SAMPLER}, or 1 if that variable is unset. A client's {@code traceparent} header overrides the ratio.
    */
   Optional<Double> ratio();
 }

@@ -134,11 +134,12 @@ final class UnusedSettings {
     return Stream.of(options.strip().split("\\s+")).allMatch(arguments::contains);
   }
 
-  private void warnUnless(boolean effective, String condition, String prefix, String... names) {
+  /** Unless {@code effective} is true, warns about each named setting that the operator has set. {@code reason} completes the message "KEY has no effect ...". */
+  private void warnUnless(boolean effective, String reason, String prefix, String... names) {
     for (String name : names) {
       String key = "whence." + prefix + name;
       if (!effective && QuarkusSettings.isFromOperator(rawConfig.getConfigValue(key))) {
-        warnings.add(key + " has no effect " + condition);
+        warnings.add(key + " has no effect " + reason);
       }
     }
   }

@@ -51,15 +51,14 @@ public interface WhenceConfig {
   /** The cache for index data that is read on demand. */
   interface IndexCacheConfig {
     /**
-     * Block index cache shared by all sources; 0 disables it. It is used for record reads, and for
-     * lookups in segments that have out-of-order timestamps or whose time index is not in memory.
+     * Size of the cache for block indexes, which locate each block (about 4 KiB) of a log segment; 0 disables it. All sources share the cache. It is used for record reads, and for lookups in segments that have out-of-order timestamps or whose time index is not in memory.
      * Each GiB of log needs up to 13 MiB of cache.
      */
     @WithDefault("64M")
     MemorySize memory();
   }
 
-  /** The embedded source, which stores its own logs. */
+  /** The embedded source: topics that this server stores itself and that clients write over gRPC. */
   interface EmbeddedConfig {
     /** Enable the embedded source. If disabled, another source is required. */
     @WithDefault("true")
@@ -83,7 +82,7 @@ public interface WhenceConfig {
     RegistryConfig schemaRegistry();
   }
 
-  /** An archive: the log directories of one broker. */
+  /** An archive: a source that reads one Kafka broker's log directories directly from disk. */
   interface ArchiveConfig {
     /** Required. One broker's {@code log.dirs}, opened read-only. */
     List<Path> dirs();
@@ -100,7 +99,7 @@ public interface WhenceConfig {
     Optional<String> topics();
 
     /**
-     * Index cache that speeds up restarts; must be outside the archive. Default: {@code
+     * Directory for cached indexes, which speed up restarts; must be outside the archive. Default: {@code
      * <whence.data>-cache/NAME}.
      */
     Optional<Path> cache();

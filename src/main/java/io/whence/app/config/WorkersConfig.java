@@ -9,7 +9,7 @@ public interface WorkersConfig {
   OptionalInt threads();
 
   /**
-   * Threads for appends, commits, trims and topic creation or deletion. Default: same as {@code
+   * Threads for appends, commits, log trimming and topic creation or deletion. Default: same as {@code
    * threads}.
    */
   OptionalInt writeThreads();

@@ -10,8 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The OpenTelemetry span of one gRPC call. It records the source, the partition count and the
- * outcomes, but no topics, groups or records. Thread-safe.
+ * The OpenTelemetry span of one gRPC call. It records the source, the partition count and the number of results with each outcome. It does not record topics, groups or record contents. Thread-safe.
  */
 final class CallSpan implements CallTrace {
   private final Span span;
@@ -60,7 +59,7 @@ final class CallSpan implements CallTrace {
     outcomes.forEach((outcome, count) -> span.setAttribute("whence.outcomes." + outcome, count));
   }
 
-  /** The codes that OpenTelemetry's conventions treat as server errors. */
+  /** Returns whether OpenTelemetry's conventions treat the status code as a server error. */
   private static boolean isServerError(Status.Code code) {
     return switch (code) {
       case UNKNOWN, DEADLINE_EXCEEDED, UNIMPLEMENTED, INTERNAL, UNAVAILABLE, DATA_LOSS -> true;

@@ -48,7 +48,7 @@ final class CallStatuses extends ServerStreamTracer.Factory {
           : "";
     }
 
-    /** A client resets the stream in the same way for an expired deadline and a cancellation. */
+    /** Returns the status code that the client saw. The server sees CANCELLED both when a client cancels a call and when its deadline expires, so the elapsed time is used to distinguish the two cases. */
     private Status.Code clientStatus(Status.Code code, long nanos) {
       return code == Status.Code.CANCELLED && GrpcTimeout.hasPassed(timeout(), nanos)
           ? Status.Code.DEADLINE_EXCEEDED

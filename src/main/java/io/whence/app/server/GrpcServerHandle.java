@@ -91,8 +91,7 @@ public class GrpcServerHandle {
       return;
     }
     LOG.infof("closed remaining connections: connections=%d", connections.closeAll());
-    // Wait here, because the shutdown of Quarkus would otherwise block the event loop that has to
-    // close these connections.
+    // Wait for the connections to close before returning. They are closed on an event loop, and Quarkus would block that event loop as soon as its own shutdown continues.
     if (!grpcServer.awaitTermination(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
       LOG.warn("exiting with connections still open");
     }

@@ -9,7 +9,7 @@ final class GrpcTimeout {
   static final Metadata.Key<String> HEADER =
       Metadata.Key.of("grpc-timeout", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** The client's timer starts earlier than the server's, by the network and queueing delay. */
+  /** A tolerance is needed because the client starts its timer before the request reaches the server. The server therefore measures a slightly shorter time than the client. */
   private static final long MIN_TOLERANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private static final int TOLERANCE_DIVISOR = 10;

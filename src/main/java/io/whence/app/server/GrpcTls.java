@@ -21,8 +21,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Registers the server's certificates with Quarkus's TLS registry, whose updater reloads them
- * periodically. Thread-safe.
+ * Registers the server's certificates with Quarkus's TLS registry and schedules their periodic reload. Thread-safe.
  */
 @Singleton
 class GrpcTls {

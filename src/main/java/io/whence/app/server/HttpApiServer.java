@@ -35,8 +35,7 @@ import org.eclipse.microprofile.config.Config;
 import org.jboss.logging.Logger;
 
 /**
- * Serves the HTTP API and the console, either on the port for health and metrics or on a separate
- * port with gRPC's TLS context. Thread-safe.
+ * Serves the HTTP API and the console, either on the port for health and metrics or on a separate HTTPS port that shares the gRPC server's TLS context. Thread-safe.
  */
 @Singleton
 public class HttpApiServer implements HttpServerOptionsCustomizer {
@@ -105,7 +104,7 @@ public class HttpApiServer implements HttpServerOptionsCustomizer {
     }
   }
 
-  /** Accepts headers as large as gRPC does, because a JWT with many groups exceeds the defaults. */
+  /** Raises the HTTP header size limits to the gRPC server's limit, because a JWT that lists many groups exceeds the default limits. */
   @Override
   public void customizeHttpServer(HttpServerOptions options) {
     int bytes = (int) grpc.maxInboundMetadataSize().asLongValue();

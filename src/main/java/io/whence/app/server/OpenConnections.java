@@ -37,7 +37,7 @@ class OpenConnections {
     return count;
   }
 
-  /** Bypasses gRPC's handlers, which would flush first. */
+  /** Closes the connection directly, bypassing gRPC's handlers, which would flush pending data first. */
   private static void close(Channel connection) {
     ChannelHandlerContext first = connection.pipeline().firstContext();
     if (first != null) {

@@ -63,7 +63,7 @@ class Tracing {
       return Optional.of(provider);
     } catch (ConfigurationException e) {
       // Platforms often set OTEL_* variables automatically, so an invalid one must not prevent
-      // startup. Its value can be a secret, so only the text before "=" is logged.
+      // startup. The exception message can contain a secret value, so only the text before "=" is logged.
       LOG.warnf(
           "tracing is disabled; check the OTEL_* variables: %s",
           String.valueOf(e.getMessage()).split("=", 2)[0]);
@@ -91,7 +91,7 @@ class Tracing {
             endpoint -> {
               settings.put("otel.traces.exporter", "otlp");
               settings.put("otel.exporter.otlp.traces.protocol", "grpc");
-              // gRPC ignores the path, but autoconfiguration rejects one.
+              // Strip the URL path. gRPC ignores it, but the SDK rejects an endpoint that has a path.
               settings.put("otel.exporter.otlp.traces.endpoint", endpoint.resolve("/").toString());
             });
     return settings;

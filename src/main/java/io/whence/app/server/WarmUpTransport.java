@@ -13,8 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 
 /**
- * Builds the loopback gRPC server and client for the lookup warm-up. The server has the settings
- * and interceptors of the real one, except for TLS and tracing. Thread-safe.
+ * Builds the temporary loopback gRPC server and client that warm up the JVM by running lookups at startup. The temporary server has the same settings and interceptors as the main server, except that it has no TLS or tracing. Thread-safe.
  */
 @Singleton
 public final class WarmUpTransport {

@@ -18,12 +18,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A bounded thread pool with one task queue per owner, such as a client connection. The queues are
- * served round-robin, so an owner with a long backlog runs only one task before each other owner
- * gets to run one. A task that blocks in a {@link KafkaWait} releases its slot in the pool.
+ * served round-robin, one task at a time, so an owner with a long backlog cannot starve the others. Each running task occupies one of a fixed number of slots. While a task is blocked on Kafka (see {@link KafkaWait}), it releases its slot so that another task can run.
  * Thread-safe.
  */
 final class FairPool {
-  /** The latest task has a weight of 1/16 in the moving average. */
+  /** The latest task has a weight of 1/16 in the moving average of task durations. */
   private static final int SMOOTHING_BITS = 4;
 
   /** The maximum number of threads blocked on Kafka. They do not count towards the pool size. */
@@ -36,7 +35,7 @@ final class FairPool {
   private final int capacity;
   private final ThreadPoolExecutor pool;
 
-  /** Queued tasks by owner. No queue is empty. */
+  /** Queued tasks by owner. An owner's entry is removed when its queue becomes empty. */
   @GuardedBy("lock")
   private final Map<Object, Deque<Runnable>> byOwner = new IdentityHashMap<>();
 
@@ -65,7 +64,7 @@ final class FairPool {
     this.threads = threads;
     this.capacity = capacity;
     AtomicInteger number = new AtomicInteger();
-    // startThread() bounds the pool: one thread per running or blocked task.
+    // The executor itself is unbounded, because startThread() limits the number of threads to one per running or blocked task.
     this.pool =
         new ThreadPoolExecutor(
             0,

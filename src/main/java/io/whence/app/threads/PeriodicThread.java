@@ -6,9 +6,7 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
 /**
- * A single-threaded scheduler whose tasks never fail silently. An exception is logged and the task
- * stays scheduled; an {@link Error} halts the process. A plain scheduler would swallow both and
- * cancel the task. Thread-safe.
+ * A single-threaded scheduler whose tasks never fail silently. If a task throws an exception, the exception is logged and the task stays scheduled. If a task throws an {@link Error}, the process halts. A plain scheduler would silently cancel the task in both cases. Thread-safe.
  */
 public final class PeriodicThread extends ScheduledThreadPoolExecutor {
   private static final Logger LOG = Logger.getLogger("io.whence");

@@ -70,7 +70,7 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
     return context;
   }
 
-  /** Returns the client context for connections to peers. It also changes with {@link #reload}. */
+  /** Returns the client context for connections to other Whence nodes (peers). It uses the new certificates after each successful {@link #reload}. */
   public SslContext peerContext() {
     return peerContext;
   }
@@ -116,8 +116,7 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
 
   /**
    * Reloads the files if they have changed and are valid, and returns whether they were reloaded.
-   * The new certificates apply to new connections. Unchanged certificates stay in use after they
-   * expire; only {@link #timeUntilExpiry} reports the expiry.
+   * The new certificates apply to new connections. If the files are unchanged, their certificates stay in use even after they expire. This method does not report expiry; use {@link #timeUntilExpiry} for that.
    */
   @Override
   public synchronized boolean reload() {
@@ -151,11 +150,11 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
     LOG.infof("certificates reloaded: file=%s expires=%s", files.certificate(), expiry);
   }
 
-  private void reportFailedReload(String fault) {
+  private void reportFailedReload(String errorMessage) {
     onFailedReload.run();
-    if (!fault.equals(lastReloadError)) {
-      LOG.warnf("certificates not reloaded, keeping the previous ones: %s", fault);
-      lastReloadError = fault;
+    if (!errorMessage.equals(lastReloadError)) {
+      LOG.warnf("certificates not reloaded, keeping the previous ones: %s", errorMessage);
+      lastReloadError = errorMessage;
     }
   }
 

@@ -113,9 +113,9 @@ record PemFile(String setting, Path path, String text) {
 
   private static TlsFileException error(
       String setting, Path path, String problem, Exception cause) {
-    TlsFileException fault = new TlsFileException(setting, path, problem);
-    fault.initCause(cause);
-    return fault;
+    TlsFileException exception = new TlsFileException(setting, path, problem);
+    exception.initCause(cause);
+    return exception;
   }
 
   private static Pattern block(String label) {

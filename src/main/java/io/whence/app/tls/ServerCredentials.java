@@ -72,12 +72,12 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
     }
   }
 
-  private void requireValid(X509Certificate issued, Instant now) throws TlsFileException {
-    if (now.isAfter(issued.getNotAfter().toInstant())) {
-      throw certificate.error("expired at " + issued.getNotAfter().toInstant());
+  private void requireValid(X509Certificate cert, Instant now) throws TlsFileException {
+    if (now.isAfter(cert.getNotAfter().toInstant())) {
+      throw certificate.error("expired at " + cert.getNotAfter().toInstant());
     }
-    if (now.isBefore(issued.getNotBefore().toInstant())) {
-      throw certificate.error("is not valid before " + issued.getNotBefore().toInstant());
+    if (now.isBefore(cert.getNotBefore().toInstant())) {
+      throw certificate.error("is not valid before " + cert.getNotBefore().toInstant());
     }
   }
 
@@ -161,7 +161,7 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
           certificate.certificates().toArray(X509Certificate[]::new));
       return store;
     } catch (GeneralSecurityException e) {
-      // The store validates the chain, and rejects a repeated certificate, for example.
+      // The key store validates the chain. For example, it rejects duplicate certificates.
       throw certificate.error("cannot be used: " + e.getMessage(), e);
     }
   }

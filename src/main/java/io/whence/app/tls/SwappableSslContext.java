@@ -8,9 +8,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
 /**
- * Delegates each new connection to the current context. The whole context is swapped atomically, so
- * a handshake never mixes an old certificate with a new key, and a client cannot resume a session
- * that a removed CA authenticated. Thread-safe.
+ * An SSL context whose delegate can be replaced when certificates are reloaded. The whole delegate is swapped atomically, so a handshake never mixes an old certificate with a new key. The swap also discards cached TLS sessions, so a client whose CA is no longer trusted cannot resume its session. Thread-safe.
  */
 final class SwappableSslContext extends SslContext {
   private volatile SslContext current;
