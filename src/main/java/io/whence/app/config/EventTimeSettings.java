@@ -109,7 +109,7 @@ public final class EventTimeSettings {
 
   private static List<String> problemsWithoutEventTime(KafkaConfig kafka) {
     if (!kafka.eventTimeTopics().isEmpty()) {
-      return List.of("event-time-topics: requires event-time, which sets the default for all other topics");
+      return List.of("event-time-topics: requires event-time, which applies to the other topics");
     }
     return kafka.commitAs().isPresent() ? List.of("commit-as: requires event-time") : List.of();
   }
@@ -128,9 +128,9 @@ public final class EventTimeSettings {
             problems.add(key + ": " + e.getMessage());
           }
         });
-    String cause = " with event-time, because the brokers cannot search unindexed records by event time";
+    String cause = " with event-time, because the brokers cannot search unindexed records by it";
     if (!kafka.start().equals(StartSetting.EARLIEST)) {
-      problems.add("start: must be earliest" + cause + "; to fetch less data, use the topics setting");
+      problems.add("start: must be earliest" + cause + "; limit the download with topics");
     }
     if (kafka.indexRetention().isPresent()) {
       problems.add("index-retention: cannot be used" + cause + "; remove it");
