@@ -28,8 +28,7 @@ import org.apache.avro.io.BinaryDecoder;
 import org.apache.avro.io.DecoderFactory;
 
 /**
- * Streams Avro's binary encoding to plain JSON: unions are unwrapped, and logical types become
- * text. It builds no object tree and checks each length against the payload, so a corrupt record
+ * Converts binary Avro to plain JSON, in which unions are unwrapped and logical types are written as text. The reader does not build an object tree, and it checks each encoded length against the remaining payload, so a corrupt record
  * cannot exhaust the heap. Immutable after construction.
  */
 final class AvroReader implements PayloadReader {
@@ -38,7 +37,7 @@ final class AvroReader implements PayloadReader {
   private final Schema root;
   private final Map<Schema.Field, SerializedString> names = new IdentityHashMap<>();
 
-  /** Parses a schema after the schemas that it references, which are in dependency order. */
+  /** Parses the referenced schemas, which must be in dependency order, and then the main schema. */
   AvroReader(String schema, Iterable<String> references) {
     Schema.Parser parser =
         new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
@@ -79,7 +78,7 @@ final class AvroReader implements PayloadReader {
     }
   }
 
-  /** The state of reading one payload, which extends to the end of {@code data}. */
+  /** Converts a single payload to JSON. The payload must end at the end of {@code data}. */
   private final class Conversion {
     private final byte[] data;
     private final BinaryDecoder input;
@@ -130,13 +129,13 @@ final class AvroReader implements PayloadReader {
       json.writeEndArray();
     }
 
-    private void map(Schema value) throws IOException {
+    private void map(Schema valueSchema) throws IOException {
       json.writeStartObject();
       for (long count = input.readMapStart(); count > 0; count = input.mapNext()) {
         for (long i = 0; i < count; i++) {
           int length = length(input.readLong());
           json.writeFieldName(new String(data, skipText(length), length, UTF_8));
-          value(value);
+          value(valueSchema);
         }
       }
       json.writeEndObject();

@@ -3,12 +3,11 @@ package io.whence.decode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of decoding a key or value that has a schema ID. Exactly one of {@code json} and
- * {@code error} is set. Immutable; callers must not modify the array.
+ * The result of decoding a key or value that has a schema ID. Either {@code json} is non-null or {@code error} is non-empty, but not both. Immutable; callers must not modify the array.
  *
- * @param schema null if the schema header is malformed
+ * @param schema the schema ID, or null if the record header that contains the ID is malformed
  * @param json a compact UTF-8 document
- * @param error why the bytes cannot be decoded, or empty
+ * @param error the reason why decoding failed, or an empty string if it succeeded
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record Decoded(@Nullable SchemaId schema, byte @Nullable [] json, String error) {}

@@ -1,6 +1,6 @@
 package io.whence.decode;
 
-/** The event time of one record, or the reason why it has none. Immutable. */
+/** The event time of a record, or the reason why the record has no event time. An event time is a time stored in the record's key, value or a header, as opposed to the Kafka record timestamp. Immutable. */
 public sealed interface EventTime {
   /** Returns epoch milliseconds, or -1, which is Kafka's value for no timestamp. */
   long timestampMs();

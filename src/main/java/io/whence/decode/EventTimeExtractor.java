@@ -20,8 +20,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extracts the event time from records. If the key or value has a schema ID, the JSON Pointer
- * applies to the document that {@link RecordDecoder} produces. Otherwise, the bytes are parsed as
+ * Extracts the event time from a record's key, value or header, as configured by an {@link EventTimeSpec}. If the key or value has a schema ID, the configured JSON Pointer applies to the document that {@link RecordDecoder} produces. Otherwise, the bytes are parsed as
  * JSON. Thread-safe.
  */
 public final class EventTimeExtractor {
@@ -100,8 +99,9 @@ public final class EventTimeExtractor {
   }
 
   private EventTime fromHeader(byte[] bytes) {
-    // Distinguish a binary long from eight characters of text by its first byte, which is below
-    // 0x20 for any epoch time except nanoseconds after 2043.
+    // An eight-byte header is either a binary long or text. The first byte of a binary epoch time
+    // is below 0x20, and so is not printable. The only exception is a nanosecond time after 2043,
+    // so the header is always read as binary if the unit is nanoseconds.
     if (bytes.length == Long.BYTES
         && (bytes[0] < ' ' || spec.unit().equals(Optional.of(EpochUnit.ns)))) {
       return values.ofNumber(ByteBuffer.wrap(bytes).getLong());
@@ -126,7 +126,7 @@ public final class EventTimeExtractor {
         }
       }
       EventTime time = fromToken(parser);
-      // Reading one more token fails if the document was truncated inside the number.
+      // Reading one more token fails if the document was truncated in the middle of a number.
       parser.nextToken();
       return time;
     } catch (IOException e) {

@@ -7,8 +7,8 @@ import java.util.TreeMap;
  * Configures which field or header a source indexes as the event time, in place of Kafka's record
  * timestamp. Immutable.
  *
- * @param spec applies to every topic without an override
- * @param overrides by exact topic name
+ * @param spec the location and format of the event time for every topic without an override
+ * @param overrides the specs of individual topics, keyed by exact topic name
  */
 public record EventTimeSetting(EventTimeSpec spec, Map<String, EventTimeSpec> overrides) {
   public EventTimeSetting {

@@ -11,11 +11,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a record holds its event time and how to read it, written as {@code
+ * Specifies where the event time is stored in a record and how to parse it. An example of the text form is {@code
  * value:/source/ts,unit=us,zone=UTC}. Immutable.
  *
  * @param path a header name, or an RFC 6901 JSON Pointer
- * @param unit the unit of epoch numbers; without it, only 13-digit milliseconds are accepted
+ * @param unit the unit of epoch numbers; if empty, only 13-digit numbers are accepted, and they are read as milliseconds
  * @param zone the time zone for timestamps without a UTC offset; if empty, such timestamps are
  *     rejected
  */
@@ -26,7 +26,7 @@ public record EventTimeSpec(
   private static final Pattern LAST_OPTION = Pattern.compile("(.*),\\s*(\\w+)\\s*=([^,]*)");
   private static final Pattern BAD_ESCAPE = Pattern.compile("~(?![01])");
 
-  /** The part of a record that holds the time. */
+  /** The part of a record that contains the event time. */
   public enum Part {
     HEADER,
     KEY,
@@ -35,13 +35,13 @@ public record EventTimeSpec(
 
   /** Throws {@link IllegalArgumentException} with a cause and a remedy if the text is invalid. */
   public static EventTimeSpec parse(String text) {
-    Matcher form = FORM.matcher(text.strip());
-    if (text.length() > MAX_CHARS || !form.matches()) {
+    Matcher matcher = FORM.matcher(text.strip());
+    if (text.length() > MAX_CHARS || !matcher.matches()) {
       throw new IllegalArgumentException(
           "expected header:NAME, value:/json/pointer or key:/json/pointer, optionally followed by"
               + " ,unit=s|ms|us|ns and ,zone=ZONE");
     }
-    String path = form.group(2);
+    String path = matcher.group(2);
     Optional<EpochUnit> unit = Optional.empty();
     Optional<ZoneId> zone = Optional.empty();
     for (Matcher option = LAST_OPTION.matcher(path); option.matches(); option.reset(path)) {
@@ -56,7 +56,7 @@ public record EventTimeSpec(
       }
       path = option.group(1);
     }
-    Part part = Part.valueOf(form.group(1).toUpperCase(Locale.ROOT));
+    Part part = Part.valueOf(matcher.group(1).toUpperCase(Locale.ROOT));
     return new EventTimeSpec(part, validatedPath(part, path.strip()), unit, zone);
   }
 

@@ -9,15 +9,14 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Confluent's wire format. The following framing bytes are stored either before the payload or in a
- * record header:
+ * A record key or value in Confluent's wire format, split into its schema ID and its payload. The framing bytes, which identify the schema, are stored either before the payload or in a record header. They have this layout:
  *
  * <pre>
  * magic 0, 4-byte big-endian ID | magic 1, 16-byte GUID
  * Protobuf only: message indexes, as a zigzag varint count and that many zigzag varints
  * </pre>
  *
- * <p>Only the schema determines whether message indexes follow. Not thread-safe.
+ * <p>The framing bytes do not indicate whether message indexes are present, so the caller must call {@link #readMessageIndexes} if the schema is a Protobuf schema. Not thread-safe.
  */
 final class Frame {
   private static final int MAGIC_NUMERIC = 0;
@@ -41,7 +40,7 @@ final class Frame {
   }
 
   /**
-   * Parses the prefix of a key or value, if it has one. Serializers write GUIDs only to headers, so
+   * Parses the schema ID prefix of a key or value. Returns empty if there is no such prefix. Serializers write GUIDs only to headers, so
    * data that starts with the byte 1 is treated as ordinary binary data.
    */
   static Optional<Frame> ofPrefix(byte[] data) {

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 
 /**
- * Copies a JSON Schema payload as compact JSON, without validating it against the schema.
+ * Reads a payload whose schema type is JSON Schema and writes it as compact JSON. The payload is not validated against the schema.
  * Immutable.
  */
 final class JsonPayloadReader implements PayloadReader {
@@ -23,7 +23,7 @@ final class JsonPayloadReader implements PayloadReader {
         if (token == null) {
           throw new IOException("the payload is empty");
         } else if (token.isNumeric()) {
-          json.writeNumber(parser.getText()); // Keeps every digit.
+          json.writeNumber(parser.getText()); // Copy the text to avoid losing precision.
         } else {
           json.copyCurrentEvent(parser);
         }

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Links a Protobuf schema with its references and with the files that registries treat as built in.
+ * The file descriptors of a Protobuf schema and its imports. Imports are resolved against the schema's references and the well-known .proto files that a Schema Registry treats as built in.
  * Immutable after construction.
  */
 final class ProtobufFiles {
@@ -64,8 +64,7 @@ final class ProtobufFiles {
   private final FileDescriptor root;
 
   /**
-   * Links base64-encoded file descriptors. The references are keyed by import name, in dependency
-   * order.
+   * Builds the descriptors from base64-encoded {@code FileDescriptorProto} messages. The references are keyed by import name and must be in dependency order.
    */
   ProtobufFiles(String schema, Map<String, String> references) throws IOException {
     BUILT_IN.forEach(this::add);
@@ -137,7 +136,7 @@ final class ProtobufFiles {
     return FieldDescriptorProto.newBuilder().setName(name).setNumber(number).setType(type);
   }
 
-  /** Returns the message at a nonempty path of indexes in the schema's own file. */
+  /** Returns the message type that Confluent's message indexes identify. The first index selects a top-level message in the schema's own file, and each further index selects a nested message. The list must not be empty. */
   Descriptor message(List<Integer> indexes) throws IOException {
     Descriptor message = child(root.getMessageTypes(), indexes.get(0));
     for (int index : indexes.subList(1, indexes.size())) {

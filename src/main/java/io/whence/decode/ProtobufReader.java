@@ -18,14 +18,13 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Writes a Protobuf payload in the JSON mapping, with the schema's field names and default values.
+ * Converts a Protobuf payload to JSON according to the standard Protobuf JSON mapping. The output uses the schema's field names and includes default values.
  * Unlike {@code JsonFormat}, it keeps fields that the schema lacks (as base64 under {@code
- * "@unknown"}), accepts an {@code Any} of an unknown type, and does not escape HTML characters, so
- * that text searches can match them. Immutable.
+ * "@unknown"}), accepts an {@code Any} of an unknown type, and does not escape HTML characters, so that a text search can find those characters in the output. Immutable.
  */
 final class ProtobufReader implements PayloadReader {
   /**
-   * Limits the payload, because a parsed message can need 75 times the payload's size on the heap.
+   * Limits the payload size, because a parsed message can need 75 times the payload's size on the heap.
    */
   private static final long MAX_PAYLOAD_BYTES =
       Math.max(1 << 20, Runtime.getRuntime().maxMemory() >> 8);
@@ -91,8 +90,7 @@ final class ProtobufReader implements PayloadReader {
   }
 
   /**
-   * Writes the single field of a wrapper type. An unset field of message type is rejected, because
-   * a recursive type would be unwrapped forever without reaching the JSON depth limit.
+   * Writes the single field of a wrapper type. An unset field of message type is rejected. Otherwise, a schema that redefines a wrapper type to contain itself would cause infinite recursion, which the JSON depth limit would not stop because no JSON is written.
    */
   private void unwrap(Message message, FieldDescriptor field, JsonGenerator json)
       throws IOException {
@@ -178,7 +176,7 @@ final class ProtobufReader implements PayloadReader {
         if (symbol.getType().getFullName().equals("google.protobuf.NullValue")) {
           json.writeNull();
         } else if (symbol.getIndex() < 0) {
-          json.writeNumber(symbol.getNumber()); // The schema has no name for it.
+          json.writeNumber(symbol.getNumber()); // The schema does not define this enum value.
         } else {
           json.writeString(symbol.getName());
         }

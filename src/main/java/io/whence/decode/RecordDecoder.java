@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes keys and values with the writer's schema from one registry. A schema that is not cached
+ * Decodes record keys and values to JSON, using the writer's schema from a Schema Registry. A schema that is not cached
  * is fetched with a blocking request, so never call this on an event loop. Every method throws
  * {@code REGISTRY_UNAVAILABLE} if that request fails. Thread-safe.
  */
@@ -47,8 +47,7 @@ public final class RecordDecoder {
   }
 
   /**
-   * Returns a decoder with its own schema cache that backs off after a registry failure. Use it on
-   * shared threads, so that an unresponsive registry cannot keep them blocked.
+   * Returns a decoder that has its own schema cache and backs off after a registry failure. Use that decoder on shared threads, so that an unresponsive registry cannot keep them blocked.
    */
   public RecordDecoder withBackoff() {
     return new RecordDecoder(schemas.withBackoff());

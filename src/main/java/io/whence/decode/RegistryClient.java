@@ -34,7 +34,7 @@ final class RegistryClient {
   }
 
   /**
-   * Returns the schema at a path, or nothing if the registry does not have it.
+   * Returns the schema at a path, or empty if the registry has no such schema.
    *
    * @throws WhenceException {@code REGISTRY_UNAVAILABLE} if every URL fails
    */

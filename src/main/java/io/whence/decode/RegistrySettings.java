@@ -37,7 +37,7 @@ public final class RegistrySettings {
       Set.of("url", USER_INFO, BASIC_SOURCE, TOKEN, BEARER_SOURCE);
   private static final ConfigDef SSL = new ConfigDef().withClientSslSupport();
 
-  /** Equivalent base URLs, without credentials or a trailing slash. */
+  /** The base URLs of the registry's instances, without credentials or a trailing slash. */
   final List<String> urls = new ArrayList<>();
 
   final Map<String, String> headers = new HashMap<>();
@@ -73,10 +73,10 @@ public final class RegistrySettings {
   }
 
   /**
-   * Reads the registry's keys from client properties, and loads its key stores.
+   * Reads the Schema Registry settings from client properties, and loads the configured key store and trust store.
    *
    * @param url overrides {@code schema.registry.url}
-   * @return nothing if there is no URL
+   * @return the settings, or empty if no URL is configured
    * @throws IllegalArgumentException if a setting is invalid
    */
   public static Optional<RegistrySettings> of(Optional<String> url, Map<String, ?> properties) {
@@ -122,7 +122,7 @@ public final class RegistrySettings {
       // The exception is dropped, because its message contains the URL.
     }
     throw new IllegalArgumentException(
-        "the Schema Registry URL is invalid; expected one such as https://registry:8081, with"
+        "the Schema Registry URL is invalid; expected a URL such as https://registry:8081, with"
             + " special characters in a password percent-encoded");
   }
 

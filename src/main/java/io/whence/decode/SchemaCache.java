@@ -26,7 +26,7 @@ import java.util.function.Function;
  * Thread-safe.
  */
 final class SchemaCache {
-  /** Bounds the text of one schema with its references, and of all cached schemas. */
+  /** The maximum text length of one schema including its references. The same limit applies to the total length of all cached schemas. */
   private static final int MAX_SCHEMA_CHARS = 8 << 20;
 
   /**
@@ -60,7 +60,7 @@ final class SchemaCache {
   private record Entry(PayloadReader reader, int weight) {}
 
   /**
-   * Creates a cache that fetches registry paths with a function such as {@link RegistryClient#get}.
+   * Creates a cache. {@code registry} takes a REST API path and returns the registry's response, as {@link RegistryClient#get} does.
    */
   SchemaCache(Function<String, Optional<JsonObject>> registry) {
     this.registry = registry;
@@ -85,13 +85,14 @@ final class SchemaCache {
     if (failure != null) {
       throw new IOException(failure);
     }
+    // Let the worker pool run other tasks while this thread waits for the registry.
     try (KafkaWait unused = KafkaWait.begin()) {
       return schemas.get(id, () -> new Loader().load(id)).reader();
     } catch (ExecutionError e) {
       if (!(e.getCause() instanceof StackOverflowError)) {
         throw e;
       }
-      // The schema parsers recurse through named types without a limit.
+      // The Avro and Protobuf schema parsers do not limit their recursion depth.
       String message = "the schema's types are nested too deeply";
       failures.put(id, message);
       throw new IOException(message, e);
@@ -107,7 +108,7 @@ final class SchemaCache {
     }
   }
 
-  /** The state of loading one schema. */
+  /** Loads a single schema together with the schemas that it references. */
   private final class Loader {
     /** The text of the referenced schemas, keyed by import name and in dependency order. */
     private final Map<String, String> references = new LinkedHashMap<>();
@@ -160,7 +161,8 @@ final class SchemaCache {
                   UrlEscapers.urlPathSegmentEscaper().escape(subject),
                   reference.get("version").getAsInt(),
                   format.isEmpty() ? "" : "&" + format);
-      // Avro's parser rejects a second definition, even under another reference name.
+      // Load each reference only once. Avro references are identified by registry path instead of
+      // by name, because Avro's parser rejects a type that is defined twice.
       if (visited.add(format.isEmpty() ? path : name)) {
         String text = resolve(fetch(path, "its reference " + name));
         references.putIfAbsent(name, text);

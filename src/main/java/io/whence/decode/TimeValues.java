@@ -28,9 +28,7 @@ record TimeValues(Optional<EpochUnit> unit, Optional<ZoneId> zone) {
   static final int MAX_CHARS = 96;
 
   /**
-   * The smallest number that is accepted as milliseconds without an explicit unit. Only 13-digit
-   * numbers are accepted, because in any other unit they would be in early 1970 or after the year
-   * 33,000.
+   * The smallest number that is accepted as milliseconds without an explicit unit. If no unit is configured, only 13-digit numbers are accepted. Such numbers are unambiguous, because in any other unit they would denote a time in early 1970 or after the year 33,000.
    */
   private static final long MIN_PLAIN_MS = 1_000_000_000_000L;
 
@@ -53,18 +51,18 @@ record TimeValues(Optional<EpochUnit> unit, Optional<ZoneId> zone) {
           .withResolverStyle(ResolverStyle.STRICT);
 
   /** Treats 0 as missing, because Protobuf and many producers write it for an unset field. */
-  EventTime ofNumber(long count) {
-    if (count == 0) {
+  EventTime ofNumber(long epochValue) {
+    if (epochValue == 0) {
       return Unusable.MISSING;
     } else if (unit.isEmpty()) {
-      return count >= MIN_PLAIN_MS && count <= MAX_PLAIN_MS ? ofMillis(count) : Unusable.NEEDS_UNIT;
+      return epochValue >= MIN_PLAIN_MS && epochValue <= MAX_PLAIN_MS ? ofMillis(epochValue) : Unusable.NEEDS_UNIT;
     }
     return ofMillis(
         switch (unit.get()) {
-          case s -> Math.max(-1, Math.min(count, YEAR_10000_MS)) * 1_000;
-          case ms -> count;
-          case us -> Math.floorDiv(count, 1_000);
-          case ns -> Math.floorDiv(count, 1_000_000);
+          case s -> Math.max(-1, Math.min(epochValue, YEAR_10000_MS)) * 1_000;
+          case ms -> epochValue;
+          case us -> Math.floorDiv(epochValue, 1_000);
+          case ns -> Math.floorDiv(epochValue, 1_000_000);
         });
   }
 
@@ -85,14 +83,14 @@ record TimeValues(Optional<EpochUnit> unit, Optional<ZoneId> zone) {
     }
   }
 
-  private EventTime ofDecimal(BigDecimal count) {
-    if (count.signum() < 0 || count.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0) {
+  private EventTime ofDecimal(BigDecimal epochValue) {
+    if (epochValue.signum() < 0 || epochValue.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0) {
       return unit.isEmpty() ? Unusable.NEEDS_UNIT : Unusable.OUT_OF_RANGE;
     }
     // The fractional part matters only for seconds. In other units, it is below one millisecond.
-    EventTime truncated = ofNumber(count.longValue());
+    EventTime truncated = ofNumber(epochValue.longValue());
     return truncated instanceof EventTime.Found && unit.equals(Optional.of(EpochUnit.s))
-        ? ofMillis(count.movePointRight(3).longValue())
+        ? ofMillis(epochValue.movePointRight(3).longValue())
         : truncated;
   }
 

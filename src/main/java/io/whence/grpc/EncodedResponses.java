@@ -17,8 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Rebinds service methods so that they return pre-encoded messages. Only the response marshaller
- * changes, so gRPC server reflection still works. Not thread-safe.
+ * Builds a gRPC service definition in which selected methods respond with already serialized bytes instead of generated protobuf messages. Only the response marshaller of each method descriptor changes, so gRPC server reflection still works. Not thread-safe.
  */
 final class EncodedResponses {
   private final ServiceDescriptor original;

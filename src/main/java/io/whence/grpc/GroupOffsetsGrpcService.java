@@ -32,7 +32,7 @@ class GroupOffsetsGrpcService extends GroupOffsetsServiceGrpc.GroupOffsetsServic
     this.operations = operations;
   }
 
-  /** Binds CommitOffset here because it responds with encoded bytes. */
+  /** Registers the CommitOffset handler explicitly. It responds with already serialized bytes, so it cannot override the generated service method. */
   @Override
   public ServerServiceDefinition bindService() {
     return new EncodedResponses(super.bindService())

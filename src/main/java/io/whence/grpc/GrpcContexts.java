@@ -38,13 +38,13 @@ public final class GrpcContexts {
 
   /** Returns a transport filter that gives each client connection its own quotas. */
   public static ServerTransportFilter connectionFilter() {
-    AtomicLong unreadBytes = new AtomicLong();
-    AtomicLong heldBytes = new AtomicLong();
+    AtomicLong totalUnreadResponseBytes = new AtomicLong();
+    AtomicLong totalRequestMemoryBytes = new AtomicLong();
     return new ServerTransportFilter() {
       @Override
       public Attributes transportReady(Attributes attributes) {
         return attributes.toBuilder()
-            .set(CONNECTION, new Connection(unreadBytes, heldBytes))
+            .set(CONNECTION, new Connection(totalUnreadResponseBytes, totalRequestMemoryBytes))
             .build();
       }
     };

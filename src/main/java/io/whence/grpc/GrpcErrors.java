@@ -19,8 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Maps error reasons to gRPC status codes and details. docs/errors.md is checked against this
- * mapping. Text is truncated because clients limit the size of trailers.
+ * Maps error reasons to gRPC status codes and details. A test verifies that docs/errors.md matches this mapping. Messages and metadata values are truncated because clients limit the size of trailers.
  */
 public final class GrpcErrors {
   /** The domain of every {@link ErrorInfo}. */
@@ -95,7 +94,7 @@ public final class GrpcErrors {
 
   /**
    * Converts a status created by {@link #status} back into an exception. Returns empty if the
-   * status has no error reason or one that this release does not define.
+   * status has no error reason, or if this release does not define the reason.
    */
   static Optional<WhenceException> parse(Status status, Metadata trailers) {
     try {

@@ -31,8 +31,8 @@ class GrpcExceptionHandlers implements ExceptionHandlerProvider {
     if (failure instanceof StatusRuntimeException || failure instanceof StatusException) {
       return failure;
     }
-    if (failure instanceof WhenceException known) {
-      return GrpcErrors.status(known);
+    if (failure instanceof WhenceException whenceException) {
+      return GrpcErrors.status(whenceException);
     }
     LOG.error("a call failed outside its handler", failure);
     return GrpcErrors.status(CallErrors.internal());

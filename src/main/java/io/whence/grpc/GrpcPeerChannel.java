@@ -29,9 +29,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client for the {@link PeerGrpcService} of another Whence node. It opens another connection when
- * the existing ones reach the server's limit on concurrent streams, so that long-lived watches
- * cannot delay lookups. Thread-safe.
+ * A client for the {@link PeerGrpcService} of another Whence node. It opens an additional connection when all existing connections have reached the server's limit on concurrent streams, so that long-lived streaming calls cannot delay lookups. Thread-safe.
  */
 public final class GrpcPeerChannel implements PeerChannel {
   private static final int MAX_RESPONSE_BYTES = 256 << 20;
@@ -48,19 +46,19 @@ public final class GrpcPeerChannel implements PeerChannel {
   private record PeerConnection(ManagedChannel channel, Semaphore calls) {}
 
   /**
-   * Creates a channel to a node. {@code builders} takes a {@code HOST:PORT} address and returns a
+   * Creates a channel to a node. {@code channelBuilderFactory} takes a {@code HOST:PORT} address and returns a
    * channel builder with its threads and TLS configured.
    */
   public GrpcPeerChannel(
       String source,
       Cluster cluster,
       Member member,
-      Function<String, ManagedChannelBuilder<?>> builders,
+      Function<String, ManagedChannelBuilder<?>> channelBuilderFactory,
       int callsPerConnection) {
     this.source = source;
     this.cluster = cluster;
     this.member = member;
-    this.builders = builders;
+    this.builders = channelBuilderFactory;
     this.callsPerConnection = callsPerConnection;
   }
 
@@ -136,16 +134,16 @@ public final class GrpcPeerChannel implements PeerChannel {
 
   @Override
   public void disconnect() {
-    List<PeerConnection> open;
+    List<PeerConnection> openConnections;
     synchronized (this) {
-      open = List.copyOf(connections);
+      openConnections = List.copyOf(connections);
       connections.clear();
     }
-    open.forEach(connection -> connection.channel().shutdownNow());
+    openConnections.forEach(connection -> connection.channel().shutdownNow());
   }
 
   /**
-   * Receives the responses of one call, and accepts them only if they carry the token of the node
+   * Receives the responses of one call, and accepts them only if they carry the authentication token of the node
    * that was called.
    */
   private final class Responses<R> extends ClientCall.Listener<R> {

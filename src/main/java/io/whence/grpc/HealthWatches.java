@@ -12,8 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Closes health watches at shutdown. Health-checking clients hold one open while connected, which
- * would block a graceful shutdown. Thread-safe.
+ * Closes the streaming Watch calls of the gRPC health service at shutdown. A client with health checking enabled keeps such a call open for as long as it is connected, which would otherwise block a graceful shutdown. Thread-safe.
  */
 public final class HealthWatches implements ServerInterceptor {
   private static final String WATCH = "grpc.health.v1.Health/Watch";

@@ -13,8 +13,7 @@ import java.io.IOException;
  */
 final class MessageCount {
   /**
-   * The maximum number of nested messages. A request that respects {@code CallLimits} always has
-   * fewer.
+   * The maximum number of nested messages. A request within the limits in {@code CallLimits} always stays below this maximum.
    */
   static final int LIMIT = 250_000;
 
@@ -33,9 +32,9 @@ final class MessageCount {
    * @throws IOException if the bytes are not a valid message
    */
   static boolean exceedsLimit(Descriptor type, byte[] bytes) throws IOException {
-    MessageCount messages = new MessageCount(CodedInputStream.newInstance(bytes));
-    messages.add(type, 0);
-    return messages.count > LIMIT;
+    MessageCount counter = new MessageCount(CodedInputStream.newInstance(bytes));
+    counter.add(type, 0);
+    return counter.count > LIMIT;
   }
 
   private void add(Descriptor type, int depth) throws IOException {
@@ -48,10 +47,10 @@ final class MessageCount {
         count++;
       }
       if (isMessage && depth < MAX_DEPTH) {
-        int outer = in.pushLimit(in.readRawVarint32());
+        int previousLimit = in.pushLimit(in.readRawVarint32());
         add(field.getMessageType(), depth + 1);
         in.skipRawBytes(Math.max(0, in.getBytesUntilLimit()));
-        in.popLimit(outer);
+        in.popLimit(previousLimit);
       } else if (!in.skipField(tag)) {
         return; // Unmatched end-group tag. The protobuf parser reports it later.
       }

@@ -24,8 +24,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Passes calls from other Whence nodes to the dispatcher. This is the only service that accepts
- * peer tokens. It authenticates the calling node before reading the request, and returns this
+ * Passes calls from other Whence nodes to the dispatcher. This is the only service that accepts peer tokens, which the nodes of a Whence cluster use to authenticate to each other. It authenticates the calling node before reading the request, and returns this
  * node's token so that the caller can authenticate the response.
  */
 public final class PeerGrpcService {
@@ -47,8 +46,8 @@ public final class PeerGrpcService {
    * GrpcContexts#recordCaller} interceptor.
    */
   public static ServerServiceDefinition bind(Dispatcher dispatcher, List<PeerRoute> routes) {
-    PeerGrpcService peers = new PeerGrpcService(dispatcher);
-    peers.add(
+    PeerGrpcService peerService = new PeerGrpcService(dispatcher);
+    peerService.add(
         PeerMethod.PING,
         MethodType.UNARY,
         ServerCalls.asyncUnaryCall(
@@ -58,12 +57,12 @@ public final class PeerGrpcService {
             }));
     for (PeerRoute route : routes) {
       if (route instanceof PeerRoute.Unary<?, ?> unary) {
-        peers.addUnary(unary);
+        peerService.addUnary(unary);
       } else {
-        peers.addStream((PeerRoute.Streaming<?, ?>) route);
+        peerService.addStream((PeerRoute.Streaming<?, ?>) route);
       }
     }
-    return SafeParsing.of(peers.service.build());
+    return SafeParsing.of(peerService.service.build());
   }
 
   static <Q extends Message, R extends Message> MethodDescriptor<Q, R> descriptor(

@@ -16,8 +16,7 @@ import io.whence.v1.TimestampQueryResult;
 import java.util.List;
 
 /**
- * Loads protobuf descriptors at startup. That takes seconds on a busy machine, and would otherwise
- * block the first call's event loop. Immutable.
+ * Loads protobuf descriptors at startup. Loading takes seconds on a busy machine, and would otherwise block the event loop that handles the first call. Immutable.
  */
 public final class ProtoWarmUp {
   private ProtoWarmUp() {}
@@ -38,10 +37,10 @@ public final class ProtoWarmUp {
             .addResults(TimestampQueryResult.newBuilder().addAnswers(TimestampAnswer.newBuilder()))
             .build();
     try {
-      ResolveTimestampRequest read = ResolveTimestampRequest.parseFrom(request.toByteString());
+      ResolveTimestampRequest parsedRequest = ResolveTimestampRequest.parseFrom(request.toByteString());
       List<FileDescriptor> files =
           List.of(
-              read.getDescriptorForType().getFile(),
+              parsedRequest.getDescriptorForType().getFile(),
               response.getDescriptorForType().getFile(),
               GetHistogramRequest.getDescriptor().getFile(),
               AppendRequest.getDescriptor().getFile(),

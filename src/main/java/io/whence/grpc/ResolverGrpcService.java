@@ -25,8 +25,7 @@ class ResolverGrpcService extends ResolverServiceGrpc.ResolverServiceImplBase {
   }
 
   /**
-   * Binds the timestamp and window lookups here because they respond with encoded bytes instead of
-   * a generated message.
+   * Registers the handlers for timestamp and time window lookups explicitly. They respond with already serialized bytes, so they cannot override the generated service methods.
    */
   @Override
   public ServerServiceDefinition bindService() {

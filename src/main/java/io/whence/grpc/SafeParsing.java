@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * log. Stateless.
  */
 public final class SafeParsing {
-  /** A request this small cannot exceed the message count limit. */
+  /** A request of at most this size cannot exceed the limit on nested messages. */
   private static final int SMALL_BYTES = 1 << 16;
 
   private SafeParsing() {}
@@ -41,9 +41,9 @@ public final class SafeParsing {
         ServiceDescriptor.newBuilder(service.getServiceDescriptor().getName())
             .setSchemaDescriptor(service.getServiceDescriptor().getSchemaDescriptor());
     methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
-    ServerServiceDefinition.Builder safe = ServerServiceDefinition.builder(descriptor.build());
-    methods.forEach(safe::addMethod);
-    return safe.build();
+    ServerServiceDefinition.Builder builder = ServerServiceDefinition.builder(descriptor.build());
+    methods.forEach(builder::addMethod);
+    return builder.build();
   }
 
   private static <Q, R> ServerMethodDefinition<Parsed<Q>, R> safe(
@@ -136,7 +136,7 @@ public final class SafeParsing {
   private static final class InnerCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final MethodDescriptor<Q, R> descriptor;
 
-    @SuppressWarnings("unchecked") // A ServerCall never handles request messages.
+    @SuppressWarnings("unchecked") // Safe, because a ServerCall never handles request messages.
     InnerCall(MethodDescriptor<Q, R> descriptor, ServerCall<Parsed<Q>, R> call) {
       super((ServerCall<Q, R>) (ServerCall<?, R>) call);
       this.descriptor = descriptor;

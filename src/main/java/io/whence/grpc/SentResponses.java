@@ -8,9 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the responses that a stream's client has not read yet. gRPC exposes only {@code isReady},
- * so responses count as unread, and the stall timer runs, until the stream is ready again or
- * closes. Only {@link #closed} may be called outside the stream's event loop.
+ * Tracks the responses that a stream's client has not read yet. gRPC does not report when a response is read; it only reports through {@code isReady} whether the stream can accept more data. While the stream is not ready, the responses sent so far count against the connection's quota of unread bytes, and a stall timer runs to detect a client that has stopped reading. Only {@link #closed} may be called outside the stream's event loop.
  */
 final class SentResponses {
   private final ServerCallStreamObserver<?> client;
@@ -26,16 +24,16 @@ final class SentResponses {
 
   /**
    * Creates a tracker. {@code onStall} runs on the event loop when responses stay unread for {@code
-   * stall}.
+   * stallTimeout}.
    */
   SentResponses(
       ServerCallStreamObserver<?> client,
-      UnreadResponses unread,
+      UnreadResponses unreadQuota,
       EventLoop loop,
       Duration stallTimeout,
       Runnable onStall) {
     this.client = client;
-    this.unread = unread;
+    this.unread = unreadQuota;
     this.loop = loop;
     this.stallTimeout = stallTimeout;
     this.onStall = onStall;
@@ -65,7 +63,7 @@ final class SentResponses {
   }
 
   /**
-   * Starts the stall timer, unless it is already running. It is cancelled when the client reads.
+   * Starts the stall timer, unless it is already running. The timer is cancelled when the client reads its responses.
    */
   void startTimer() {
     if (cancelTimer == null) {
@@ -112,9 +110,9 @@ final class SentResponses {
   }
 
   private void stopTimer() {
-    Runnable running = cancelTimer;
-    if (running != null) {
-      running.run();
+    Runnable cancelAction = cancelTimer;
+    if (cancelAction != null) {
+      cancelAction.run();
       cancelTimer = null;
     }
   }

@@ -17,21 +17,20 @@ import java.util.function.Supplier;
  * Closes a streaming call with DEADLINE_EXCEEDED just before its deadline. Otherwise gRPC sends
  * RST_STREAM, which proxies report as their own error.
  *
- * <p>It also prevents every call, including unary calls, from sending after its deadline, because
+ * <p>This interceptor also prevents every call, including a unary call, from sending after its deadline, because
  * HAProxy closes the whole connection when a frame follows RST_STREAM. Immutable.
  */
 public final class StreamDeadlines implements ServerInterceptor {
   /**
-   * The maximum time by which a stream is closed before its deadline. It allows for a GC pause
-   * before the status is written.
+   * The upper limit on the lead time, which is how long before its deadline a stream is closed. The lead time allows for a GC pause before the status is written.
    */
   private static final long MAX_LEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  /** The lead time is normally the remaining time divided by this number. */
   private static final int LEAD_DIVISOR = 10;
 
   /**
-   * The minimum time by which a stream is closed before its deadline, unless that exceeds half of
-   * the remaining time.
+   * The lower limit on the lead time. For very short deadlines, the lead time is half of the remaining time instead.
    */
   private static final long MIN_LEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -48,18 +47,18 @@ public final class StreamDeadlines implements ServerInterceptor {
     if (deadline == null) {
       return next.startCall(call, headers);
     }
-    InterceptedServerCall<Q, R> endable =
+    InterceptedServerCall<Q, R> closableCall =
         new InterceptedServerCall<>(call, Context.current(), deadline);
     if (call.getMethodDescriptor().getType().serverSendsOneMessage()) {
-      return next.startCall(endable, headers);
+      return next.startCall(closableCall, headers);
     }
     Runnable cancelTimer =
         currentLoop
             .get()
             .schedule(
-                () -> endable.closeWithError(CallErrors.deadlineExceeded()),
+                () -> closableCall.closeWithError(CallErrors.deadlineExceeded()),
                 untilShortlyBefore(deadline));
-    return new SimpleForwardingServerCallListener<>(next.startCall(endable, headers)) {
+    return new SimpleForwardingServerCallListener<>(next.startCall(closableCall, headers)) {
       @Override
       public void onCancel() {
         cancelTimer.run();
@@ -69,7 +68,7 @@ public final class StreamDeadlines implements ServerInterceptor {
       @Override
       public void onComplete() {
         cancelTimer.run();
-        if (endable.isClosedByInterceptor()) {
+        if (closableCall.isClosedByInterceptor()) {
           super.onCancel(); // Makes the service stop its work.
         } else {
           super.onComplete();

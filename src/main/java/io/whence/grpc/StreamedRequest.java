@@ -12,7 +12,7 @@ import io.whence.v1.StreamResolveTimestampRequest;
 import io.whence.v1.StreamResolveTimestampResponse;
 
 /**
- * A StreamResolveTimestamp request that has been received but not started. If the request is
+ * A StreamResolveTimestamp request that has been received but not started. Its ticket records whether the dispatcher admitted or rejected it. If the request is
  * rejected, only its tag (the client's correlation ID) is kept in memory. Used by one thread at a
  * time.
  */
@@ -32,8 +32,7 @@ final class StreamedRequest {
   }
 
   /**
-   * Counts the request against the connection's memory quota while it is queued. Repeated calls
-   * count it once.
+   * Counts the request against the connection's memory quota while it is queued. Calling this method again does not reserve the memory twice.
    */
   void reserveMemory() {
     if (heldBytes == 0 && !ticket.isRejected()) {
@@ -45,7 +44,7 @@ final class StreamedRequest {
     }
   }
 
-  /** Runs the request. A failure becomes an error message, and the stream continues. */
+  /** Runs the request. A failure is returned as an error response, so that the stream stays open. */
   Uni<EncodedMessage> run(RequestContext context) {
     if (heldBytes > 0) {
       memoryQuota.leave(heldBytes);

@@ -17,13 +17,13 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * One StreamResolveTimestamp call. Requests run sequentially, in order. While the client has unread
+ * Handles one bidirectional streaming StreamResolveTimestamp call. Requests run sequentially, in order. While the client has unread
  * responses, the server neither starts nor reads further requests, so the stream buffers at most a
  * few requests and one response. Each request counts against the limit on in-flight calls as soon
  * as it arrives.
  *
  * <p>gRPC callbacks only record events, which the call's event loop then processes. Only lookups
- * that need I/O run on a worker. Thread-safe.
+ * that need I/O run on a worker thread. Thread-safe.
  */
 final class TimestampStream implements StreamObserver<StreamResolveTimestampRequest> {
 
@@ -132,9 +132,9 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     processing = true;
     try {
       TimeSlice slice = new TimeSlice(dispatcher.threads().nanoClock());
-      boolean more = true;
-      while (more && !ended && !requestRunning) {
-        more = step(slice);
+      boolean canContinue = true;
+      while (canContinue && !ended && !requestRunning) {
+        canContinue = step(slice);
       }
     } finally {
       processing = false;
@@ -146,7 +146,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     inbox.forEach(StreamedRequest::reserveMemory);
   }
 
-  /** Requests more messages from gRPC once the client has read the pending responses. */
+  /** Signals gRPC to deliver more requests, once the client has read the pending responses. */
   private void requestMore() {
     if (toRequest > 0 && !ended && sent.clientHasCaughtUp()) {
       int count = toRequest;

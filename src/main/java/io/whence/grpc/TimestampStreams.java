@@ -22,19 +22,19 @@ public final class TimestampStreams {
   private volatile boolean draining;
 
   /**
-   * Creates an empty registry. {@code stall} is how long a client may leave responses unread before
+   * Creates an empty registry. {@code stallTimeout} is how long a client may leave responses unread before
    * its stream fails.
    */
   public TimestampStreams(
       Dispatcher dispatcher,
       Operation<StreamResolveTimestampRequest, EncodedMessage> operation,
-      Duration stall) {
-    if (stall.isNegative() || stall.isZero()) {
+      Duration stallTimeout) {
+    if (stallTimeout.isNegative() || stallTimeout.isZero()) {
       throw new IllegalArgumentException("the stall timeout must be positive");
     }
     this.dispatcher = dispatcher;
     this.operation = operation;
-    this.stall = stall;
+    this.stall = stallTimeout;
   }
 
   /** Opens a stream. Must be called on the event loop, from the gRPC service method. */
@@ -49,7 +49,7 @@ public final class TimestampStreams {
     return stream;
   }
 
-  /** Closes each stream after its running request, and rejects new streams. */
+  /** Closes each stream once its running request has completed, and rejects new streams. */
   public void drain() {
     draining = true;
     open.forEach(TimestampStream::drain);
@@ -75,7 +75,7 @@ public final class TimestampStreams {
   WhenceException stallError() {
     return WhenceException.of(
         ErrorReason.OVERLOADED,
-        "responses were not read for " + stall.toSeconds() + " s; read them while sending");
+        "responses were not read for " + stall.toSeconds() + " s; read responses while sending requests");
   }
 
   Duration stall() {

@@ -12,7 +12,7 @@ import io.whence.service.encoding.EncodedMessage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Dispatches a unary gRPC call, and counts its response as unread until the client has received it.
+ * Dispatches a unary gRPC call. The size of the response counts against the connection's quota of unread bytes until the client has received the response.
  * Thread-safe.
  */
 final class UnaryCall<R> {
@@ -20,9 +20,9 @@ final class UnaryCall<R> {
   private final UnreadResponses unread;
   private final AtomicLong unreadBytes = new AtomicLong();
 
-  private UnaryCall(ServerCallStreamObserver<R> call, UnreadResponses unread) {
+  private UnaryCall(ServerCallStreamObserver<R> call, UnreadResponses unreadQuota) {
     this.call = call;
-    this.unread = unread;
+    this.unread = unreadQuota;
     // Without a cancel handler, responding to a cancelled call throws.
     call.setOnCancelHandler(this::closed);
     call.setOnCloseHandler(this::closed);

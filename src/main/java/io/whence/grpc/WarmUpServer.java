@@ -57,7 +57,7 @@ public final class WarmUpServer implements AutoCloseable {
       Dispatcher dispatcher,
       Operations operations,
       ServerBuilder<?> builder,
-      Function<SocketAddress, ManagedChannelBuilder<?>> clients)
+      Function<SocketAddress, ManagedChannelBuilder<?>> channelBuilderFactory)
       throws IOException {
     TimestampStreams streams =
         new TimestampStreams(dispatcher, operations.streamResolveTimestamp, Duration.ofMinutes(1));
@@ -74,7 +74,7 @@ public final class WarmUpServer implements AutoCloseable {
     SocketAddress address = server.getListenSockets().get(0);
     channels =
         () ->
-            clients
+            channelBuilderFactory
                 .apply(address)
                 .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
                 .build();
@@ -93,10 +93,7 @@ public final class WarmUpServer implements AutoCloseable {
   }
 
   /**
-   * Sends one warm-up lookup; {@code call} is its sequence number. The timestamp is near the oldest
-   * or the newest record, because new records are indexed differently from old ones. The response
-   * is not decoded, because the server never decodes responses in production, so that code needs no
-   * warm-up.
+   * Sends one warm-up lookup. Depending on {@code callNumber}, the requested timestamp is near the oldest or the newest record, because recent and old records use different index code. The response is not decoded, because a production server never runs the decoding code.
    */
   public void resolve(
       String source,
@@ -104,47 +101,47 @@ public final class WarmUpServer implements AutoCloseable {
       List<Integer> partitions,
       long oldestMs,
       long newestMs,
-      int call) {
-    long distanceMs = 1L << call % 17;
+      int callNumber) {
+    long distanceMs = 1L << callNumber % 17;
     long timeMs =
-        call % 11 < 5 ? newestMs + 2 - distanceMs : Math.min(oldestMs - 2 + distanceMs, newestMs);
-    ResolveTimestampRequest request = request(source, topic, partitions, timeMs, call);
+        callNumber % 11 < 5 ? newestMs + 2 - distanceMs : Math.min(oldestMs - 2 + distanceMs, newestMs);
+    ResolveTimestampRequest request = request(source, topic, partitions, timeMs, callNumber);
     var method = ResolverServiceGrpc.getResolveTimestampMethod();
-    var undecoded =
+    var methodWithoutDecoding =
         method.toBuilder(
                 method.getRequestMarshaller(), ProtoUtils.marshaller(Empty.getDefaultInstance()))
             .build();
-    if (channel == null || call % CALLS_PER_CONNECTION == 0) {
+    if (channel == null || callNumber % CALLS_PER_CONNECTION == 0) {
       disconnect();
       channel = channels.get();
     }
     ClientCalls.blockingUnaryCall(
-        channel, undecoded, CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS), request);
+        channel, methodWithoutDecoding, CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS), request);
   }
 
   /**
-   * Builds a request whose source, position, size and format vary with {@code call}, because the
+   * Builds a request whose source, position, size and format vary with {@code callNumber}, because the
    * JIT deoptimizes code that takes a branch it has not profiled. Most requests are small, so that
    * more of them fit into the warm-up time.
    */
   private static ResolveTimestampRequest request(
-      String source, String topic, List<Integer> partitions, long timeMs, int call) {
+      String source, String topic, List<Integer> partitions, long timeMs, int callNumber) {
     TimePoint.Builder time = TimePoint.newBuilder().setEpochMs(timeMs);
     Position.Builder position =
-        switch (call % 5) {
+        switch (callNumber % 5) {
           case 0 -> Position.newBuilder().setAtOrBefore(time);
           case 1 -> Position.newBuilder().setLatest(LatestPosition.getDefaultInstance());
           default -> Position.newBuilder().setAtOrAfter(time);
         };
     return ResolveTimestampRequest.newBuilder()
-        .setSource(call % 3 == 0 ? source : "")
+        .setSource(callNumber % 3 == 0 ? source : "")
         .setAllowUnusualTime(!position.hasLatest())
-        .setColumnar(call % 2 == 0)
+        .setColumnar(callNumber % 2 == 0)
         .addQueries(
             TimestampQuery.newBuilder()
                 .setTopic(topic)
                 .setPosition(position)
-                .addAllPartitions(partitions.subList(0, partitions.size() >> (call % 7))))
+                .addAllPartitions(partitions.subList(0, partitions.size() >> (callNumber % 7))))
         .build();
   }
 

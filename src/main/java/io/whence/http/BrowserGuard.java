@@ -10,9 +10,7 @@ import io.whence.service.access.AccessControl;
 import java.util.List;
 
 /**
- * Prevents other websites from calling the API through a visitor's browser, which may have network
- * access or a client certificate. The Host check blocks DNS rebinding; it accepts IP addresses,
- * because that attack needs a host name. The Origin check blocks cross-site requests. Immutable.
+ * Prevents other websites from calling the API through a visitor's browser, which may have access to an internal network or hold a client certificate. Checking the Host header blocks DNS rebinding. IP addresses are always accepted as the host, because DNS rebinding requires a host name. Checking the Origin header blocks cross-site requests. Immutable.
  */
 record BrowserGuard(List<String> allowedHosts, AccessControl access) {
   private static final String POLICY =
@@ -52,7 +50,7 @@ record BrowserGuard(List<String> allowedHosts, AccessControl access) {
         || allowedHosts.stream().map(String::strip).anyMatch(host::equalsIgnoreCase);
   }
 
-  /** A plaintext request can have an HTTPS origin if a proxy terminated TLS. */
+  /** Returns whether every Origin header matches the requested host and port. A plaintext request may have an HTTPS origin, because a proxy may have terminated TLS. */
   private static boolean isSameOrigin(HttpServerRequest request, HostAndPort authority) {
     String hostAndPort = authority.host() + (authority.port() < 0 ? "" : ":" + authority.port());
     return request.headers().getAll("Origin").stream()

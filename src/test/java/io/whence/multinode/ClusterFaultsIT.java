@@ -67,7 +67,7 @@ class ClusterFaultsIT {
   }
 
   @Test
-  void nodeNetworkAndBrokerFaults_causeNoWrongResultOrLostWrite() throws Exception {
+  void randomNodeOrNetworkOrBrokerFailures_lookupsStayCorrectAndNoWriteIsLost() throws Exception {
     new FaultRun(cluster, Seeds.random(this)).run(Duration.ofMinutes(1));
   }
 

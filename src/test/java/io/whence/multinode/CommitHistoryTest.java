@@ -13,7 +13,7 @@ class CommitHistoryTest {
   private static final Commit FIRST = new Commit(0, 0, 1, true, 1);
 
   @Test
-  void consistentCommitHistoryWithConflict_passesVerification() {
+  void consistentHistoryWithRejectedConditionalCommit_passesVerification() {
     List<Commit> history =
         List.of(FIRST, new Commit(0, 0, 2, false, 1), new Commit(0, 1, 3, true, 3));
     assertThatCode(() -> CommitHistory.verifyChain(history, 3)).doesNotThrowAnyException();

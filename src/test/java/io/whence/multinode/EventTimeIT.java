@@ -151,7 +151,7 @@ class EventTimeIT {
 
   @Test
   @Order(1)
-  void outOfOrderTransactionalRecords_lookupsByEventAndRecordTimeMatchBruteForce() {
+  void outOfOrderTransactionalRecords_eventTimeAndTimestampLookupsMatchFullScan() {
     try (var producer = json.producer(Map.of("transactional.id", "writer"))) {
       producer.initTransactions();
       for (int i = 0; i < 6; i++) {
@@ -212,7 +212,7 @@ class EventTimeIT {
 
   @Test
   @Order(2)
-  void describeWithTimeRange_returnsRecordTimestampsOnlyOnTheRecordTimeSource() {
+  void describeTopic_sourceIndexedByEventTime_omitsRecordTimestampRange() {
     var request = DescribeTopicRequest.newBuilder().setTopic(json.name).setIncludeTimeRange(true);
     awaitIndexed(json);
 
@@ -252,7 +252,7 @@ class EventTimeIT {
 
   @Test
   @Order(4)
-  void watch_reportsTheFirstRecordByEventTime() {
+  void watchTimestamp_returnsFirstRecordWithEventTimeAtOrAfterTarget() {
     long ms = START_MS + SPAN_MS * 3 / 4;
     var request = WatchTimestampRequest.newBuilder().setSource(EVENTS);
     request.addQueriesBuilder().setTopic(json.name).setTime(at(ms));
@@ -278,7 +278,7 @@ class EventTimeIT {
 
   @Test
   @Order(5)
-  void conditionalCommitsThroughBothSources_shareATransactionalIdAndLoseNoUpdate()
+  void conditionalCommitsViaTwoSourcesOfOneCluster_shareTransactionalIdAndLoseNoUpdate()
       throws Exception {
     var otherSourceCommits =
         CompletableFuture.supplyAsync(() -> commitSequentially(nodes.get(0), "kafka"));
@@ -332,7 +332,7 @@ class EventTimeIT {
 
   @Test
   @Order(7)
-  void offsetTranslationFromRecordTimeToEventTimeSource_isRejected() {
+  void translateOffsets_fromRecordTimestampSourceToEventTimeSource_isRejected() {
     var request = PlanResetRequest.newBuilder().setSource(EVENTS).setGroup("moved");
     request.getTargetBuilder().getSourceGroupBuilder().setSource("kafka").setGroup(json.name);
 
@@ -365,7 +365,7 @@ class EventTimeIT {
 
   @Test
   @Order(7)
-  void describeWithEventTime_reportsRecordsWhoseEventTimeIsADayBehind() {
+  void describeCommand_reportsRecordsWithEventTimeOneDayBeforeRecordTimestamp() {
     EventTopic devices = new EventTopic(broker, random, "devices", Map.of());
     try (var producer = devices.producer(Map.of())) {
       for (int i = 0; i < 4_000; i++) {
@@ -442,7 +442,7 @@ class EventTimeIT {
 
   @Test
   @Order(10)
-  void eventTimeConfigChange_reportsConflictUntilAllNodesRestartThenReindexesTopics()
+  void eventTimeConfigChanged_logsConflictOnOneNodeAndReindexesAfterAllNodesRestart()
       throws IOException {
     List<Path> markerFiles = new ArrayList<>();
     for (Path segment : List.of(segments(json.name).get(0), segments(avro.name).get(0))) {

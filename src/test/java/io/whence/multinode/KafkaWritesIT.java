@@ -82,7 +82,7 @@ class KafkaWritesIT {
   }
 
   @Test
-  void createAppendTrimAndDelete_areVisibleToNextCallAndTopicChangesAreAudited() {
+  void createAppendTrimAndDelete_takeEffectImmediatelyAndTopicChangesAreAuditLogged() {
     String earliest = "queries {topic: 'life' position {earliest {}}}";
     for (int round = 0; round < 2; round++) {
       calls.ok("CreateTopic", "topic: 'life'");
@@ -180,7 +180,7 @@ class KafkaWritesIT {
   }
 
   @Test
-  void topicRecreatedDirectlyInKafka_isNeitherTrimmedNorDeleted() throws Exception {
+  void topicRecreatedDirectlyInKafka_trimLogAndDeleteTopicAreRejected() throws Exception {
     calls.ok("CreateTopic", "topic: 'replaced'");
     admin.deleteTopics(List.of("replaced")).all().get();
     Nodes.await("the deletion").until(() -> !admin.listTopics().names().get().contains("replaced"));
@@ -191,7 +191,7 @@ class KafkaWritesIT {
   }
 
   @Test
-  void createTopicThatExistsInKafka_failsButMakesTopicWritable() {
+  void createTopic_alreadyExistsInKafka_failsAndNextAppendSucceeds() {
     KafkaTopics.create(admin, "outside", 2);
     assertThat(calls.call("CreateTopic", "topic: 'outside'")).startsWith("ALREADY_EXISTS");
     calls.ok("Append", "entries {topic: 'outside' partition: 1 records {}}");

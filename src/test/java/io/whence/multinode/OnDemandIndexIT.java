@@ -150,7 +150,7 @@ class OnDemandIndexIT {
   }
 
   @Test
-  void unindexedTopic_oneLookupDownloadsUnderOnePercentAndRepeatedLookupsStartIndexing() {
+  void unindexedTopic_singleLookupFetchesUnder1PercentOfTopic_repeatedLookupsBuildIndex() {
     long topicBytes = 2 * 10_000 * RECORD_BYTES;
     TopicCalls orders = topic("kafka", "orders", 2, 10_000);
     TopicCalls control = topic("kafka", "control", 1, 1);
@@ -195,7 +195,7 @@ class OnDemandIndexIT {
   }
 
   @Test
-  void restartAfterKill_restoresQueryHistoryAndPinnedOrDroppedIndexState() throws IOException {
+  void restartAfterKill_remembersWhichTopicsWereQueriedAndWhichIndexesPinnedOrDropped() throws IOException {
     TopicCalls queried = topic("kafka", "primed", 2, 300);
     TopicCalls pinned = topic("kafka", "pinned", 1, 300);
     TopicCalls dropped = topic("kafka", "dropped", 1, 300);
@@ -227,7 +227,7 @@ class OnDemandIndexIT {
   }
 
   @Test
-  void backfillLimit_stopsTheDownloadUntilAnOperatorStartsTheIndex() {
+  void backfillLimitReached_indexingStopsUntilIndexStartCommandIsRun() {
     TopicCalls topic = topic("capped", "large", 1, 6_000);
     assertThat(topic.cli("describe", "large"))
         .contains(
@@ -261,7 +261,7 @@ class OnDemandIndexIT {
   }
 
   @Test
-  void idleIndex_isDeletedDespiteLagPollingUnlessWatchedOrPinned() throws Exception {
+  void indexUsedOnlyByLagQueries_expiresWhileWatchedAndPinnedIndexesRemain() throws Exception {
     TopicCalls watched = topic("idle", "watched", 1, 100);
     TopicCalls pinned = topic("idle", "kept", 1, 100);
     TopicCalls idle = topic("idle", "quiet", 1, 100);
@@ -331,7 +331,7 @@ class OnDemandIndexIT {
   }
 
   @Test
-  void unindexedTopic_reportsActivityAndTimeRangeAndCountsReadBytes() {
+  void unindexedTopic_listDescribeAndReadSucceedAndDownloadedBytesAreCounted() {
     TopicCalls topic = topic("capped", "active", 2, 50);
     long nowMs = System.currentTimeMillis();
     String record = " records {timestamp_ms: " + nowMs + "}";
@@ -359,7 +359,7 @@ class OnDemandIndexIT {
   }
 
   @Test
-  void twoNodes_shareQueryHistoryAndApplyStartIndexAndDropIndexOnBoth() throws IOException {
+  void indexStartedOrDroppedOnOneNode_isAlsoStartedOrDroppedOnOtherNode() throws IOException {
     TopicCalls.fill(broker, "shared", 8, 200);
     try (Nodes nodes =
         new Nodes(

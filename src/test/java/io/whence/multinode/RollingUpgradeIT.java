@@ -34,7 +34,7 @@ class RollingUpgradeIT {
   private int groups;
 
   @Test
-  void mixedVersions_routeLookupsAndShareCommitsAndPlans() throws Exception {
+  void nodesOnDifferentVersions_forwardLookupsAndShareOffsetCommitsAndResetPlans() throws Exception {
     Path previous = Release.previousJar();
     try (KafkaBroker broker = KafkaBroker.start(Map.of());
         Admin admin = broker.admin();

@@ -112,7 +112,7 @@ class KafkaMetricsTest {
   }
 
   @Test
-  void topicsListedWhileSourceIsLoading_setsListedGaugeToOne() {
+  void topicListFetchedDuringStartup_gaugeChangesFromZeroToOne() {
     AtomicBoolean listed = new AtomicBoolean();
     metrics.watch("prod", listed::get, () -> SourceHealth.of(State.LOADING, "opening"));
     assertThat(registry.get("whence.kafka.listed").tag("source", "prod").gauge().value()).isZero();
@@ -124,7 +124,7 @@ class KafkaMetricsTest {
   }
 
   @Test
-  void partitionGauges_reportSourceHealthUntilRemoved() {
+  void partitionGauges_reportPartitionCountsAndStalenessUntilUnregistered() {
     AtomicReference<SourceHealth> health =
         new AtomicReference<>(SourceHealth.of(State.LOADING, ""));
     Runnable remove = metrics.watch("prod", () -> true, health::get);

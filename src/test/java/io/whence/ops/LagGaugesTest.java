@@ -61,7 +61,7 @@ class LagGaugesTest {
   }
 
   @Test
-  void forecastGauges_omitUnknownValuesAndReportWorstForecastWhenAggregated() {
+  void lagForecastGauges_omitUnknownValuesAndReportWorstCaseForAggregatedGroups() {
     LagGauges gauges = new LagGauges("prod", 3, registry);
 
     update(
@@ -113,7 +113,7 @@ class LagGaugesTest {
   }
 
   @Test
-  void overflowSeries_includesGroupWithUnknownTimeLag_omitsLagSeconds() {
+  void aggregatedGroupHasUnknownTimeLag_aggregateLagSecondsGaugeIsOmitted() {
     update(new LagGauges("prod", 1, registry), lag("a", "t", 0, 0), lag("b", "t", 60, -1));
 
     assertThat(messages()).isEqualTo(Map.of("_other/_other", 60.0));
@@ -121,7 +121,7 @@ class LagGaugesTest {
   }
 
   @Test
-  void groupWithBacklogButNoCommit_isAddedToOverflowSeriesWithoutCatchUpTime() {
+  void aggregatedGroupHasNoCommittedOffset_aggregateCatchUpTimeGaugeIsOmitted() {
     update(
         new LagGauges("prod", 1, registry),
         lagWithForecast("a", LagTrend.CATCHING_UP, OptionalLong.of(51_000), 1),
@@ -165,7 +165,7 @@ class LagGaugesTest {
   }
 
   @Test
-  void existingSeries_keepsItsMeterAcrossPolls() {
+  void lagUpdate_reusesRegisteredGaugeInstance() {
     LagGauges gauges = new LagGauges("prod", 5, registry);
     update(gauges, lag("a", "t", 1, 10));
     Gauge before = registry.get("whence.group.lag.messages").gauge();
@@ -179,7 +179,7 @@ class LagGaugesTest {
   }
 
   @Test
-  void groupWithReservedOverflowName_isAggregatedIntoOverflowSeries() {
+  void groupNamedLikeReservedOtherLabel_isAggregatedUnderThatLabel() {
     LagGauges gauges = new LagGauges("prod", 5, registry);
 
     update(gauges, lag("_other", "_other", 1, 5_000), lag("a", "t", 2, 0));

@@ -189,7 +189,7 @@ class MonitoringTest {
   }
 
   @Test
-  void alertsOnUpMetric_alsoFireWhenNoTargetExists() throws IOException {
+  void alertsOnPrometheusUpMetric_alsoFireWhenMetricIsAbsent() throws IOException {
     List<String> scrapes =
         expressions().stream().filter(query -> query.matches(".*\\bup\\{.*")).toList();
     assertThat(scrapes)

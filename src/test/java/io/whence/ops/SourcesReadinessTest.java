@@ -47,7 +47,7 @@ class SourcesReadinessTest {
   }
 
   @Test
-  void readiness_staleSource_staysUpUntilSourceStopsServingLookups() {
+  void staleSource_serverStaysReadyUntilSourceStopsServingLookups() {
     set("prod", State.STALE);
     assertThat(isUp()).isTrue();
 
@@ -59,7 +59,7 @@ class SourcesReadinessTest {
   }
 
   @Test
-  void failedOrReloadingSource_keepsServerReadyWhileAnotherServes() {
+  void oneSourceFailedOrReloading_serverStaysReadyIfAnotherSourceIsReady() {
     set("embedded", State.READY);
     set("prod", State.NOT_SERVING);
     assertThat(isUp()).isTrue();

@@ -52,7 +52,7 @@ class BatchFilterTest {
   }
 
   @Test
-  void emptiedBatch_isValidAndKeepsOriginalOffsetRange() {
+  void emptyCopy_returnsValidBatchWithNoRecordsAndOriginalOffsetRange() {
     System.out.println("BatchFilterTest.emptied seed " + seed);
     for (int round = 0; round < ROUNDS; round++) {
       String description = "seed " + seed + " round " + round;

@@ -169,7 +169,7 @@ class BatchStripperTest {
   }
 
   @Test
-  void corruptRecords_leaveOutputUnchangedAndStripperUsable() {
+  void stripPayloads_corruptBatch_throwsWithoutWritingAndNextBatchSucceeds() {
     byte[] validBatch = BatchBuilder.batch(5).records(1, 2, 3).build();
     byte[] corruptBatch = BatchBuilder.batch(8).codec(CompressionCodec.LZ4).records(4, 5).build();
     corruptBatch[BatchFormat.RECORDS + 1] ^= 1;
@@ -189,7 +189,7 @@ class BatchStripperTest {
   }
 
   @Test
-  void hundredBytePayloads_stripToUnderTenBytesPerRecord() {
+  void stripPayloads_100ByteValues_outputIsAtMost10BytesPerRecord() {
     BatchBuilder builder = BatchBuilder.batch(0);
     for (int i = 0; i < 1_000; i++) {
       builder.record(new SourceRecord(1_000_000 + i, null, new byte[100], List.of()));

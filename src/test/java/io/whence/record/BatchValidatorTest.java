@@ -15,7 +15,7 @@ class BatchValidatorTest {
   private final RecordBatch view = new RecordBatch().wrap(buffer, 0);
 
   @Test
-  void validBatch_hasNoFault() {
+  void validBatch_passesValidation() {
     assertThat(BatchValidator.fault(view, size, 9)).isEmpty();
     assertThat(BatchValidator.headerFault(view, size, 9)).isEmpty();
     assertThat(BatchValidator.fault(view, Long.MAX_VALUE, START_OF_LOG)).isEmpty();
@@ -30,7 +30,7 @@ class BatchValidatorTest {
   }
 
   @Test
-  void lengthSmallerThanHeader_reportsLengthFault() {
+  void batchLengthSmallerThanHeader_reportsInvalidLength() {
     buffer.putInt(BatchFormat.LENGTH, 48);
     assertBothChecksReport(size, START_OF_LOG, "a batch length of at least 49", "length 48");
     buffer.putInt(BatchFormat.LENGTH, -1);
@@ -47,14 +47,14 @@ class BatchValidatorTest {
   }
 
   @Test
-  void maxIntLength_reportsTruncatedBatchWithoutOverflow() {
+  void batchLengthIsIntegerMaxValue_reportsTruncatedBatchWithoutOverflow() {
     buffer.putInt(BatchFormat.LENGTH, Integer.MAX_VALUE);
     assertBothChecksReport(
         size, START_OF_LOG, "a batch of 2147483659 bytes (declared length)", size + " bytes");
   }
 
   @Test
-  void magicV1_reportsMagicFault() {
+  void magicV1_reportsUnexpectedMagicByte() {
     buffer.put(BatchFormat.MAGIC, (byte) 1);
     assertBothChecksReport(size, START_OF_LOG, "magic 2", "magic 1");
   }
@@ -89,12 +89,12 @@ class BatchValidatorTest {
   }
 
   @Test
-  void baseOffsetNotAbovePreviousBatch_isReported() {
+  void baseOffsetOverlapsPreviousBatch_failsValidation() {
     assertBothChecksReport(size, 10, "a base offset above 10", "base offset 10");
   }
 
   @Test
-  void severalFaults_reportsFirstFailedCheck() {
+  void multipleInvalidHeaderFields_reportsOnlyFirstError() {
     buffer.put(BatchFormat.MAGIC, (byte) 0).putInt(BatchFormat.LENGTH, 0);
     assertBothChecksReport(size, 10, "a batch length of at least 49", "length 0");
   }

@@ -7,22 +7,21 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition's topic ID and committed offset at the time that its offset reset was planned.
+ * The state of a partition before an offset reset: its topic ID and the group's committed offset at the time that the reset was planned.
  * Immutable.
  *
  * @param topicId null if unknown
- * @param stored the committed offset, even if it predates the recreation of the topic; null for
- *     none
+ * @param stored the committed offset, even if it is stale (see {@link #isStale}); null if the group has no committed offset
  */
 public record ResetStart(
     TopicPartition partition, @Nullable TopicId topicId, @Nullable CommittedOffset stored) {
 
-  /** Returns the committed offset, unless it is stale. */
+  /** Returns the committed offset, or empty if there is none or it is stale. */
   public Optional<CommittedOffset> committed() {
     return isStale() ? Optional.empty() : Optional.ofNullable(stored);
   }
 
-  /** Returns whether the committed offset predates the recreation of the topic. */
+  /** Returns whether the offset is stale, that is, committed before the topic was deleted and recreated. */
   public boolean isStale() {
     return stored != null && stored.isStaleFor(Optional.ofNullable(topicId));
   }

@@ -13,16 +13,16 @@ public sealed interface ResetTarget {
   /** The log start. */
   record Earliest() implements ResetTarget {}
 
-  /** The end offset for the isolation level. */
+  /** The high watermark, or the last stable offset for read_committed. */
   record Latest() implements ResetTarget {}
 
-  /** The record with the largest timestamp; the lowest offset on ties. */
+  /** The first record that has the largest timestamp. */
   record MaxTimestamp() implements ResetTarget {}
 
   /** The same non-negative offset in each partition. */
   record Offset(long offset) implements ResetTarget {}
 
-  /** The committed offset plus a distance, which may be negative. */
+  /** The committed offset plus {@code distance} offsets. The distance may be negative. */
   record ShiftBy(long distance) implements ResetTarget {}
 
   /** The committed offset. */
@@ -32,7 +32,7 @@ public sealed interface ResetTarget {
   record OfGroup(Group group) implements ResetTarget {}
 
   /**
-   * The position of a group in another source, translated by timestamp. The target is the first
+   * The position of a group in another source, such as a Kafka cluster whose topics are mirrored to this one. The position is translated by timestamp. The target is the first
    * record at or after the smallest timestamp among the records that the group has not consumed in
    * the other source.
    *
@@ -51,7 +51,7 @@ public sealed interface ResetTarget {
       this(source, group, Map.of());
     }
 
-    /** Returns the partition of the other source that {@code mirror} is a copy of. */
+    /** Returns the partition of the other source that is mirrored to the given partition. */
     TopicPartition original(TopicPartition mirror) {
       return new TopicPartition(
           originalTopics.getOrDefault(mirror.topic(), mirror.topic()), mirror.partition());

@@ -8,8 +8,7 @@ import java.util.Optional;
 import org.jboss.logging.Logger;
 
 /**
- * Gives a single RPC access to the reset plans of all nodes in a Whence cluster. A standalone
- * server uses only its local plans. Immutable.
+ * Publishes and looks up offset reset plans through the state that the nodes of a Whence cluster share, so that a plan created on one node can be applied on another. A standalone server has no shared state and uses only its local plans. Each RPC creates its own instance. Immutable.
  */
 public record SharedPlans(ResetPlans local, Optional<SharedState> state, BrokerWait brokerWait) {
   private static final Logger LOG = Logger.getLogger("io.whence");

@@ -30,8 +30,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Translates a group's offsets from an origin log to its mirror. The mirror has the same records
- * and timestamps, but their order and offsets may differ. The translation therefore uses the
+ * Translates a consumer group's offsets from an original topic to its mirror topic. The <em>origin</em> is the source (a Kafka cluster, for example) that contains the original topic, and the <em>destination</em> is the source that contains the mirror. The mirror has the same records and timestamps, but their order and offsets may differ. The translation therefore uses the
  * smallest timestamp of all unread records, not the timestamp of the next record.
  *
  * <p>Invariant: no unread record precedes the translated offset. If this cannot be proven, the
@@ -68,20 +67,20 @@ final class SourceGroupFinder {
       LogSource destination,
       ResetTarget.OfSourceGroup sourceGroup,
       PartitionLookups origin) {
-    List<TopicPartition> committed =
+    List<TopicPartition> committedPartitions =
         request.partitions().stream()
             .filter(partition -> sourceGroup.group().offset(partition).isPresent())
             .map(sourceGroup::original)
             .toList();
     return origin
-        .run(committed, FreshnessRule.<TopicPartition, PartitionAccess>always(), (name, log) -> log)
+        .run(committedPartitions, FreshnessRule.<TopicPartition, PartitionAccess>always(), (name, log) -> log)
         .map(logs -> new SourceGroupFinder(request, destination, sourceGroup, logs::of));
   }
 
   /**
    * Translates the offset of one partition.
    *
-   * @param mirrorLog the mirror's log, whose snapshot must have been taken before the origin's
+   * @param mirrorLog a snapshot of the mirror's log, which must have been taken before the snapshot of the origin's log
    * @throws WhenceException {@code PARTITION_COUNT_CHANGED} if the partition counts differ, or the
    *     error from reading the origin
    */
@@ -92,10 +91,10 @@ final class SourceGroupFinder {
       return TargetOffset.none(name() + " has no committed offset for this partition");
     }
     requireSameTimeSource(mirror.topic(), partition.topic());
-    PartitionAccess original = logs.apply(partition);
+    PartitionAccess originPartition = logs.apply(partition);
     LogView originLog;
     try {
-      originLog = original.view(IsolationLevel.READ_UNCOMMITTED);
+      originLog = originPartition.view(IsolationLevel.READ_UNCOMMITTED);
       requireSamePartitions(mirror.topic(), partition.topic());
     } catch (WhenceException e) {
       if (isNotArchived(e, partition.topic(), committed.get())) {
@@ -113,12 +112,11 @@ final class SourceGroupFinder {
         ? TargetOffset.none(
             name() + " has no committed offset for this topic",
             "offset " + offset + " of " + name() + " predates the recreation of the topic")
-        : translate(offset, originLog, original.view(isolation), mirrorLog);
+        : translate(offset, originLog, originPartition.view(isolation), mirrorLog);
   }
 
   /**
-   * Returns whether the origin is an archive that omits the partition, as opposed to the partition
-   * having been deleted.
+   * Returns whether the failure means that the origin is an archive (a read-only copy of a broker's log directories) that does not include the partition. Returns false if the partition was deleted.
    */
   private boolean isNotArchived(WhenceException failure, String topic, CommittedOffset committed) {
     if (origin.kind() != SourceKind.ARCHIVE) {
@@ -135,14 +133,14 @@ final class SourceGroupFinder {
     return "group '" + group.name() + "' of source '" + origin.name() + "'";
   }
 
-  private void requireSameTimeSource(String topic, String original) {
-    String originClock = describeTimeSource(origin, original);
-    String mirrorClock = describeTimeSource(destination, topic);
-    if (!originClock.equals(mirrorClock)) {
+  private void requireSameTimeSource(String topic, String originTopic) {
+    String originTimeSource = describeTimeSource(origin, originTopic);
+    String mirrorTimeSource = describeTimeSource(destination, topic);
+    if (!originTimeSource.equals(mirrorTimeSource)) {
       throw WhenceException.of(
           ErrorReason.UNSUPPORTED,
           "source '%s' indexes %s, but '%s' indexes %s; translate offsets between sources with the same clock"
-              .formatted(origin.name(), originClock, destination.name(), mirrorClock),
+              .formatted(origin.name(), originTimeSource, destination.name(), mirrorTimeSource),
           "topic",
           topic);
     }
@@ -155,9 +153,9 @@ final class SourceGroupFinder {
         .orElse("record timestamps");
   }
 
-  private void requireSamePartitions(String topic, String original) {
+  private void requireSamePartitions(String topic, String originTopic) {
     int mirrorCount = destination.topic(topic).partitionCount();
-    int originCount = origin.topic(original).partitionCount();
+    int originCount = origin.topic(originTopic).partitionCount();
     if (mirrorCount != originCount) {
       throw WhenceException.of(
           ErrorReason.PARTITION_COUNT_CHANGED,
@@ -197,19 +195,19 @@ final class SourceGroupFinder {
   }
 
   private TargetOffset translate(
-      long offset, LogView originLog, LogView visible, LogView mirrorLog) {
-    Optional<OffsetRange> absent =
+      long offset, LogView originLog, LogView visibleLog, LogView mirrorLog) {
+    Optional<OffsetRange> missingRange =
         originLog.snapshot().flatMap(snapshot -> missingPrefix(offset, snapshot));
-    if (absent.isPresent()) {
+    if (missingRange.isPresent()) {
       return fallBackToLogStart(
           mirrorLog,
           name()
               + " has unread records below offset "
-              + absent.get().endOffset()
+              + missingRange.get().endOffset()
               + " that are absent from that source and may be in remote (tiered) storage");
     }
     LogBounds bounds = originLog.bounds();
-    RecordTimes unread = unread(offset, originLog, visible);
+    RecordTimes unread = unread(offset, originLog, visibleLog);
     if (!unread.allHaveTimestamps()) {
       return fallBackToLogStart(
           mirrorLog,
@@ -218,12 +216,12 @@ final class SourceGroupFinder {
               + name()
               + " has not read have no timestamp");
     }
-    String found = unread.recordCount() + " records that " + name() + " has not read";
+    String unreadDescription = unread.recordCount() + " records that " + name() + " has not read";
     TargetOffset target =
         unread.recordCount() == 0
             ? translateCaughtUp(originLog, mirrorLog)
             : offsetForTimestamp(
-                unread.minTimestampMs(), "the oldest of the " + found, false, mirrorLog);
+                unread.minTimestampMs(), "the oldest of the " + unreadDescription, false, mirrorLog);
     if (offset < bounds.logStartOffset()) {
       return asFallback(
           target, "offset " + offset + " is below the original log start: records were deleted");
@@ -234,18 +232,17 @@ final class SourceGroupFinder {
   }
 
   /**
-   * Summarizes the unread records, including those of open transactions, which read_committed still
-   * hides.
+   * Summarizes the timestamps of the unread records. This includes the records of open transactions, which are not yet visible to a read_committed consumer.
    */
-  private static RecordTimes unread(long offset, LogView all, LogView visible) {
-    long end = visible.bounds().endOffset();
-    return visible
+  private static RecordTimes unread(long offset, LogView uncommittedLog, LogView visibleLog) {
+    long end = visibleLog.bounds().endOffset();
+    return visibleLog
         .times(offset, end)
-        .with(all.times(Math.max(offset, end), all.bounds().endOffset()));
+        .with(uncommittedLog.times(Math.max(offset, end), uncommittedLog.bounds().endOffset()));
   }
 
   /**
-   * Translates the offset of a group without lag in the origin. The mirror may have more records,
+   * Translates the offset of a group that has consumed every record in the origin. The mirror may have more records,
    * so the group resumes at the timestamp of the origin's last record and consumes that record
    * again.
    */
@@ -267,12 +264,12 @@ final class SourceGroupFinder {
       case FOUND -> withCaveats(TargetOffset.hit(found.offset(), reason), found);
       case NO_TIMESTAMP -> fallBackToLogStart(mirrorLog, "no record has a timestamp");
       case AFTER_END, EMPTY -> {
-        String end = "no record at or after " + time + ", " + description;
+        String noMatchReason = "no record at or after " + time + ", " + description;
         yield groupHasNoLag
-            ? TargetOffset.hit(found.bounds().endOffset(), end + ": the log end")
+            ? TargetOffset.hit(found.bounds().endOffset(), noMatchReason + ": the log end")
             : TargetOffset.fallback(
                 found.bounds().endOffset(),
-                end
+                noMatchReason
                     + ", has been mirrored yet; falls back to the log end, "
                     + found.bounds().endOffset());
       }
@@ -288,6 +285,7 @@ final class SourceGroupFinder {
           "the target topic uses LogAppendTime, so its timestamps may differ from the"
               + " original topic's");
     }
+    // startCut() means that deleted records below the log start could have changed the result.
     return found.startCut()
         ? target.warning(
             "the log starts at "

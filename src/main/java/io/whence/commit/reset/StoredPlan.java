@@ -10,8 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A reset plan in the form that Whence nodes exchange through the shared state. It omits the log
- * bounds, effects and warnings, which are not needed to apply the plan. See docs/storage-formats.md
+ * An offset reset plan in the form in which the nodes of a Whence cluster share it. The serialized form omits the fields that are only shown to the user and are not needed to apply the plan: the log bounds, the effects of the reset and the warnings. See docs/storage-formats.md
  * for the layout.
  *
  * @param applied the result, once the plan has been applied
@@ -38,7 +37,8 @@ public record StoredPlan(ResetPlan plan, Optional<List<AppliedReset>> applied) {
     long expiresAtMs = in.readLong();
     List<PlannedReset> partitions = in.readList(StoredPlan::readPlanned);
     List<AppliedReset> applied = in.readNullable(list -> list.readList(StoredPlan::readApplied));
-    // wholeTopics is a trailing field that earlier releases neither write nor read.
+    // The last field lists the topics that were selected without a partition list. Earlier
+    // releases neither write nor read it, so it may be absent.
     byte[] rest = in.readRemaining();
     List<String> wholeTopics =
         rest.length == 0

@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the target of one reset to an offset in each partition. If the target does not exist and
+ * Resolves the target of a consumer group offset reset to an offset in each partition. If the target does not exist and
  * the nearest valid offset is used instead, the result is marked as a fallback offset. Immutable.
  */
 final class TargetFinder {
@@ -21,14 +21,14 @@ final class TargetFinder {
   private final @Nullable SourceGroupFinder sourceGroup;
 
   /**
-   * Creates a finder. {@code sourceGroup} is null unless the target is a group in another source.
+   * Creates a finder. {@code translator} is null unless the target is a group in another source.
    */
-  TargetFinder(ResetTarget target, @Nullable SourceGroupFinder sourceGroup) {
+  TargetFinder(ResetTarget target, @Nullable SourceGroupFinder translator) {
     this.target = target;
-    this.sourceGroup = sourceGroup;
+    this.sourceGroup = translator;
   }
 
-  TargetOffset find(ResetStart start, LogView log) {
+  TargetOffset find(ResetStart state, LogView log) {
     LogBounds bounds = log.bounds();
     if (target instanceof ResetTarget.AtOrAfter time) {
       return atOrAfter(time.targetTimestampMs(), log);
@@ -38,18 +38,18 @@ final class TargetFinder {
       return TargetOffset.hit(bounds.endOffset(), "the log end");
     } else if (target instanceof ResetTarget.MaxTimestamp) {
       return maxTimestamp(log);
-    } else if (target instanceof ResetTarget.Offset given) {
-      return clampToBounds(bounds, given.offset(), "offset " + given.offset());
+    } else if (target instanceof ResetTarget.Offset fixedOffset) {
+      return clampToBounds(bounds, fixedOffset.offset(), "offset " + fixedOffset.offset());
     } else if (target instanceof ResetTarget.ShiftBy shift) {
-      return shifted(shift.distance(), start, bounds);
+      return shifted(shift.distance(), state, bounds);
     } else if (target instanceof ResetTarget.Current) {
-      return current(start);
+      return current(state);
     } else if (target instanceof ResetTarget.OfGroup other) {
-      return ofGroup(other.group(), start, bounds);
-    } else if (target instanceof ResetTarget.Offsets given) {
-      return ofList(given.offsets(), start.partition(), bounds);
+      return ofGroup(other.group(), state, bounds);
+    } else if (target instanceof ResetTarget.Offsets perPartition) {
+      return ofList(perPartition.offsets(), state.partition(), bounds);
     } else if (sourceGroup != null) {
-      return sourceGroup.find(start.partition(), log);
+      return sourceGroup.find(state.partition(), log);
     }
     throw new IllegalStateException("unknown target type: " + target);
   }
@@ -59,8 +59,9 @@ final class TargetFinder {
     Resolution found = log.resolve(new Position.AtOrAfter(timestampMs)).value();
     return switch (found.outcome()) {
       case FOUND -> {
-        TargetOffset hit = TargetOffset.hit(found.offset(), "the first record at or after " + time);
-        yield found.startCut() ? hit.warning(deletedRecordsWarning(found.bounds(), time)) : hit;
+        TargetOffset match = TargetOffset.hit(found.offset(), "the first record at or after " + time);
+        // startCut() means that deleted records below the log start could have changed the result.
+        yield found.startCut() ? match.warning(deletedRecordsWarning(found.bounds(), time)) : match;
       }
       case AFTER_END -> fallBackToLogEnd(found.bounds(), "no record at or after " + time + " yet");
       default -> withoutTimestamps(found);
@@ -90,11 +91,11 @@ final class TargetFinder {
     };
   }
 
-  private static TargetOffset shifted(long distance, ResetStart start, LogBounds bounds) {
-    if (start.committed().isEmpty()) {
+  private static TargetOffset shifted(long distance, ResetStart state, LogBounds bounds) {
+    if (state.committed().isEmpty()) {
       return TargetOffset.none("no committed offset to shift");
     }
-    long committed = start.committed().get().nextOffset();
+    long committed = state.committed().get().nextOffset();
     // The committed offset is not negative, so only a forward shift can overflow.
     long sum = committed + distance;
     long shifted = distance > 0 && sum < 0 ? Long.MAX_VALUE : sum;
@@ -105,21 +106,21 @@ final class TargetFinder {
     return clampToBounds(bounds, shifted, description + committed);
   }
 
-  private static TargetOffset current(ResetStart start) {
-    return start
+  private static TargetOffset current(ResetStart state) {
+    return state
         .committed()
         .map(committed -> TargetOffset.hit(committed.nextOffset(), "the committed offset"))
         .orElseGet(() -> TargetOffset.none("no committed offset"));
   }
 
-  private static TargetOffset ofGroup(Group group, ResetStart start, LogBounds bounds) {
-    Optional<CommittedOffset> other = group.offset(start.partition());
+  private static TargetOffset ofGroup(Group group, ResetStart state, LogBounds bounds) {
+    Optional<CommittedOffset> other = group.offset(state.partition());
     String name = "group '" + group.name() + "'";
     if (other.isEmpty()) {
       return TargetOffset.none(name + " has no committed offset for this partition");
     }
     long offset = other.get().nextOffset();
-    if (other.get().isStaleFor(Optional.ofNullable(start.topicId()))) {
+    if (other.get().isStaleFor(Optional.ofNullable(state.topicId()))) {
       String warning = "offset " + offset + " of " + name + " predates the recreation of the topic";
       return TargetOffset.none(name + " has no committed offset for this topic", warning);
     }
@@ -136,7 +137,7 @@ final class TargetFinder {
   }
 
   /**
-   * Returns the offset if it is within the log bounds, including the end, or else the nearer bound.
+   * Returns the offset if it is between the log start and end offsets, inclusive. Otherwise, returns the nearer of those two offsets as a fallback.
    */
   private static TargetOffset clampToBounds(LogBounds bounds, long offset, String description) {
     if (offset < bounds.logStartOffset()) {

@@ -3,9 +3,9 @@ package io.whence.commit.reset;
 import java.util.List;
 
 /**
- * A reset target resolved in one partition. Immutable.
+ * The offset that the target of a consumer group reset resolves to in one partition. Immutable.
  *
- * @param offset meaningless for {@code NONE}
+ * @param offset the resolved offset; undefined if the kind is {@code NONE}
  * @param reason a human-readable explanation
  */
 record TargetOffset(Kind kind, long offset, String reason, List<String> warnings) {
