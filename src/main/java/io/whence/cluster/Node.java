@@ -5,7 +5,7 @@ public record Node(Member member, State state) {
   /** The membership state. Partitions are assigned to nodes in any of these states. */
   public enum State {
     /**
-     * The node has joined the Whence cluster, but is still replicating its partitions from Kafka.
+     * The node has joined the Whence cluster, but its replicas are still catching up with Kafka.
      */
     WARMING,
     /**

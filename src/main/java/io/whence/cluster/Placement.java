@@ -17,7 +17,7 @@ import java.util.function.Function;
  * recently and keeps its partitions in case it is only restarting. Thread-safe.
  */
 public final class Placement {
-  /** Keeps a request for a huge partition number from allocating a huge array. */
+  /** Partition numbers at or above this limit are not cached, so that a request for a very large partition number cannot allocate a very large array. */
   private static final int MAX_CACHED_PARTITIONS = 1 << 17;
 
   private final String selfId;
@@ -37,12 +37,13 @@ public final class Placement {
 
   private final Map<Hosts, Hosts> interned = new ConcurrentHashMap<>();
 
+  /** The members that host a partition, and this node's role for that partition. */
   private record Hosts(List<Member> replicas, Role role) {}
 
-  public Placement(String selfId, Collection<Node> view, int replicationFactor) {
+  public Placement(String selfId, Collection<Node> clusterNodes, int replicationFactor) {
     this.selfId = selfId;
     this.replicationFactor = replicationFactor;
-    this.nodes = view.stream().sorted(Comparator.comparing(node -> node.member().id())).toList();
+    this.nodes = clusterNodes.stream().sorted(Comparator.comparing(node -> node.member().id())).toList();
     this.members = nodes.stream().filter(Node::isLive).map(Node::member).toList();
     this.allNodes = new Rendezvous(nodes);
     this.nodesExceptWarming =

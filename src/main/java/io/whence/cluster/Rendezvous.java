@@ -50,8 +50,7 @@ final class Rendezvous {
   }
 
   /**
-   * Selects up to {@code count} nodes. Each step picks the node with the highest score among the
-   * zones that have the fewest selected nodes.
+   * Selects up to {@code count} nodes. To spread the nodes across zones, each iteration considers only the zones with the fewest nodes selected so far, and picks their highest-scoring remaining node.
    */
   List<Node> select(long key, int count) {
     List<Node> selected = new ArrayList<>(count);

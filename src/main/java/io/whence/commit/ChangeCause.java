@@ -2,7 +2,7 @@ package io.whence.commit;
 
 /** How a committed offset was changed. */
 public enum ChangeCause {
-  /** Unknown, as for offsets that Kafka wrote. */
+  /** The cause was not recorded, for example because the offset was committed directly to Kafka. */
   UNKNOWN,
   COMMIT,
   RESET

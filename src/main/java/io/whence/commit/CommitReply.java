@@ -28,7 +28,7 @@ public final class CommitReply {
    * Creates a reply whose results are already known, but may not be durable yet.
    *
    * @param results one per entry, in order
-   * @param replayed whether the results come from an earlier request with the same ID
+   * @param replayed whether this request is a retry, whose results were stored by an earlier request with the same request ID
    * @param durable completes when the commits are on disk
    */
   public CommitReply(List<CommitResult> results, boolean replayed, CompletionStage<Void> durable) {
@@ -41,11 +41,11 @@ public final class CommitReply {
     return deferred(results, () -> replayed);
   }
 
-  /** Creates a reply for which {@code replayed} is only known together with the results. */
+  /** Creates a reply whose results arrive when the commits are durable. The {@code replayed} supplier must report, once the results are available, whether the request was a retry. */
   public static CommitReply deferred(
       CompletionStage<List<CommitResult>> results, BooleanSupplier replayed) {
-    CompletableFuture<List<CommitResult>> known = results.toCompletableFuture();
-    return new CommitReply(known, replayed, known.thenAccept(done -> {}));
+    CompletableFuture<List<CommitResult>> future = results.toCompletableFuture();
+    return new CommitReply(future, replayed, future.thenAccept(done -> {}));
   }
 
   /** Returns whether the results are available yet, which may be before they are durable. */
@@ -65,7 +65,7 @@ public final class CommitReply {
     return results.join();
   }
 
-  /** Returns whether an earlier request had the same ID. Valid once the results are known. */
+  /** Returns whether the results were replayed from an earlier request with the same request ID. Call this only after the results are available. */
   public boolean replayed() {
     return replayed.getAsBoolean();
   }

@@ -9,10 +9,9 @@ import java.util.Map;
  * @param entries at most one per partition
  * @param requestId the idempotency key; empty for none
  * @param atomic whether to commit all entries or none
- * @param writer the name to record in the history
- * @param cause the operation to record in the history
- * @param partitionCounts the partition count that each of these topics must have. Only Kafka
- *     sources check it, because topics in other sources cannot gain partitions.
+ * @param writer the client's name, which is recorded in the history of offset changes
+ * @param cause the kind of operation, which is also recorded in that history
+ * @param partitionCounts the expected number of partitions, by topic name. The counts are checked only when committing to a Kafka cluster, because topics stored elsewhere cannot gain partitions.
  */
 public record CommitRequest(
     String group,
@@ -41,9 +40,9 @@ public record CommitRequest(
     this(group, entries, requestId, atomic, dryRun, writer, cause, Map.of());
   }
 
-  public CommitRequest withEntries(List<CommitEntry> others) {
+  public CommitRequest withEntries(List<CommitEntry> newEntries) {
     return new CommitRequest(
-        group, others, requestId, atomic, dryRun, writer, cause, partitionCounts);
+        group, newEntries, requestId, atomic, dryRun, writer, cause, partitionCounts);
   }
 
   public CommitRequest withPartitionCounts(Map<String, Integer> counts) {
@@ -51,7 +50,7 @@ public record CommitRequest(
   }
 
   /**
-   * Returns whether the commit is conditional: it is atomic, forbids rewinding, or expects a
+   * Returns whether the commit is guarded, which means that it has a precondition. A guarded commit is atomic, forbids rewinding, or expects a
    * particular committed offset.
    */
   public boolean isGuarded() {

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of one commit entry. Immutable.
  *
- * @param before the previously committed offset; negative for none
- * @param now the current committed offset; negative for none
+ * @param before the committed offset before the request, or a negative value if there was none
+ * @param now the committed offset after the request, or a negative value if there is none
  * @param error null unless the outcome is {@code FAILED}
  */
 public record CommitResult(
@@ -32,8 +32,7 @@ public record CommitResult(
   }
 
   /**
-   * Returns whether the entry failed temporarily, in which case a retry with the same request ID
-   * runs the entry again.
+   * Returns whether the entry failed temporarily, in which case a retry with the same request ID attempts the commit again instead of returning the stored failure.
    */
   public boolean isRetriable() {
     return error != null && error.reason().isRetriable();

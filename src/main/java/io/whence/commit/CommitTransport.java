@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 @FunctionalInterface
 public interface CommitTransport {
   /**
-   * Delivers a message to {@link GroupOffsets#serveForwarded}. The message may have been delivered
+   * Sends an encoded commit request to {@code member}, which handles it in {@link GroupOffsets#serveForwarded}, and returns the encoded response. The message may have been delivered
    * even if the call fails.
    */
   CompletionStage<byte[]> send(Member member, byte[] message, Duration timeout);

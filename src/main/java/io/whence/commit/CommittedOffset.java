@@ -14,9 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param commitTimeMs the time of the last commit; negative if unknown
  * @param expiryMs the expiry time stored in the commit; negative for none
  * @param id the topic ID stored in the commit; null for none
- * @param highestWriterEpoch the highest writer epoch committed so far; negative for none
- * @param changePosition the position in the offsets topic of the last record that changed the
- *     offset; negative if unknown
+ * @param highestWriterEpoch the highest writer epoch (a fencing token supplied by the client) in any commit so far; negative for none
+ * @param changePosition the log offset, within the offsets topic, of the last record that changed this committed offset; negative if unknown
  */
 public record CommittedOffset(
     long nextOffset,
@@ -45,13 +44,12 @@ public record CommittedOffset(
   }
 
   /** Returns whether the offset belongs to a deleted topic with the same name. */
-  public boolean isStaleFor(Optional<TopicId> topic) {
-    return id != null && topic.isPresent() && !topic.get().equals(id);
+  public boolean isStaleFor(Optional<TopicId> currentTopicId) {
+    return id != null && currentTopicId.isPresent() && !currentTopicId.get().equals(id);
   }
 
   /**
-   * Returns whether both values result from the same offset change. A later commit that only
-   * refreshed the commit time does not count as a change.
+   * Returns whether this value and {@code other} were produced by the same change to the committed offset. A commit that repeats the offset and only refreshes the commit time does not count as a new change.
    */
   public boolean isSameChange(CommittedOffset other) {
     return nextOffset == other.nextOffset

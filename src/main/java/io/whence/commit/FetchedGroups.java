@@ -2,7 +2,7 @@ package io.whence.commit;
 
 import java.util.Optional;
 
-/** The result of {@link GroupOffsets#fetch}. Reading it never waits for a broker. */
+/** The committed offsets of the consumer groups requested from {@link GroupOffsets#fetch}. Accessing them never blocks on a broker request. */
 @FunctionalInterface
 public interface FetchedGroups {
   /**

@@ -2,7 +2,7 @@ package io.whence.commit;
 
 import java.util.List;
 
-/** The result of {@link GroupOffsets#fetchShareGroups}. Reading it never waits for a broker. */
+/** The start offsets of the share groups requested from {@link GroupOffsets#fetchShareGroups}. The data has already been fetched, so accessing it never blocks. */
 @FunctionalInterface
 public interface FetchedShareGroups {
   /**

@@ -27,7 +27,7 @@ public final class Group {
   /** The topic names, in ascending order. */
   private final String[] topics;
 
-  /** The offsets of the topic at the same index; never empty. */
+  /** Element {@code i} holds the offsets of {@code topics[i]}, and contains at least one offset. */
   private final TopicOffsets[] offsets;
 
   private Group(String name, GroupState state, String[] topics, TopicOffsets[] offsets) {
@@ -94,7 +94,7 @@ public final class Group {
     return partitions;
   }
 
-  /** Visits all offsets, by topic and partition. */
+  /** Visits all offsets, ordered by topic and partition. */
   public void forEach(Visitor visitor) {
     for (int i = 0; i < topics.length; i++) {
       String topic = topics[i];
@@ -102,7 +102,7 @@ public final class Group {
     }
   }
 
-  /** Returns a copy with changes by topic and partition. An empty value deletes the offset. */
+  /** Returns a copy with the given changes applied. The changes are keyed by topic and partition, and an empty {@code Optional} deletes that partition's offset. */
   public Group with(Map<String, ? extends Map<Integer, Optional<CommittedOffset>>> changes) {
     TreeMap<String, TopicOffsets> next = new TreeMap<>();
     for (int i = 0; i < topics.length; i++) {
@@ -125,8 +125,7 @@ public final class Group {
   }
 
   /**
-   * Returns a copy with new offsets. It avoids intermediate maps if the commits only replace
-   * existing offsets.
+   * Returns a copy with the given commits applied. As an optimization, no intermediate maps are built if every commit replaces an existing offset.
    */
   public <T> Group with(
       List<T> commits, Function<T, TopicPartition> partition, Function<T, CommittedOffset> offset) {
@@ -134,17 +133,17 @@ public final class Group {
     Map<String, Map<Integer, Optional<CommittedOffset>>> added = new HashMap<>();
     int topicIndex = -1;
     for (T commit : commits) {
-      TopicPartition name = partition.apply(commit);
-      if (topicIndex < 0 || !topics[topicIndex].equals(name.topic())) {
-        topicIndex = Arrays.binarySearch(topics, name.topic());
+      TopicPartition topicPartition = partition.apply(commit);
+      if (topicIndex < 0 || !topics[topicIndex].equals(topicPartition.topic())) {
+        topicIndex = Arrays.binarySearch(topics, topicPartition.topic());
         if (topicIndex >= 0 && next[topicIndex] == offsets[topicIndex]) {
           next[topicIndex] = offsets[topicIndex].copy();
         }
       }
-      if (topicIndex < 0 || !next[topicIndex].replace(name.partition(), offset.apply(commit))) {
+      if (topicIndex < 0 || !next[topicIndex].replace(topicPartition.partition(), offset.apply(commit))) {
         added
-            .computeIfAbsent(name.topic(), topic -> new HashMap<>())
-            .put(name.partition(), Optional.of(offset.apply(commit)));
+            .computeIfAbsent(topicPartition.topic(), topic -> new HashMap<>())
+            .put(topicPartition.partition(), Optional.of(offset.apply(commit)));
       }
     }
     Group replaced = new Group(this.name, state, topics, next);

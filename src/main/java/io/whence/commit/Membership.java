@@ -34,7 +34,7 @@ public record Membership(GroupKind kind, State state, List<Member> members) {
 
   /** An active member and its assigned partitions. */
   public record Member(String id, String clientId, String host, List<TopicPartition> assignment) {
-    /** Sorts the partitions and removes the slash that brokers put before an address. */
+    /** Sorts the partitions and removes the leading slash that brokers include in the host, as in {@code /10.0.0.1}. */
     public Member {
       host = host.startsWith("/") ? host.substring(1) : host;
       assignment =
@@ -52,13 +52,13 @@ public record Membership(GroupKind kind, State state, List<Member> members) {
     private String summary() {
       List<String> topics = topics();
       int more = topics.size() - SHOWN_TOPICS;
-      String named = topics.stream().limit(SHOWN_TOPICS).collect(Collectors.joining(", "));
+      String topicList = topics.stream().limit(SHOWN_TOPICS).collect(Collectors.joining(", "));
       return "%s (client %s at %s, topics: %s%s)"
           .formatted(
               id,
               clientId,
               host,
-              topics.isEmpty() ? "none" : named,
+              topics.isEmpty() ? "none" : topicList,
               more > 0 ? " and " + more + " more" : "");
     }
   }
@@ -67,12 +67,12 @@ public record Membership(GroupKind kind, State state, List<Member> members) {
     members = List.copyOf(members);
   }
 
-  /** Returns whether the group is known to have no members, including joining ones. */
+  /** Returns whether the group is known to have no members, not even members that are still joining. */
   public boolean isInactive() {
     return state == State.EMPTY || state == State.DEAD;
   }
 
-  /** Returns the member of each assigned partition. */
+  /** Maps each assigned partition to the member that it is assigned to. */
   public Map<TopicPartition, Member> owners() {
     Map<TopicPartition, Member> owners = new HashMap<>();
     members.forEach(
@@ -81,7 +81,7 @@ public record Membership(GroupKind kind, State state, List<Member> members) {
   }
 
   /**
-   * Returns the topics that are assigned to no member. Returns none unless the group is stable,
+   * Returns the given topics that have no partition assigned to any member. Returns an empty list unless the group is stable,
    * because assignments are incomplete during a rebalance.
    */
   public List<String> unsubscribed(List<String> topics) {

@@ -5,9 +5,9 @@ import java.util.OptionalLong;
 /**
  * An entry in the history of a committed offset. Immutable.
  *
- * @param writer empty if unknown
+ * @param writer the name of the client that made the change; empty if unknown
  * @param before the previously committed offset; negative for none
- * @param requestId the request or plan ID; empty for none
+ * @param requestId the ID of the commit request or offset reset plan that made the change; empty if there was none
  */
 public record OffsetChange(
     long changedAtMs, String writer, long before, long after, String requestId, ChangeCause cause) {

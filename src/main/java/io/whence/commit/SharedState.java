@@ -5,8 +5,7 @@ import io.whence.source.BrokerWait;
 import java.util.Optional;
 
 /**
- * Expiring values that all nodes of a Whence cluster share. A read sees every write that completed
- * before it on any node. {@code kind} is a namespace that separates the IDs of different features.
+ * A key-value store that is shared by all nodes of a Whence cluster. Each value has an expiry time. A read sees every write that completed on any node before the read started. {@code kind} is a namespace that separates the IDs of different features.
  * Thread-safe; no method blocks.
  */
 public interface SharedState {

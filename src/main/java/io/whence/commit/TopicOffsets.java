@@ -13,7 +13,7 @@ final class TopicOffsets {
   /** The partition numbers, in ascending order. */
   private final int[] partitions;
 
-  /** The offset of the partition at the same index. */
+  /** Element {@code i} is the committed offset of {@code partitions[i]}. */
   private final CommittedOffset[] offsets;
 
   private TopicOffsets(int[] partitions, CommittedOffset[] offsets) {
@@ -37,7 +37,8 @@ final class TopicOffsets {
   }
 
   private int indexOf(int partition) {
-    // Most groups have an offset for every partition.
+    // Most groups have an offset for every partition, so the index usually equals the partition
+    // number and no search is needed.
     boolean dense =
         partition >= 0 && partition < partitions.length && partitions[partition] == partition;
     return dense ? partition : Arrays.binarySearch(partitions, partition);
@@ -65,7 +66,7 @@ final class TopicOffsets {
     return index >= 0;
   }
 
-  /** Returns a copy with changes. An empty value deletes the offset. */
+  /** Returns a copy with the given changes applied. An empty {@code Optional} deletes that partition's offset. */
   TopicOffsets with(Map<Integer, Optional<CommittedOffset>> changes) {
     CommittedOffset[] next = offsets.clone();
     for (var change : changes.entrySet()) {

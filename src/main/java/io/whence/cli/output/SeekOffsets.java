@@ -9,7 +9,7 @@ import io.whence.v1.WindowQueryResult;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects offsets for {@code --format kafka} and {@code --format spark}. Not thread-safe. */
+/** Collects the offsets found by timestamp lookups, and prints them in the format of kafka-get-offsets ({@code --format kafka}) or as Spark source options ({@code --format spark}). A partition is unmatched if none of its records satisfies the lookup. Not thread-safe. */
 public final class SeekOffsets {
   private final List<String> kafka = new ArrayList<>();
   private final JsonObject spark = new JsonObject();
@@ -22,7 +22,7 @@ public final class SeekOffsets {
    */
   public void add(TimestampQueryResult result) {
     for (TimestampAnswer answer : result.getAnswersList()) {
-      long nearest =
+      long fallbackOffset =
           answer.getOutcome() == Outcome.OUTCOME_BEFORE_START
               ? answer.getBounds().getLogStartOffset()
               : answer.getBounds().getEndOffset();
@@ -30,7 +30,7 @@ public final class SeekOffsets {
           result.getTopic(),
           answer.getPartition(),
           answer.getOutcome(),
-          answer.hasOffset() ? answer.getOffset() : nearest);
+          answer.hasOffset() ? answer.getOffset() : fallbackOffset);
     }
   }
 
@@ -70,7 +70,7 @@ public final class SeekOffsets {
       output.warn(
           "no matching record in "
               + unmatched
-              + (output.format() == Format.kafka ? "; omitted" : "; using the log bounds"));
+              + (output.format() == Format.kafka ? "; omitted" : "; using the log start or end offset"));
     }
     if (includesOtherRecords) {
       output.warn("the ranges include records from outside the window; filter them by timestamp");

@@ -13,13 +13,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Restates server errors in the terms of the running command: proto fields become its options, and
- * ISO 8601 durations become {@code 30s}. Depends only on field names and error metadata.
+ * Rewrites server error messages for command-line users. Protobuf field names are replaced with the options of the running command, and ISO 8601 durations such as {@code PT30S} are shortened to {@code 30s}. The rewriting relies on field names and error metadata, not on the wording of a message.
  */
 record ServerMessages(CommandSpec command) {
   /**
-   * Maps a proto field to the options or positional arguments that set it, where the option is not
-   * simply {@code --field-name}.
+   * Maps a proto field to the options or positional arguments that set it. A field needs no entry if its option is simply {@code --field-name}.
    */
   private static final Map<String, List<String>> ALIASES =
       Map.ofEntries(
@@ -99,8 +97,9 @@ record ServerMessages(CommandSpec command) {
     if (DURATION.matcher(token).matches()) {
       return token.substring(2).toLowerCase(Locale.ROOT);
     }
-    // A single word such as "topic" is not treated as a field name. The exception is "choice" in
-    // the error about an ambiguous local time.
+    // A plain word such as "topic" may be ordinary English, so it is not treated as a field name.
+    // The exception is the field "choice", which selects one of the two possible instants when a
+    // daylight saving change makes a local time ambiguous.
     boolean isField =
         token.matches("[a-z]+(_[a-z]+)+|[a-z_]+\\[\\d+].*|local_time\\.choice|scan\\.[a-z_]+")
             || token.matches("target\\.(group|current)")

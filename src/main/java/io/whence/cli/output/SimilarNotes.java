@@ -10,8 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Shortens long notes that differ only in their numbers and times. Each row keeps its own values,
- * and the shared sentence becomes a footnote. Immutable.
+ * Shortens a table's notes column when several rows contain the same long sentence with different numbers or timestamps. The sentence is printed once as a footnote, and each cell keeps only the footnote marker and its own numbers and timestamps. Immutable.
  */
 record SimilarNotes(List<Cell> cells, List<String> footnotes) {
   private static final Pattern VALUE =
@@ -30,21 +29,21 @@ record SimilarNotes(List<Cell> cells, List<String> footnotes) {
         (sentence, rows) -> {
           if (sentence.length() >= MIN_LENGTH
               && rows.stream().map(cells::get).distinct().count() > 1) {
-            String mark = "[" + (footnotes.size() + 1) + "] ";
-            footnotes.add(mark + sentence);
-            rows.forEach(row -> shortened.set(row, values(mark, cells.get(row))));
+            String marker = "[" + (footnotes.size() + 1) + "] ";
+            footnotes.add(marker + sentence);
+            rows.forEach(row -> shortened.set(row, values(marker, cells.get(row))));
           }
         });
     return new SimilarNotes(shortened, footnotes);
   }
 
-  private static Cell values(String mark, Cell note) {
+  private static Cell values(String marker, Cell note) {
     return new Cell(
         VALUE
             .matcher(note.text())
             .results()
             .map(MatchResult::group)
-            .collect(Collectors.joining(", ", mark, "")),
+            .collect(Collectors.joining(", ", marker, "")),
         note.style());
   }
 }

@@ -4,8 +4,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Collects the results that may be stale because Kafka was last checked some time ago, and prints
- * one warning per cause. Not thread-safe.
+ * Collects and prints warnings about query results that may be stale. There are two causes, with one warning each: Kafka may have compacted a partition since the server last compared its index with the leader, or the server's cached list of a topic's partitions may be outdated. Not thread-safe.
  */
 public final class StalenessNotes {
   /**
@@ -19,18 +18,17 @@ public final class StalenessNotes {
   private long compactionAgeMs;
   private long listAgeMs;
 
-  /** Adds a result that has {@code compaction_check_age_ms}. */
+  /** Records a warning for a compacted partition whose index was last compared with the leader {@code checkAgeMs} milliseconds ago. */
   public void addCompacted(String topic, int partition, long checkAgeMs) {
     compacted.add(topic, partition);
     compactionAgeMs = Math.max(compactionAgeMs, checkAgeMs);
   }
 
   /**
-   * Records a warning if a query for a whole topic used an outdated partition list. The call's own
-   * duration is subtracted from the list's age before comparing it with {@link #MAX_LIST_AGE_MS}.
+   * Records a warning if a query for a whole topic used an outdated partition list. The duration of the request, {@code requestDurationMs}, is subtracted from the age of the list before comparing it with {@link #MAX_LIST_AGE_MS}.
    */
-  public void addPartitionList(String topic, long ageMs, long callMs) {
-    if (ageMs - callMs > MAX_LIST_AGE_MS) {
+  public void addPartitionList(String topic, long ageMs, long requestDurationMs) {
+    if (ageMs - requestDurationMs > MAX_LIST_AGE_MS) {
       outdatedLists.add(topic);
       listAgeMs = Math.max(listAgeMs, ageMs);
     }
@@ -56,7 +54,7 @@ public final class StalenessNotes {
     }
     if (!outdatedLists.isEmpty()) {
       output.warn(
-          "partitions added to %s in the last %s would be missing, because Kafka has not confirmed the partition list"
+          "partitions added to %s in the last %s may be missing from the results, because the partition list has not been refreshed from Kafka"
               .formatted(String.join(", ", outdatedLists), TimeDisplay.formatDuration(listAgeMs)));
     }
   }

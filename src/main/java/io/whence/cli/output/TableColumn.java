@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A column with its cells and a header of up to two lines. Immutable.
+ * A column of a text table, with its cells and a header of up to two lines. Immutable.
  *
  * @param upperHeader the upper header line, or empty
  */
@@ -54,19 +54,19 @@ record TableColumn(
 
   /** Moves the date and UTC offset to the header if all timestamps share them. */
   TableColumn withShortTimes() {
-    Set<String> days = new HashSet<>();
+    Set<String> datesWithUtcOffset = new HashSet<>();
     List<Cell> timesOfDay = new ArrayList<>();
     for (Cell cell : cells) {
       Matcher time = TIMESTAMP.matcher(cell.text());
       if (time.matches()) {
-        days.add(time.group(1) + " " + time.group(3));
+        datesWithUtcOffset.add(time.group(1) + " " + time.group(3));
         timesOfDay.add(new Cell(time.group(2), cell.style()));
       } else {
         timesOfDay.add(cell);
       }
     }
-    return days.size() == 1
-        ? of(header().replaceFirst(" \\(.*", ""), days.iterator().next(), rightAligned, timesOfDay)
+    return datesWithUtcOffset.size() == 1
+        ? of(header().replaceFirst(" \\(.*", ""), datesWithUtcOffset.iterator().next(), rightAligned, timesOfDay)
         : this;
   }
 }

@@ -12,8 +12,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fits a table to a width without dropping or truncating a value. Tries the least intrusive changes
- * first, and finally moves columns to labelled lines below each row. Used once, by one thread.
+ * Fits a text table into a maximum width without dropping or truncating any value. While the table is too wide, the layout wraps the column headers, shortens timestamps, moves repeated notes to footnotes, and prints the first column as a heading above each row. As a last resort, it moves the rightmost columns to labelled lines below each row. Notes are the cells of a free-text column, such as "reason". An instance can be used only once and is not thread-safe.
  */
 final class TableLayout {
   private static final String INDENT = "  ";
@@ -35,19 +34,19 @@ final class TableLayout {
     this.colour = colour;
   }
 
-  List<String> lines(int rowCount, boolean hasSums) {
+  List<String> lines(int rowCount, boolean hasTotals) {
     fit();
     if (inlineColumns.stream().anyMatch(column -> !column.upperHeader().isEmpty())) {
       addAligned(column -> new Cell(column.upperHeader(), TextStyle.BOLD));
     }
     addAligned(column -> new Cell(column.lowerHeader(), TextStyle.BOLD));
-    String rule =
+    String separatorLine =
         TextStyle.DIM.paint(
             INDENT + "─".repeat(Math.max(0, usedWidth() - INDENT.length())), colour);
-    lines.add(rule);
+    lines.add(separatorLine);
     IntStream.range(0, rowCount).forEach(this::addRow);
-    if (hasSums) {
-      lines.add(rule);
+    if (hasTotals) {
+      lines.add(separatorLine);
       addRow(rowCount);
     }
     footnotes.forEach(note -> addWrapped(INDENT + note, TextStyle.PLAIN));
@@ -63,9 +62,9 @@ final class TableLayout {
     }
     if (usedWidth() > width
         && TEXT_HEADERS.contains(inlineColumns.get(inlineColumns.size() - 1).header())) {
-      TableColumn prose = inlineColumns.remove(inlineColumns.size() - 1);
-      SimilarNotes notes = SimilarNotes.of(prose.cells());
-      inlineColumns.add(prose.withCells(notes.cells()));
+      TableColumn notesColumn = inlineColumns.remove(inlineColumns.size() - 1);
+      SimilarNotes notes = SimilarNotes.of(notesColumn.cells());
+      inlineColumns.add(notesColumn.withCells(notes.cells()));
       footnotes.addAll(notes.footnotes());
     }
     gutter = 1;
@@ -82,34 +81,33 @@ final class TableLayout {
   }
 
   /**
-   * If only some of the first column's values are too wide, moves only those to a line above their
-   * row. Returns whether any value was moved.
+   * If only some of the first column's values are too wide, moves each of those values to a heading above its row. Returns whether any value was moved.
    */
   private boolean moveLongNamesToHeadings() {
     TableColumn first = inlineColumns.get(0);
     TableColumn last = inlineColumns.get(inlineColumns.size() - 1);
     // Ignore the width of the notes, which are infrequent and can move below their rows.
-    int notes =
+    int notesWidth =
         inlineColumns.size() > 1 && TEXT_HEADERS.contains(last.header())
             ? last.width() + gutter
             : 0;
-    int capacity = width - (usedWidth() - first.width() - notes);
-    Predicate<Cell> fits = cell -> DisplayText.width(cell.text()) <= capacity;
+    int availableWidth = width - (usedWidth() - first.width() - notesWidth);
+    Predicate<Cell> fits = cell -> DisplayText.width(cell.text()) <= availableWidth;
     long fittingCount = first.cells().stream().filter(fits).count();
-    TableColumn narrow =
+    TableColumn narrowedColumn =
         first.withCells(
             first.cells().stream().map(cell -> fits.test(cell) ? cell : EMPTY).toList());
     if (first.rightAligned()
         || fittingCount == first.cells().size()
         || fittingCount == 0
-        || narrow.width() > capacity
+        || narrowedColumn.width() > availableWidth
         || first.cells().stream().distinct().count() < first.cells().size()) {
       return false;
     }
     headings =
         first.withCells(
             first.cells().stream().map(cell -> fits.test(cell) ? EMPTY : cell).toList());
-    inlineColumns.set(0, narrow);
+    inlineColumns.set(0, narrowedColumn);
     return true;
   }
 
@@ -120,11 +118,11 @@ final class TableLayout {
   private boolean prefersNotesBelow() {
     TableColumn first = inlineColumns.get(0);
     TableColumn last = inlineColumns.get(inlineColumns.size() - 1);
-    long notes = last.cells().stream().filter(cell -> !cell.text().isEmpty()).count();
+    long noteCount = last.cells().stream().filter(cell -> !cell.text().isEmpty()).count();
     return TEXT_HEADERS.contains(last.header())
         && usedWidth() - last.width() - gutter <= width
         && (usedWidth() - first.width() - gutter > width
-            || notes <= first.cells().stream().distinct().count());
+            || noteCount <= first.cells().stream().distinct().count());
   }
 
   private boolean isSuitableForHeadings(TableColumn first) {

@@ -10,7 +10,7 @@ import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Counts results, collects failures and derives the exit code. Not thread-safe. */
+/** Counts the results of a CLI command, collects its failures, and derives the command's exit code from both. Not thread-safe. */
 public final class Tally {
   private static final int MAX_SIMILAR_LINES = 3;
 
@@ -25,7 +25,7 @@ public final class Tally {
     }
   }
 
-  /** Records the failure of the topic, group or query that {@code subject} names. */
+  /** Records a failure of a whole topic, group or query. {@code subject} is its name. */
   public void failed(String subject, PartitionError error) {
     failures.add(new FailedResult(subject, OptionalInt.empty(), error));
   }
@@ -40,7 +40,7 @@ public final class Tally {
     return resultCount;
   }
 
-  /** Returns the number of results with a match. */
+  /** Returns the number of results for which a matching record was found. */
   public int found() {
     return found;
   }
@@ -56,7 +56,7 @@ public final class Tally {
     return !failures.isEmpty();
   }
 
-  /** Prints the failures below a table, or else to standard error. JSON already contains them. */
+  /** Prints the failures below the table if the output is a table, and to standard error for other formats. Prints nothing for JSON output, which already includes the failures. */
   public void printFailures(OutputOptions output) {
     if (output.isTable()) {
       lines(output).forEach(line -> output.line(line, TextStyle.RED));

@@ -9,10 +9,10 @@ import java.util.List;
  */
 public final class TextTable {
 
-  /** A column, which is right-aligned if {@code right} is set. */
+  /** A column's header and alignment. */
   public record Column(String header, boolean right) {}
 
-  /** A styled cell, whose control characters are escaped. */
+  /** The text and style of a cell. Control characters in the text are escaped. */
   public record Cell(String text, TextStyle style) {
     public Cell {
       text = DisplayText.printable(text);

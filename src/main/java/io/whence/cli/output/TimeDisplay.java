@@ -27,19 +27,19 @@ public record TimeDisplay(ZoneId zone) {
     return RFC_3339.format(at(epochMs));
   }
 
-  /** Formats a window, showing an open start as "earliest" and an open end as "latest". */
+  /** Formats a time range, showing an unbounded start as "earliest" and an unbounded end as "latest". */
   public String window(long fromMs, long toMs) {
     return (fromMs == 0 ? "earliest" : text(fromMs))
         + " to "
         + (toMs == Long.MAX_VALUE ? "latest" : text(toMs));
   }
 
-  /** Returns the time of the day with milliseconds, without date and offset. */
+  /** Returns the time of day with milliseconds, without the date or UTC offset. */
   public String timeOfDay(long epochMs) {
     return CLOCK.format(at(epochMs));
   }
 
-  /** Returns the date and offset, such as {@code 2024-03-09 +08:00}. */
+  /** Returns the date and UTC offset, such as {@code 2024-03-09 +08:00}. */
   public String day(long epochMs) {
     OffsetDateTime time = at(epochMs);
     return time.toLocalDate() + " " + time.getOffset();
@@ -62,14 +62,14 @@ public record TimeDisplay(ZoneId zone) {
     return isUtc() ? "UTC" : zone.getId();
   }
 
-  /** Formats a signed duration, exactly if it is below two minutes. */
+  /** Formats a duration with a leading sign. Durations below two minutes keep millisecond precision. */
   public static String formatSignedDuration(long ms) {
     String sign = ms < 0 ? "-" : "+";
-    long size = ms == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(ms);
-    return sign + formatDuration(size);
+    long absoluteMs = ms == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(ms);
+    return sign + formatDuration(absoluteMs);
   }
 
-  /** Formats a non-negative duration, exactly if it is below two minutes. */
+  /** Formats a non-negative duration. Durations below two minutes keep millisecond precision. */
   public static String formatDuration(long ms) {
     if (ms < 1_000) {
       return ms + " ms";

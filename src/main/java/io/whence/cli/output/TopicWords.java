@@ -18,7 +18,7 @@ public final class TopicWords {
     return DisplayText.printable(summary);
   }
 
-  /** Returns a count with its noun, in the plural unless it is 1. */
+  /** Formats a count followed by a singular or plural noun, such as "1 record" or "3 records". */
   public static String count(long count, String noun) {
     return count + " " + noun + (count == 1 ? "" : "s");
   }

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * Repeats a query for {@code --watch}, until it is interrupted or has run {@code rounds} times.
- * After the first round, a temporary failure is printed and the watch continues. Immutable.
+ * Each repetition is a round. A failure in the first round ends the command. In later rounds, a temporary failure is only printed, and the query is repeated. Immutable.
  */
 public record Watch(Duration interval, long rounds, Pause pause) {
   private static final String CLEAR = "\u001b[H\u001b[2J";

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code --command-config} file. It is read once and cached, because it may be a pipe.
+ * The Kafka client properties file that is passed with {@code --command-config}. Its contents are cached, because the file may be a pipe that can be read only once.
  * Thread-safe.
  */
 public final class ClientFile {
@@ -32,7 +32,7 @@ public final class ClientFile {
       default ->
           throw new BadInputException(
               OPTION,
-              "%s %s has isolation.level=%s; write read_committed or read_uncommitted"
+              "%s %s has isolation.level=%s; use read_committed or read_uncommitted"
                   .formatted(OPTION, path, level));
     };
   }

@@ -16,33 +16,33 @@ final class CommandSettings {
 
   /** Returns the client settings, and warns about each setting in the file that has no effect. */
   static Map<String, Object> of(
-      Map<String, String> file, BootstrapServers bootstrap, Consumer<String> warnings) {
+      Map<String, String> fileSettings, BootstrapServers bootstrap, Consumer<String> warnings) {
     Consumer<String> warn = text -> warnings.accept(ClientFile.OPTION + ": " + text);
-    Map<String, Object> client = new HashMap<>(file);
+    Map<String, Object> clientSettings = new HashMap<>(fileSettings);
     for (String key : List.of("bootstrap.servers", "metadata.broker.list")) {
-      Object servers = client.remove(key);
+      Object servers = clientSettings.remove(key);
       if (servers != null && !bootstrap.overlaps(servers.toString())) {
-        warn.accept("ignoring " + key + "=" + servers + ", as --bootstrap-server is " + bootstrap);
+        warn.accept("ignoring " + key + "=" + servers + ", because --bootstrap-server is " + bootstrap);
       }
     }
-    client.remove("isolation.level"); // IsolationOption sets it on each request.
-    ClientSecurity.normalize(client, warn);
-    List<String> unknown = ClientProperties.unknownKeys(client.keySet());
+    clientSettings.remove("isolation.level"); // The isolation level is set on each request instead.
+    ClientSecurity.normalize(clientSettings, warn);
+    List<String> unknown = ClientProperties.unknownKeys(clientSettings.keySet());
     if (!unknown.isEmpty()) {
       warnings.accept(
           ClientFile.OPTION + " has unknown client settings: " + String.join(", ", unknown));
     }
-    List<String> unused = ClientProperties.unusedKeys(client.keySet());
+    List<String> unused = ClientProperties.unusedKeys(clientSettings.keySet());
     if (!unused.isEmpty()) {
       warn.accept("ignoring producer and consumer settings: " + String.join(", ", unused));
     }
-    client.keySet().removeAll(ClientProperties.IGNORED);
-    client.put("bootstrap.servers", bootstrap.toString());
+    clientSettings.keySet().removeAll(ClientProperties.IGNORED);
+    clientSettings.put("bootstrap.servers", bootstrap.toString());
     // Clients start faster without JMX and telemetry. The DNS timeout is disabled because
     // ConnectionDiagnosis reports unknown hosts.
-    client.putIfAbsent("metric.reporters", "");
-    client.putIfAbsent("enable.metrics.push", false);
-    client.putIfAbsent("bootstrap.resolve.timeout.ms", Integer.MAX_VALUE);
-    return client;
+    clientSettings.putIfAbsent("metric.reporters", "");
+    clientSettings.putIfAbsent("enable.metrics.push", false);
+    clientSettings.putIfAbsent("bootstrap.resolve.timeout.ms", Integer.MAX_VALUE);
+    return clientSettings;
   }
 }

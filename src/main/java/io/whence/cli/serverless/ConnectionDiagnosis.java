@@ -25,7 +25,7 @@ record ConnectionDiagnosis(BootstrapServers bootstrap, Map<String, Object> setti
   private static final int MAX_NAMED_BROKERS = 3;
 
   /**
-   * Returns the failure, or empty if the cluster may only be slow.
+   * Probes the brokers and returns an exception that explains the connection failure. Returns empty if no problem is found, in which case the cluster may just be slow.
    *
    * @param timedOut whether the Kafka client has already timed out, in which case a slow broker
    *     counts as unreachable
@@ -80,7 +80,7 @@ record ConnectionDiagnosis(BootstrapServers bootstrap, Map<String, Object> setti
                     ? " and " + (failures.size() - listedCount) + " more"
                     : ""),
             "Use a listener that is advertised for this network, or change the brokers'"
-                + " advertised.listeners. With Docker or a port forward, forward that address too."));
+                + " advertised.listeners. With Docker or port forwarding, also forward the advertised port."));
   }
 
   /**

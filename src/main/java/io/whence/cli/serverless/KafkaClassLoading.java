@@ -38,7 +38,7 @@ public final class KafkaClassLoading {
         Class.forName(name);
       }
     } catch (ClassNotFoundException e) {
-      return; // The command itself reports a missing client.
+      return; // The command reports the missing class when it creates a Kafka client.
     }
     ManagementFactory.getPlatformMBeanServer(); // Every Kafka client registers an MBean.
   }

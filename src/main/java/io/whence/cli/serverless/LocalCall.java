@@ -34,8 +34,8 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> implements RequestContext.S
   }
 
   @Override
-  public void start(Listener<R> responses, Metadata headers) {
-    listener = responses;
+  public void start(Listener<R> responseListener, Metadata headers) {
+    listener = responseListener;
   }
 
   @Override
@@ -83,8 +83,7 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> implements RequestContext.S
   }
 
   /**
-   * Buffers the demand for responses, because a gRPC stub signals demand before it sends the
-   * request.
+   * Subscribes to the responses. A gRPC stub calls {@code request(n)} before it sends the request message, when no subscription exists yet, so this class stores that demand until the subscription starts.
    */
   private final class DeferredDemand implements Flow.Subscriber<R> {
     private final Subscriptions.DeferredSubscription demand =

@@ -41,8 +41,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An in-process gRPC channel that passes the calls of blocking stubs directly to the service layer.
- * A call that names a topic for the first time can reopen the underlying Kafka or directory source,
- * so it must not run concurrently with other calls.
+ * The underlying source (a Kafka cluster or log directories) is opened only for the topics requested so far. A call for any other topic may reopen the source, and therefore must not run concurrently with other calls.
  */
 public final class LocalChannel extends Channel implements AutoCloseable {
   private static final int MAX_PARTITIONS = 100_000;
@@ -50,8 +49,7 @@ public final class LocalChannel extends Channel implements AutoCloseable {
   private static final int MAX_CALLS = 100;
 
   /**
-   * Plans are never evicted, because the reset command plans all groups before it applies the first
-   * plan.
+   * The limits of the cache of offset reset plans. Its size is unlimited, because the reset command computes the plans for all consumer groups before it applies any of them.
    */
   private static final PlanLimits PLAN_LIMITS =
       new PlanLimits(Duration.ofMinutes(10), Integer.MAX_VALUE, Long.MAX_VALUE);
@@ -123,8 +121,7 @@ public final class LocalChannel extends Channel implements AutoCloseable {
   }
 
   /**
-   * Enables record decoding with the schema registry at {@code url}, or else the one in the client
-   * settings. Must be called before the first request.
+   * Enables record decoding with the schema registry at {@code url}. If {@code url} is empty, the registry configured in the client settings is used. Must be called before the first request.
    *
    * @return false if no schema registry is configured
    */

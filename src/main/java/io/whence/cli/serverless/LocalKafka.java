@@ -64,8 +64,8 @@ final class LocalKafka implements LocalSource {
     this.name = name;
     this.bootstrap = bootstrap;
     settings = Suppliers.memoize(() -> CommandSettings.of(fileSettings, bootstrap, warnings));
-    // One call can need several broker requests, so each request gets a third of the call's
-    // timeout.
+    // One gRPC call can require several broker requests, so each broker request gets a third of
+    // the call's timeout.
     requestTimeout = Duration.ofMillis(Math.min(60_000, Math.max(1000, timeout.toMillis() / 3)));
   }
 
@@ -161,8 +161,7 @@ final class LocalKafka implements LocalSource {
   }
 
   /**
-   * Waits for the source's first attempt to list the topics. A command fails if that attempt fails,
-   * whereas a server keeps retrying.
+   * Waits for the source's first attempt to list the topics. Unlike a Whence server, which keeps retrying, a CLI command fails if the first attempt fails.
    */
   private final class FirstListing implements KafkaEvents {
     private final CountDownLatch finished = new CountDownLatch(1);
@@ -189,15 +188,15 @@ final class LocalKafka implements LocalSource {
           throw failure.get();
         }
       }
-      boolean reported = finished.await(3 * requestTimeout.toMillis(), TimeUnit.MILLISECONDS);
-      if (!reported || !opened.isReady()) {
+      boolean listingFinished = finished.await(3 * requestTimeout.toMillis(), TimeUnit.MILLISECONDS);
+      if (!listingFinished || !opened.isReady()) {
         BrokerUnreachableException failure =
             new BrokerUnreachableException(
                 problem,
                 "Check --bootstrap-server. A TLS or SASL listener also needs --command-config FILE.");
         // Do not probe after an authentication error: another login could lock the account.
-        boolean unexplained = !reported || problem.matches("(?s).*(timed out|does not support).*");
-        throw unexplained ? diagnose(true).orElse(failure) : failure;
+        boolean causeUnknown = !listingFinished || problem.matches("(?s).*(timed out|does not support).*");
+        throw causeUnknown ? diagnose(true).orElse(failure) : failure;
       }
     }
   }

@@ -59,7 +59,8 @@ final class SourceOpener implements Supplier<OpenSources>, AutoCloseable {
         && (allTopics || (!requestedTopics.isEmpty() && topics.containsAll(requestedTopics)))) {
       return;
     }
-    // Reopen with all topics, so that a command that adds topics one by one reopens only once.
+    // If the source is already open, reopen it for all topics. Otherwise a command that requests
+    // topics one at a time would reopen the source for each topic.
     allTopics = open != null || requestedTopics.isEmpty();
     close();
     topics.addAll(requestedTopics);

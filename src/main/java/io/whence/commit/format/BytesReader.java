@@ -71,7 +71,7 @@ public final class BytesReader {
         return value;
       }
     }
-    throw malformed("an unsigned varint of at most 5 bytes", "more");
+    throw malformed("an unsigned varint of at most 5 bytes", "a longer one");
   }
 
   public byte[] readBytes(int length) {

@@ -10,7 +10,7 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes Kafka's primitive types; grows as needed. Not thread-safe. */
+/** Writes Kafka's primitive types to a byte array that grows as needed. Not thread-safe. */
 public final class BytesWriter {
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
@@ -21,7 +21,7 @@ public final class BytesWriter {
   private int size;
 
   /**
-   * Creates a writer. If the capacity is exact, {@link #toBytes} does not need to copy the bytes.
+   * Creates a writer. If {@code capacity} equals the number of bytes that are eventually written, {@link #toBytes} does not need to copy the bytes.
    */
   public BytesWriter(int capacity) {
     bytes = new byte[capacity];

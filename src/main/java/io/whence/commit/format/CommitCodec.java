@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Binary encodings of commit values, shared by stored results, stored plans and forwarded commits.
+ * Serializes and deserializes offset commit requests, results and their fields. The binary format is used to store commit results and offset reset plans, and to forward commits between Whence nodes.
  */
 public final class CommitCodec {
   private static final CommitOutcome[] OUTCOMES = CommitOutcome.values();
@@ -171,7 +171,7 @@ public final class CommitCodec {
       case 1 -> new Expected.Offset(in.readLong());
       case 2 -> new Expected.Change(readOffset(in));
       case 3 -> Expected.NOTHING;
-      default -> throw in.malformed("a kind of expected offset", Byte.toString(kind));
+      default -> throw in.malformed("an expected-offset type from 0 to 3", Byte.toString(kind));
     };
   }
 }

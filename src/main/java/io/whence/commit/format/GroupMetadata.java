@@ -4,15 +4,15 @@ import io.whence.commit.GroupKind;
 import io.whence.commit.GroupState;
 
 /**
- * Parses the fields of a classic group's metadata value that affect expiry. Versions 0 to 4:
+ * Parses the value of a classic consumer group's metadata record in the offsets topic, keeping only the fields that determine when the group's offsets expire. Versions 0 to 4 have this layout:
  *
  * <pre>
  *   int16 version, STRING protocol type, int32 generation, nullable STRING protocol,
- *   nullable STRING leader, from version 2 on: int64 state timestamp,
+ *   nullable STRING leader, int64 state timestamp (version 2 and later),
  *   int32 member count, members
  * </pre>
  *
- * From version 4 on strings and arrays are compact.
+ * Version 4 uses Kafka's compact encoding for strings and arrays.
  */
 final class GroupMetadata {
   private static final int COMPACT_SINCE = 4;
@@ -32,8 +32,8 @@ final class GroupMetadata {
     readString(in, version);
     long sinceMs = version >= 2 ? in.readLong() : -1;
     int members = version >= COMPACT_SINCE ? in.readUnsignedVarint() - 1 : in.readInt();
-    // Kafka also writes this record for a group that has no members and only commits offsets, such
-    // as through the admin client.
+    // Kafka also writes this record for a group that has no members and is used only to store
+    // offsets, for example offsets committed through the admin client.
     GroupKind kind = protocolType.isEmpty() && members == 0 ? GroupKind.SIMPLE : GroupKind.CLASSIC;
     return new GroupState(kind, members, sinceMs);
   }

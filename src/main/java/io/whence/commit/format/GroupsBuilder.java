@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds groups from the records of the offsets topic, in log order. The last record of a key wins,
+ * Rebuilds the state of consumer groups by replaying the records of the offsets topic in log order. The last record for each key takes effect,
  * and a tombstone deletes the key. Not thread-safe.
  */
 final class GroupsBuilder {

@@ -12,9 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects one group's latest offset changes from the records of a Kafka offsets topic, in log
- * order. A tombstone clears a partition's history. The offset before a partition's first record is
- * unknown, because the log cleaner may have removed older records. Not thread-safe.
+ * Collects the most recent changes to one group's committed offsets from the records of a Kafka offsets topic, which must be added in log order. A tombstone clears a partition's history. For a partition's oldest commit record, the previously committed offset is unknown, because the log cleaner may have removed older records. Not thread-safe.
  */
 public final class OffsetChanges {
   private final String group;

@@ -78,15 +78,15 @@ public record OffsetValue(
             .writeInt(epoch)
             .writeCompactString(metadata)
             .writeLong(commitTimeMs);
-    TopicId topic = id;
-    if (topic == null) {
+    TopicId topicId = id;
+    if (topicId == null) {
       return out.writeUnsignedVarint(0).toBytes();
     }
     return out.writeUnsignedVarint(1)
         .writeUnsignedVarint(TOPIC_ID_TAG)
         .writeUnsignedVarint(UUID_BYTES)
-        .writeLong(topic.uuid().getMostSignificantBits())
-        .writeLong(topic.uuid().getLeastSignificantBits())
+        .writeLong(topicId.uuid().getMostSignificantBits())
+        .writeLong(topicId.uuid().getLeastSignificantBits())
         .toBytes();
   }
 }

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
  *
  * <pre>
  *   int16 type, then
- *   0, 1    STRING group, STRING topic, int32 partition   an offset; 0 is the older form of 1
+ *   0, 1    STRING group, STRING topic, int32 partition   a committed offset (0 is the legacy type)
  *   2       STRING group                                  metadata of a classic group
  *   3       STRING group                                  metadata of a consumer group (KIP-848)
  *   5       STRING group, STRING member                   a member of a consumer group
@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
  *   22344   STRING group, STRING request id               a stored response (Whence only)
  * </pre>
  *
- * Kafka skips unknown types.
+ * Kafka ignores record types that it does not know, including the Whence-specific type.
  */
 public sealed interface OffsetsKey {
   /** A committed offset. */
@@ -34,7 +34,7 @@ public sealed interface OffsetsKey {
   /** A member of a consumer or Streams group. */
   record ConsumerMember(String group, String member) implements OffsetsKey {}
 
-  /** The stored response to a request with an ID. */
+  /** The stored response to a commit request, which is returned again if the client retries with the same request ID. */
   record Request(String group, String requestId) implements OffsetsKey {}
 
   /** A record type that does not affect offsets. */

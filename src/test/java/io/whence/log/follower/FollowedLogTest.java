@@ -62,7 +62,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void batchSpanningTheFetchPosition_dropsEarlierRecords() throws IOException {
+  void append_batchStartsBeforeFetchOffset_dropsRecordsBelowThatOffset() throws IOException {
     try (Follower follower = Follower.open(directory, 5)) {
       follower.append(batch(3, 10, 20, 30, 40));
 
@@ -82,7 +82,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void sealedSegments_useKafkaFileLayoutAndOpenAsArchive() throws IOException {
+  void rolledSegments_useKafkaFileLayoutAndAreReadableAsBrokerLogDirectory() throws IOException {
     try (Follower follower = Follower.open(directory, 0, "segment.bytes", 1024)) {
       List<Long> expected = new ArrayList<>();
       for (long offset = 0; offset < 300; offset += 3) {
@@ -126,7 +126,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void reopeningWithAbortedTransactions_doesNotRescanSealedSegments() throws IOException {
+  void reopen_logWithAbortedTransactions_doesNotRescanInactiveSegments() throws IOException {
     try (Follower follower = Follower.open(directory, 0, "segment.bytes", 20_000)) {
       for (int offset = 0; offset < 22_000; offset += 11) {
         byte[] marker =
@@ -156,7 +156,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void gapThatOverflowsRelativeOffsets_rollsTheSegment() throws IOException {
+  void append_offsetGapOverflowsRelativeOffset_rollsNewSegment() throws IOException {
     long distantOffset = 1L << 40;
     try (Follower follower = Follower.open(directory, 0)) {
       follower
@@ -230,7 +230,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void olderMessageFormat_isRejectedAndEarlierBatchesRemain() throws IOException {
+  void append_messageFormatV1Batch_isRejectedAndEarlierBatchesAreKept() throws IOException {
     byte[] magicV1Batch = batch(1, 2);
     magicV1Batch[16] = 1;
     try (Follower follower = Follower.open(directory, 0)) {
@@ -267,7 +267,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void watch_isNotifiedOnMatchingAppendAndAgainAfterTruncation() throws IOException {
+  void timestampWatch_firesWhenTimestampIsReachedAndWhenReachedAgainAfterTruncation() throws IOException {
     List<String> notifications = new ArrayList<>();
     try (Follower follower = Follower.open(directory, 0)) {
       follower.log().watch(100, () -> notifications.add("notified"));
@@ -284,7 +284,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void readCommittedWatch_isNotifiedWhenTheTransactionCompletes() throws IOException {
+  void timestampWatch_readCommitted_firesWhenTransactionCompletes() throws IOException {
     List<Long> notifications = new ArrayList<>();
     try (Follower follower = Follower.open(directory, 0)) {
       FollowedLog log = follower.log();
@@ -296,7 +296,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void watch_isNotifiedWhenOffsetsBecomeStableAndWhenTheLogIsAbandoned() throws IOException {
+  void timestampWatch_firesWhenLastStableOffsetAdvancesAndWhenLogIsClosedForDeletion() throws IOException {
     List<Long> notifications = new ArrayList<>();
     Follower follower = Follower.open(directory, 5);
     FollowedLog log = follower.log();
@@ -331,7 +331,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void reloadingTimeIndexOfFirstSegment_dropsRecordsBelowLogStart() throws IOException {
+  void firstSegmentTimeIndexReloaded_lookupSkipsRecordsBelowLogStartOffset() throws IOException {
     try (Follower follower = Follower.open(directory, 0, "segment.bytes", 1024)) {
       for (long offset = 0; offset < 100; offset++) {
         follower.append(batch(offset, 1_000 - offset));
@@ -373,7 +373,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void corruptStateFile_resetsFetchPositionToStart() throws IOException {
+  void reopen_corruptStateFile_resetsFetchPositionToZero() throws IOException {
     try (Follower follower = Follower.open(directory, 0)) {
       follower.append(batch(0, 1, 2)).log().close();
       Files.write(directory.resolve(FollowedState.FILE_NAME), ByteBuffer.allocate(9).array());

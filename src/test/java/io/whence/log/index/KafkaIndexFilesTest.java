@@ -83,7 +83,7 @@ class KafkaIndexFilesTest {
   }
 
   @Test
-  void randomBatches_indexEntriesMatchKafkaIndexingRule() throws IOException {
+  void randomBatches_indexEntriesMatchReferenceModelOfKafkaIndexing() throws IOException {
     long seed = Long.getLong("whence.oracle.seed", System.nanoTime());
     System.out.println("KafkaIndexFilesTest seed=" + seed);
     Random random = new Random(seed);
@@ -111,7 +111,7 @@ class KafkaIndexFilesTest {
   }
 
   @Test
-  void batchesOf1071BytesWith4096ByteInterval_everyFourthBatchIsIndexed() throws IOException {
+  void indexIntervalSlightlyBelowSizeOfFourBatches_everyFourthBatchIsIndexed() throws IOException {
     SegmentIndexBuilder builder = new SegmentIndexBuilder(0, 4096);
     for (int i = 0; i < 14; i++) {
       builder.add(batch(i, i, 1071, i));
@@ -181,7 +181,7 @@ class KafkaIndexFilesTest {
   }
 
   @Test
-  void repair_rewritesMissingAndIncorrectIndexFilesAndReturnsIncorrectOnes() throws IOException {
+  void repair_oneIndexMissingAndOneCorrupt_rewritesBothAndReportsOnlyCorruptFile() throws IOException {
     SegmentIndexBuilder builder = new SegmentIndexBuilder(5, 1);
     for (int i = 5; i < 9; i++) {
       builder.add(batch(i, i, 70, i));

@@ -55,7 +55,7 @@ class SegmentIndexBuilderTest {
   }
 
   @Test
-  void blockSearch_nearMultiplesOf64Blocks_matchesLinearScan() {
+  void timestampSearch_variousIndexSizes_matchesLinearScan() {
     Random random = random();
     for (int count : COUNTS) {
       for (int round = 0; round < 20; round++) {
@@ -69,7 +69,7 @@ class SegmentIndexBuilderTest {
   }
 
   @Test
-  void increasingTimestamps_blockSearchFindsTargetFromAnyStartingBlock() {
+  void timestampSearch_increasingTimestamps_findsMatchingBlockFromAnyStartPosition() {
     BlockIndex blocks = ascending(200).blocks().load();
 
     for (int from : new int[] {0, 1, 63, 64, 65, 127, 128, 150, 199}) {
@@ -83,7 +83,7 @@ class SegmentIndexBuilderTest {
   }
 
   @Test
-  void decreasingTimestamps_blockSearchReturnsNearestMatchingBlock() {
+  void timestampSearch_decreasingTimestamps_returnsMatchingBlockNearestToStartPosition() {
     SegmentIndexBuilder builder = new SegmentIndexBuilder(BASE, 0);
     for (int i = 0; i < 200; i++) {
       builder.add(batch(builder, 1, 1000 - i));
@@ -118,7 +118,7 @@ class SegmentIndexBuilderTest {
   }
 
   @Test
-  void builderResumedAfterCorruptBytes_startsNewBlock() {
+  void builderResumedAfterSkippingCorruptBytes_putsNextBatchInNewIndexBlock() {
     SegmentIndexBuilder uninterrupted = new SegmentIndexBuilder(BASE, 4096);
     uninterrupted.add(batch(uninterrupted, 2, 5, 6));
     uninterrupted.skip(50, BASE + 4);
@@ -156,7 +156,7 @@ class SegmentIndexBuilderTest {
   }
 
   @Test
-  void blockIndexFileOfEmptySegment_isReadBackOnlyWithMatchingKey(@TempDir Path directory)
+  void readIndexFileOfEmptySegment_succeedsOnlyIfSegmentParametersMatch(@TempDir Path directory)
       throws IOException {
     Path path = directory.resolve("1000.blocks");
     SegmentIndex empty = new SegmentIndexBuilder(BASE, 150).build();

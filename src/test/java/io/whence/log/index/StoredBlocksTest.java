@@ -36,7 +36,7 @@ class StoredBlocksTest {
   }
 
   @Test
-  void sealedSegments_keepBlockIndexOnDiskAfterRollAndAfterReopen() {
+  void inactiveSegments_keepBlockIndexOnDiskAfterRollAndAfterReopen() {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024)) {
       for (int i = 0; i < 30; i++) {
         testLog.append(i, i);
@@ -56,7 +56,7 @@ class StoredBlocksTest {
   }
 
   @Test
-  void blockIndexCorruptedWhileLogIsOpen_isRebuiltAndLookupsStayExact() throws IOException {
+  void blockIndexCorruptedWhileLogIsOpen_isRebuiltAndLookupsStayCorrect() throws IOException {
     try (LeaderLogFixture testLog = open()) {
       Path file = testLog.file(0, ".blockindex");
       byte[] validBytes = Files.readAllBytes(file);
@@ -90,7 +90,7 @@ class StoredBlocksTest {
   }
 
   @Test
-  void loadBlockIndex_indexMissingAndLogCorrupt_failsWithDamagedLog() throws IOException {
+  void loadBlockIndex_indexMissingAndLogCorrupt_failsWithDamagedLogError() throws IOException {
     try (LeaderLogFixture testLog = open()) {
       Path log = testLog.file(0, ".log");
       byte[] bytes = Files.readAllBytes(log);
@@ -127,7 +127,7 @@ class StoredBlocksTest {
   }
 
   @Test
-  void snapshotTakenBeforeTrim_isReadableUntilItsFilesAreDeleted() throws IOException {
+  void snapshotTakenBeforeLogStartAdvances_isReadableUntilSegmentFilesAreDeleted() throws IOException {
     try (LeaderLogFixture testLog = open()) {
       LogSnapshot before = testLog.snapshot();
       List<OracleRecord> records = List.copyOf(testLog.records);

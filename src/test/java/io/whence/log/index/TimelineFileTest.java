@@ -49,7 +49,7 @@ class TimelineFileTest {
   }
 
   @Test
-  void reopen_loadsTimelinesOfSealedSegmentsWithoutReadingBlockIndexes() throws IOException {
+  void reopen_loadsTimeIndexesOfInactiveSegmentsWithoutReadingBlockIndexFiles() throws IOException {
     try (LeaderLogFixture testLog = open()) {
       testLog.disk.resetReadBytes();
       testLog.reopen();
@@ -124,7 +124,7 @@ class TimelineFileTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void logWithoutTimelineFiles_opensWithoutScanningSealedSegments(boolean crashed)
+  void open_timelineFilesMissing_doesNotScanInactiveSegments(boolean crashed)
       throws IOException {
     try (LeaderLogFixture testLog = open()) {
       if (!crashed) {
@@ -149,7 +149,7 @@ class TimelineFileTest {
 
   @ParameterizedTest
   @CsvSource({"0:5 1:5 2:7, true", "0:5 1:5 4:7, true", "0:5 2:5 4:7, false"})
-  void oldFormatTimeline_countsRecordsInMemoryUnlessEqualTimestampsSpanAnOffsetGap(
+  void countRecords_legacyFileFormat_scansLogOnlyIfEqualTimestampsSpanOffsetGap(
       String records, boolean fromMemory) throws IOException {
     try (TestLogs.Loaded loaded = new WrittenLog(directory).write(records).load()) {
       SegmentView view = loaded.log().segment(0);
@@ -183,7 +183,7 @@ class TimelineFileTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"older", "missing", "damaged"})
-  void activeSegmentWithStaleMissingOrCorruptTimeline_isRebuiltOnRecovery(String kind)
+  void recovery_activeSegmentTimelineFileStaleMissingOrCorrupt_rebuildsIt(String kind)
       throws IOException {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "index.interval.bytes", 100)) {
       testLog.checkpointBytes = 500;
@@ -266,7 +266,7 @@ class TimelineFileTest {
   }
 
   @Test
-  void recovery_logStartOffsetLostInCrash_servesTrimmedRecordsAgain() throws IOException {
+  void recovery_logStartOffsetAdvanceLostInCrash_earlierRecordsAreReadableAgain() throws IOException {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
       testLog.append(9, 1, 5);
       testLog.append(3, 7);
@@ -302,7 +302,7 @@ class TimelineFileTest {
   }
 
   @Test
-  void readWithSummaryOnly_doesNotLoadTimeline() throws IOException {
+  void read_onlySummaryRequested_returnsSummaryWithoutLoadingIndexData() throws IOException {
     try (LeaderLogFixture testLog = open()) {
       TimelineFile file = TimelineFile.forLocalSegment(directory, 0, 100);
       List<Long> reportedSizes = new ArrayList<>();

@@ -19,7 +19,7 @@ class CompactionOracleTest {
   @TempDir private Path directory;
 
   @Test
-  void randomLogs_matchModelAfterEachCompactionAndReopen() {
+  void randomLogs_matchReferenceModelAfterEachCompactionAndReopen() {
     System.out.println("CompactionOracleTest seed=" + SEED);
     long removed = 0;
     for (int i = 0; i < LOGS; i++) {

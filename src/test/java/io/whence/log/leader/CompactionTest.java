@@ -31,7 +31,7 @@ class CompactionTest {
   }
 
   @Test
-  void compact_withoutSealedSegments_removesNothing() {
+  void compact_onlyActiveSegmentExists_removesNothing() {
     try (CompactedLog log = open()) {
       assertThat(log.compact(offset -> false)).isZero();
       log.appendRandom(1);
@@ -118,7 +118,7 @@ class CompactionTest {
   }
 
   @Test
-  void compact_writesIndexFilesSoThatRecoverySkipsSealedSegments() throws IOException {
+  void compact_writesIndexFilesSoThatRecoveryDoesNotScanInactiveSegments() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(60);
       log.compact(offset -> offset % 2 == 0);
@@ -166,7 +166,7 @@ class CompactionTest {
   }
 
   @Test
-  void trimDuringCompaction_keepsRemainingSegmentsIntact() throws IOException {
+  void logStartOffsetAdvancesDuringCompaction_remainingSegmentsStayIntact() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(60);
       long third = log.fixture.baseOffsets().get(2);
@@ -322,7 +322,7 @@ class CompactionTest {
   }
 
   @Test
-  void compact_findsNewCorruption_failsWithDamagedLogAndLeavesLogUnchanged() throws IOException {
+  void compact_detectsCorruptSegment_failsWithDamagedLogErrorAndLeavesLogUnchanged() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(60);
       List<Long> bases = log.fixture.baseOffsets();

@@ -50,7 +50,7 @@ class ConditionalAppendTest {
   }
 
   @Test
-  void append_afterUnflushedAppend_expectedOffsetIncludesUnflushedRecords() {
+  void append_expectedOffsetFollowsUnflushedRecords_succeeds() {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
       testLog.holdFlushes();
       CompletableFuture<OffsetRange> first = append(testLog, 0, 1);
@@ -64,7 +64,7 @@ class ConditionalAppendTest {
   }
 
   @Test
-  void append_expectedOffsetIncludesBatchLostInFailedFsync_failsWithConflict() {
+  void append_expectedOffsetAssumesSuccessOfAppendWhoseFsyncFailed_failsWithConflict() {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
       testLog.append(1);
       testLog.disk.failForce("Input/output error");
@@ -80,7 +80,7 @@ class ConditionalAppendTest {
   }
 
   @Test
-  void append_expectedOffsetIncludesFailedBatchNotYetTruncated_failsWithConflict() {
+  void append_expectedOffsetIsAfterFailedBatchStillOnDisk_failsWithConflict() {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
       testLog.append(1);
       testLog.disk.failForce("Input/output error");

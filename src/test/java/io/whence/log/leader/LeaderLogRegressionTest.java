@@ -85,7 +85,7 @@ class LeaderLogRegressionTest {
   }
 
   @Test
-  void lookupAfterLastRecord_returnsEndOffsetThatNextAppendReceives() {
+  void lookup_timestampAfterLastRecord_returnsLogEndOffset() {
     try (ManualClockLog log = open()) {
       for (int i = 0; i < 10; i++) {
         log.append(NOW);
@@ -202,7 +202,7 @@ class LeaderLogRegressionTest {
   }
 
   @Test
-  void append_timestampInNanoseconds_isRejectedWithRecordIndex() {
+  void append_timestampInNanoseconds_failsWithErrorIdentifyingTheRecord() {
     try (ManualClockLog log = open()) {
       CompletableFuture<OffsetRange> append = log.append(NOW, 1_700_000_000_000_000_000L);
 

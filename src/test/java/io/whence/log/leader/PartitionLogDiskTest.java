@@ -21,7 +21,7 @@ class PartitionLogDiskTest {
   @TempDir private Path directory;
 
   @Test
-  void append_diskFillsDuringWrite_failsWithStorageFullAndOffsetsAreReused() throws IOException {
+  void append_diskFull_failsWithStorageFullErrorAndNextAppendReusesOffsets() throws IOException {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
       testLog.append(1, 2);
       long size = testLog.snapshot().sizeBytes();
@@ -91,7 +91,7 @@ class PartitionLogDiskTest {
   }
 
   @Test
-  void fsyncAndTruncationFail_truncatesBeforeNextAppend() {
+  void fsyncAndRollbackBothFail_failedBatchIsTruncatedBeforeNextAppend() {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
       testLog.append(1, 2);
       testLog.disk.failForce("Input/output error");
@@ -108,7 +108,7 @@ class PartitionLogDiskTest {
   }
 
   @Test
-  void fsyncAndTruncationFail_closeTruncatesTheBatch() throws IOException {
+  void fsyncAndRollbackBothFail_failedBatchIsTruncatedOnClose() throws IOException {
     LeaderLogFixture testLog = LeaderLogFixture.open(directory);
     testLog.append(1, 2);
     long size = testLog.snapshot().sizeBytes();
@@ -123,7 +123,7 @@ class PartitionLogDiskTest {
   }
 
   @Test
-  void failedAppend_intoIndexBlockSharedWithEarlierSnapshot_leavesSnapshotUnchanged() {
+  void failedAppend_leavesEarlierSnapshotOfSameSegmentUnchanged() {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
       testLog.append(100, 300);
       LogSnapshot before = testLog.snapshot();
@@ -138,7 +138,7 @@ class PartitionLogDiskTest {
   }
 
   @Test
-  void roll_fsyncFails_failsPendingAppendsAndRollsLater() {
+  void segmentRoll_fsyncFails_pendingAppendsFailAndNextAppendRetriesRoll() {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024)) {
       while (testLog.snapshot().sizeBytes() < 800) {
         testLog.append(testLog.records.size());
@@ -160,7 +160,7 @@ class PartitionLogDiskTest {
   }
 
   @Test
-  void roll_creatingNewSegmentFails_leavesNoOverlappingSegment() {
+  void segmentRoll_creatingNewSegmentFails_leavesNoOverlappingSegment() {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024)) {
       while (testLog.snapshot().sizeBytes() < 800) {
         testLog.append(testLog.records.size());
@@ -185,7 +185,7 @@ class PartitionLogDiskTest {
   }
 
   @Test
-  void roll_duringPendingFlush_acknowledgesAppendsCoveredByItsFsync() {
+  void segmentRoll_whileAppendsAwaitFlush_fsyncsOldSegmentAndAcknowledgesThem() {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024)) {
       while (testLog.snapshot().sizeBytes() < 800) {
         testLog.append(testLog.records.size());
