@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A parsed policy file, together with the rate limiter of each principal. Thread-safe. */
+/** A parsed access control policy file, together with the rate limiter of each principal. Thread-safe. */
 public final class Policy {
   private static final int MAX_PRINCIPALS = 10_000;
 
@@ -19,6 +19,7 @@ public final class Policy {
   record Identities(
       Map<HashCode, Principal> tokens, List<OidcSettings> issuers, TrustedProxies proxies) {}
 
+  /** A {@code rate-limits} entry: the requests per second allowed for each matching principal. */
   record Rate(NamePatterns principals, int perSecond) {}
 
   private record Bucket(String principal, int perSecond) {}

@@ -27,7 +27,7 @@ public final class PolicyParser {
 
   private PolicyParser() {}
 
-  /** Reads a policy file, or a file that it refers to, within the size limit. */
+  /** Reads a policy file or a file referenced by a policy. Rejects files larger than 1 MiB. */
   public static byte[] read(Path file) throws IOException {
     if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
       throw new IOException("not a readable file; check the path and its permissions");
@@ -44,7 +44,7 @@ public final class PolicyParser {
   }
 
   /**
-   * Returns the policy, or throws {@link InvalidPolicyException} for the first error. Relative
+   * Parses a policy, and throws {@link InvalidPolicyException} at the first error. Relative
    * paths are resolved against the directory of {@code file}.
    */
   public static Policy parse(byte[] yaml, Path file) {
@@ -100,7 +100,7 @@ public final class PolicyParser {
   private static OidcSettings issuer(YamlValue entry, Path file) {
     entry.allowKeys(
         "name", "issuer", "audience", "name-claim", "roles-claim", "keys-file", "console");
-    Path keys =
+    Path keysFile =
         entry
             .optional("keys-file")
             .map(path -> path.as(file::resolveSibling, "a path"))
@@ -111,7 +111,7 @@ public final class PolicyParser {
             .optional("name")
             .map(name -> "@" + name.text(ISSUER_NAME, "letters, digits and . _ -"))
             .orElse(""),
-        keys != null
+        keysFile != null
             ? issuer.text()
             : issuer.as(OidcSettings::secureUrl, "an https URL, or http on loopback"),
         texts(entry.requiredItems("audience")),
@@ -119,7 +119,7 @@ public final class PolicyParser {
         entry.optional("roles-claim").isPresent()
             ? texts(entry.requiredItems("roles-claim"))
             : List.of("groups"),
-        keys);
+        keysFile);
   }
 
   private static Optional<ConsoleClient> consoleClient(YamlValue root) {

@@ -15,8 +15,7 @@ import java.util.stream.Stream;
  */
 final class PolicyWarnings {
   /**
-   * The placeholder hash from the documentation, and the hashes that result from hashing an empty
-   * token.
+   * The placeholder hash from the documentation, and the hashes of an empty token with and without a trailing newline.
    */
   private static final Set<String> PLACEHOLDER_HASHES =
       Set.of("0".repeat(64), sha256(""), sha256("\n"));
@@ -43,12 +42,12 @@ final class PolicyWarnings {
   }
 
   private void tokens(List<YamlValue> tokens) {
-    NamePatterns granted =
+    NamePatterns grantedPrincipals =
         new NamePatterns(grants.stream().flatMap(grant -> texts(grant, "principals")).toList());
     for (YamlValue token : tokens) {
       YamlValue name = token.required("name");
       YamlValue hash = token.required("sha256");
-      warnIf(!granted.matches("token:" + name.text()), name, "no grant names this token");
+      warnIf(!grantedPrincipals.matches("token:" + name.text()), name, "no grant names this token");
       warnIf(
           PLACEHOLDER_HASHES.stream().anyMatch(hash.text()::equalsIgnoreCase),
           hash,
@@ -57,8 +56,7 @@ final class PolicyWarnings {
   }
 
   /**
-   * An unreadable keys file is a warning rather than an error, because a policy is often validated
-   * on a different machine from the server.
+   * Checks that each OIDC issuer's keys file is readable. An unreadable file is only a warning, because a policy is often validated on a machine other than the server.
    */
   private void keyFiles(List<YamlValue> issuers) {
     for (int i = 0; i < issuers.size(); i++) {
@@ -111,7 +109,8 @@ final class PolicyWarnings {
   private void permission(YamlValue grant, YamlValue permission) {
     String label = permission.text();
     if (label.equals("commit") || label.equals("reset")) {
-      // The group and the topic may come from different grants.
+      // These permissions are needed on both a group and a topic. Two separate grants may provide
+      // them, so check all grants.
       for (String key : List.of("topics", "groups")) {
         warnIf(
             grants.stream()

@@ -8,8 +8,7 @@ import java.util.List;
  *
  * @param aliases other names that grants can match: OIDC roles, or a certificate's subject
  * @param expiresAtMs when the credential expires, in epoch milliseconds
- * @param denialHint a hint for permission-denied errors that explains why the credential has no
- *     roles, or empty
+ * @param denialHint text added to permission-denied errors to explain why the credential has no roles; empty if there is nothing to explain
  */
 public record Principal(String name, List<String> aliases, long expiresAtMs, String denialHint) {
   static final long NEVER = Long.MAX_VALUE;

@@ -2,9 +2,9 @@ package io.whence.auth;
 
 import java.util.Locale;
 
-/** A source, or a topic or group within it. */
+/** A resource that is subject to access control: a source (a configured data source, such as a Kafka cluster), or a topic or consumer group in that source. */
 public record Resource(Type type, String source, String name) {
-  /** The kinds of resource that a grant lists. */
+  /** The types of resource on which a policy can grant permissions. */
   public enum Type {
     SOURCE,
     TOPIC,

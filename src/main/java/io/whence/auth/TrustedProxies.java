@@ -13,15 +13,15 @@ import org.jspecify.annotations.Nullable;
  * its own certificate.
  */
 record TrustedProxies(List<Subnet> subnets, NamePatterns certificates) {
-  boolean contains(@Nullable SocketAddress address, Principal certificate) {
-    return certificate.matches(certificates)
+  boolean contains(@Nullable SocketAddress address, Principal certificatePrincipal) {
+    return certificatePrincipal.matches(certificates)
         || (address instanceof InetSocketAddress remote
             && !remote.isUnresolved()
             && subnets.stream().anyMatch(subnet -> subnet.contains(remote.getAddress())));
   }
 
   record Subnet(int addressBytes, int hostBits, BigInteger network) {
-    /** Accepts only IP literals, so that trust never depends on DNS. */
+    /** Parses an IP address or a CIDR range. Host names are rejected, so that trusting a proxy never depends on DNS. */
     static Subnet parse(String text) {
       String[] parts = text.split("/", 2);
       byte[] address = InetAddresses.forString(parts[0]).getAddress();

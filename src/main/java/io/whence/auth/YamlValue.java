@@ -21,10 +21,10 @@ import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /**
- * A YAML node whose errors carry its line number. Scalars are never converted to booleans or
+ * Wraps a YAML node and includes its line number in validation errors. Scalars are never converted to booleans or
  * numbers, so {@code no} and {@code 007} are valid names.
  *
- * @param label the key that the node belongs to
+ * @param label the YAML key under which the node appears, used as the prefix of error messages
  */
 record YamlValue(String label, Node node) {
   static YamlValue parse(byte[] bytes) {
@@ -37,10 +37,10 @@ record YamlValue(String label, Node node) {
       }
       return new YamlValue("policy", root);
     } catch (MarkedYAMLException e) {
-      boolean alias = (e.getContext() + e.getProblem()).contains("alias");
+      boolean isAliasError = (e.getContext() + e.getProblem()).contains("alias");
       throw new InvalidPolicyException(
           e.getProblemMark().getLine() + 1,
-          alias
+          isAliasError
               ? "undefined YAML alias; write a wildcard in quotes, as \"*\""
               : "invalid YAML: " + e.getProblem() + nonBreakingSpaceHint(bytes));
     } catch (YAMLException e) {
@@ -50,7 +50,7 @@ record YamlValue(String label, Node node) {
 
   /**
    * Returns a hint if the file contains a non-breaking space, which is common in text pasted from a
-   * web page. The YAML parser reports the resulting syntax error on the wrong line.
+   * web page. The hint is needed because the YAML parser reports the resulting syntax error on the wrong line.
    */
   private static String nonBreakingSpaceHint(byte[] bytes) {
     String text = new String(bytes, StandardCharsets.UTF_8);
@@ -66,8 +66,7 @@ record YamlValue(String label, Node node) {
   }
 
   /**
-   * Formats a warning with its line and column. It does not quote the value, which could be a
-   * misplaced secret.
+   * Formats a warning with its line and column. The warning omits the value, because the value could be a secret that was pasted in the wrong place.
    */
   String warning(String problem) {
     Mark start = node.getStartMark();
@@ -107,7 +106,7 @@ record YamlValue(String label, Node node) {
     return optional(key).orElseThrow(() -> error("'" + key + "' is missing"));
   }
 
-  /** Returns the items under a key, or none if it is absent. A single value counts as a list. */
+  /** Returns the list items under a key, or an empty list if the key is absent. A single value is treated as a list of one item. */
   List<YamlValue> items(String key) {
     Node value = optional(key).map(YamlValue::node).orElse(null);
     if (value == null || value.getTag().equals(Tag.NULL)) {

@@ -32,8 +32,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Appends one record, or one per line of standard input. Sends batches sequentially and stops at
- * the first rejected one. Not thread-safe.
+ * Appends a single record, or one record per line of standard input. Sends batches sequentially and stops when the server rejects a batch. Not thread-safe.
  */
 @Command(
     name = "append",
@@ -70,7 +69,7 @@ final class AppendCommand implements Callable<Integer> {
   @Option(
       names = "--timestamp",
       paramLabel = "TIME",
-      description = "Record timestamp, in the formats of 'resolve'. Default: the server's clock.")
+      description = "Record timestamp (formats: see 'resolve --help'). Default: the server's time.")
   private @Nullable String timestamp;
 
   @Option(
@@ -109,7 +108,7 @@ final class AppendCommand implements Callable<Integer> {
 
   private void sendLines(Client client, RecordData.Builder record, AppendResponse.Builder results)
       throws IOException {
-    // Sending a record copies it several times, so a line may use only a fraction of the heap.
+    // A record is copied several times while it is sent, so limit a line to a fraction of the heap.
     long heapMebibytes = Runtime.getRuntime().maxMemory() >> 20;
     InputLines lines =
         new InputLines(System.in, (int) Math.min(MAX_LINE_MEBIBYTES, heapMebibytes / 8));
@@ -175,7 +174,7 @@ final class AppendCommand implements Callable<Integer> {
     failures.printFailures(output);
   }
 
-  /** Reports only the first and last offset, because other producers may write in between. */
+  /** Describes the partition and the first and last appended offsets. The offsets in between may include records from other producers. */
   private String describeOffsets(AppendResponse.Builder results) {
     long first = -1;
     long end = -1;

@@ -15,8 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Collects and describes bounded results. A result is bounded if the scan for late (out-of-order)
- * records stopped before it had searched every offset.
+ * Finds the bounded results in a lookup response and describes them to the user. A "bounded" result is one that may be incomplete, because the server stopped scanning for late (out-of-order) records before it had searched every offset.
  */
 final class BoundedResults {
   private BoundedResults() {}
@@ -45,31 +44,31 @@ final class BoundedResults {
         : "";
   }
 
-  /** Prints one caveat for all queries, if any result is bounded. */
+  /** Prints a single note that summarizes the bounded results of all queries, if there are any. */
   static void printCaveat(Stream<Map<Integer, BoundedResult>> queries, OutputOptions output) {
-    List<BoundedResult> all = queries.flatMap(query -> query.values().stream()).toList();
-    if (all.isEmpty()) {
+    List<BoundedResult> results = queries.flatMap(query -> query.values().stream()).toList();
+    if (results.isEmpty()) {
       return;
     }
-    long unsearched = all.stream().mapToLong(BoundedResults::unsearchedOffsets).sum();
-    double bytes =
-        all.stream()
+    long unsearched = results.stream().mapToLong(BoundedResults::unsearchedOffsets).sum();
+    double unsearchedBytes =
+        results.stream()
             .mapToDouble(
                 bounded ->
                     (double) bounded.getRemainingBytes()
                         * (double) unsearchedOffsets(bounded)
                         / (double) Math.max(1, bounded.getRemainingOffsets()))
             .sum();
-    boolean atMaxLateness = all.stream().allMatch(BoundedResult::getMaxLatenessReached);
-    boolean countsUnknown = all.stream().anyMatch(BoundedResult::getCountsUnknown);
+    boolean atMaxLateness = results.stream().allMatch(BoundedResult::getMaxLatenessReached);
+    boolean countsUnknown = results.stream().anyMatch(BoundedResult::getCountsUnknown);
     output.note(
         "bounded result: the scan stopped "
             + (atMaxLateness && unsearched > 0 ? "at --max-lateness in " : "early in ")
-            + TopicWords.count(all.size(), "partition")
+            + TopicWords.count(results.size(), "partition")
             + (unsearched == 0
                 ? ". The offsets are exact."
                 : ", leaving "
-                    + ScanSize.of(unsearched, bytes)
+                    + ScanSize.of(unsearched, unsearchedBytes)
                     + " unsearched for late records. The offsets are exact if "
                     + (atMaxLateness
                         ? "no record is later than that."

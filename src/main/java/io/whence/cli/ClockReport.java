@@ -27,16 +27,17 @@ import java.util.TreeMap;
 /**
  * Reports the differences between record timestamps and event times. An event time is a time stored
  * in a record's key, value or header. The report includes the distribution of the differences,
- * because the median alone would hide a single producer with a wrong clock. Immutable.
+ * because the median alone would not reveal a single producer with a wrong clock. Immutable.
+ *
+ * @param spec the --event-time value, which specifies where a record stores its event time
+ * @param samples the sampled records of each partition
  */
 record ClockReport(String spec, List<ClockSample> samples) {
   private static final long MINUTE_MS = Duration.ofMinutes(1).toMillis();
   private static final long HOUR_MS = Duration.ofHours(1).toMillis();
 
   /**
-   * The lower bounds of the distribution's ranges, relative to the sample's median. No bound is
-   * near 24 hours, so the records of a producer whose clock is one day off fall into a single
-   * range.
+   * The lower bounds of the histogram buckets, relative to the median difference. No bound is near 24 hours, so that all records from a producer whose clock is off by one day fall into the same bucket.
    */
   private static final List<Long> BOUNDS_MS =
       List.of(
@@ -69,14 +70,14 @@ record ClockReport(String spec, List<ClockSample> samples) {
     if (total > 0) {
       output.table(partitions());
     }
-    Map<Integer, List<Example>> ranges = ranges();
-    if (!ranges.isEmpty()) {
+    Map<Integer, List<Example>> buckets = ranges();
+    if (!buckets.isEmpty()) {
       output.line("");
-      output.table(distribution(ranges, total));
+      output.table(distribution(buckets, total));
     }
-    Map<String, Integer> unusable = new TreeMap<>();
-    samples.forEach(each -> each.unusable().forEach((k, n) -> unusable.merge(k, n, Integer::sum)));
-    unusable.forEach((cause, count) -> output.note(count + " without a usable time: " + cause));
+    Map<String, Integer> unusableCounts = new TreeMap<>();
+    samples.forEach(sample -> sample.unusable().forEach((k, n) -> unusableCounts.merge(k, n, Integer::sum)));
+    unusableCounts.forEach((cause, count) -> output.note(count + " without a usable time: " + cause));
   }
 
   private TextTable partitions() {
@@ -110,32 +111,32 @@ record ClockReport(String spec, List<ClockSample> samples) {
     return ms >= -MINUTE_MS && ms < MINUTE_MS ? Cell.of(text) : new Cell(text, TextStyle.YELLOW);
   }
 
-  /** Groups the records by range of {@link #BOUNDS_MS}, and sorts each group by time difference. */
+  /** Groups the records into the buckets defined by {@link #BOUNDS_MS}, and sorts each bucket by time difference. */
   private Map<Integer, List<Example>> ranges() {
-    long[] all =
+    long[] sortedDifferencesMs =
         samples.stream()
             .flatMap(sample -> sample.differences().stream())
             .mapToLong(Difference::ms)
             .sorted()
             .toArray();
-    Map<Integer, List<Example>> ranges = new TreeMap<>();
+    Map<Integer, List<Example>> buckets = new TreeMap<>();
     for (ClockSample sample : samples) {
       for (Difference difference : sample.differences()) {
         int searchResult =
-            Collections.binarySearch(BOUNDS_MS, difference.ms() - all[all.length / 2]);
-        ranges
+            Collections.binarySearch(BOUNDS_MS, difference.ms() - sortedDifferencesMs[sortedDifferencesMs.length / 2]);
+        buckets
             .computeIfAbsent(
                 searchResult >= 0 ? searchResult : -searchResult - 2, key -> new ArrayList<>())
             .add(new Example(sample.partition(), difference));
       }
     }
-    ranges
+    buckets
         .values()
-        .forEach(range -> range.sort(Comparator.comparingLong(e -> e.difference().ms())));
-    return ranges;
+        .forEach(bucket -> bucket.sort(Comparator.comparingLong(e -> e.difference().ms())));
+    return buckets;
   }
 
-  private static TextTable distribution(Map<Integer, List<Example>> ranges, int total) {
+  private static TextTable distribution(Map<Integer, List<Example>> buckets, int total) {
     TextTable table =
         new TextTable(
             TextTable.right("from"),
@@ -143,13 +144,13 @@ record ClockReport(String spec, List<ClockSample> samples) {
             TextTable.right("records"),
             TextTable.right("share"),
             TextTable.left("example"));
-    for (List<Example> range : ranges.values()) {
-      Example median = range.get(range.size() / 2);
-      long percent = Math.round(100.0 * range.size() / total);
+    for (List<Example> bucket : buckets.values()) {
+      Example median = bucket.get(bucket.size() / 2);
+      long percent = Math.round(100.0 * bucket.size() / total);
       table.add(
-          cell(range.get(0).difference().ms()),
-          cell(range.get(range.size() - 1).difference().ms()),
-          range.size(),
+          cell(bucket.get(0).difference().ms()),
+          cell(bucket.get(bucket.size() - 1).difference().ms()),
+          bucket.size(),
           percent == 0 ? "<1%" : percent + "%",
           "partition " + median.partition() + ", offset " + median.difference().offset());
     }
@@ -163,7 +164,7 @@ record ClockReport(String spec, List<ClockSample> samples) {
     output.line(new GsonBuilder().setPrettyPrinting().create().toJson(document));
   }
 
-  /** Writes 64-bit numbers as strings, like the rest of the document. */
+  /** Converts this report to JSON. 64-bit numbers are written as strings, as in protobuf JSON. */
   private JsonObject json() {
     JsonArray partitions = new JsonArray();
     for (ClockSample sample : samples) {
@@ -176,9 +177,9 @@ record ClockReport(String spec, List<ClockSample> samples) {
         partition.addProperty("medianDifferenceMs", differenceMsText(sorted, sorted.size() / 2));
         partition.addProperty("maxDifferenceMs", differenceMsText(sorted, sorted.size() - 1));
       }
-      JsonObject unusable = new JsonObject();
-      sample.unusable().forEach(unusable::addProperty);
-      partition.add("unusable", unusable);
+      JsonObject unusableCounts = new JsonObject();
+      sample.unusable().forEach(unusableCounts::addProperty);
+      partition.add("unusable", unusableCounts);
       partitions.add(partition);
     }
     JsonObject report = new JsonObject();

@@ -15,12 +15,11 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * The differences between the record timestamps and the event times in a sample of one partition.
- * The sample consists of short runs of consecutive records, evenly spaced between the log start
+ * The differences between the record timestamps and the event times in a sample of one partition. An event time is a time stored in a record's key, value or header. The sample consists of short runs of consecutive records, evenly spaced between the log start
  * offset and the high watermark. Not thread-safe.
  */
 final class ClockSample {
-  /** Each read downloads at least one batch, so this limits the cost of sampling a topic. */
+  /** The maximum number of reads per topic. It limits the cost of sampling, because each read downloads at least one batch. */
   private static final int MAX_READS = 64;
 
   private static final int MAX_READS_PER_PARTITION = 16;
@@ -32,21 +31,21 @@ final class ClockSample {
   private final List<Difference> differences = new ArrayList<>();
   private final Map<String, Integer> unusable = new TreeMap<>();
 
-  /** {@code ms} is the record timestamp minus the event time. */
+  /** The record timestamp minus the event time, in milliseconds, of the record at {@code offset}. */
   record Difference(long offset, long ms) {}
 
   private ClockSample(int partition) {
     this.partition = partition;
   }
 
-  /** Samples the non-empty partitions, or an evenly spaced subset if there are too many. */
+  /** Samples the non-empty partitions, or an evenly spaced subset of them if there are too many. {@code spec} specifies where a record stores its event time. */
   static List<ClockSample> take(Client client, DescribeTopicResponse topic, String spec) {
     List<PartitionDescription> nonEmpty =
         topic.getPartitionsList().stream()
             .filter(description -> description.getHighWatermark() > description.getLogStartOffset())
             .toList();
     int count = Math.min(nonEmpty.size(), MAX_READS / MIN_READS_PER_PARTITION);
-    int reads = Math.min(MAX_READS_PER_PARTITION, MAX_READS / Math.max(1, count));
+    int readsPerPartition = Math.min(MAX_READS_PER_PARTITION, MAX_READS / Math.max(1, count));
     ReadRequest request =
         ReadRequest.newBuilder()
             .setSource(topic.getTopic().getSource())
@@ -56,17 +55,17 @@ final class ClockSample {
             .setMaxBytes(BYTES_PER_READ)
             .build();
     return IntStream.range(0, count)
-        .mapToObj(i -> take(client, request, nonEmpty.get(i * nonEmpty.size() / count), reads))
+        .mapToObj(i -> take(client, request, nonEmpty.get(i * nonEmpty.size() / count), readsPerPartition))
         .toList();
   }
 
   private static ClockSample take(
-      Client client, ReadRequest template, PartitionDescription log, int reads) {
+      Client client, ReadRequest template, PartitionDescription log, int readsPerPartition) {
     ClockSample sample = new ClockSample(log.getPartition());
     long nextOffset = log.getLogStartOffset();
     long span = Math.max(0, log.getHighWatermark() - RECORDS_PER_READ - nextOffset);
-    for (int i = 0; i < reads && nextOffset < log.getHighWatermark(); i++) {
-      long offset = log.getLogStartOffset() + Math.round((double) span * i / (reads - 1));
+    for (int i = 0; i < readsPerPartition && nextOffset < log.getHighWatermark(); i++) {
+      long offset = log.getLogStartOffset() + Math.round((double) span * i / (readsPerPartition - 1));
       ReadRequest request =
           template.toBuilder()
               .setPartition(log.getPartition())
@@ -103,7 +102,7 @@ final class ClockSample {
     return differences.stream().sorted(Comparator.comparingLong(Difference::ms)).toList();
   }
 
-  /** Returns the number of records without a timestamp or an event time, by cause. */
+  /** Returns the number of records that lack a timestamp or an event time, grouped by cause. */
   Map<String, Integer> unusable() {
     return unusable;
   }

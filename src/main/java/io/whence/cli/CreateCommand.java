@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Creates a topic. Not thread-safe. */
+/** Creates a topic in Kafka or in the embedded source (the logs that the Whence server stores itself). Not thread-safe. */
 @Command(
     name = "create",
     description = "Create a topic in the embedded source or a writable Kafka source.",

@@ -46,7 +46,7 @@ final class DescribeCommand implements Callable<Integer> {
       names = "--event-time",
       paramLabel = "SPEC",
       description =
-          "Sample records and compare their timestamps with this time: header:NAME, value:/pointer"
+          "Sample records and compare their timestamps with the time in header:NAME, value:/pointer"
               + " or key:/pointer, optionally followed by ,unit=s|ms|us|ns and ,zone=ZONE.")
   private @Nullable String eventTime;
 
@@ -75,15 +75,15 @@ final class DescribeCommand implements Callable<Integer> {
       useRegistry(client);
       DescribeTopicResponse response =
           withAvailableReports(client.log(log -> log.describeTopic(request)));
-      Optional<ClockReport> clocks =
+      Optional<ClockReport> eventTimeReport =
           Optional.ofNullable(eventTime).map(spec -> ClockReport.of(client, response, spec));
       if (output.json()) {
-        clocks.ifPresentOrElse(
+        eventTimeReport.ifPresentOrElse(
             report -> report.printJson(output, response), () -> output.printJson(response));
       } else {
         new DescribeTables(output, times).print(response);
-        clocks.ifPresent(report -> report.print(output));
-        clocks.ifPresent(
+        eventTimeReport.ifPresent(report -> report.print(output));
+        eventTimeReport.ifPresent(
             report -> RecordFields.printHint(client, response.getTopic(), report, output));
       }
       boolean failed =
@@ -95,8 +95,7 @@ final class DescribeCommand implements Callable<Integer> {
   }
 
   /**
-   * If --event-time is given, removes the timestamp reports that failed because the partition has
-   * no index. Sampling event times works without an index, so the command should still succeed.
+   * If --event-time is given, removes the timestamp reports that failed because Whence does not replicate and index the partition (the NOT_FOLLOWED error). Sampling event times works without an index, so the command should still succeed.
    */
   private DescribeTopicResponse withAvailableReports(DescribeTopicResponse response) {
     if (eventTime == null) {

@@ -17,7 +17,7 @@ import io.whence.v1.SegmentDescription;
 import io.whence.v1.TimestampHealth;
 import java.util.TreeMap;
 
-/** Prints a DescribeTopic response as tables. Immutable. */
+/** Prints a DescribeTopic response as tables. The note "followed from N" means that Whence replicates the partition only from offset N onward. The "disorder" column is the largest amount by which a timestamp is older than that of an earlier record. Immutable. */
 record DescribeTables(OutputOptions output, TimeDisplay times) {
 
   void print(DescribeTopicResponse response) {
@@ -66,22 +66,22 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
             TextTable.right("disorder"),
             TextTable.left("notes"));
     for (PartitionDescription partition : response.getPartitionsList()) {
-      TimestampHealth health = partition.getTimestamps();
+      TimestampHealth timestampStats = partition.getTimestamps();
       boolean allStable = partition.getLastStableOffset() == partition.getHighWatermark();
       table.add(
           partition.getPartition(),
           partition.getLogStartOffset(),
           partition.getHighWatermark(),
           allStable ? "" : partition.getLastStableOffset(),
-          IndexTable.isUnindexed(partition) ? "" : health.getRecordCount(),
+          IndexTable.isUnindexed(partition) ? "" : timestampStats.getRecordCount(),
           IndexTable.isUnindexed(partition) ? "" : partition.getSizeBytes(),
           partition.getSegmentCount(),
           inMemory(partition),
-          time(health.hasMinTimestampMs(), health.getMinTimestampMs()),
-          time(health.hasMaxTimestampMs(), health.getMaxTimestampMs()),
-          health.getMaxDisorderMs() == 0
+          time(timestampStats.hasMinTimestampMs(), timestampStats.getMinTimestampMs()),
+          time(timestampStats.hasMaxTimestampMs(), timestampStats.getMaxTimestampMs()),
+          timestampStats.getMaxDisorderMs() == 0
               ? ""
-              : TimeDisplay.formatDuration(health.getMaxDisorderMs()),
+              : TimeDisplay.formatDuration(timestampStats.getMaxDisorderMs()),
           notes(partition));
     }
     return table;

@@ -29,16 +29,16 @@ import java.util.stream.Collectors;
 /**
  * Implements {@code --exact}. The server limits the bytes that one request may scan (the scan
  * budget). When it reaches the limit, it returns a partial ("bounded") result with a resume token.
- * This class resends the lookup with those tokens until every result is complete. Immutable.
+ * This class resends the lookup with the resume tokens until every result is complete. Immutable.
  */
 record ExactScan(Client client, OutputOptions output) {
   private static final int MAX_STALLED_STEPS = 5;
   private static final int BAR_WIDTH = 20;
 
   ResolveTimestampResponse complete(
-      ResolveTimestampRequest request, ResolveTimestampResponse first) {
-    ResolveTimestampResponse.Builder response = first.toBuilder();
-    for (int i = 0; i < first.getResultsCount(); i++) {
+      ResolveTimestampRequest request, ResolveTimestampResponse firstResponse) {
+    ResolveTimestampResponse.Builder response = firstResponse.toBuilder();
+    for (int i = 0; i < firstResponse.getResultsCount(); i++) {
       TimestampQueryResult.Builder result = response.getResultsBuilder(i);
       Position position =
           withAbsoluteTime(request.getQueries(i).getPosition(), result.getTargetTimestampMs());
@@ -48,7 +48,7 @@ record ExactScan(Client client, OutputOptions output) {
           () -> overBudget(result.build()),
           request.getScan(),
           (partitions, scan) -> {
-            ResolveTimestampRequest next =
+            ResolveTimestampRequest nextRequest =
                 request.toBuilder()
                     .setAllowUnusualTime(true)
                     .setScan(scan)
@@ -59,14 +59,14 @@ record ExactScan(Client client, OutputOptions output) {
                             .addAllPartitions(partitions)
                             .setPosition(position))
                     .build();
-            TimestampQueryResult step =
-                client.resolver(resolver -> resolver.resolveTimestamp(next)).getResults(0);
+            TimestampQueryResult nextResult =
+                client.resolver(resolver -> resolver.resolveTimestamp(nextRequest)).getResults(0);
             List<TimestampAnswer> answers =
                 merge(
-                    result.getAnswersList(), step.getAnswersList(), TimestampAnswer::getPartition);
+                    result.getAnswersList(), nextResult.getAnswersList(), TimestampAnswer::getPartition);
             result.clearAnswers();
-            if (step.hasError()) {
-              result.setError(step.getError());
+            if (nextResult.hasError()) {
+              result.setError(nextResult.getError());
             } else {
               result.addAllAnswers(answers);
             }
@@ -75,8 +75,8 @@ record ExactScan(Client client, OutputOptions output) {
     return response.build();
   }
 
-  ResolveWindowResponse complete(ResolveWindowRequest request, ResolveWindowResponse first) {
-    ResolveWindowResponse.Builder response = first.toBuilder();
+  ResolveWindowResponse complete(ResolveWindowRequest request, ResolveWindowResponse firstResponse) {
+    ResolveWindowResponse.Builder response = firstResponse.toBuilder();
     for (WindowQueryResult.Builder result : response.getResultsBuilderList()) {
       resumeUntilExact(
           result.getTopic(),
@@ -84,7 +84,7 @@ record ExactScan(Client client, OutputOptions output) {
           () -> overBudget(result.build()),
           request.getScan(),
           (partitions, scan) -> {
-            ResolveWindowRequest next =
+            ResolveWindowRequest nextRequest =
                 request.toBuilder()
                     .setAllowUnusualTime(true)
                     .setScan(scan)
@@ -96,13 +96,13 @@ record ExactScan(Client client, OutputOptions output) {
                             .setFrom(epoch(result.getFromMs()))
                             .setTo(epoch(result.getToMs())))
                     .build();
-            WindowQueryResult step =
-                client.resolver(resolver -> resolver.resolveWindow(next)).getResults(0);
+            WindowQueryResult nextResult =
+                client.resolver(resolver -> resolver.resolveWindow(nextRequest)).getResults(0);
             List<WindowAnswer> answers =
-                merge(result.getAnswersList(), step.getAnswersList(), WindowAnswer::getPartition);
+                merge(result.getAnswersList(), nextResult.getAnswersList(), WindowAnswer::getPartition);
             result.clearAnswers();
-            if (step.hasError()) {
-              result.setError(step.getError());
+            if (nextResult.hasError()) {
+              result.setError(nextResult.getError());
             } else {
               result.addAllAnswers(answers);
             }
@@ -113,22 +113,22 @@ record ExactScan(Client client, OutputOptions output) {
 
   private void resumeUntilExact(
       String topic,
-      Supplier<Map<Integer, BoundedResult>> bounded,
-      Supplier<List<Integer>> overBudget,
-      ScanOptions initial,
-      BiConsumer<List<Integer>, ScanOptions> step) {
-    ScanOptions scan = retryOverBudget(overBudget, initial, step);
+      Supplier<Map<Integer, BoundedResult>> boundedResults,
+      Supplier<List<Integer>> partitionsOverBudget,
+      ScanOptions initialOptions,
+      BiConsumer<List<Integer>, ScanOptions> sendRequest) {
+    ScanOptions scan = retryOverBudget(partitionsOverBudget, initialOptions, sendRequest);
     long total = 1;
     long minRemaining = Long.MAX_VALUE;
-    int stalledSteps = 0;
+    int stalledRequests = 0;
     try {
-      for (Map<Integer, BoundedResult> pending = bounded.get();
+      for (Map<Integer, BoundedResult> pending = boundedResults.get();
           !pending.isEmpty();
-          pending = bounded.get()) {
+          pending = boundedResults.get()) {
         long remaining =
             pending.values().stream().mapToLong(BoundedResult::getRemainingOffsets).sum();
-        stalledSteps = remaining < minRemaining ? 0 : stalledSteps + 1;
-        if (stalledSteps == MAX_STALLED_STEPS) {
+        stalledRequests = remaining < minRemaining ? 0 : stalledRequests + 1;
+        if (stalledRequests == MAX_STALLED_STEPS) {
           throw new CallFailedException(
               client.server(),
               Status.RESOURCE_EXHAUSTED
@@ -141,10 +141,10 @@ record ExactScan(Client client, OutputOptions output) {
         minRemaining = Math.min(minRemaining, remaining);
         total = Math.max(total, remaining);
         showProgress(topic, remaining, total);
-        int failed = overBudget.get().size();
-        step.accept(List.copyOf(pending.keySet()), resume(scan, pending));
-        if (overBudget.get().size() > failed) {
-          scan = retryOverBudget(overBudget, scan, step);
+        int overBudgetCount = partitionsOverBudget.get().size();
+        sendRequest.accept(List.copyOf(pending.keySet()), resume(scan, pending));
+        if (partitionsOverBudget.get().size() > overBudgetCount) {
+          scan = retryOverBudget(partitionsOverBudget, scan, sendRequest);
         }
       }
     } finally {
@@ -158,17 +158,17 @@ record ExactScan(Client client, OutputOptions output) {
    * subsequent requests.
    */
   private static ScanOptions retryOverBudget(
-      Supplier<List<Integer>> overBudget,
-      ScanOptions initial,
-      BiConsumer<List<Integer>, ScanOptions> step) {
-    ScanOptions scan = initial;
-    int previous = Integer.MAX_VALUE;
-    for (List<Integer> failed = overBudget.get();
-        !failed.isEmpty() && failed.size() < previous;
-        failed = overBudget.get()) {
-      previous = failed.size();
-      scan = initial.toBuilder().setMaxBytes(ScanBudgetOption.MAX_BYTES).build();
-      step.accept(failed, scan);
+      Supplier<List<Integer>> partitionsOverBudget,
+      ScanOptions initialOptions,
+      BiConsumer<List<Integer>, ScanOptions> sendRequest) {
+    ScanOptions scan = initialOptions;
+    int previousFailureCount = Integer.MAX_VALUE;
+    for (List<Integer> failedPartitions = partitionsOverBudget.get();
+        !failedPartitions.isEmpty() && failedPartitions.size() < previousFailureCount;
+        failedPartitions = partitionsOverBudget.get()) {
+      previousFailureCount = failedPartitions.size();
+      scan = initialOptions.toBuilder().setMaxBytes(ScanBudgetOption.MAX_BYTES).build();
+      sendRequest.accept(failedPartitions, scan);
     }
     return scan;
   }

@@ -27,22 +27,21 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Groups the commands that start or drop a topic's index on a server that indexes topics only on
- * demand.
+ * The parent of the commands that start indexing a topic and drop its index. They apply only to a server that is configured to index topics on demand.
  */
 @Command(
     name = "index",
-    description = "Start or drop a topic's index on an on-demand server.",
+    description = "Start or stop indexing a topic (on-demand indexing only).",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {IndexCommand.Start.class, IndexCommand.Drop.class},
     footerHeading = HelpLayout.EXAMPLE,
     footer = "  whence index start orders --from '2d ago'")
 final class IndexCommand {
-  /** Shows the estimated download and starts the index. Not thread-safe. */
+  /** Shows the estimated download size and starts indexing a topic. Not thread-safe. */
   @Command(
       name = "start",
-      description = "Show the estimated download, then index a topic until it is dropped.",
+      description = "Show the estimated download size, then index a topic until 'index drop'.",
       mixinStandardHelpOptions = true,
       footerHeading = HelpLayout.EXAMPLE,
       footer = "  whence index start orders --from '2d ago' --dry-run")
@@ -72,7 +71,7 @@ final class IndexCommand {
     public Integer call() {
       long fromMs =
           from == null ? 0 : Math.max(0, ClientTime.epochMs("--from", from, time, Instant.now()));
-      DescribeTopicRequest describe =
+      DescribeTopicRequest describeRequest =
           DescribeTopicRequest.newBuilder()
               .setSource(server.source())
               .setTopic(target.topic())
@@ -80,7 +79,7 @@ final class IndexCommand {
               .setEstimateFromMs(fromMs)
               .build();
       try (Client client = server.connect()) {
-        DescribeTopicResponse description = client.log(log -> log.describeTopic(describe));
+        DescribeTopicResponse description = client.log(log -> log.describeTopic(describeRequest));
         if (!description.hasIndex()) {
           throw new BadInputException(
               "--source",
@@ -172,7 +171,7 @@ final class IndexCommand {
           output.line(
               "dropped the index of " + DisplayText.printable(response.getTopic().getTopic()));
           output.note(
-              "repeated lookups, a histogram or an open watch will cause it to be indexed again");
+              "repeated lookups, a histogram request or a running watch will index the topic again");
         }
         return ExitCode.SUCCESS;
       }

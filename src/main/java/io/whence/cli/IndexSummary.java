@@ -14,7 +14,7 @@ import java.util.Locale;
  * to download to index the whole topic. Immutable.
  */
 record IndexSummary(OutputOptions output, TimeDisplay times) {
-  /** Prints nothing unless the source indexes on demand. */
+  /** Prints the summary. Prints nothing if the topic's source is not configured for on-demand indexing. */
   void print(DescribeTopicResponse response) {
     if (!response.hasIndex()) {
       return;
@@ -35,6 +35,7 @@ record IndexSummary(OutputOptions output, TimeDisplay times) {
     }
   }
 
+  /** Describes which records are indexed and when the index expires. A pinned index was started explicitly, and does not expire. */
   String state(TopicIndex index) {
     if (!index.getStarted()) {
       return "none; the brokers serve lookups until the topic is queried repeatedly";
@@ -51,7 +52,7 @@ record IndexSummary(OutputOptions output, TimeDisplay times) {
         : range;
   }
 
-  /** Returns a phrase such as "about 1.5 GB (1,500,000 offsets)". */
+  /** Formats the estimated download size, as in "about 1.5 GB (1,500,000 offsets)". */
   static String cost(DownloadEstimate estimate) {
     String offsets = String.format(Locale.ROOT, "%,d offsets", estimate.getOffsetCount());
     if (estimate.getRemoteOffsetCount() > 0) {

@@ -148,6 +148,7 @@ final class OffsetTimeCommand implements Callable<Integer> {
     output.table(table);
   }
 
+  /** Collects warnings for compacted partitions, whose index may still contain records that Kafka has removed. */
   private static StalenessNotes staleness(ResolveOffsetResponse response) {
     StalenessNotes notes = new StalenessNotes();
     for (OffsetQueryResult result : response.getResultsList()) {
@@ -161,6 +162,7 @@ final class OffsetTimeCommand implements Callable<Integer> {
     return notes;
   }
 
+  /** Returns the partitions in which a requested offset is below the log start offset, which the server reports with the {@code start_cut} flag. */
   private static PartitionSet partitionsWithDeletedRecords(ResolveOffsetResponse response) {
     PartitionSet partitions = new PartitionSet();
     for (OffsetQueryResult result : response.getResultsList()) {

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Lists the fields of one record as --event-time values, to help correct a wrong field name. */
+/** Helps the user correct a wrong field name in --event-time by listing the fields of one record in the syntax of that option. */
 final class RecordFields {
   private static final int MAX_FIELDS = 20;
   private static final int MAX_DEPTH = 4;
@@ -27,17 +27,17 @@ final class RecordFields {
   static void printHint(
       Client client, TopicSummary topic, ClockReport report, OutputOptions output) {
     List<ClockSample> samples = report.samples();
-    if (samples.isEmpty() || samples.stream().anyMatch(each -> !each.differences().isEmpty())) {
+    if (samples.isEmpty() || samples.stream().anyMatch(sample -> !sample.differences().isEmpty())) {
       return;
     }
-    ReadRequest firstRecord =
+    ReadRequest firstRecordRequest =
         ReadRequest.newBuilder()
             .setSource(topic.getSource())
             .setTopic(topic.getTopic())
             .setPartition(samples.get(0).partition())
             .setMaxRecords(1)
             .build();
-    List<String> fields = list(client, firstRecord, report.spec());
+    List<String> fields = list(client, firstRecordRequest, report.spec());
     if (!fields.isEmpty()) {
       output.note("the first record's fields include " + String.join(", ", fields));
     }
@@ -52,9 +52,9 @@ final class RecordFields {
     List<String> fields = new ArrayList<>();
     read(client, request).ifPresent(record -> addFields(record, prefix, fields));
     if (fields.isEmpty() && !prefix.equals("header:")) {
-      ReadRequest decoding =
+      ReadRequest decodeRequest =
           request.toBuilder().setDecode(true).setKeepRawKeys(!prefix.equals("key:")).build();
-      read(client, decoding).ifPresent(record -> addFields(record, prefix, fields));
+      read(client, decodeRequest).ifPresent(record -> addFields(record, prefix, fields));
     }
     return fields.stream()
         .distinct()
@@ -67,7 +67,9 @@ final class RecordFields {
     try {
       return client.log(log -> log.read(request)).getRecordsList().stream().findFirst();
     } catch (CallFailedException e) {
-      return Optional.empty(); // The list is only a hint, and decoding fails without a registry.
+      // Decoding fails if no schema registry is configured. Ignore the failure, because the field
+      // list is only a hint.
+      return Optional.empty();
     }
   }
 
@@ -89,7 +91,7 @@ final class RecordFields {
     }
   }
 
-  /** Adds the JSON Pointer of each string and number. */
+  /** Adds the JSON Pointer of each string or number in {@code element} to {@code fields}. */
   private static void addPointers(
       JsonElement element, String pointer, int depth, List<String> fields) {
     if (element instanceof JsonObject object && depth < MAX_DEPTH) {

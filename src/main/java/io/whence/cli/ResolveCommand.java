@@ -78,29 +78,29 @@ final class ResolveCommand implements Callable<Integer> {
    * max_staleness_ms}, which makes the server refresh the list first.
    */
   private ResolveTimestampResponse resolve(Client client, ResolveTimestampRequest request) {
-    ResolveTimestampResponse first = client.resolver(r -> r.resolveTimestamp(request));
-    List<TimestampQueryResult> outdated =
-        first.getResultsList().stream()
+    ResolveTimestampResponse firstResponse = client.resolver(r -> r.resolveTimestamp(request));
+    List<TimestampQueryResult> outdatedResults =
+        firstResponse.getResultsList().stream()
             .filter(result -> request.getQueries(result.getQueryIndex()).getPartitionsCount() == 0)
             .filter(result -> result.getPartitionListAgeMs() > StalenessNotes.MAX_LIST_AGE_MS)
             .toList();
-    if (outdated.isEmpty()) {
-      return first;
+    if (outdatedResults.isEmpty()) {
+      return firstResponse;
     }
     ResolveTimestampRequest withStalenessLimit =
         request.toBuilder().setMaxStalenessMs(StalenessNotes.MAX_LIST_AGE_MS).build();
     try {
-      ResolveTimestampResponse second =
+      ResolveTimestampResponse retryResponse =
           client.resolver(r -> r.resolveTimestamp(withStalenessLimit));
-      if (failureCount(second) <= failureCount(first)) {
-        return second;
+      if (failureCount(retryResponse) <= failureCount(firstResponse)) {
+        return retryResponse;
       }
     } catch (CallFailedException e) {
-      // The first response is still valid for the partitions that it covers.
+      // Fall back to the first response, which is still valid for the partitions that it covers.
     }
-    outdated.forEach(
+    outdatedResults.forEach(
         result -> staleness.addPartitionList(result.getTopic(), result.getPartitionListAgeMs(), 0));
-    return first;
+    return firstResponse;
   }
 
   private static long failureCount(ResolveTimestampResponse response) {
@@ -154,16 +154,17 @@ final class ResolveCommand implements Callable<Integer> {
             .setScan(exactness.options(output))
             .setIsolationLevel(query.isolationLevel())
             .setAllowUnusualTime(times.allowUnusualTime());
-    for (TopicPartitions scope : query.scopes(client, server.source())) {
+    for (TopicPartitions selection : query.scopes(client, server.source())) {
       request.addQueries(
           TimestampQuery.newBuilder()
-              .setTopic(scope.getTopic())
-              .addAllPartitions(scope.getPartitionsList())
+              .setTopic(selection.getTopic())
+              .addAllPartitions(selection.getPartitionsList())
               .setPosition(target));
     }
     return request.build();
   }
 
+  /** Returns the partitions in which deleted records could have changed the result, which the server reports with the {@code start_cut} flag. */
   private static PartitionSet partitionsWithDeletedRecords(ResolveTimestampResponse response) {
     PartitionSet partitions = new PartitionSet();
     for (TimestampQueryResult result : response.getResultsList()) {

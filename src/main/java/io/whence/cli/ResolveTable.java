@@ -20,6 +20,7 @@ record ResolveTable(OutputOptions output, TimeDisplay times) {
 
   private static final String BY_BROKER = "from the broker";
 
+  /** Adds the outcomes and failures of a query to the tally. */
   static void count(TimestampQueryResult result, Tally tally) {
     if (result.hasError()) {
       tally.failed("topic " + result.getTopic(), result.getError());
@@ -97,6 +98,7 @@ record ResolveTable(OutputOptions output, TimeDisplay times) {
     return table;
   }
 
+  /** Returns additional notes for a row. The boundary offset, which is set only for --all-after lookups, is the lowest offset from which no record is older than the target time. */
   private static String extraNotes(TimestampAnswer answer) {
     boolean boundaryDiffers =
         answer.hasBoundaryOffset()
@@ -104,10 +106,10 @@ record ResolveTable(OutputOptions output, TimeDisplay times) {
     if (boundaryDiffers) {
       return "boundary " + answer.getBoundaryOffset();
     }
-    String resume = answer.getOutcome() == Outcome.OUTCOME_AFTER_END ? "resume at log end" : "";
+    String resumeNote = answer.getOutcome() == Outcome.OUTCOME_AFTER_END ? "resume at log end" : "";
     if (answer.getOrigin() != Origin.ORIGIN_BROKER) {
-      return resume;
+      return resumeNote;
     }
-    return resume.isEmpty() ? BY_BROKER : BY_BROKER + ", " + resume;
+    return resumeNote.isEmpty() ? BY_BROKER : BY_BROKER + ", " + resumeNote;
   }
 }

@@ -16,12 +16,12 @@ import io.whence.v1.UnusualRecords;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Prints a topic's records with future, missing or out-of-order timestamps. Immutable. */
+/** Prints a per-partition summary of the records with future, missing or out-of-order timestamps, and their effects on lookups and retention. Immutable. */
 record TimestampTable(OutputOptions output, TimeDisplay times) {
 
-  /** Prints the timestamp reports, and adds the failed ones to the tally. */
+  /** Prints each partition's timestamp report, and adds any report errors to {@code failures}. */
   void print(DescribeTopicResponse response, Tally failures) {
-    List<PartitionDescription> reported = new ArrayList<>();
+    List<PartitionDescription> partitionsWithReport = new ArrayList<>();
     for (PartitionDescription partition : response.getPartitionsList()) {
       if (partition.getTimestampReport().hasError()) {
         failures.failed(
@@ -29,27 +29,27 @@ record TimestampTable(OutputOptions output, TimeDisplay times) {
             partition.getPartition(),
             partition.getTimestampReport().getError());
       } else if (partition.hasTimestampReport()) {
-        reported.add(partition);
+        partitionsWithReport.add(partition);
       }
     }
-    if (reported.isEmpty()) {
+    if (partitionsWithReport.isEmpty()) {
       return;
     }
     output.line("");
     output.line("timestamps", TextStyle.BOLD);
-    long unusual = reported.stream().filter(TimestampTable::isUnusual).count();
-    if (unusual > 0) {
-      output.table(table(reported));
+    long unusualPartitionCount = partitionsWithReport.stream().filter(TimestampTable::isUnusual).count();
+    if (unusualPartitionCount > 0) {
+      output.table(table(partitionsWithReport));
     }
     output.line(
-        unusual + " of " + reported.size() + " partitions have records with unusual timestamps");
+        unusualPartitionCount + " of " + partitionsWithReport.size() + " partitions have records with unusual timestamps");
   }
 
   private static boolean isUnusual(PartitionDescription partition) {
     return partition.getTimestampReport().getEffectsCount() > 0;
   }
 
-  private TextTable table(List<PartitionDescription> reported) {
+  private TextTable table(List<PartitionDescription> partitionsWithReport) {
     TextTable table =
         new TextTable(
             TextTable.right("partition"),
@@ -61,7 +61,7 @@ record TimestampTable(OutputOptions output, TimeDisplay times) {
             TextTable.right("last offset"),
             TextTable.left("last time"),
             TextTable.left("effect"));
-    for (PartitionDescription partition : reported) {
+    for (PartitionDescription partition : partitionsWithReport) {
       TimestampReport report = partition.getTimestampReport();
       row(table, partition, "in the future", report.getFuture(), futureEffect(report));
       row(table, partition, "no timestamp", report.getMissing(), missingEffect(report));

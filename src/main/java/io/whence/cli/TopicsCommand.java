@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Lists sources and topics. Not thread-safe. */
+/** Lists the configured data sources, such as Kafka clusters, and their topics. Not thread-safe. */
 @Command(
     name = "topics",
     description = "List sources and topics.",
@@ -60,7 +60,7 @@ final class TopicsCommand implements Callable<Integer> {
   }
 
   private void print(ListTopicsResponse response) {
-    boolean showsIndexed =
+    boolean showIndexedColumn =
         response.getSourcesList().stream().anyMatch(SourceInfo::getIndexesOnDemand);
     List<TextTable.Column> columns =
         new ArrayList<>(
@@ -69,7 +69,7 @@ final class TopicsCommand implements Callable<Integer> {
                 TextTable.left("topic"),
                 TextTable.right("partitions"),
                 TextTable.left("topic id")));
-    if (showsIndexed) {
+    if (showIndexedColumn) {
       columns.add(TextTable.left("indexed"));
     }
     TextTable topics = new TextTable(columns.toArray(TextTable.Column[]::new));
@@ -81,8 +81,8 @@ final class TopicsCommand implements Callable<Integer> {
                   topic.getTopic(),
                   topic.getPartitionCount(),
                   topic.getTopicId()));
-      if (showsIndexed) {
-        // Only a Kafka source sets the field. Other sources index all of their topics.
+      if (showIndexedColumn) {
+        // Only Kafka sources set the "indexed" field. Other sources index all of their topics.
         cells.add(!topic.hasIndexed() || topic.getIndexed() ? "yes" : "no");
       }
       topics.add(cells.toArray());

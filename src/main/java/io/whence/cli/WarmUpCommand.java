@@ -48,9 +48,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
 /**
- * Runs common commands against an in-process server with fixed responses. The launcher stores the
- * classes that they load in a class data sharing (CDS) archive, which halves the CLI's startup
- * time.
+ * Runs common commands against an in-process server with fixed responses. The launcher script stores the classes that these commands load in a class data sharing (CDS) archive. The archive halves the CLI's startup time.
  */
 @Command(name = "warm-up", hidden = true, description = "Load classes for the CDS archive.")
 final class WarmUpCommand implements Callable<Integer> {
@@ -77,7 +75,7 @@ final class WarmUpCommand implements Callable<Integer> {
     }
   }
 
-  private static void runAll(String... server) {
+  private static void runAll(String... serverArgs) {
     String window = "window --topic t --zone Asia/Shanghai --from 2024-03-09T15:00";
     for (String command :
         List.of(
@@ -90,7 +88,7 @@ final class WarmUpCommand implements Callable<Integer> {
             "commit g t:0=1",
             "reset g --by-duration 1h")) {
       List<String> args = new ArrayList<>(List.of(command.split(" ", -1)));
-      args.addAll(List.of(server));
+      args.addAll(List.of(serverArgs));
       run(args.toArray(String[]::new));
     }
   }

@@ -41,7 +41,7 @@ final class WatchCommand implements Callable<Integer> {
   private static final Duration MAX_DURATION = Duration.ofDays(365);
   private static final Duration RECONNECT_DELAY = Duration.ofSeconds(1);
 
-  /** The limit on consecutive reconnects that deliver no new result. */
+  /** The maximum number of consecutive reconnect attempts without receiving a new result. */
   private static final int MAX_RECONNECTS = 30;
 
   @Mixin private ServerOptions server = new ServerOptions();
@@ -53,7 +53,7 @@ final class WatchCommand implements Callable<Integer> {
       names = "--at",
       required = true,
       paramLabel = "TIME",
-      description = "Timestamp to wait for, in the formats of 'resolve'.")
+      description = "Timestamp to wait for (formats: see 'resolve --help').")
   private String at = "";
 
   @Option(
@@ -68,14 +68,14 @@ final class WatchCommand implements Callable<Integer> {
       description = "Stop waiting after DURATION. Default: no limit.")
   private @Nullable String limit;
 
-  private Watch.Pause pause = span -> Thread.sleep(span.toMillis());
+  private Watch.Pause pause = duration -> Thread.sleep(duration.toMillis());
 
   @Override
   public Integer call() throws InterruptedException {
     TimeText time = TimeText.parse("--at", at, times);
     Duration maxWait = limit == null ? MAX_DURATION : span("--for", limit, Duration.ofMillis(1));
     TimeDisplay display = times.display();
-    long endNanos = System.nanoTime() + maxWait.toNanos();
+    long deadlineNanos = System.nanoTime() + maxWait.toNanos();
     if (!time.note().isEmpty()) {
       output.info(time.note());
     }
@@ -87,14 +87,14 @@ final class WatchCommand implements Callable<Integer> {
           new WatchSession(request(client, time), output, display, query.isolationLabel());
       int reconnects = 0;
       while (true) {
-        long reportedBefore = session.reportedCount();
+        long previousReportedCount = session.reportedCount();
         try {
-          Duration remaining = Duration.ofNanos(Math.max(1, endNanos - System.nanoTime()));
+          Duration remaining = Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()));
           client.watch(session.request(), remaining, session::accept);
           return session.exitCode();
         } catch (CallFailedException e) {
-          reconnects = session.reportedCount() > reportedBefore ? 1 : reconnects + 1;
-          if (hasTimedOut(e, endNanos)) {
+          reconnects = session.reportedCount() > previousReportedCount ? 1 : reconnects + 1;
+          if (hasTimedOut(e, deadlineNanos)) {
             return session.reportTimeout();
           }
           if (!session.hasStarted() || !isDisconnect(e) || reconnects > MAX_RECONNECTS) {
@@ -122,11 +122,11 @@ final class WatchCommand implements Callable<Integer> {
               .setSeconds(interval.getSeconds())
               .setNanos(interval.getNano()));
     }
-    for (TopicPartitions scope : query.scopes(client, server.source())) {
+    for (TopicPartitions selection : query.scopes(client, server.source())) {
       request.addQueries(
           WatchQuery.newBuilder()
-              .setTopic(scope.getTopic())
-              .addAllPartitions(scope.getPartitionsList())
+              .setTopic(selection.getTopic())
+              .addAllPartitions(selection.getPartitionsList())
               .setTime(time.point()));
     }
     return request.build();
@@ -134,7 +134,7 @@ final class WatchCommand implements Callable<Integer> {
 
   private static Duration span(String option, String text, Duration minimum) {
     return DurationText.parse(text)
-        .filter(span -> span.compareTo(minimum) >= 0 && span.compareTo(MAX_DURATION) <= 0)
+        .filter(duration -> duration.compareTo(minimum) >= 0 && duration.compareTo(MAX_DURATION) <= 0)
         .orElseThrow(
             () ->
                 new BadInputException(
@@ -148,16 +148,15 @@ final class WatchCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns whether the connection was lost, as after a server shutdown, a crash or the maximum
-   * connection age.
+   * Returns whether the connection was lost, for example because the server shut down or crashed, or because the connection reached its maximum age.
    */
   private static boolean isDisconnect(CallFailedException e) {
     return e.failure().getStatus().getCode() == Status.Code.UNAVAILABLE;
   }
 
-  private boolean hasTimedOut(CallFailedException e, long endNanos) {
+  private boolean hasTimedOut(CallFailedException e, long deadlineNanos) {
     return limit != null
         && (e.failure().getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED
-            || System.nanoTime() - endNanos >= 0);
+            || System.nanoTime() - deadlineNanos >= 0);
   }
 }

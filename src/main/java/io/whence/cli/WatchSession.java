@@ -25,7 +25,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Tracks one WatchTimestamp stream across reconnects, so that each partition's result is printed
+ * Prints the events of a WatchTimestamp stream, which reports when each partition reaches a target timestamp. Keeps its state across reconnects, so that each partition's result is printed
  * only once. Not thread-safe.
  */
 final class WatchSession {
@@ -37,6 +37,8 @@ final class WatchSession {
   private WatchTimestampRequest request;
   private int partitionCount;
   private boolean hasStarted;
+
+  /** The number of partitions that were created after the watch started and were not watched. */
   private int unwatchedCount;
 
   WatchSession(
@@ -48,8 +50,7 @@ final class WatchSession {
   }
 
   /**
-   * Returns the request to send. Once the watch has started, its relative times are replaced by
-   * absolute ones.
+   * Returns the request to send. After the watch has started, the request contains absolute timestamps instead of relative times.
    */
   WatchTimestampRequest request() {
     return request;
@@ -102,7 +103,7 @@ final class WatchSession {
   }
 
   /**
-   * Stores the timestamps that the server resolved, so that a reconnect waits for the same ones.
+   * Updates the request with the absolute timestamps that the server resolved, so that the target times do not change after a reconnect.
    */
   private void useAbsoluteTimes(WatchStarted started) {
     WatchTimestampRequest.Builder absolute = request.toBuilder().setAllowUnusualTime(true);

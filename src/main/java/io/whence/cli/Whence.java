@@ -85,14 +85,13 @@ import picocli.CommandLine.Spec;
     })
 public final class Whence implements Runnable {
   /**
-   * A strong reference, because the logger would lose its level if it were garbage collected. gRPC
-   * logging is disabled because commands print gRPC errors themselves.
+   * The gRPC logger, which is turned off because commands print gRPC errors themselves. This field keeps a strong reference, because the logger would lose its level if it were garbage collected.
    */
   private static final Logger GRPC_LOG = Logger.getLogger("io.grpc");
 
   @Spec private @Nullable CommandSpec spec;
 
-  /** Runs one command and exits with its code. */
+  /** Runs one command and exits the JVM with its exit code. */
   public static void main(String[] args) {
     if (Stream.of(args).anyMatch(arg -> arg.startsWith("--bootstrap-server"))) {
       KafkaClassLoading.start();
@@ -100,12 +99,12 @@ public final class Whence implements Runnable {
     runAndExit(new Whence(), args);
   }
 
-  /** Runs a command, or one of its subcommands, on the standard streams; exits with its code. */
+  /** Runs a command or one of its subcommands using standard output and standard error, and then exits the JVM with the resulting exit code. */
   public static void runAndExit(Object command, String[] args) {
     System.exit(run(command, args, utf8(System.out), utf8(System.err)));
   }
 
-  /** Runs one command; returns its exit code. */
+  /** Runs one command and returns its exit code. */
   static int run(String[] args, PrintWriter out, PrintWriter err) {
     return run(new Whence(), args, out, err);
   }
@@ -165,7 +164,7 @@ public final class Whence implements Runnable {
     return exitCode;
   }
 
-  /** Registers only the requested subcommand, because inspecting all of them slows startup. */
+  /** Creates the argument parser. Only the requested subcommand is registered, because inspecting the annotations of every subcommand slows startup. */
   private static CommandLine parser(Object command, String[] args) {
     for (Class<?> subcommand : command.getClass().getAnnotation(Command.class).subcommands()) {
       if (args.length > 0

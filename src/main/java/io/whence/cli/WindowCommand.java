@@ -58,23 +58,24 @@ final class WindowCommand implements Callable<Integer> {
       ResolveWindowRequest request = request(client, window);
       long startNanos = System.nanoTime();
       ResolveWindowResponse response = client.resolver(r -> r.resolveWindow(request));
-      long callMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+      long callDurationMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
       if (exactness.exact()) {
         response = new ExactScan(client, output).complete(request, response);
       }
       window.notes().forEach(output::info);
       int exitCode = print(response, display);
-      staleness(request, response, callMs).print(output);
+      staleness(request, response, callDurationMs).print(output);
       return exitCode;
     }
   }
 
+  /** Collects warnings for results that may be outdated because of an old partition list or recent log compaction. */
   private static StalenessNotes staleness(
-      ResolveWindowRequest request, ResolveWindowResponse response, long callMs) {
+      ResolveWindowRequest request, ResolveWindowResponse response, long callDurationMs) {
     StalenessNotes notes = new StalenessNotes();
     for (WindowQueryResult result : response.getResultsList()) {
       if (request.getQueries(result.getQueryIndex()).getPartitionsCount() == 0) {
-        notes.addPartitionList(result.getTopic(), result.getPartitionListAgeMs(), callMs);
+        notes.addPartitionList(result.getTopic(), result.getPartitionListAgeMs(), callDurationMs);
       }
       result.getAnswersList().stream()
           .filter(WindowAnswer::hasCompactionCheckAgeMs)
@@ -120,17 +121,18 @@ final class WindowCommand implements Callable<Integer> {
     lateness
         .millis()
         .ifPresent(ms -> request.setMaxLatenessMs(ms).getScanBuilder().setAllowBounded(true));
-    for (TopicPartitions scope : query.scopes(client, server.source())) {
+    for (TopicPartitions selection : query.scopes(client, server.source())) {
       request.addQueries(
           WindowQuery.newBuilder()
-              .setTopic(scope.getTopic())
-              .addAllPartitions(scope.getPartitionsList())
+              .setTopic(selection.getTopic())
+              .addAllPartitions(selection.getPartitionsList())
               .setFrom(window.from())
               .setTo(window.to()));
     }
     return request.build();
   }
 
+  /** Returns the partitions in which deleted records could have been in the window, which the server reports with the {@code start_cut} flag. */
   private static PartitionSet partitionsWithDeletedRecords(ResolveWindowResponse response) {
     PartitionSet partitions = new PartitionSet();
     for (WindowQueryResult result : response.getResultsList()) {

@@ -12,7 +12,7 @@ import io.whence.v1.RecordInfo;
 import io.whence.v1.WindowAnswer;
 import io.whence.v1.WindowQueryResult;
 
-/** Prints the results of one ResolveWindow query. Immutable. */
+/** Prints the results of one ResolveWindow query, which maps a time window to an offset range in each partition. If timestamps are out of order, a range can also contain records whose timestamps are outside the window. The "outside" column counts those records. Immutable. */
 public record WindowTable(OutputOptions output, TimeDisplay times) {
 
   /** Adds the results and failures of a query to the tally. */
@@ -58,9 +58,9 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
   }
 
   private TextTable table(WindowQueryResult result) {
-    boolean oneDay =
+    boolean isSingleDay =
         times.isSameDay(result.getFromMs(), Math.max(result.getFromMs(), result.getToMs() - 1));
-    String dayOrZone = oneDay ? times.day(result.getFromMs()) : times.zoneName();
+    String dayOrZone = isSingleDay ? times.day(result.getFromMs()) : times.zoneName();
     TextTable table =
         new TextTable(
             TextTable.right("partition"),
@@ -73,16 +73,16 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
             TextTable.left("last by offset"),
             TextTable.left("notes"));
     Tally tally = new Tally();
-    long records = 0;
-    long outside = 0;
+    long inWindowCount = 0;
+    long outsideCount = 0;
     for (WindowAnswer answer : result.getAnswersList()) {
       tally.add(answer.getOutcome());
-      records += inWindow(answer);
-      outside += answer.getOutsideCount();
-      addRow(table, answer, oneDay);
+      inWindowCount += inWindow(answer);
+      outsideCount += answer.getOutsideCount();
+      addRow(table, answer, isSingleDay);
     }
     String found = tally.found() + " of " + tally.resultCount() + " found";
-    boolean unknown =
+    boolean countsUnknown =
         result.getAnswersList().stream()
             .anyMatch(answer -> answer.getBounded().getCountsUnknown() || answer.hasError());
     table.sum(
@@ -90,15 +90,15 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
         found,
         "",
         "",
-        unknown ? Cells.unknown() : records,
-        unknown ? Cells.unknown() : outside,
+        countsUnknown ? Cells.unknown() : inWindowCount,
+        countsUnknown ? Cells.unknown() : outsideCount,
         "",
         "",
         "");
     return table;
   }
 
-  private void addRow(TextTable table, WindowAnswer answer, boolean oneDay) {
+  private void addRow(TextTable table, WindowAnswer answer, boolean isSingleDay) {
     boolean found = answer.hasRange();
     table.add(
         answer.getPartition(),
@@ -111,8 +111,8 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
             : Cells.none(),
         countCell(answer, inWindow(answer)),
         countCell(answer, answer.getOutsideCount()),
-        found ? time(answer.getFirstRecord(), oneDay) : Cells.none(),
-        found ? time(answer.getLastRecord(), oneDay) : Cells.none(),
+        found ? time(answer.getFirstRecord(), isSingleDay) : Cells.none(),
+        found ? time(answer.getLastRecord(), isSingleDay) : Cells.none(),
         Cells.notes(
             answer.getFirstRecord(),
             answer.getStartCut(),
@@ -131,8 +131,8 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
         : Cells.number(answer.hasRange(), count);
   }
 
-  private Cell time(RecordInfo record, boolean oneDay) {
-    return record.hasTimestampMs() && oneDay
+  private Cell time(RecordInfo record, boolean isSingleDay) {
+    return record.hasTimestampMs() && isSingleDay
         ? Cell.of(times.timeOfDay(record.getTimestampMs()))
         : Cells.time(record, times);
   }

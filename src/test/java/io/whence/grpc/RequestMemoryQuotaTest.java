@@ -60,7 +60,7 @@ class RequestMemoryQuotaTest extends TimestampLookupFixture {
   }
 
   @Test
-  void exhaustedConnectionQuota_rejectsOnlyThatConnectionsQueuedCalls() {
+  void connectionQuotaExhausted_rejectsQueuedCallsOnlyOnThatConnection() {
     long limit = RequestMemoryQuota.maxBytes();
     assertThat(busyConnection.requestMemory().enter(limit)).isEmpty();
 
@@ -93,7 +93,7 @@ class RequestMemoryQuotaTest extends TimestampLookupFixture {
   }
 
   @Test
-  void requestAboveTheQuota_isAdmittedIfNoOtherIsPending() {
+  void requestLargerThanQuota_isAdmittedIfNoOtherRequestIsPending() {
     long oversizedBytes = 2 * RequestMemoryQuota.maxServerBytes();
 
     assertThat(busyConnection.requestMemory().enter(oversizedBytes)).isEmpty();
@@ -121,7 +121,7 @@ class RequestMemoryQuotaTest extends TimestampLookupFixture {
   }
 
   @Test
-  void streamRequestsBeyondTheQuota_areRejectedInOrder() throws InvalidProtocolBufferException {
+  void streamedRequestExceedsQuota_getsOverloadedErrorAfterEarlierResponses() throws InvalidProtocolBufferException {
     long limit = RequestMemoryQuota.maxBytes();
     StreamObserver<StreamResolveTimestampRequest> stream = begin();
     answers.ready = false;

@@ -176,7 +176,7 @@ class StreamDeadlinesTest {
 
   @ParameterizedTest
   @CsvSource({"60000, 100", "2000, 100", "1000, 100", "300, 30", "100, 10", "50, 10", "10, 5"})
-  void streamWithDeadline_closesEarlyBy10PercentOfTimeoutCappedAt100Ms(
+  void deadlineTimer_isScheduledEarlyByTenPercentOfTimeoutUpTo100Ms(
       long deadlineMs, long aheadMs) {
     begin(WATCH, deadlineMs);
 
@@ -200,7 +200,7 @@ class StreamDeadlinesTest {
   }
 
   @Test
-  void streamAfterDeadline_sendsNoMessageOrStatus() {
+  void deadlineAlreadyExpired_streamSendsNoMessageOrStatus() {
     begin(WATCH, 2_000);
     call().sendHeaders(new Metadata());
     advance(2_000);

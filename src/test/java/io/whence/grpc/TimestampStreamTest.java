@@ -92,7 +92,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void streamedRequests_getResponsesInOrderAndServerReadsOneMoreAfterEachResponse() {
+  void multipleRequests_responsesKeepRequestOrderAndReplenishFlowControlWindow() {
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     assertThat(client.requested).isEqualTo(WINDOW);
 
@@ -110,7 +110,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void invalidRequest_getsErrorWithItsTagAndStreamContinues() {
+  void invalidRequest_getsErrorResponseAndStreamStaysOpen() {
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
 
     stream.onNext(StreamResolveTimestampRequest.newBuilder().setTag(1).build());
@@ -130,7 +130,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void internalError_hidesItsDetails_andTheStreamContinues() {
+  void internalError_responseOmitsDetailsAndStreamStaysOpen() {
     logs.put(
         "memory",
         3,
@@ -150,7 +150,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void clientNotReading_pausesStreamUntilItReads() {
+  void clientStopsReading_streamPausesUntilClientResumes() {
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     client.ready = false;
 
@@ -185,7 +185,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void idleStream_startsNoStallTimer() {
+  void idleStream_doesNotStartSlowClientTimeout() {
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     stream.onNext(request(1, "memory"));
     client.ready = false;
@@ -211,7 +211,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void cancelWhileQueuedForAWorker_dropsTheRequest() {
+  void streamCancelledWhileRequestIsQueued_requestIsDropped() {
     try (Context.CancellableContext call = Context.current().withCancellation()) {
       call.run(
           () -> {
@@ -233,7 +233,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void drain_closesIdleStreamsImmediately_andBusyOnesAfterTheirResponse() {
+  void shutdown_closesIdleStreamsImmediatelyAndBusyStreamsAfterCurrentResponse() {
     RecordedResponses idle = new RecordedResponses();
     streams.begin(idle);
     StreamObserver<StreamResolveTimestampRequest> busy = streams.begin(client);
@@ -277,7 +277,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void queuedRequestsBeyondTheCallLimit_areRejectedInOrder() {
+  void queuedRequestsExceedCallLimit_getErrorResponsesInRequestOrder() {
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     client.ready = false;
     for (int tag = 1; tag <= 14; tag++) {
@@ -296,7 +296,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void cancelledStream_releasesQueuedRequestsAndRequestsArrivingLater() {
+  void cancelledStream_queuedAndLaterRequestsDoNotCountAsInFlight() {
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     client.ready = false;
     stream.onNext(request(1, "memory"));
@@ -312,7 +312,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void streamsBeyondTheConnectionsCallLimit_areRejected() {
+  void streamsExceedingPerConnectionCallLimit_areRejected() {
     Caller caller = new Caller(null, new Connection());
     List<RecordedResponses> clients = new ArrayList<>();
     for (int i = 0; i < 15; i++) {
@@ -345,7 +345,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void overloadedServer_rejectsTheRequest_andTheStreamContinues() {
+  void serverOverloaded_requestIsRejectedAndStreamStaysOpen() {
     List<Dispatcher.Ticket<?, ?>> others = new ArrayList<>();
     for (int i = 0; i < 15; i++) {
       others.add(dispatcher.admit(streams.operation(), new Caller(null, new Connection())));
@@ -368,7 +368,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void queueTimeBeyondTheDeadline_rejectsTheRequest_andTheStreamContinues() {
+  void queueTimeExceedsDeadline_requestIsRejectedAndStreamStaysOpen() {
     loop.expectedWaitNanos = Duration.ofMinutes(2).toNanos();
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     stream.onNext(request(1, "disk"));

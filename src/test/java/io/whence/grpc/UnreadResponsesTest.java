@@ -37,7 +37,7 @@ class UnreadResponsesTest {
   }
 
   @Test
-  void exhaustedGlobalUnreadQuota_rejectsEveryClient() {
+  void unreadBytesAboveServerWideLimit_rejectRequestsFromEveryClient() {
     unread.add(UnreadResponses.MAX_BYTES);
     UnreadResponses other = new UnreadResponses(serverUnreadBytes);
     assertThat(other.rejection()).isEmpty();

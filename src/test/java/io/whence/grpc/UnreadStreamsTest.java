@@ -42,7 +42,7 @@ class UnreadStreamsTest extends TimestampLookupFixture {
           dispatcher, GrpcCalls.operations(resolver).streamResolveTimestamp, STALL);
 
   @Test
-  void unreadResponse_countsAgainstQuotaAndRunsStallTimerUntilRead() {
+  void clientReadsBufferedResponse_releasesQuotaAndCancelsSlowClientTimeout() {
     send(begin(answers));
     answers.ready = false;
 
@@ -60,7 +60,7 @@ class UnreadStreamsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void responseUnreadForStallTimeout_closesIdleStream() {
+  void responseNotReadWithinTimeout_closesStreamWithResourceExhausted() {
     send(begin(answers));
     answers.ready = false;
     loop.runAll();
@@ -90,7 +90,7 @@ class UnreadStreamsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void completedStream_countsAgainstQuotaUntilClientHasReadIt() {
+  void completedStream_lastResponseCountsAgainstQuotaUntilClientReadsIt() {
     StreamObserver<StreamResolveTimestampRequest> stream = begin(answers);
     send(stream);
     stream.onCompleted();
@@ -117,7 +117,7 @@ class UnreadStreamsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void manyUnreadStreams_stayWithinTheConnectionsQuota() throws InvalidProtocolBufferException {
+  void manyStreamsWithUnreadResponses_connectionQuotaLimitsBufferedBytes() throws InvalidProtocolBufferException {
     List<RecordedResponses> clients = new ArrayList<>();
     for (int i = 0; i < 99; i++) {
       RecordedResponses client = new RecordedResponses();

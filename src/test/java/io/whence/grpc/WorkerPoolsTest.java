@@ -103,7 +103,7 @@ class WorkerPoolsTest {
   }
 
   @Test
-  void connectionAtItsLimit_isRejectedWhileOthersAreServed() {
+  void perConnectionCallLimitReached_rejectsCallsOnlyOnThatConnection() {
     for (int i = 0; i < 5; i++) {
       call(LOOKUP, first);
     }
@@ -139,7 +139,7 @@ class WorkerPoolsTest {
 
   @ParameterizedTest
   @CsvSource({"0, 100", "50, 100", "2500, 2500", "60000, 10000"})
-  void fullPool_suggestsARetryDelayFromTheQueueTime(long waitMs, long retryMs)
+  void poolFull_rejectsCallWithRetryDelayBasedOnExpectedQueueTime(long waitMs, long retryMs)
       throws InvalidProtocolBufferException {
     workers.fill(true);
     workers.expectWait(TimeUnit.MILLISECONDS.toNanos(waitMs));

@@ -20,7 +20,7 @@ class JsonMessagesTest {
         "{'entries':[{'nextOffset':9007199254740993}]}",
         "\uFEFF{'entries':[{'next_offset':'9007199254740993'}],\r\n'group':null}\r\n"
       })
-  void offsetAboveDoublePrecision_isParsedAndPrintedExactly(String json) {
+  void offsetTooLargeForExactDouble_isParsedAndPrintedWithoutRounding(String json) {
     assertThat(JsonMessages.print(parse(json)))
         .contains("\"partition\":0,\"nextOffset\":\"9007199254740993\"");
   }
@@ -59,7 +59,7 @@ class JsonMessagesTest {
   }
 
   @Test
-  void jsonAboveDepthSizeOrNumberLengthLimit_isRejected() {
+  void jsonTooDeepOrWithTooManyValuesOrOverlongNumber_isRejected() {
     assertRejected("{'entries':" + "[".repeat(100_000), "32 levels");
     assertRejected("{'entries':[" + "{},".repeat(250_000) + "{}]}", "250000 values");
     assertRejected(

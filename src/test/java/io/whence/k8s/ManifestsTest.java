@@ -160,7 +160,7 @@ class ManifestsTest {
   }
 
   @Test
-  void prometheusStack_addsSelectorLabelsAndRunbookUrls() {
+  void kubePrometheusStackDeployment_hasReleaseLabelsAndAlertRunbookUrls() {
     Manifests manifests = Manifests.parse(Deployment.KAFKA_STACK.yaml());
     List<HasMetadata> monitoringResources = new ArrayList<>();
     monitoringResources.add(manifests.only(ServiceMonitor.class));

@@ -47,7 +47,7 @@ class PackagingIT {
   }
 
   @Test
-  void imageCli_runsWithoutTheServersJvmOptions() throws IOException {
+  void cliInContainerImage_ignoresServerJvmOptions() throws IOException {
     Path app = Files.createDirectory(directory.resolve("app"));
     for (String name : List.of("app", "lib", "quarkus-run.jar")) {
       Files.createSymbolicLink(

@@ -78,7 +78,7 @@ class RecipesIT {
 
   @ParameterizedTest
   @ValueSource(strings = {README, GUIDE})
-  void documentedOverlay_rendersTheUsersImageAndSettings(String page) throws IOException {
+  void documentedKustomizeOverlay_rendersCustomImageAndSettings(String page) throws IOException {
     String recipe = recipes(page).get(0);
     String yaml = render(recipe);
     Manifests manifests = Manifests.parse(yaml);
@@ -97,14 +97,14 @@ class RecipesIT {
   }
 
   @Test
-  void policy_isRenderedOnlyWithTheAccessComponent() throws IOException {
+  void accessPolicy_isRenderedOnlyIfAccessKustomizeComponentIsIncluded() throws IOException {
     assertThat(policy(Manifests.parse(render(BASE + recipes(SECURITY).get(0))))).isEqualTo(POLICY);
     assertThat(policy(Manifests.parse(Deployment.CLUSTER_ALL.yaml()))).endsWith("grants: []\n");
     assertThat(render(BASE)).doesNotContain("whence-policy");
   }
 
   @Test
-  void componentDefaults_canAllBeOverridden() throws IOException {
+  void kustomizeComponentDefaultSettings_canBeOverriddenByAnOverlay() throws IOException {
     String components =
         BASE + "components: [../whence/k8s/components/console, ../whence/k8s/components/tracing]\n";
     Map<String, String> defaults = Manifests.parse(render(components)).settings();
@@ -136,7 +136,7 @@ class RecipesIT {
   }
 
   @Test
-  void deployGuideOverlay_startsServerThatResetsGroupOverTlsWithToken() throws Exception {
+  void serverConfiguredFromDeploymentGuide_acceptsOffsetResetOverTlsWithToken() throws Exception {
     Manifests manifests = Manifests.parse(render(recipes(GUIDE).get(0)));
     assertThat(manifests.named(Service.class, "whence-console")).isPresent();
     CertificateAuthority ca = CertificateAuthority.create(directory, "ca");

@@ -19,7 +19,7 @@ class BackgroundTaskTest {
   }
 
   @Test
-  void twoWakeUpsBeforePause_causeOnlyOneExtraIteration() {
+  void wakeUpCalledTwiceBeforeStart_runsOnlyOneIteration() {
     task.wakeUp();
     task.wakeUp();
     task.start();

@@ -31,7 +31,7 @@ class BandwidthTest {
   }
 
   @Test
-  void throttling_halvesTheRateOncePerSecondAndRecoversSlowly() {
+  void brokerThrottling_rateIsHalvedAtMostOncePerSecondThenRecoversGradually() {
     Bandwidth shared = new Bandwidth(1_000_000, nanos::get);
     shared.throttled();
     shared.throttled();

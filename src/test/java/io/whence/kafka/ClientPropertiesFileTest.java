@@ -47,7 +47,7 @@ class ClientPropertiesFileTest {
   }
 
   @Test
-  void unknownKeys_masksKeysThatCouldBeSecrets() {
+  void listingUnknownKeys_masksMalformedKeysThatCouldContainSecrets() {
     assertThat(
             ClientProperties.unknownKeys(
                 Set.of(

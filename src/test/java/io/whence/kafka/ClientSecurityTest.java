@@ -42,7 +42,7 @@ class ClientSecurityTest {
   }
 
   @Test
-  void librdkafkaKeytab_becomesAKerberosLogin() throws IOException {
+  void librdkafkaKeytabSettings_areConvertedToKerberosJaasConfig() throws IOException {
     Map<String, Object> settings =
         normalize(
             "security.protocol=SASL_PLAINTEXT",
@@ -98,7 +98,7 @@ class ClientSecurityTest {
     "sasl.mechanisms=SCRAM-SHA-256, ScramLoginModule required username=",
     "sasl.mechanism=OAUTHBEARER, OAuthBearerLoginCallbackHandler"
   })
-  void loginAdvice_incompleteSaslSettings_namesTheMissingSetting(String line, String advice)
+  void incompleteSaslSettings_loginHintNamesTheMissingSetting(String line, String advice)
       throws IOException {
     assertThat(ClientSecurity.loginAdvice(normalize(line, "security.protocol=SASL_SSL")))
         .get()

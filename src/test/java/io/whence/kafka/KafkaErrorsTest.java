@@ -73,7 +73,7 @@ class KafkaErrorsTest {
           FENCED_MEMBER_EPOCH - - - GROUP_ACTIVE
           STALE_MEMBER_EPOCH - - - GROUP_ACTIVE
           """)
-  void kafkaErrorCode_mapsToExpectedReasonPerRequestKind(
+  void kafkaErrorCode_mapsToExpectedErrorReasonForEachRequestType(
       Errors error, String read, String fetch, String change, String group) {
     assertThat(Stream.of(KafkaErrors.values()).map(kind -> kind.reason(error.exception()).name()))
         .containsExactlyElementsOf(
@@ -84,7 +84,7 @@ class KafkaErrorsTest {
 
   @ParameterizedTest
   @EnumSource
-  void wrappedException_mapsToReasonOfItsCause(KafkaErrors kind) {
+  void wrappedException_mapsToSameErrorReasonAsItsCause(KafkaErrors kind) {
     var denied = Errors.TOPIC_AUTHORIZATION_FAILED.exception();
     var wrapped = new CompletionException(new ExecutionException(new KafkaException(denied)));
 
@@ -93,7 +93,7 @@ class KafkaErrorsTest {
   }
 
   @Test
-  void unexpectedException_mapsToInternalOnlyForGroupRequests() {
+  void unexpectedException_mapsToInternalErrorOnlyForConsumerGroupRequests() {
     assertThat(
             Stream.of(KafkaErrors.values())
                 .filter(kind -> kind.reason(new IllegalStateException()) == ErrorReason.INTERNAL))

@@ -14,8 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The delimiter and columns of an offsets file, detected from its header or first data row.
- * Immutable.
+ * The delimiter and columns of an offsets file, detected from its header or first data row. The file may also be a saved reset plan, which is the CSV output of the {@code reset} command. Immutable.
  */
 record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
   private static final String DELIMITERS = ",;\t|: ";
@@ -32,8 +31,7 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
     OFFSET("(new|next|current|committed|planned|target|start)?offset"),
     IGNORED(".*"),
     /**
-     * Declared after IGNORED so that {@link #of} never returns it. Only saved reset plans have this
-     * column.
+     * The planned action for a partition. Only saved reset plans have this column. This constant is declared after IGNORED, which matches every name, so that {@link #of} never returns it.
      */
     OUTCOME("outcome");
 
@@ -93,10 +91,10 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
     List<Field> fields = new ArrayList<>(names.stream().map(Field::of).toList());
     List<String> normalizedNames = names.stream().map(Field::normalize).toList();
     int offsetAfterIndex = normalizedNames.indexOf("offsetafter");
-    int outcome = normalizedNames.indexOf("outcome");
-    if (!fields.contains(Field.OFFSET) && offsetAfterIndex >= 0 && outcome >= 0) {
+    int outcomeIndex = normalizedNames.indexOf("outcome");
+    if (!fields.contains(Field.OFFSET) && offsetAfterIndex >= 0 && outcomeIndex >= 0) {
       fields.set(offsetAfterIndex, Field.OFFSET);
-      fields.set(outcome, Field.OUTCOME);
+      fields.set(outcomeIndex, Field.OUTCOME);
     }
     return fields;
   }
@@ -141,7 +139,7 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
     return new CsvLayout(delimiter, all.subList(all.size() - count, all.size()), false);
   }
 
-  /** Drops the empty trailing cells that spreadsheets add. */
+  /** Splits the line into cells and drops the empty trailing cells that spreadsheets add. */
   private static List<String> cells(CsvLine line, char delimiter, int minimum) {
     List<String> cells = line.cells(delimiter);
     while (cells.size() > minimum && cells.get(cells.size() - 1).isEmpty()) {
@@ -154,7 +152,7 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
     return fields.contains(Field.GROUP);
   }
 
-  /** Returns the names of the ignored columns. Rejects two columns with the same meaning. */
+  /** Rejects a header in which two columns map to the same field, and returns the names of the ignored columns. */
   List<String> checkHeader(CsvLine header) {
     List<String> names = header.cells(delimiter);
     List<String> ignored = new ArrayList<>();
@@ -205,8 +203,7 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
   }
 
   /**
-   * Rejects text that was not valid UTF-8, because guessing its encoding could select the wrong
-   * group.
+   * Rejects text that was not valid UTF-8, because guessing its encoding could select the wrong consumer group.
    */
   private static void requireValidUtf8(CsvLine line, int index, String text) {
     if (text.indexOf('\uFFFD') >= 0) {

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 record CsvLine(String file, int number, String text) {
   private static final Pattern QUOTED = Pattern.compile("\"((?:[^\"]++|\"\")*+)\"");
 
-  /** Returns the trimmed cells. A space as the delimiter stands for any amount of white space. */
+  /** Returns the trimmed cells. If the delimiter is a space, any white space that follows it is skipped. */
   List<String> cells(char delimiter) {
     List<String> cells = new ArrayList<>();
     for (int position = 0; position <= text.length(); position++) {
@@ -40,7 +40,7 @@ record CsvLine(String file, int number, String text) {
     return file + ", line " + number;
   }
 
-  /** Returns the error for a cell, given its zero-based index. */
+  /** Creates an exception that reports a problem in the cell at the given zero-based index. */
   BadInputException invalid(int index, String problem) {
     return new BadInputException(
         "--from-file", location() + ", column " + (index + 1) + ": " + problem);

@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Prints {@code --format csv}: a header and rows that are safe to open in a spreadsheet. Not
+ * Prints the output for {@code --format csv}: a header and rows that are safe to open in a spreadsheet. Not
  * thread-safe.
  */
 public final class CsvTable {
@@ -33,7 +33,7 @@ public final class CsvTable {
     return Cells.enumLabel(value, prefix).replace(' ', '_');
   }
 
-  /** Returns text as a quoted cell that a spreadsheet does not evaluate. */
+  /** Quotes and escapes text as needed, so that a spreadsheet does not evaluate it as a formula. */
   public static String textCell(String text) {
     return CsvCells.quote(CsvCells.escapeFormula(text));
   }

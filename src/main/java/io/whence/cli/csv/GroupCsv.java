@@ -14,13 +14,12 @@ import io.whence.v1.PlannedReset;
 import java.util.List;
 
 /**
- * Prints the CSV output of the group commands. Scripts depend on the column order, so add new
+ * Prints the CSV output of the consumer group commands. Scripts depend on the column order, so add new
  * columns only at the end.
  */
 public record GroupCsv(OutputOptions output) {
   /**
-   * Prints committed offsets. An offset whose status is not CURRENT is left empty, so that it
-   * cannot be restored by accident.
+   * Prints committed offsets. The offset cell is empty unless the status is CURRENT, so that a user who restores offsets from this output cannot commit an invalid offset by accident.
    */
   public void offsets(FetchOffsetResponse response) {
     CsvTable csv = CsvTable.start(output, "group,topic,partition,offset,status,metadata");
@@ -39,6 +38,7 @@ public record GroupCsv(OutputOptions output) {
     }
   }
 
+  /** Prints offset reset plans, with one row per group and partition. */
   public void plans(List<PlanResetResponse> plans) {
     CsvTable csv =
         CsvTable.start(

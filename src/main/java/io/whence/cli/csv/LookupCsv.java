@@ -19,8 +19,7 @@ import io.whence.v1.WindowAnswer;
 import io.whence.v1.WindowQueryResult;
 
 /**
- * Prints the CSV output of the lookup commands. Scripts depend on the column order, so add new
- * columns only at the end.
+ * Prints the CSV output of the lookup commands. Scripts depend on the column order, so add new columns only at the end. The "bounded" column is true if the server stopped scanning early, in which case the result may not be exact.
  */
 public record LookupCsv(OutputOptions output, TimeDisplay times) {
   public void print(ResolveTimestampResponse response) {
@@ -53,14 +52,14 @@ public record LookupCsv(OutputOptions output, TimeDisplay times) {
                 + "bounded");
     for (WindowQueryResult result : response.getResultsList()) {
       for (WindowAnswer answer : result.getAnswersList()) {
-        boolean counted = !answer.hasError() && !answer.getBounded().getCountsUnknown();
+        boolean hasCounts = !answer.hasError() && !answer.getBounded().getCountsUnknown();
         csv.row(
             result.getTopic(),
             answer.getPartition(),
             optional(answer.hasRange(), answer.getRange().getStartOffset()),
             optional(answer.hasRange(), answer.getRange().getEndOffset()),
-            optional(counted, answer.getRecordCount()),
-            optional(counted, answer.getOutsideCount()),
+            optional(hasCounts, answer.getRecordCount()),
+            optional(hasCounts, answer.getOutsideCount()),
             name(answer.getOutcome(), "OUTCOME_"),
             time(answer.getFirstRecord()),
             time(answer.getLastRecord()),
