@@ -62,7 +62,7 @@ class ReconnectingAdminTest {
   }
 
   @Test
-  void replacementClient_getsFullResponseTimeout() {
+  void clientReplaced_responseTimeoutRestartsForNewClient() {
     call();
     advance(RESPONSE_TIMEOUT);
     call();
@@ -75,7 +75,7 @@ class ReconnectingAdminTest {
   }
 
   @Test
-  void replacedClient_isClosedAfterItsCallsExpire() {
+  void replacedClient_isClosedOnlyAfterRequestTimeoutElapses() {
     call();
     advance(RESPONSE_TIMEOUT);
     call();

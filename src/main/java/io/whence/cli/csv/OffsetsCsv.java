@@ -24,14 +24,13 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Offsets in the format of kafka-consumer-groups: lines of {@code topic,partition,offset} for one
+ * Consumer group offsets in the CSV format of kafka-consumer-groups: lines of {@code topic,partition,offset} for one
  * group, or of {@code group,topic,partition,offset}, without a header. Each partition appears once
  * per group. Immutable.
  *
  * @param hasGroups whether the file has a group column
- * @param fallbacks the partitions that were given a fallback offset because no record matched the
- *     reset target. An entry is {@code topic:partition} if it comes from a kafka-consumer-groups
- *     warning, or {@code topic:partition:group} if it comes from a saved reset plan.
+ * @param fallbacks the partitions whose offset is a fallback, which is a substitute that an offset reset proposes when no record matches the requested position. An entry is {@code topic:partition} if it comes from a kafka-consumer-groups
+ *     warning, or {@code topic:partition:group} if it comes from a saved reset plan (the CSV output of {@code whence reset}).
  */
 public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallbacks) {
   private static final int MAX_MEBIBYTES = 8;
@@ -79,8 +78,7 @@ public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallback
   }
 
   /**
-   * Returns whether kafka-consumer-groups warned that it fell back to this partition's log end
-   * offset.
+   * Returns whether the file contains a warning from kafka-consumer-groups that the tool used this partition's log end offset as a fallback.
    */
   public boolean isFallback(String topic, int partition) {
     return fallbacks.contains(topic + ":" + partition);
@@ -95,7 +93,7 @@ public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallback
     return fallbacks.contains(key + group) || fallbacks.contains(key);
   }
 
-  /** Converts the offsets whose status is CURRENT, and reports all others on standard error. */
+  /** Converts each valid committed offset (status CURRENT) to a row. Offsets with any other status are skipped and reported to {@code err}. */
   public static OffsetsCsv of(FetchOffsetResponse response, PrintWriter err) {
     List<Row> rows = new ArrayList<>();
     for (GroupOffsetsResult result : response.getResultsList()) {
@@ -106,8 +104,8 @@ public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallback
       }
       for (OffsetResult offset : result.getOffsetsList()) {
         if (offset.getStatus() == OffsetStatus.OFFSET_STATUS_CURRENT) {
-          long next = offset.getCommitted().getNextOffset();
-          rows.add(new Row(result.getGroup(), offset.getTopic(), offset.getPartition(), next));
+          long nextOffset = offset.getCommitted().getNextOffset();
+          rows.add(new Row(result.getGroup(), offset.getTopic(), offset.getPartition(), nextOffset));
         } else {
           err.println(
               DisplayText.printable(
@@ -140,8 +138,7 @@ public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallback
   }
 
   /**
-   * Prints all rows without escaping names for spreadsheets. If a name is rejected, nothing is
-   * printed.
+   * Prints all rows. Group and topic names that look like spreadsheet formulas cause a warning but are not escaped. All names are validated first, so an invalid name causes an exception before any row is printed.
    */
   public void print(OutputOptions output, boolean withGroups) {
     List<String> lines = lines(withGroups);

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one offsets file. A line that might contain an offset is never skipped silently: it is
+ * Parses a CSV file of consumer group offsets. A line that might contain an offset is never skipped silently: it is
  * parsed, reported in a warning, or rejected. Not thread-safe.
  */
 final class OffsetsCsvReader {
@@ -42,7 +42,10 @@ final class OffsetsCsvReader {
   private final List<Row> rows = new ArrayList<>();
   private final Map<Row, Integer> lineByPartition = new HashMap<>();
   private final Set<String> fallbacks = new HashSet<>();
+  
+  /** Unrecognized lines at the top of the file. They are skipped only if a header follows them. */
   private final List<CsvLine> titles = new ArrayList<>();
+
   private @Nullable CsvLayout layout;
   private int lineNumber;
 
@@ -100,7 +103,7 @@ final class OffsetsCsvReader {
     } else if (layout != null) {
       add(line, layout);
     } else if (detected.isPresent()) {
-      // Without a header, a preceding line could be a malformed row.
+      // The file has no header, so any unrecognized line above this one could be a malformed row.
       rejectTitles();
       layout = detected.get();
       add(line, layout);
@@ -128,21 +131,22 @@ final class OffsetsCsvReader {
     if (rows.size() == MAX_ROWS) {
       throw line.invalid(0, "the file exceeds the limit of " + MAX_ROWS + " rows; split it");
     }
+    // A file that was saved from "whence reset" has an outcome column with the action for each row.
     String outcome = columns.outcome(line);
     if (outcome.equals("skip")) {
-      warnings.accept(line.location() + ": skipped a row that the plan skips");
+      warnings.accept(line.location() + ": skipped a row whose outcome column is 'skip'");
       return;
     }
     Row row = columns.row(line);
     if (outcome.equals("fallback")) {
       fallbacks.add(row.topic() + ":" + row.partition() + ":" + row.group());
     }
-    Integer first =
+    Integer earlierLine =
         lineByPartition.put(new Row(row.group(), row.topic(), row.partition(), 0), line.number());
-    if (first != null) {
+    if (earlierLine != null) {
       throw line.invalid(
           columns.fields().indexOf(CsvLayout.Field.PARTITION),
-          "duplicate of the partition on line " + first + "; remove one of them");
+          "duplicate of the partition on line " + earlierLine + "; remove one of them");
     }
     rows.add(row);
   }

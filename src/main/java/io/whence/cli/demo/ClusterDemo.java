@@ -72,15 +72,15 @@ record ClusterDemo(OutputOptions output, Path home) {
                     DemoTraffic.PARTITIONS));
       }
     }
-    List<WindowAnswer> before =
+    List<WindowAnswer> resultsBeforeKill =
         window(
             nodes.get(0), now, "Yesterday 15:00-16:00 in " + DemoQueries.ZONE + ", from node-1:");
     nodes.get(0).process().kill();
-    List<WindowAnswer> after =
+    List<WindowAnswer> resultsAfterKill =
         window(nodes.get(1), now, "Killed node-1 with SIGKILL. The same query, from node-2:");
-    if (before.isEmpty()
-        || before.stream().anyMatch(WindowAnswer::hasError)
-        || !before.equals(after)) {
+    if (resultsBeforeKill.isEmpty()
+        || resultsBeforeKill.stream().anyMatch(WindowAnswer::hasError)
+        || !resultsBeforeKill.equals(resultsAfterKill)) {
       throw new IOException("the nodes did not return the same offsets");
     }
     print("Both nodes returned the same offsets. Stopping the cluster and deleting its data.");

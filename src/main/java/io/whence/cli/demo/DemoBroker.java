@@ -29,7 +29,7 @@ final class DemoBroker {
   private final Path checkout;
   private final Path pom;
 
-  /** Rejects a {@code home} that is not the {@code src/main/dist} directory of a checkout. */
+  /** Locates the source checkout. Throws if {@code home} is not its {@code src/main/dist} directory. */
   DemoBroker(Path home) {
     checkout = home.resolve("../../..").normalize();
     pom = checkout.resolve("src/test/kafka/pom.xml");
@@ -40,7 +40,7 @@ final class DemoBroker {
     }
   }
 
-  /** Returns the bootstrap address once the broker listens. */
+  /** Starts the broker, waits until it accepts connections, and returns its bootstrap address. */
   String start(DemoProcess process) throws IOException, InterruptedException {
     String classPath = resolveLibraries(process);
     Path data = Files.createDirectory(process.directory().resolve("data"));

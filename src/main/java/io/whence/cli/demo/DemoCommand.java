@@ -23,8 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Starts a temporary server, queries generated traffic and a broker's log directory, and shows a
- * lagging group. Deletes its data unless {@code --keep} is given. Not thread-safe.
+ * Runs the demo. It starts a temporary server, runs timestamp queries on generated records and on a sample Kafka log directory, and shows the lag of a consumer group. The demo data is deleted unless {@code --keep} is given. Not thread-safe.
  */
 @Command(
     name = "whence demo",
@@ -58,9 +57,9 @@ public final class DemoCommand implements Callable<Integer> {
       description = "Kafka log directory to use, as .tar.gz.")
   private String sample = "";
 
-  /** Runs the demo and exits with its code. */
+  /** Runs the demo and terminates the JVM with the demo's exit code. */
   public static void main(String[] args) {
-    // Limit the table width even if the output is piped, because the demo is meant for people.
+    // Limit the table width even if the output is piped, because the demo's output is meant for human readers.
     System.getProperties().putIfAbsent("whence.columns", "100");
     Whence.runAndExit(new DemoCommand(), args);
   }
@@ -125,12 +124,12 @@ public final class DemoCommand implements Callable<Integer> {
           "Which offsets cover yesterday 15:00-16:00 in " + DemoQueries.ZONE + "?", TextStyle.BOLD);
       output.line("");
       queries.showEmbedded(TOPIC, yesterday);
-      Optional<String> archived = archivedTopic(client);
-      if (archived.isPresent()) {
+      Optional<String> sampleTopic = archivedTopic(client);
+      if (sampleTopic.isPresent()) {
         output.line(
             "The same query on a Kafka broker's log directory, opened read-only:", TextStyle.BOLD);
         output.line("");
-        queries.showArchive(archived.get(), yesterday);
+        queries.showArchive(sampleTopic.get(), yesterday);
       }
       output.line("");
       new DemoGroups(client, output, TOPIC).show(DemoQueries.start(yesterday));

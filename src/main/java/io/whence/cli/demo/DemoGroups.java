@@ -30,7 +30,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.List;
 
-/** Shows the lag and a reset plan for a consumer group that has stopped. Immutable. */
+/** The part of the demo that shows the lag of a stopped consumer group and previews a reset of its offsets. Immutable. */
 record DemoGroups(Client client, OutputOptions output, String topic) {
   /** The consumer group whose offsets the demo commits. */
   static final String GROUP = "billing";

@@ -8,7 +8,7 @@ import java.time.LocalDateTime;
 /** Suggests commands to try after the demo. Immutable. */
 record DemoNextSteps(OutputOptions output, String topic, LocalDateTime from) {
 
-  /** Prints commands for the running server, and how to stop it. */
+  /** Prints example commands to run against the demo server, and the command that stops it. */
   void printRunning(DemoServer server) {
     output.line("The server is still running at " + server.address() + ". Try:", TextStyle.BOLD);
     output.line("  export WHENCE_SERVER=" + server.address());

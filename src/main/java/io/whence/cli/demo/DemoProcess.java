@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A child process and its temporary directory, both removed when the demo exits. Thread-safe. */
+/** A child process and its temporary directory. When the demo exits, the process is stopped and the directory is deleted. Thread-safe. */
 final class DemoProcess implements AutoCloseable {
   private static final long START_SECONDS = 180;
   private static final long STOP_SECONDS = 15;

@@ -28,7 +28,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** Runs and prints the demo's window queries. Immutable. */
+/** Runs the demo's queries for the offsets in a one-hour time window, and prints the results. Immutable. */
 record DemoQueries(Client client, OutputOptions output) {
   static final String ZONE = "Asia/Shanghai";
   private static final int FROM_HOUR = 15;
@@ -53,12 +53,12 @@ record DemoQueries(Client client, OutputOptions output) {
    * last hour.
    */
   void showArchive(String topic, LocalDate yesterday) {
-    ResolveWindowResponse first = resolveHour("sample", topic, start(yesterday));
-    if (hasMatches(first)) {
-      print(first);
+    ResolveWindowResponse yesterdayResponse = resolveHour("sample", topic, start(yesterday));
+    if (hasMatches(yesterdayResponse)) {
+      print(yesterdayResponse);
       return;
     }
-    output.line("  yesterday, source sample, topic " + topic + ": " + outcomes(first));
+    output.line("  yesterday, source sample, topic " + topic + ": " + outcomes(yesterdayResponse));
     OptionalLong maxTimestampMs = maxTimestampMs(topic);
     if (maxTimestampMs.isEmpty()) {
       return;
@@ -71,16 +71,15 @@ record DemoQueries(Client client, OutputOptions output) {
     output.line("");
     LocalDateTime end =
         Instant.ofEpochMilli(maxTimestampMs.getAsLong()).atZone(ZoneId.of(ZONE)).toLocalDateTime();
-    ResolveWindowResponse lastDay = resolveHour("sample", topic, start(lastFullDay(end)));
+    ResolveWindowResponse lastDayResponse = resolveHour("sample", topic, start(lastFullDay(end)));
     print(
-        hasMatches(lastDay)
-            ? lastDay
+        hasMatches(lastDayResponse)
+            ? lastDayResponse
             : resolveHour("sample", topic, end.truncatedTo(ChronoUnit.HOURS)));
   }
 
   /**
-   * Returns the last day that the log covers fully. A day also counts if the log ends after 23:00
-   * on that day.
+   * Returns the last full day in a log whose newest record is at {@code end}. A day is treated as full if the log extends to at least 23:00 on that day.
    */
   private static LocalDate lastFullDay(LocalDateTime end) {
     return end.plusHours(1).toLocalDate().minusDays(1);
@@ -133,7 +132,7 @@ record DemoQueries(Client client, OutputOptions output) {
   }
 
   private static String outcomes(ResolveWindowResponse response) {
-    List<String> words =
+    List<String> outcomeLabels =
         answers(response).stream()
             .map(a -> Cells.outcome(a.getOutcome()).text())
             .distinct()
@@ -141,7 +140,7 @@ record DemoQueries(Client client, OutputOptions output) {
     return "nothing found in "
         + TopicWords.count(answers(response).size(), "partition")
         + " ("
-        + String.join(", ", words)
+        + String.join(", ", outcomeLabels)
         + ")";
   }
 

@@ -19,7 +19,7 @@ import java.util.List;
 record DemoServer(DemoProcess process, int port, int httpPort) {
   static final String LAUNCHER = System.getProperty("whence.launcher", "./whence");
 
-  /** Starts {@code whence serve} with further options. Port 0 selects a free port. */
+  /** Starts {@code whence serve} with the given additional options. Port 0 selects a free port. */
   static DemoServer start(DemoProcess process, int requestedPort, List<String> options)
       throws IOException {
     int port;

@@ -11,11 +11,11 @@ import io.whence.v1.CreateTopicRequest;
 import java.io.IOException;
 import java.time.Instant;
 
-/** Writes the sample traffic to a source. */
+/** Creates the demo's topic and appends generated sample records to it. */
 final class DemoTopic {
   private DemoTopic() {}
 
-  /** Creates and fills a topic, and returns its record count. */
+  /** Creates the topic in {@code source} (a Kafka cluster or the server's embedded log storage), appends the sample records, and returns their count. */
   static long fill(Client client, String source, String name, Instant now, OutputOptions output)
       throws IOException {
     CreateTopicRequest topic =

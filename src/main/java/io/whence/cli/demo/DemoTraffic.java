@@ -15,8 +15,7 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Generates four days of a Shanghai shop's orders, with quiet nights, an afternoon peak and late
- * records. The output is deterministic for a given current time, and no timestamp is in the future.
+ * Generates four days of order records for a fictional shop in Shanghai. Traffic is low at night and peaks in the afternoon, and some records arrive out of timestamp order. The output is deterministic for a given current time, and no timestamp is in the future.
  * Not thread-safe.
  */
 final class DemoTraffic {
@@ -52,7 +51,7 @@ final class DemoTraffic {
     this.now = now;
   }
 
-  /** Returns the Append requests for all records, in sending order. */
+  /** Returns the Append requests for all records, in the order in which they must be sent. */
   List<AppendRequest> requests(String source, String topic) {
     List<List<AppendEntry>> batches = new ArrayList<>();
     for (List<Order> orders : byPartition(orders())) {
@@ -61,9 +60,9 @@ final class DemoTraffic {
     List<AppendRequest> requests = new ArrayList<>();
     for (int round = 0; ; round++) {
       AppendRequest.Builder request = AppendRequest.newBuilder().setSource(source);
-      for (List<AppendEntry> partition : batches) {
-        if (round < partition.size()) {
-          request.addEntries(partition.get(round));
+      for (List<AppendEntry> partitionBatches : batches) {
+        if (round < partitionBatches.size()) {
+          request.addEntries(partitionBatches.get(round));
         }
       }
       if (request.getEntriesCount() == 0) {
@@ -105,7 +104,7 @@ final class DemoTraffic {
   }
 
   /**
-   * Most orders arrive immediately, one in ten after seconds and one in a hundred after minutes.
+   * Returns a random arrival delay. Most orders arrive almost immediately, 10% are delayed by up to 20 seconds, and 1% by up to 15 minutes.
    */
   private long delayMs() {
     int percentile = random.nextInt(100);

@@ -16,7 +16,7 @@ import java.util.zip.GZIPInputStream;
  * Unpacks a broker's log directory from a {@code .tar.gz} file in v7 or ustar format, without GNU
  * or pax long names. Rejects links and entries outside the target directory.
  *
- * <p>A header is a 512-byte block with the name at byte offset 0, the size at 124 and the
+ * <p>Each tar entry starts with a header, which is a 512-byte block with the name at byte offset 0, the size at 124 and the
  * modification time at 136 (both octal text), the type at 156 and the name prefix at 345. The
  * contents follow, padded to whole blocks.
  */

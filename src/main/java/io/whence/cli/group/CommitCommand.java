@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Commits offsets of a group. Not thread-safe. */
+/** The {@code whence commit} command, which commits offsets for a consumer group. Not thread-safe. */
 @Command(
     name = "commit",
     description = "Commit offsets for a consumer group.",
@@ -43,7 +43,7 @@ public final class CommitCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "GROUP",
-      description = "Consumer group ID. Omit it with --group.")
+      description = "Consumer group ID. Omit this argument if you use --group.")
   private String firstArgument = "";
 
   @Option(names = "--group", paramLabel = "GROUP", description = "Consumer group ID.")
@@ -75,20 +75,20 @@ public final class CommitCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    List<CommitTarget> parsed =
+    List<CommitTarget> parsedTargets =
         Stream.concat(
                 Stream.ofNullable(groupOption == null ? null : firstArgument), targets.stream())
             .map(CommitTarget::parse)
             .toList();
-    if (parsed.isEmpty()) {
+    if (parsedTargets.isEmpty()) {
       throw new BadInputException(
           "TOPIC:PARTITION=OFFSET",
           "Missing required parameter: an offset to commit, such as orders:3=42");
     }
-    UnusedOptions unused = new UnusedOptions(output);
-    unused.warnIf(dryRun, "with --dry-run", "--writer");
+    UnusedOptions unusedOptions = new UnusedOptions(output);
+    unusedOptions.warnIf(dryRun, "with --dry-run", "--writer");
     try (Client client = server.connect()) {
-      CommitOffsetRequest request = request(client, parsed);
+      CommitOffsetRequest request = request(client, parsedTargets);
       CommitOffsetResponse response = send(client, request);
       Tally tally = new Tally();
       CommitTable.collectFailures(response, tally);
@@ -100,7 +100,7 @@ public final class CommitCommand implements Callable<Integer> {
       }
       GroupWarnings.print(request.getGroup(), response.getWarningsList(), output);
       if (!dryRun) {
-        unused.checkWriter(client, server.source());
+        unusedOptions.checkWriter(client, server.source());
       }
       return tally.exitCodeAllowingEmpty();
     }
@@ -128,8 +128,7 @@ public final class CommitCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns the given request ID or a random one. A dry run is never deduplicated, so no ID is
-   * generated for it.
+   * Returns the value of --request-id, or a random ID if the option is absent. No ID is generated for a dry run, because the server does not deduplicate dry runs.
    */
   private String requestId() {
     if (!requestId.isBlank() || dryRun) {
@@ -142,10 +141,10 @@ public final class CommitCommand implements Callable<Integer> {
     try {
       return client.groups(groups -> groups.commitOffset(request));
     } catch (CallFailedException e) {
-      boolean unknown =
+      boolean outcomeUnknown =
           Failure.of(e).exitCode() != ExitCode.REJECTED
               && !(e.failure().getStatus().getCause() instanceof ConnectException);
-      if (unknown && !dryRun) {
+      if (outcomeUnknown && !dryRun) {
         output
             .err()
             .println(

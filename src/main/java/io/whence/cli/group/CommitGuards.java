@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 
 /** The options that set a commit's preconditions (guards) and metadata. Not thread-safe. */
 final class CommitGuards {
-  /** The compare-and-set condition. */
+  /** The committed offset that the group must currently have for the commit to succeed. */
   static final class Expectation {
     @Option(
         names = "--expect",

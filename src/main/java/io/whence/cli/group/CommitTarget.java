@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An offset argument: {@code orders:3=42}, Kafka's {@code orders:3:42}, or {@code orders=42} for a
+ * A command-line argument that specifies an offset to commit. The accepted forms are {@code orders:3=42}, Kafka's {@code orders:3:42}, and {@code orders=42} for a
  * topic with one partition. Immutable.
  *
  * @param nextOffset the offset of the next record to read; not negative
@@ -17,16 +17,16 @@ record CommitTarget(String topic, OptionalInt partition, long nextOffset) {
 
   /** Throws {@link BadInputException} for malformed text. */
   static CommitTarget parse(String text) {
-    Matcher parts = FORM.matcher(text.replaceFirst("(:\\d+):", "$1="));
-    if (!parts.matches()) {
+    Matcher matcher = FORM.matcher(text.replaceFirst("(:\\d+):", "$1="));
+    if (!matcher.matches()) {
       throw malformed(text, "expected TOPIC:PARTITION=OFFSET, such as orders:3=42");
     }
     OptionalInt partition =
-        parts.group(2) == null
+        matcher.group(2) == null
             ? OptionalInt.empty()
-            : OptionalInt.of(Integer.parseInt(parts.group(2)));
+            : OptionalInt.of(Integer.parseInt(matcher.group(2)));
     try {
-      return new CommitTarget(parts.group(1), partition, Long.parseLong(parts.group(3)));
+      return new CommitTarget(matcher.group(1), partition, Long.parseLong(matcher.group(3)));
     } catch (NumberFormatException e) {
       throw malformed(text, "the offset is larger than " + Long.MAX_VALUE);
     }

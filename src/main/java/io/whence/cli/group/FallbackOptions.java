@@ -22,8 +22,7 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
 /**
- * Accepts or skips the fallback offsets that a reset plan proposes for unresolvable targets. A
- * fallback offset is committed only if the user accepts it. Not thread-safe.
+ * The options and prompts with which the user accepts or skips fallback offsets during an offset reset. A reset plan lists the new offset for each partition. If a partition has no offset that matches the reset target (for example, no record at or after the requested time), the plan proposes a substitute, called a fallback offset. A fallback offset is committed only if the user accepts it. Not thread-safe.
  */
 final class FallbackOptions {
   /** The choice for partitions that {@code --accept-fallback} does not name. */
@@ -66,7 +65,7 @@ final class FallbackOptions {
   }
 
   /**
-   * Rejects an accepted partition that is in none of the plans, because it is probably misspelled.
+   * Throws if {@code --accept-fallback} names a topic or partition that appears in none of the plans, because that is probably a typing mistake.
    */
   void requirePlanned(List<PlanResetResponse> plans) {
     for (TopicPartitions scope : TopicScope.parseAll("--accept-fallback", accepted)) {
@@ -103,10 +102,10 @@ final class FallbackOptions {
         .toList();
   }
 
-  /** Prompts for each undecided fallback. */
+  /** Asks the user whether to accept each fallback offset that is still undecided. */
   void prompt(PlanResetResponse plan, OutputOptions output) {
     for (PlannedReset reset : undecided(plan)) {
-      boolean yes =
+      boolean confirmed =
           Consent.isGranted(
               "group '"
                   + plan.getGroup()
@@ -120,11 +119,11 @@ final class FallbackOptions {
                   + reset.getPlannedOffset()
                   + "?",
               output);
-      replies.put(new Proposal(plan, reset), yes);
+      replies.put(new Proposal(plan, reset), confirmed);
     }
   }
 
-  /** Returns whether a partition of a plan would be committed. */
+  /** Returns whether applying the plan would commit a new offset for this partition. */
   boolean willCommit(PlanResetResponse plan, PlannedReset reset) {
     return switch (reset.getOutcome()) {
       case PLAN_OUTCOME_MOVE -> true;
@@ -134,25 +133,25 @@ final class FallbackOptions {
   }
 
   /**
-   * Prints which fallback offsets the options accept or skip, because the plan does not show that.
+   * Prints which fallback offsets are accepted and which are skipped. The printed plan does not include these decisions.
    */
   void printDecisions(PlanResetResponse plan, OutputOptions output) {
-    PartitionSet used = new PartitionSet();
-    PartitionSet leftOut = new PartitionSet();
+    PartitionSet acceptedPartitions = new PartitionSet();
+    PartitionSet skippedPartitions = new PartitionSet();
     for (PlannedReset reset : fallbacks(plan)) {
       if (willCommit(plan, reset) || defaultChoice.leaveOut) {
-        (willCommit(plan, reset) ? used : leftOut).add(reset.getTopic(), reset.getPartition());
+        (willCommit(plan, reset) ? acceptedPartitions : skippedPartitions).add(reset.getTopic(), reset.getPartition());
       }
     }
-    if (!used.isEmpty()) {
-      output.warn("group " + plan.getGroup() + ": fallback offsets accepted for " + used);
+    if (!acceptedPartitions.isEmpty()) {
+      output.warn("group " + plan.getGroup() + ": fallback offsets accepted for " + acceptedPartitions);
     }
-    if (!leftOut.isEmpty()) {
-      output.warn("group " + plan.getGroup() + ": fallback offsets left out for " + leftOut);
+    if (!skippedPartitions.isEmpty()) {
+      output.warn("group " + plan.getGroup() + ": fallback offsets left out for " + skippedPartitions);
     }
   }
 
-  /** Sets in the ApplyReset request which fallback offsets are accepted and which are skipped. */
+  /** Adds the user's decisions about fallback offsets to the ApplyReset request. */
   void addDecisionsTo(PlanResetResponse plan, ApplyResetRequest.Builder request) {
     if (defaultChoice.accept) {
       request.setFallbacks(FallbackChoice.FALLBACK_CHOICE_ACCEPT);

@@ -21,7 +21,7 @@ final class GroupFilter {
       names = "--state",
       arity = "0..1",
       paramLabel = "STATES",
-      description = "Show states and member counts. With a list such as stable,empty, also filter.")
+      description = "Show states and member counts. Given a list such as stable,empty, show only groups in those states.")
   private @Nullable String states;
 
   @Option(
@@ -50,8 +50,7 @@ final class GroupFilter {
   }
 
   /**
-   * Filters by the values of --state and --match. Keeps groups whose state could not be read, so
-   * that their errors are reported.
+   * Returns a filter for the values of --state and --match. A group whose state could not be read passes the state filter, so that its error is reported.
    */
   static Predicate<GroupSummary> of(@Nullable String states, @Nullable String pattern) {
     Set<GroupState> wantedStates = parse("--state", states, GroupState.class, "GROUP_STATE_");
@@ -67,23 +66,23 @@ final class GroupFilter {
     if (list == null || list.isBlank()) {
       return EnumSet.allOf(type);
     }
-    Map<String, E> known = new TreeMap<>();
+    Map<String, E> valuesByName = new TreeMap<>();
     EnumSet.allOf(type)
         .forEach(
             value ->
-                known.put(
+                valuesByName.put(
                     Cells.enumLabel(value, prefix)
                         .replace(" ", "")
                         .replace("unspecified", "unknown"),
                     value));
-    known.remove("unrecognized");
+    valuesByName.remove("unrecognized");
     Set<E> selected = EnumSet.noneOf(type);
     for (String name : list.split(",", -1)) {
-      E value = known.get(name.toLowerCase(Locale.ROOT).replaceAll("[ _-]", ""));
+      E value = valuesByName.get(name.toLowerCase(Locale.ROOT).replaceAll("[ _-]", ""));
       if (value == null) {
         throw new BadInputException(
             option,
-            option + " '" + name + "': expected one of " + String.join(", ", known.keySet()));
+            option + " '" + name + "': expected one of " + String.join(", ", valuesByName.keySet()));
       }
       selected.add(value);
     }

@@ -14,9 +14,9 @@ final class GroupPages {
 
   private GroupPages() {}
 
-  /** Returns a group with its state and members, or empty if it is not listed. */
+  /** Returns a group with its state and members, or empty if ListGroups does not return the group. */
   static Optional<GroupSummary> describe(Client client, String source, String name) {
-    // Groups are sorted by name, so an exact match is the first result for its prefix.
+    // Groups are sorted by name, so if the group exists, it is the first result when its name is used as the prefix.
     ListGroupsRequest request =
         ListGroupsRequest.newBuilder()
             .setSource(source)
@@ -31,17 +31,17 @@ final class GroupPages {
 
   static ListGroupsResponse all(Client client, ListGroupsRequest.Builder request) {
     request.setPageSize(PAGE_SIZE);
-    ListGroupsResponse.Builder all = ListGroupsResponse.newBuilder();
+    ListGroupsResponse.Builder combined = ListGroupsResponse.newBuilder();
     Set<String> warnings = new LinkedHashSet<>();
     String token;
     do {
       token = request.getPageToken();
       ListGroupsResponse page = client.groups(groups -> groups.listGroups(request.build()));
-      all.setSource(page.getSource()).addAllGroups(page.getGroupsList());
+      combined.setSource(page.getSource()).addAllGroups(page.getGroupsList());
       warnings.addAll(page.getWarningsList());
       request.setPageToken(page.getNextPageToken());
-      // A repeated token would loop forever.
+      // Also stop if the server returns the same page token again, to avoid an infinite loop.
     } while (!request.getPageToken().isEmpty() && !request.getPageToken().equals(token));
-    return all.addAllWarnings(warnings).build();
+    return combined.addAllWarnings(warnings).build();
   }
 }

@@ -14,7 +14,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Polls ListGroups until a group has no members. One deadline applies to all groups. Members are
+ * Waits for consumer groups to stop by polling ListGroups until they have no members. All calls to {@link #await} share one deadline. Members are
  * never removed forcibly. Not thread-safe.
  */
 final class GroupStopWait {
@@ -32,7 +32,7 @@ final class GroupStopWait {
       Client client,
       String source,
       OutputOptions output,
-      Duration limit,
+      Duration timeout,
       Ticker ticker,
       Watch.Pause pause) {
     this.client = client;
@@ -40,10 +40,10 @@ final class GroupStopWait {
     this.output = output;
     this.ticker = ticker;
     this.pause = pause;
-    deadlineNanos = ticker.read() + limit.toNanos();
+    deadlineNanos = ticker.read() + timeout.toNanos();
   }
 
-  /** Waits for a group that was last seen running. Returns false if the deadline passed first. */
+  /** Waits until a running group has no members. Returns false if the deadline passes first. */
   boolean await(String group) {
     if (!isExpired() && announcedGroups.add(group)) {
       output.warn(
@@ -74,7 +74,7 @@ final class GroupStopWait {
     return Duration.ofNanos(Math.max(0, deadlineNanos - ticker.read()));
   }
 
-  /** Polls the group once. A temporary failure, such as a server restart, counts as not stopped. */
+  /** Returns whether the group has stopped. Returns false on a temporary failure, such as a server restart. */
   private boolean isStopped(String group) {
     try {
       return GroupPages.describe(client, source, group).stream().allMatch(GroupStopWait::isEmpty);

@@ -13,13 +13,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Prints warnings that concern a whole commit or reset. */
+/** Prints the warnings that the server returns for an offset commit or an offset reset. A reset plan is the list of proposed offset changes, with one row per partition. */
 final class GroupWarnings {
   private GroupWarnings() {}
 
   /**
    * Prints warnings to standard error, so that exported CSV stays parsable. Prints nothing with
-   * JSON output, because the document already contains the warnings.
+   * JSON output, because the JSON response already contains the warnings.
    */
   static void print(String group, List<String> warnings, OutputOptions output) {
     if (!output.json()) {
@@ -32,8 +32,7 @@ final class GroupWarnings {
   }
 
   /**
-   * Prints the skipped partitions and row warnings of a plan, for output modes that do not print
-   * the plan.
+   * Prints the partitions that a plan skips and the warnings for individual partitions. Used when the output does not include the plan itself.
    */
   static void printRowNotes(PlanResetResponse plan, OutputOptions output) {
     Map<String, PartitionSet> notes = new LinkedHashMap<>();
@@ -53,16 +52,15 @@ final class GroupWarnings {
             printAlways(plan.getGroup(), List.of(partitions + ": " + note), output));
   }
 
-  /** Prints the warnings of an applied reset that its plan did not have. */
+  /** Prints the warnings that were returned when the reset was applied, except those already in the plan. */
   static void printNew(PlanResetResponse plan, ApplyResetResponse applied, OutputOptions output) {
-    List<String> added = new ArrayList<>(applied.getWarningsList());
-    added.removeAll(plan.getWarningsList());
-    print(plan.getGroup(), added, output);
+    List<String> newWarnings = new ArrayList<>(applied.getWarningsList());
+    newWarnings.removeAll(plan.getWarningsList());
+    print(plan.getGroup(), newWarnings, output);
   }
 
   /**
-   * Returns the exit code of a completed reset. It is {@code NOTHING_FOUND} if a reset with {@code
-   * --from-source} skipped every partition.
+   * Returns the exit code of a completed reset. It is {@code NOTHING_FOUND} if the reset was meant to translate offsets from another cluster ({@code --from-source}) but skipped every partition.
    */
   static int exitCode(
       List<PlanResetRequest> requests, List<PlanResetResponse> plans, OutputOptions output) {

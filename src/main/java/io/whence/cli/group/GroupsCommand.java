@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Lists the groups of a source, page by page. Not thread-safe. */
+/** The {@code whence groups} command, which lists the consumer groups of a source (a Kafka cluster or another log store that the server is configured with). Not thread-safe. */
 @Command(
     name = "groups",
     description = "List the consumer groups that have committed offsets.",
@@ -47,6 +47,7 @@ public final class GroupsCommand implements Callable<Integer> {
   @Option(names = "--members", description = "List the members and their assignments.")
   private boolean members;
 
+  // Accepted and ignored, for compatibility with kafka-consumer-groups.
   @Option(names = "--list", hidden = true)
   private boolean unusedKafkaAction;
 
@@ -93,18 +94,18 @@ public final class GroupsCommand implements Callable<Integer> {
   }
 
   private ListGroupsResponse all() {
-    Predicate<GroupSummary> wanted = filter.predicate();
+    Predicate<GroupSummary> groupFilter = filter.predicate();
     ListGroupsRequest.Builder request =
         ListGroupsRequest.newBuilder()
             .setSource(server.source())
             .setPrefix(prefix)
             .setIncludeMembers(members || filter.needsMembers());
     try (Client client = server.connect()) {
-      ListGroupsResponse all = GroupPages.all(client, request);
-      Membership.checkStateOption(all, output);
-      return all.toBuilder()
+      ListGroupsResponse listing = GroupPages.all(client, request);
+      Membership.checkStateOption(listing, output);
+      return listing.toBuilder()
           .clearGroups()
-          .addAllGroups(all.getGroupsList().stream().filter(wanted).toList())
+          .addAllGroups(listing.getGroupsList().stream().filter(groupFilter).toList())
           .build();
     }
   }
@@ -123,7 +124,7 @@ public final class GroupsCommand implements Callable<Integer> {
                 + group.getGroup()
                 + "' may have more than the "
                 + LISTED_TOPICS
-                + " listed topics; whence offsets shows all");
+                + " listed topics; run 'whence offsets' to see all of them");
       }
       csv.row(
           group.getGroup(),

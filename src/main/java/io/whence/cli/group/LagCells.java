@@ -16,15 +16,14 @@ import java.util.List;
 
 /**
  * Determines which lag values are known, and formats them for tables and CSV. The time lag
- * ("staleness" in the API) is the age of the next unread record. The span is the time range of all
- * unread records.
+ * ("staleness" in the API) is the age of the next unread record. The span is the time range of all unread records. The offset lag is the log end offset minus the committed offset, and the record count is the number of consumable records in that range.
  */
 final class LagCells {
   private static final Cell BLANK = Cell.of("");
 
   private LagCells() {}
 
-  /** Returns whether any partition has a known lag. Otherwise, the sum is unknown rather than 0. */
+  /** Returns whether at least one partition has a known lag. If none does, the total lag is unknown rather than 0. */
   static boolean isKnown(LagSum sum) {
     return sum.getPartitionCount()
         > sum.getPartitionsWithoutOffset() + sum.getPartitionsStale() + sum.getPartitionsFailed();
@@ -35,8 +34,7 @@ final class LagCells {
   }
 
   /**
-   * Returns whether the span is missing for any partition with unread records. A missing record
-   * count does not imply this, because the server can report a span without counting the records.
+   * Returns whether the span is missing for any partition with unread records. A partition that lacks a record count may still have a span, because the server can sometimes determine the span without counting the records.
    */
   static boolean isSpanUnknown(GroupLag group) {
     return group.getPartitionsList().stream().anyMatch(LagCells::lacksTimestamp)
@@ -52,14 +50,13 @@ final class LagCells {
   }
 
   /**
-   * Returns whether the next unread record could not be read. A record without a timestamp has no
-   * time lag, and is not shown as unknown.
+   * Returns whether the time lag is unknown because the server could not read the next unread record. Returns false if the record was read but has no timestamp.
    */
   private static boolean isTimeLagUnknown(PartitionLag lag) {
     return lacksRecordCount(lag) && !lag.hasStalenessMs() && !lag.hasNextUnread();
   }
 
-  /** Returns whether the next unread record has no timestamp, or no usable event time. */
+  /** Returns whether the next unread record has no timestamp, or no usable event time (a time extracted from its key, value or headers). */
   static boolean lacksTimestamp(PartitionLag lag) {
     return lag.hasNextUnread() && !lag.hasStalenessMs();
   }
@@ -78,6 +75,7 @@ final class LagCells {
     return group.getKind() == GroupKind.GROUP_KIND_SHARE;
   }
 
+  /** Returns whether the partition is assigned to a member but has no committed offset. */
   static boolean isUncommitted(PartitionLag lag) {
     return lag.getStatus() == LagStatus.LAG_STATUS_NO_OFFSET && !lag.getMemberId().isEmpty();
   }
@@ -105,10 +103,10 @@ final class LagCells {
     if (!isTimeLagUnknown(group)) {
       return maximum(prefix, sum.hasMaxStalenessMs(), sum.getMaxStalenessMs());
     }
-    long knownMs = largestKnownTimeLagMs(group);
-    return knownMs == 0
+    long lowerBoundMs = largestKnownTimeLagMs(group);
+    return lowerBoundMs == 0
         ? Cells.unknown()
-        : new Cell("at least " + TimeDisplay.formatDuration(knownMs), TextStyle.YELLOW);
+        : new Cell("at least " + TimeDisplay.formatDuration(lowerBoundMs), TextStyle.YELLOW);
   }
 
   static Cell span(PartitionLag lag) {
@@ -142,7 +140,7 @@ final class LagCells {
   }
 
   /**
-   * Returns a blank cell for an unknown trend, so that a table omits the column if all are unknown.
+   * Formats the lag trend. An unknown trend is a blank cell, so that the table omits the column if every trend is unknown.
    */
   static Cell trend(LagTrend trend) {
     String label = Cells.enumLabel(trend, "LAG_TREND_");
@@ -155,7 +153,7 @@ final class LagCells {
     };
   }
 
-  /** Formats the catch-up time, rounded up to seconds because it is an estimate. */
+  /** Formats the estimated time until the group catches up, rounded up to whole seconds. */
   static Cell catchUp(long ms) {
     long seconds = ms / 1000 + (ms % 1000 == 0 ? 0 : 1);
     return ms == 0
@@ -163,6 +161,7 @@ final class LagCells {
         : Cell.of(seconds < 120 ? seconds + " s" : TimeDisplay.formatDuration(ms));
   }
 
+  /** Formats the time until retention can delete the next unread record. */
   static Cell retentionMargin(boolean present, long ms) {
     if (!present) {
       return BLANK;
@@ -195,8 +194,8 @@ final class LagCells {
     if (isShareGroup(group)) {
       return new Cell(notes.isEmpty() ? "share group" : "share group, " + notes, TextStyle.YELLOW);
     }
-    boolean consumes = group.getExists() || group.getSum().getPartitionsUncommitted() > 0;
-    return new Cell(consumes ? notes : "no committed offsets", TextStyle.YELLOW);
+    boolean isConsuming = group.getExists() || group.getSum().getPartitionsUncommitted() > 0;
+    return new Cell(isConsuming ? notes : "no committed offsets", TextStyle.YELLOW);
   }
 
   static Cell notes(LagSum sum) {

@@ -73,22 +73,22 @@ public final class LagCommand implements Callable<Integer> {
   @Option(names = "--sum", description = "Print one summary line per group.")
   private boolean sum;
 
-  @Option(names = "--all-groups", description = "Summarize every group, worst first.")
+  @Option(names = "--all-groups", description = "Summarize every group, with failures and the highest lag first.")
   private boolean allGroups;
 
   @Option(
       names = "--match",
       paramLabel = "PATTERN",
-      description = "Like --all-groups, for the IDs that match a glob or a regular expression.")
+      description = "Like --all-groups, but only for group IDs that match a glob or a regular expression.")
   private @Nullable String pattern;
 
   @Option(
       names = "--sort",
       paramLabel = "LAG",
-      description = "Rank --all-groups by time (the default) or offsets.")
+      description = "Sort --all-groups by 'time' lag (the default) or by lag in 'offsets'.")
   private LagReport.Order order = LagReport.Order.time;
 
-  @Option(names = "--offsets", description = "Print each partition, also with --all-groups.")
+  @Option(names = "--offsets", description = "Print one row per partition, even with --all-groups.")
   private boolean offsets;
 
   @Option(
@@ -97,15 +97,15 @@ public final class LagCommand implements Callable<Integer> {
       preprocessor = AttachedValue.class,
       paramLabel = "STATES",
       description =
-          "Like --sum, with state, member count and unsubscribed topics. --state=stable,empty also"
-              + " filters.")
+          "Like --sum, but add the state, member count and unsubscribed topics."
+              + " --state=stable,empty shows only groups in those states.")
   private @Nullable String states;
 
   @Option(
       names = "--wide",
       description =
           "Show each partition's consumer and host. In JSON and CSV, also add the trend, catch-up"
-              + " time, retention margin and assigned topics without a commit.")
+              + " time, retention margin and assigned topics that have no committed offsets.")
   private boolean wide;
 
   @Option(
@@ -118,14 +118,15 @@ public final class LagCommand implements Callable<Integer> {
 
   @Option(
       names = "--members",
-      description = "Like --state, and list the members and their assignments.")
+      description = "Like --state, but also list the members and their assignments.")
   private boolean members;
 
   @Option(
       names = "--allow-bounded",
-      description = "In JSON, do not count partitions beyond the scan budget as failed.")
+      description = "In JSON, do not fail partitions whose records cannot be counted within --scan-budget.")
   private boolean allowBounded;
 
+  // The next two options are accepted and ignored, for compatibility with kafka-consumer-groups.
   @Option(names = "--describe", hidden = true)
   private boolean unusedKafkaAction;
 
@@ -157,7 +158,7 @@ public final class LagCommand implements Callable<Integer> {
             .map(text -> DurationText.parseInRange("--sample", text, "1s", "5m", "10s"));
     checkUnusedOptions();
     try (Client client = server.connect()) {
-      interval.ifPresent(span -> takeFirstSample(() -> query.apply(client), span));
+      interval.ifPresent(duration -> takeFirstSample(() -> query.apply(client), duration));
       return refreshLoop.run(
           output,
           () -> {
@@ -175,8 +176,7 @@ public final class LagCommand implements Callable<Integer> {
   }
 
   /**
-   * Calls GetGroupLag once and sleeps. The server derives the trend by comparing that call's
-   * offsets with those of the next call.
+   * Calls GetGroupLag once and sleeps for the sampling interval. The server determines whether the lag is growing or shrinking (the trend) by comparing the offsets at this call with the offsets at the next call.
    */
   private void takeFirstSample(Supplier<LagReport> query, Duration interval) {
     if (!isFound(query.get().lag())) {
@@ -204,33 +204,33 @@ public final class LagCommand implements Callable<Integer> {
   }
 
   private void checkUnusedOptions() {
-    UnusedOptions unused = new UnusedOptions(output);
+    UnusedOptions unusedOptions = new UnusedOptions(output);
 
-    unused.checkZone();
-    unused.warnIf(!listsAllGroups(), "without --all-groups", "--sort");
-    unused.warnIf(watch == null, "without --watch", "--rounds");
-    unused.warnIf(true, "in Whence; whence offsets shows leader epochs", "--verbose");
-    unused.warnIf(output.isTable() && isSummary(), "on a summary; add --offsets", "--wide");
+    unusedOptions.checkZone();
+    unusedOptions.warnIf(!listsAllGroups(), "without --all-groups", "--sort");
+    unusedOptions.warnIf(watch == null, "without --watch", "--rounds");
+    unusedOptions.warnIf(true, "in Whence; whence offsets shows leader epochs", "--verbose");
+    unusedOptions.warnIf(output.isTable() && isSummary(), "on a summary; add --offsets", "--wide");
     if (output.json()) {
-      unused.warnIf(true, "with --format json, which has both sums and partitions", "--sum");
+      unusedOptions.warnIf(true, "with --format json, which has both sums and partitions", "--sum");
     } else if (members && output.format() == Format.csv) {
       String context = "with --members --format csv, which lists only the members";
-      unused.warnIf(true, context, "--sum", "--offsets", "--wide", "--sample");
-      unused.warnIf(!filtersByState(), context, "--state");
+      unusedOptions.warnIf(true, context, "--sum", "--offsets", "--wide", "--sample");
+      unusedOptions.warnIf(!filtersByState(), context, "--state");
     } else {
-      unused.warnIf(offsets, "with --offsets", "--sum");
-      unused.warnIf(offsets && !filtersByState(), "with --offsets", "--state");
+      unusedOptions.warnIf(offsets, "with --offsets", "--sum");
+      unusedOptions.warnIf(offsets && !filtersByState(), "with --offsets", "--state");
     }
   }
 
   private Function<Client, LagReport> query() {
     List<TopicPartitions> scopes = topics.scopes(List.of());
-    List<String> named = Stream.concat(groups.stream(), moreGroups.stream()).toList();
-    if (named.isEmpty() != listsAllGroups()) {
+    List<String> groupIds = Stream.concat(groups.stream(), moreGroups.stream()).toList();
+    if (groupIds.isEmpty() != listsAllGroups()) {
       throw new BadInputException("GROUP", groupSelectionError());
     }
     Predicate<GroupSummary> filter = GroupFilter.of(states, pattern);
-    GetGroupLagRequest base =
+    GetGroupLagRequest requestTemplate =
         GetGroupLagRequest.newBuilder()
             .setSource(server.source())
             .setScan(budget.options(!output.json() || allowBounded))
@@ -238,11 +238,11 @@ public final class LagCommand implements Callable<Integer> {
             .setIncludeMembers(showsAllFields())
             .build();
     if (listsAllGroups()) {
-      return client -> LagReport.ofAll(client, base, scopes, filter, order);
+      return client -> LagReport.ofAll(client, requestTemplate, scopes, filter, order);
     }
     return states != null || members
-        ? client -> LagReport.ofNamedWithMembers(client, base, named, scopes, filter)
-        : client -> LagReport.ofNamed(client, base, named, scopes);
+        ? client -> LagReport.ofNamedWithMembers(client, requestTemplate, groupIds, scopes, filter)
+        : client -> LagReport.ofNamed(client, requestTemplate, groupIds, scopes);
   }
 
   private String groupSelectionError() {
@@ -250,11 +250,11 @@ public final class LagCommand implements Callable<Integer> {
     if (groups.isEmpty() || (watch == null && (states == null || filtersByState()))) {
       return "specify either GROUP or " + selector;
     }
-    String word = groups.get(0);
-    boolean isInterval = watch != null && (states == null || DURATION.matcher(word).matches());
+    String argument = groups.get(0);
+    boolean isInterval = watch != null && (states == null || DURATION.matcher(argument).matches());
     return "'%s' was read as a group, which cannot be combined with %s; %s"
         .formatted(
-            word,
+            argument,
             selector,
             isInterval
                 ? "to set the interval, write --watch=DURATION"
@@ -266,17 +266,17 @@ public final class LagCommand implements Callable<Integer> {
       throw new BadInputException("--rounds", "--rounds " + rounds + ": must be at least 1");
     }
     if (watch == null) {
-      return new Watch(Duration.ZERO, 1, span -> {});
+      return new Watch(Duration.ZERO, 1, duration -> {});
     }
     if (!output.isTable()) {
       throw new BadInputException(
           "--watch",
           "--watch cannot be combined with --format "
               + output.format()
-              + "; run the command once per document");
+              + "; omit --watch and run the command repeatedly instead");
     }
     Duration interval = DurationText.parseInRange("--watch", watch, "100ms", "1d", "5s");
-    return new Watch(interval, rounds, span -> Thread.sleep(span.toMillis()));
+    return new Watch(interval, rounds, duration -> Thread.sleep(duration.toMillis()));
   }
 
   private int print(LagReport report, LagTable table) {
@@ -286,8 +286,8 @@ public final class LagCommand implements Callable<Integer> {
     Membership.countFailures(report.listing(), tally);
     printResults(report, table);
     LagNotes notes = new LagNotes(output, response);
-    // If ListGroups was called, errors from describing members were already counted as failures
-    // above.
+    // If the report includes a ListGroups result, any errors in describing the group members were
+    // counted as failures above and must not be printed twice.
     if (report.listing().getGroupsCount() == 0) {
       notes.printMemberErrors();
     }
@@ -301,10 +301,10 @@ public final class LagCommand implements Callable<Integer> {
       report.missingGroups().stream()
           .filter(DURATION.asMatchPredicate())
           .forEach(
-              word ->
+              argument ->
                   output.note(
                       "'%s' was read as a group; to set the interval, write --watch=%s"
-                          .formatted(word, word)));
+                          .formatted(argument, argument)));
     }
     if (sample != null) {
       notes.printIfTrendIsMissing();
@@ -323,8 +323,8 @@ public final class LagCommand implements Callable<Integer> {
   private void printResults(LagReport report, LagTable table) {
     if (output.json()) {
       String lag = LagJson.of(report.lag(), showsAllFields());
-      boolean listed = listsAllGroups() || states != null || members;
-      output.line(listed ? LagJson.withListing(lag, report.listing()) : lag);
+      boolean includesListing = listsAllGroups() || states != null || members;
+      output.line(includesListing ? LagJson.withListing(lag, report.listing()) : lag);
     } else if (output.isTable()) {
       printTables(report, table);
     } else if (members) {

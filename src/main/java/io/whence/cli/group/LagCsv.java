@@ -15,8 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Prints lag as CSV. Scripts depend on the columns, so newer columns come last and appear only with
- * --wide. Immutable.
+ * Prints consumer group lag as CSV. Existing scripts depend on the column layout, so columns that were added in later releases come last and appear only with --wide. Immutable.
  */
 record LagCsv(OutputOptions output, boolean wide) {
   private static final String FORECAST = ",trend,catch_up_ms,retention_margin_ms";
@@ -70,17 +69,17 @@ record LagCsv(OutputOptions output, boolean wide) {
 
   private static List<Object> columns(GroupLag group, GroupSummary summary) {
     LagSum sum = group.getSum();
-    boolean known = LagCells.isKnown(sum);
+    boolean lagKnown = LagCells.isKnown(sum);
     return List.of(
         group.getGroup(),
         Membership.state(summary).replace(' ', '_'),
         Membership.memberCount(summary),
         optional(group.hasSum(), sum.getPartitionCount()),
-        optional(known, sum.getOffsetLag()),
-        optional(known && sum.getPartitionsUncounted() == 0, sum.getRecordLag()),
+        optional(lagKnown, sum.getOffsetLag()),
+        optional(lagKnown && sum.getPartitionsUncounted() == 0, sum.getRecordLag()),
         optional(
             sum.hasMaxStalenessMs() && !LagCells.isTimeLagUnknown(group), sum.getMaxStalenessMs()),
-        optional(known && !LagCells.isSpanUnknown(group) && sum.hasMaxSpanMs(), sum.getMaxSpanMs()),
+        optional(lagKnown && !LagCells.isSpanUnknown(group) && sum.hasMaxSpanMs(), sum.getMaxSpanMs()),
         String.join(" ", summary.getUnsubscribedTopicsList()),
         LagCells.notes(group).text());
   }

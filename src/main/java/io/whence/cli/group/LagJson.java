@@ -21,12 +21,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Formats lag as JSON. For backward compatibility, newer fields appear only with --wide, unless
- * they explain why a value is missing.
+ * Formats consumer group lag as JSON. For backward compatibility, fields that were added in later releases appear only with --wide. The exception is fields that explain why a value is missing, which appear whenever they are set.
  */
 final class LagJson {
   /**
-   * For each message, the highest field number that is printed even if it has its default value.
+   * Maps each protobuf message type to a field number. Fields up to and including that number are printed even if they have their default value.
    */
   private static final Map<Descriptor, Integer> LAST_ALWAYS_PRINTED_FIELDS =
       Map.of(
@@ -45,8 +44,7 @@ final class LagJson {
   }
 
   /**
-   * Merges a group listing into a lag document. If both have the same field, the value from the lag
-   * document is kept.
+   * Adds the fields of a ListGroups response to the JSON of a lag response. If both have a field with the same name, the value from the lag response is kept.
    */
   static String withListing(String lag, ListGroupsResponse listing) {
     JsonObject merged = JsonParser.parseString(lag).getAsJsonObject();
@@ -58,8 +56,8 @@ final class LagJson {
   }
 
   private static String withoutWideFields(GetGroupLagResponse lag) {
-    GetGroupLagResponse.Builder narrow = lag.toBuilder();
-    for (GroupLag.Builder group : narrow.getResultsBuilderList()) {
+    GetGroupLagResponse.Builder trimmedResponse = lag.toBuilder();
+    for (GroupLag.Builder group : trimmedResponse.getResultsBuilderList()) {
       if (group.hasSum()) {
         group.getSumBuilder().clearTrend().clearCatchUpMs().clearRetentionMarginMs();
       }
@@ -71,13 +69,13 @@ final class LagJson {
     Set<FieldDescriptor> alwaysPrinted =
         LAST_ALWAYS_PRINTED_FIELDS.entrySet().stream()
             .flatMap(
-                last ->
-                    last.getKey().getFields().stream()
-                        .filter(field -> field.getNumber() <= last.getValue()))
+                entry ->
+                    entry.getKey().getFields().stream()
+                        .filter(field -> field.getNumber() <= entry.getValue()))
             .filter(field -> !field.hasPresence())
             .collect(Collectors.toSet());
     try {
-      return JsonFormat.printer().includingDefaultValueFields(alwaysPrinted).print(narrow);
+      return JsonFormat.printer().includingDefaultValueFields(alwaysPrinted).print(trimmedResponse);
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("cannot serialize the response as JSON", e);
     }

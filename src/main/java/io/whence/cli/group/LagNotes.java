@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Explains the values of a lag response that are unknown or may be outdated. Immutable. */
+/** Prints footnotes that explain why values in a consumer group lag report are unknown or may be outdated. Most notes start with the table cell text that they explain, such as "unknown". Immutable. */
 record LagNotes(OutputOptions output, GetGroupLagResponse response) {
   private static final int SHOWN_TOPICS = 3;
 
@@ -45,8 +45,7 @@ record LagNotes(OutputOptions output, GetGroupLagResponse response) {
   }
 
   /**
-   * Prints the error for each group whose members could not be described. The output lacks such a
-   * group's consumers and its assigned partitions without a commit.
+   * Prints the error for each group whose members could not be described. For such a group, the report cannot show the consumers, or the assigned partitions that have no committed offset.
    */
   void printMemberErrors() {
     response.getResultsList().stream()
@@ -62,14 +61,14 @@ record LagNotes(OutputOptions output, GetGroupLagResponse response) {
    * For JSON and CSV output, explains why the lag of a group without committed offsets is unknown.
    * Such a group can still have running consumers.
    *
-   * @param wide whether the response includes the groups' members
+   * @param includesMembers whether the response includes the groups' members
    */
-  void printGroupsWithoutCommit(boolean wide) {
+  void printGroupsWithoutCommit(boolean includesMembers) {
     for (GroupLag group : response.getResultsList()) {
       if (group.getExists() || group.hasError() || LagCells.isShareGroup(group)) {
         continue;
       }
-      if (!wide) {
+      if (!includesMembers) {
         output.note(
             "group '%s' has no committed offsets, so its lag is unknown; add --wide for the backlog of running consumers"
                 .formatted(group.getGroup()));
@@ -93,21 +92,22 @@ record LagNotes(OutputOptions output, GetGroupLagResponse response) {
     }
   }
 
+  /** Returns whether some records were not counted because the request reached its scan budget, the limit on the bytes that the server may fetch from Kafka. */
   private static boolean exceedsScanBudget(GroupLag group) {
     return !LagCells.isShareGroup(group)
         && group.getSum().getPartitionsUncounted() > group.getSum().getPartitionsUnreadable();
   }
 
-  /** Prints the server's error for each unreadable topic, which names the missing ACL. */
+  /** Prints the server's error messages for unreadable topics. Each message names the missing ACL. */
   private void printUnreadableTopics() {
-    Map<String, String> byTopic = new LinkedHashMap<>();
+    Map<String, String> errorsByTopic = new LinkedHashMap<>();
     partitions()
         .filter(PartitionLag::hasRecordsError)
-        .forEach(lag -> byTopic.putIfAbsent(lag.getTopic(), lag.getRecordsError().getMessage()));
-    List<String> messages = byTopic.values().stream().distinct().toList();
+        .forEach(lag -> errorsByTopic.putIfAbsent(lag.getTopic(), lag.getRecordsError().getMessage()));
+    List<String> messages = errorsByTopic.values().stream().distinct().toList();
     messages.stream().limit(SHOWN_TOPICS).forEach(message -> output.note("unknown: " + message));
     if (messages.size() > SHOWN_TOPICS) {
-      output.note(byTopic.size() + " topics are unreadable in total; --format json lists all");
+      output.note(errorsByTopic.size() + " topics are unreadable in total; --format json lists all");
     }
   }
 

@@ -35,8 +35,7 @@ import java.util.stream.Collectors;
  */
 record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
   /**
-   * The target number of committed offsets per GetGroupLag call. This is well below the server's
-   * default partition limit, because that limit also counts partitions without an offset.
+   * The target number of committed offsets per GetGroupLag call. This is well below the server's default limit on partitions per request, because partitions without a committed offset also count toward that limit.
    */
   private static final int OFFSETS_PER_REQUEST = 2_000;
 
@@ -81,8 +80,7 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
   }
 
   /**
-   * Returns every group that passes the filter and consumes the topics. Groups with failures come
-   * first, then groups with a backlog but no commit, and then the rest by descending lag.
+   * Returns every group that passes the filter and consumes any of the given topics. Groups with failures come first, then groups that have unread records in a partition with no committed offset, and then the remaining groups by descending lag.
    */
   static LagReport ofAll(
       Client client,
@@ -101,43 +99,42 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
                 group ->
                     template.getIncludeMembers() || group.getKind() != GroupKind.GROUP_KIND_SHARE)
             .toList();
-    GetGroupLagResponse.Builder all =
+    GetGroupLagResponse.Builder combined =
         GetGroupLagResponse.newBuilder().setSource(listing.getSource());
-    all.mergeFrom(fetchBatches(client, template, batches(candidates), topics));
-    List<GroupLag> ranked = new ArrayList<>();
-    new LagReport(all.build(), listing)
+    combined.mergeFrom(fetchBatches(client, template, batches(candidates), topics));
+    List<GroupLag> sortedGroups = new ArrayList<>();
+    new LagReport(combined.build(), listing)
         .forEach(
             (group, summary) -> {
               if (topics.isEmpty() || consumes(group, summary)) {
-                ranked.add(group);
+                sortedGroups.add(group);
               }
             });
-    ranked.sort(worstFirst(order));
-    Set<String> names = ranked.stream().map(GroupLag::getGroup).collect(Collectors.toSet());
-    ListGroupsResponse.Builder shown = listing.toBuilder().clearGroups();
-    candidates.stream().filter(group -> names.contains(group.getGroup())).forEach(shown::addGroups);
+    sortedGroups.sort(worstFirst(order));
+    Set<String> names = sortedGroups.stream().map(GroupLag::getGroup).collect(Collectors.toSet());
+    ListGroupsResponse.Builder filteredListing = listing.toBuilder().clearGroups();
+    candidates.stream().filter(group -> names.contains(group.getGroup())).forEach(filteredListing::addGroups);
     if (candidates.size() < matching.size()) {
-      shown.addWarnings("share groups are omitted; add --wide for their lag");
+      filteredListing.addWarnings("share groups are omitted; add --wide for their lag");
     }
-    return new LagReport(all.clearResults().addAllResults(ranked).build(), shown.build());
+    return new LagReport(combined.clearResults().addAllResults(sortedGroups).build(), filteredListing.build());
   }
 
   /**
-   * Returns whether the group has a committed offset or an assigned member in a reported partition.
-   * A group with an error is assumed to have one.
+   * Returns whether the group has a committed offset or an assigned member for any partition in its lag result. Also returns true if the result has an error, so that the error is shown.
    */
   private static boolean consumes(GroupLag group, GroupSummary summary) {
-    List<TopicPartitions> assigned =
+    List<TopicPartitions> assignments =
         summary.getMembersList().stream()
             .flatMap(member -> member.getAssignmentList().stream())
             .toList();
     return group.hasError()
         || group.getPartitionsList().stream()
-            .anyMatch(lag -> lag.hasCommittedOffset() || lag.hasError() || isIn(assigned, lag));
+            .anyMatch(lag -> lag.hasCommittedOffset() || lag.hasError() || isIn(assignments, lag));
   }
 
-  private static boolean isIn(List<TopicPartitions> assigned, PartitionLag lag) {
-    return assigned.stream()
+  private static boolean isIn(List<TopicPartitions> assignments, PartitionLag lag) {
+    return assignments.stream()
         .filter(topic -> topic.getTopic().equals(lag.getTopic()))
         .anyMatch(topic -> topic.getPartitionsList().contains(lag.getPartition()));
   }
@@ -150,7 +147,7 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
         .toList();
   }
 
-  /** Visits each group in order. The summary is empty for a group that is not listed. */
+  /** Calls {@code action} with the lag and the summary of each group, in order. The summary is empty if the group is not in {@code listing}. */
   void forEach(BiConsumer<GroupLag, GroupSummary> action) {
     Map<String, GroupSummary> summaries = new HashMap<>();
     listing.getGroupsList().forEach(group -> summaries.put(group.getGroup(), group));
@@ -204,20 +201,20 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
               : ScanBudgetOption.DEFAULT_BYTES;
       batchRequest.getScanBuilder().setMaxBytes(budget / batches.size());
     }
-    GetGroupLagResponse.Builder all = GetGroupLagResponse.newBuilder();
-    int failed = 0;
+    GetGroupLagResponse.Builder combined = GetGroupLagResponse.newBuilder();
+    int failedCalls = 0;
     for (List<String> batch : batches) {
       try {
-        all.mergeFrom(fetchSplitting(client, batchRequest.build(), batch, topics));
+        combined.mergeFrom(fetchSplitting(client, batchRequest.build(), batch, topics));
       } catch (CallFailedException e) {
-        if (++failed == batches.size()) {
+        if (++failedCalls == batches.size()) {
           throw e;
         }
         PartitionError error = groupError(Failure.of(e));
-        batch.forEach(group -> all.addResultsBuilder().setGroup(group).setError(error));
+        batch.forEach(group -> combined.addResultsBuilder().setGroup(group).setError(error));
       }
     }
-    return all.build();
+    return combined.build();
   }
 
   private static PartitionError groupError(Failure failure) {
@@ -234,7 +231,7 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
         .build();
   }
 
-  /** Fetches a batch, and splits it in half if it exceeds the server's partition limit. */
+  /** Fetches the lag of a batch of groups. If the request exceeds the server's partition limit, splits the batch in half and retries each half. */
   private static GetGroupLagResponse fetchSplitting(
       Client client,
       GetGroupLagRequest template,

@@ -17,7 +17,7 @@ import io.whence.v1.LagSum;
 import io.whence.v1.PartitionLag;
 
 /**
- * Prints consumer group lag in records and in time. Immutable.
+ * Prints tables of consumer group lag, measured in offsets, records and time. Immutable.
  *
  * @param consumers whether to show each partition's consumer and host
  */
@@ -37,7 +37,7 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean consumer
     }
   }
 
-  /** Prints one group: each partition, and the sums. */
+  /** Prints the lag of one group, with one row per partition followed by a row of totals. */
   public void print(GetGroupLagResponse response, GroupLag group, String isolation) {
     output.line(heading(group), TextStyle.BOLD);
     printSource(response, isolation);
@@ -58,12 +58,12 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean consumer
                 .formatted(
                     Cells.enumLabel(group.getState(), "GROUP_STATE_"),
                     TopicWords.count(group.getMemberCount(), "member"));
-    boolean share = LagCells.isShareGroup(group);
-    String missing = share ? ": no start offsets" : ": no committed offsets";
-    return (share ? "share group " : "group ")
+    boolean isShareGroup = LagCells.isShareGroup(group);
+    String noOffsetsSuffix = isShareGroup ? ": no start offsets" : ": no committed offsets";
+    return (isShareGroup ? "share group " : "group ")
         + DisplayText.printable(group.getGroup())
         + members
-        + (group.getExists() || group.hasError() ? "" : missing);
+        + (group.getExists() || group.hasError() ? "" : noOffsetsSuffix);
   }
 
   /** Prints one line for each group. */

@@ -19,7 +19,7 @@ final class Membership {
   private Membership() {}
 
   /**
-   * Returns an empty string if the state is unknown, as for sources without a group coordinator.
+   * Returns the group's state as text, or an empty string if the state is unknown. The state is always unknown if the data source has no group coordinator, for example a broker log directory.
    */
   static String state(GroupSummary group) {
     return group.getState() == GroupState.GROUP_STATE_UNSPECIFIED
@@ -31,7 +31,7 @@ final class Membership {
     return state(group).isEmpty() ? "" : String.valueOf(group.getMembersCount());
   }
 
-  /** Warns if --state was given for a source without a group coordinator. */
+  /** Warns if the --state option was used although the data source reports no group states. */
   static void checkStateOption(ListGroupsResponse listing, OutputOptions output) {
     if (listing.getGroupsCount() > 0
         && new UnusedOptions(output).isGiven("--state")

@@ -38,7 +38,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Shows or removes the offsets that groups have committed. Not thread-safe. */
+/** The {@code whence offsets} command, which shows or deletes the committed offsets of consumer groups. Not thread-safe. */
 @Command(
     name = "offsets",
     description = "Show, export or delete a consumer group's committed offsets.",
@@ -125,12 +125,12 @@ public final class OffsetsCommand implements Callable<Integer> {
   }
 
   private void checkUnusedOptions() {
-    UnusedOptions unused = new UnusedOptions(output);
-    boolean deletes = action.delete || action.deleteOffsets;
+    UnusedOptions unusedOptions = new UnusedOptions(output);
+    boolean isDelete = action.delete || action.deleteOffsets;
 
-    unused.warnIf(output.isTable() && (deletes || action.csv), "with --csv or --delete", "--zone");
-    unused.checkZone();
-    unused.warnIf(!deletes, "without --delete", "--yes");
+    unusedOptions.warnIf(output.isTable() && (isDelete || action.csv), "with --csv or --delete", "--zone");
+    unusedOptions.checkZone();
+    unusedOptions.warnIf(!isDelete, "without --delete", "--yes");
   }
 
   private void checkOptions(List<String> groups, List<TopicPartitions> topics) {
@@ -193,8 +193,8 @@ public final class OffsetsCommand implements Callable<Integer> {
           "--group", "--delete applies to a single group; run it once per group");
     }
     String group = groups.get(0);
-    String what = topics.isEmpty() ? "all offsets" : "the offsets in " + PartitionSet.of(topics);
-    consent.require("This deletes " + what + " of group '" + group + "'", output);
+    String offsetsDescription = topics.isEmpty() ? "all offsets" : "the offsets in " + PartitionSet.of(topics);
+    consent.require("This deletes " + offsetsDescription + " of group '" + group + "'", output);
     try (Client client = server.connect()) {
       try {
         return topics.isEmpty() ? deleteGroup(client, group) : deleteOffsets(client, group, topics);
@@ -225,15 +225,15 @@ public final class OffsetsCommand implements Callable<Integer> {
             .addAllTopics(topics)
             .build();
     DeleteOffsetResponse response = client.groups(groups -> groups.deleteOffset(request));
-    long deleted =
+    long deletedCount =
         response.getResultsList().stream().filter(DeleteOffsetResult::hasOffsetBefore).count();
     if (output.json()) {
       output.printJson(response);
     } else {
       output.table(OffsetsTable.deleted(response));
-      printDeleted(group, deleted);
+      printDeleted(group, deletedCount);
     }
-    return deleted > 0 ? ExitCode.SUCCESS : ExitCode.NOTHING_FOUND;
+    return deletedCount > 0 ? ExitCode.SUCCESS : ExitCode.NOTHING_FOUND;
   }
 
   private void printDeleted(String group, long count) {

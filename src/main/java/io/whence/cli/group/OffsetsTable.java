@@ -46,7 +46,7 @@ record OffsetsTable(OutputOptions output, TimeDisplay times) {
     return table;
   }
 
-  /** Prints the offsets of one group, and then their changes if there are any. */
+  /** Prints the committed offsets of one group, followed by their change history if there is any. */
   void print(FetchOffsetResponse response, GroupOffsetsResult result) {
     output.line(
         "group "
@@ -137,13 +137,13 @@ record OffsetsTable(OutputOptions output, TimeDisplay times) {
 
   private static Cell status(OffsetResult offset) {
     OffsetStatus status = offset.getStatus();
-    String resume = offset.hasSafeNextOffset() ? ": resume from " + offset.getSafeNextOffset() : "";
+    String resumeHint = offset.hasSafeNextOffset() ? ": resume from " + offset.getSafeNextOffset() : "";
     TextStyle style =
         switch (status) {
           case OFFSET_STATUS_CURRENT -> TextStyle.GREEN;
           case OFFSET_STATUS_FAILED -> TextStyle.RED;
           default -> TextStyle.YELLOW;
         };
-    return new Cell(Cells.enumLabel(status, "OFFSET_STATUS_") + resume, style);
+    return new Cell(Cells.enumLabel(status, "OFFSET_STATUS_") + resumeHint, style);
   }
 }

@@ -13,8 +13,7 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * Calls ApplyReset, and retries while its outcome is unknown. That is safe because the server
- * applies a plan once and returns the same result for as long as it stores the plan. Immutable.
+ * Applies an offset reset plan (a set of offset changes stored on the server) by calling ApplyReset, and retries while the outcome of the call is unknown. Retrying is safe because the server applies a plan at most once, and returns the original result to repeated calls for as long as it stores the plan. Immutable.
  *
  * @param pause waits between attempts
  */
@@ -22,13 +21,14 @@ record PlanApplication(Client client, Watch.Pause pause) {
   private static final int MAX_CALLS = 5;
   private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
 
-  /** Statuses after which the server may have applied the plan. */
+  /** The gRPC status codes with which a call can fail even though the server applied the plan. */
   private static final Set<String> AMBIGUOUS_STATUSES =
       Set.of("DEADLINE_EXCEEDED", "UNAVAILABLE", "CANCELLED", "UNKNOWN", "INTERNAL");
 
+  /** The error reasons with which a call can fail even though the server applied the plan. */
   private static final Set<String> AMBIGUOUS_REASONS = Set.of("", "DEADLINE_EXCEEDED", "INTERNAL");
 
-  /** Error reasons that do not show whether an earlier attempt applied the plan. */
+  /** If a retry fails with one of these error reasons, it is still unknown whether an earlier attempt applied the plan. */
   private static final Set<String> INCONCLUSIVE_REASONS =
       Set.of(
           "",
@@ -50,8 +50,8 @@ record PlanApplication(Client client, Watch.Pause pause) {
    */
   ApplyResetResponse apply(String group, ApplyResetRequest request) {
     boolean maybeApplied = false;
-    Duration wait = FIRST_PAUSE;
-    for (int call = 1; ; call++) {
+    Duration backoff = FIRST_PAUSE;
+    for (int attempt = 1; ; attempt++) {
       try {
         return client.groups(groups -> groups.applyReset(request));
       } catch (CallFailedException e) {
@@ -61,25 +61,25 @@ record PlanApplication(Client client, Watch.Pause pause) {
         if (!maybeApplied || (!expired && !INCONCLUSIVE_REASONS.contains(failure.reason()))) {
           throw e;
         }
-        if (expired || call == MAX_CALLS || !tryPause(wait)) {
+        if (expired || attempt == MAX_CALLS || !tryPause(backoff)) {
           throw new OutcomeUnknownException(e, advice(group, request.getSource()));
         }
-        wait = wait.multipliedBy(2);
+        backoff = backoff.multipliedBy(2);
       }
     }
   }
 
   private static boolean mayHaveApplied(CallFailedException e, Failure failure) {
-    boolean isSent = !(e.failure().getStatus().getCause() instanceof ConnectException);
-    return isSent
+    boolean requestSent = !(e.failure().getStatus().getCause() instanceof ConnectException);
+    return requestSent
         && AMBIGUOUS_STATUSES.contains(failure.status())
         && (AMBIGUOUS_REASONS.contains(failure.reason())
             || "unknown".equals(failure.metadata().get("outcome")));
   }
 
-  private boolean tryPause(Duration wait) {
+  private boolean tryPause(Duration backoff) {
     try {
-      pause.await(wait);
+      pause.await(backoff);
       return true;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

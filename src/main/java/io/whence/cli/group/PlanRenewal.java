@@ -16,53 +16,51 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Applies a reset plan that the user confirmed. Requests a new plan if the server no longer has the
- * original, or if the group was still running. Not thread-safe.
+ * Applies an offset reset plan (a set of offset changes stored on the server) that the user has confirmed. Renews the plan, which means requesting a new one for the same target, if the server no longer has the original or if the consumer group was still running when the original was created. Not thread-safe.
  *
  * @param request the request that produced {@code plan}
  */
 record PlanRenewal(Client client, PlanResetRequest request, PlanResetResponse plan) {
   /**
-   * Applies the plan, and plans again if the server has evicted it. The server keeps a limited
+   * Applies the plan, and renews it if the server has evicted it. The server keeps a limited
    * number of plans, so a reset of many groups can evict its own earlier plans. The new plan is
    * applied only if it has the same changes.
    */
-  ApplyResetResponse applyOrRenew(Function<PlanResetResponse, ApplyResetResponse> apply) {
+  ApplyResetResponse applyOrRenew(Function<PlanResetResponse, ApplyResetResponse> applier) {
     try {
-      return apply.apply(plan);
+      return applier.apply(plan);
     } catch (CallFailedException e) {
       if (!Failure.of(e).reason().equals("UNKNOWN_PLAN")) {
         throw e;
       }
-      PlanResetResponse renewed = renew();
-      if (!changes(renewed).equals(changes(plan))) {
+      PlanResetResponse renewedPlan = renew();
+      if (!changes(renewedPlan).equals(changes(plan))) {
         throw e;
       }
-      return apply.apply(renewed);
+      return applier.apply(renewedPlan);
     }
   }
 
   /**
-   * Plans again and applies the new plan, waiting whenever the group turns out to have members.
-   * After the deadline it makes one last attempt, so that the server's error lists the members.
+   * Waits until the group has no members, and then applies a renewed plan. If the group still has members at the deadline, this method tries to apply the plan anyway, so that the user gets the server's error, which lists the members.
    */
   ApplyResetResponse applyWhenStopped(
-      GroupStopWait wait, Function<PlanResetResponse, ApplyResetResponse> apply) {
+      GroupStopWait stopWaiter, Function<PlanResetResponse, ApplyResetResponse> applier) {
     while (true) {
-      PlanResetResponse renewed = renew();
-      if (renewed.getMembersCount() == 0 || wait.isExpired()) {
+      PlanResetResponse renewedPlan = renew();
+      if (renewedPlan.getMembersCount() == 0 || stopWaiter.isExpired()) {
         try {
-          return apply.apply(renewed);
+          return applier.apply(renewedPlan);
         } catch (CallFailedException e) {
-          if (renewed.getMembersCount() > 0 && isPlanOutdated(e)) {
-            throw groupActive(e.server(), renewed);
+          if (renewedPlan.getMembersCount() > 0 && isPlanOutdated(e)) {
+            throw groupActive(e.server(), renewedPlan);
           }
-          if (!isGroupActive(e) || wait.isExpired()) {
+          if (!isGroupActive(e) || stopWaiter.isExpired()) {
             throw e;
           }
         }
       }
-      wait.await(plan.getGroup());
+      stopWaiter.await(plan.getGroup());
     }
   }
 
@@ -77,9 +75,7 @@ record PlanRenewal(Client client, PlanResetRequest request, PlanResetResponse pl
   }
 
   /**
-   * Returns whether the server rejected the whole plan as outdated. A running group can cause
-   * PLAN_OUTDATED instead of GROUP_ACTIVE, because the server compares offsets before the broker
-   * checks for members.
+   * Returns whether the server rejected the whole plan as outdated. A running group can cause PLAN_OUTDATED instead of GROUP_ACTIVE, because the server checks whether the committed offsets have changed before the broker checks whether the group has members.
    */
   private static boolean isPlanOutdated(CallFailedException e) {
     Failure failure = Failure.of(e);
@@ -87,11 +83,11 @@ record PlanRenewal(Client client, PlanResetRequest request, PlanResetResponse pl
         && !failure.metadata().containsKey("applied_count");
   }
 
-  private static CallFailedException groupActive(String server, PlanResetResponse running) {
+  private static CallFailedException groupActive(String server, PlanResetResponse activeGroupPlan) {
     ErrorInfo info =
         ErrorInfo.newBuilder()
             .setReason("GROUP_ACTIVE")
-            .putMetadata("group", running.getGroup())
+            .putMetadata("group", activeGroupPlan.getGroup())
             .build();
     Status status =
         Status.newBuilder()
@@ -99,7 +95,7 @@ record PlanRenewal(Client client, PlanResetRequest request, PlanResetResponse pl
             .setMessage(
                 "group '%s' still has %s and keeps committing; nothing was changed. Stop its consumers, or increase --wait"
                     .formatted(
-                        running.getGroup(), TopicWords.count(running.getMembersCount(), "member")))
+                        activeGroupPlan.getGroup(), TopicWords.count(activeGroupPlan.getMembersCount(), "member")))
             .addDetails(Any.pack(info))
             .build();
     return new CallFailedException(server, StatusProto.toStatusRuntimeException(status));
@@ -110,15 +106,15 @@ record PlanRenewal(Client client, PlanResetRequest request, PlanResetResponse pl
    * timestamp, so that the time spent waiting does not move the target forward.
    */
   private PlanResetResponse renew() {
-    PlanResetRequest.Builder next = request.toBuilder();
+    PlanResetRequest.Builder newRequest = request.toBuilder();
     if (request.getTarget().hasAtOrAfter() && plan.hasTargetTimestampMs()) {
-      next.setAllowUnusualTime(true)
+      newRequest.setAllowUnusualTime(true)
           .getTargetBuilder()
           .getAtOrAfterBuilder()
           .clear()
           .setEpochMs(plan.getTargetTimestampMs());
     }
-    return client.groups(groups -> groups.planReset(next.build()));
+    return client.groups(groups -> groups.planReset(newRequest.build()));
   }
 
   private static List<List<?>> changes(PlanResetResponse plan) {

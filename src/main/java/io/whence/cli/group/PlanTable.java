@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/** Prints reset plans and their results. Immutable. */
+/** Prints offset reset plans, which list the proposed offset for each partition, and the results of applying them. Immutable. */
 public record PlanTable(OutputOptions output, TimeDisplay times) {
 
   /** Adds the partitions that could not be planned to the tally's failures. */
@@ -37,7 +37,7 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
     }
   }
 
-  /** Prints a plan under a heading that includes {@code target}. */
+  /** Prints a plan. {@code target} describes the requested position, and appears in the heading. */
   public void print(PlanResetResponse plan, String target) {
     String targetTime =
         plan.hasTargetTimestampMs()
@@ -56,12 +56,12 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
             + ", plan expires at "
             + times.text(plan.getExpiresAtMs()),
         TextStyle.DIM);
-    String common = commonReason(plan);
-    if (!common.isEmpty()) {
-      output.line("  move: " + DisplayText.printable(common), TextStyle.PLAIN);
+    String sharedReason = commonReason(plan);
+    if (!sharedReason.isEmpty()) {
+      output.line("  move: " + DisplayText.printable(sharedReason), TextStyle.PLAIN);
     }
     output.line("");
-    output.table(table(plan, common));
+    output.table(table(plan, sharedReason));
     output.line("");
     printNotes(plan);
   }
@@ -122,8 +122,8 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
             TextTable.right("distance"),
             TextTable.left(output.timeColumnHeading() + " (" + times.zoneName() + ")"),
             TextTable.left("reason"));
-    List<PlannedReset> all = plan.getPartitionsList();
-    for (PlannedReset reset : all) {
+    List<PlannedReset> resets = plan.getPartitionsList();
+    for (PlannedReset reset : resets) {
       table.add(
           reset.getTopic(),
           reset.getPartition(),
@@ -139,12 +139,12 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
           showsReasonInRow(reset, commonReason) ? reset.getReason() : "");
     }
     table.sum(
-        "sum", plan.getPartitionsCount(), "", "", "", skipped(all), replayed(all), "", "", "");
+        "sum", plan.getPartitionsCount(), "", "", "", skipped(resets), replayed(resets), "", "", "");
     return table;
   }
 
   /**
-   * Returns whether a row shows its reason. The reason for a fallback offset (proposed when the
+   * Returns whether the explanation of a partition's planned offset (the reason) is printed in its table row. The reason for a fallback offset (proposed when the
    * target has no match) is too long for a cell, so it is printed below the table.
    */
   private static boolean showsReasonInRow(PlannedReset reset, String commonReason) {
@@ -167,42 +167,42 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
       }
     }
     partitionsByNote.forEach((note, partitions) -> output.note(partitions + ": " + note));
-    boolean unknown =
+    boolean anyCountUnknown =
         plan.getPartitionsList().stream()
             .anyMatch(
                 reset -> isUnknown(reset, reset.hasRecordsSkipped() && reset.hasRecordsReplayed()));
-    if (unknown) {
+    if (anyCountUnknown) {
       output.note("<=: upper bound from the offsets; to count, raise --scan-budget (up to 1G)");
     }
-    if (unknown || !partitionsByNote.isEmpty()) {
+    if (anyCountUnknown || !partitionsByNote.isEmpty()) {
       output.line("");
     }
   }
 
   /**
-   * Returns whether a record count is missing although the row has a committed and a planned
-   * offset.
+   * Returns whether the number of skipped or replayed records is unknown for a partition that has both a committed and a planned offset.
    */
-  private static boolean isUnknown(PlannedReset reset, boolean counted) {
-    return !counted && reset.hasOffsetBefore() && reset.hasPlannedOffset();
+  private static boolean isUnknown(PlannedReset reset, boolean hasRecordCount) {
+    return !hasRecordCount && reset.hasOffsetBefore() && reset.hasPlannedOffset();
   }
 
   private static Cell total(
       List<PlannedReset> resets,
-      Predicate<PlannedReset> counted,
+      Predicate<PlannedReset> hasRecordCount,
       ToLongFunction<PlannedReset> count,
       int direction) {
     long sum = 0;
     for (PlannedReset reset : resets) {
-      // Offsets also cover gaps and transaction markers, so their distance is an upper bound.
+      // If the record count is unknown, use the difference between the offsets. This is an upper
+      // bound, because it includes compaction gaps and transaction markers.
       sum +=
-          isUnknown(reset, counted.test(reset))
+          isUnknown(reset, hasRecordCount.test(reset))
               ? Math.max(0, direction * (reset.getPlannedOffset() - reset.getOffsetBefore()))
               : count.applyAsLong(reset);
     }
-    return resets.stream().anyMatch(reset -> isUnknown(reset, counted.test(reset)))
+    return resets.stream().anyMatch(reset -> isUnknown(reset, hasRecordCount.test(reset)))
         ? new Cell("<=" + sum, TextStyle.YELLOW)
-        : Cells.number(resets.stream().anyMatch(counted), sum);
+        : Cells.number(resets.stream().anyMatch(hasRecordCount), sum);
   }
 
   private static Cell skipped(List<PlannedReset> resets) {

@@ -46,8 +46,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * Plans resets and applies them. Plans are applied only after all of them have been shown, and only
- * if none has a failed partition. Not thread-safe.
+ * The {@code whence reset} command, which resets the offsets of consumer groups. It first requests a plan for each group, which lists the proposed offset of each partition. The plans are applied only after all of them have been shown, and only if every partition could be planned. Not thread-safe.
  */
 @Command(
     name = "reset",
@@ -62,7 +61,7 @@ import picocli.CommandLine.Spec;
     })
 @Formats(Format.csv)
 public final class ResetCommand implements Callable<Integer> {
-  private static final Watch.Pause SLEEP = span -> Thread.sleep(span.toMillis());
+  private static final Watch.Pause SLEEP = duration -> Thread.sleep(duration.toMillis());
 
   /** Whether to apply the plan. */
   static final class Mode {
@@ -86,7 +85,7 @@ public final class ResetCommand implements Callable<Integer> {
 
   @Option(
       names = "--export",
-      description = "Print the plan as CSV for --from-file. Applies it only with --apply.")
+      description = "Print the plan as CSV for --from-file. The plan is not applied unless you add --apply.")
   private boolean export;
 
   @Option(
@@ -97,6 +96,7 @@ public final class ResetCommand implements Callable<Integer> {
               + " member.")
   private @Nullable String wait;
 
+  // Accepted and ignored, for compatibility with kafka-consumer-groups.
   @Option(names = "--reset-offsets", hidden = true)
   private boolean unusedKafkaAction;
 
@@ -120,12 +120,12 @@ public final class ResetCommand implements Callable<Integer> {
       List<PlanResetRequest> requests = requests(client, file);
       List<PlanResetResponse> plans = plan(client, requests);
       fallbacks.requirePlanned(plans);
-      boolean ready =
+      boolean allPlanned =
           show(
               file.map(rows -> plans.stream().map(rows::markFallbacks).toList()).orElse(plans),
               table);
       printWarnings(client, plans);
-      if (!ready) {
+      if (!allPlanned) {
         return ExitCode.SOME_FAILED;
       }
       if (isEmpty(plans)) {
@@ -133,7 +133,7 @@ public final class ResetCommand implements Callable<Integer> {
             "no partitions to reset; "
                 + (file.isPresent()
                     ? "add --accept-fallbacks to use the skipped rows"
-                    : "name a group and select them with --topic"));
+                    : "specify a group, and select partitions with --topic"));
         return ExitCode.NOTHING_FOUND;
       }
       if (export) {
@@ -178,13 +178,13 @@ public final class ResetCommand implements Callable<Integer> {
   }
 
   private void checkUnusedOptions() {
-    UnusedOptions unused = new UnusedOptions(output);
-    unused.warnIf(
+    UnusedOptions unusedOptions = new UnusedOptions(output);
+    unusedOptions.warnIf(
         (export || output.format() == Format.csv) && !target.isTime(),
         "on CSV output, unless --to-time is given",
         "--zone");
 
-    unused.warnIf(isPreview(), "unless the plan is applied", "--writer", "--wait");
+    unusedOptions.warnIf(isPreview(), "unless the plan is applied", "--writer", "--wait");
   }
 
   private boolean printsTable() {
@@ -215,7 +215,7 @@ public final class ResetCommand implements Callable<Integer> {
   }
 
   private void printWarnings(Client client, List<PlanResetResponse> plans) {
-    // With --apply, JSON output contains only the results, which lack the plans' warnings.
+    // With --apply, JSON output contains only the results, which do not include the plans' warnings.
     boolean plansHidden = export || (output.json() && mode.apply);
     for (PlanResetResponse plan : plans) {
       if (!output.json() || plansHidden) {
@@ -244,7 +244,7 @@ public final class ResetCommand implements Callable<Integer> {
   }
 
   private List<PlanResetRequest> requests(Client client, Optional<ResetFile> file) {
-    PlanResetRequest.Builder base =
+    PlanResetRequest.Builder requestTemplate =
         PlanResetRequest.newBuilder()
             .setSource(server.source())
             .setIsolationLevel(isolation.level())
@@ -255,21 +255,21 @@ public final class ResetCommand implements Callable<Integer> {
       boolean preview = !unattended && (mode.dryRun || !output.isTable() || !Consent.canPrompt());
       return file.get()
           .requests(
-              base.build(),
+              requestTemplate.build(),
               (row, reason) -> fallbacks.includesRow(row, reason, preview, !unattended, output));
     }
     List<String> arguments =
         Objects.requireNonNull(spec).commandLine().getParseResult().expandedArgs();
-    base.setTarget(target.target(times, arguments));
+    requestTemplate.setTarget(target.target(times, arguments));
     if (!printsTable() && !target.note().isEmpty()) {
       output.warn(target.note());
     }
     return scope.groups(client, server.source(), output).entrySet().stream()
-        .map(group -> base.clone().setGroup(group.getKey()).addAllTopics(group.getValue()).build())
+        .map(group -> requestTemplate.clone().setGroup(group.getKey()).addAllTopics(group.getValue()).build())
         .toList();
   }
 
-  /** Prints the plans if the output mode shows them, and returns whether all are complete. */
+  /** Prints the plans if the output mode shows them, and returns whether every partition could be planned. */
   private boolean show(List<PlanResetResponse> plans, PlanTable table) {
     Tally tally = new Tally();
     plans.forEach(plan -> PlanTable.collectFailures(plan, tally));
@@ -314,16 +314,16 @@ public final class ResetCommand implements Callable<Integer> {
               + " confirm, or --dry-run to preview");
     }
     plans.forEach(plan -> fallbacks.prompt(plan, output));
-    String effect =
+    String changeSummary =
         plans.stream()
             .map(this::effect)
             .filter(text -> !text.isEmpty())
             .collect(Collectors.joining("; "));
-    if (effect.isEmpty()) {
+    if (changeSummary.isEmpty()) {
       output.line("nothing to change");
       return false;
     }
-    if (!Consent.isGranted("This resets " + effect + ". Continue?", output)) {
+    if (!Consent.isGranted("This resets " + changeSummary + ". Continue?", output)) {
       throw new BadInputException("--apply", "cancelled; nothing was changed");
     }
     return true;
@@ -333,11 +333,11 @@ public final class ResetCommand implements Callable<Integer> {
     if (wait != null && plan.getMembersCount() > 0) {
       return "group '" + plan.getGroup() + "' with a new plan once its members have stopped";
     }
-    long moved =
+    long changedPartitions =
         plan.getPartitionsList().stream().filter(r -> fallbacks.willCommit(plan, r)).count();
-    return moved == 0
+    return changedPartitions == 0
         ? ""
-        : TopicWords.count(moved, "partition") + " of group '" + plan.getGroup() + "'";
+        : TopicWords.count(changedPartitions, "partition") + " of group '" + plan.getGroup() + "'";
   }
 
   private void requireDecisions(List<PlanResetResponse> plans) {
@@ -394,7 +394,7 @@ public final class ResetCommand implements Callable<Integer> {
     }
 
     int run(List<PlanResetRequest> requests, List<PlanResetResponse> plans) {
-      stop.ifPresent(members -> awaitAll(plans, members));
+      stop.ifPresent(waiter -> awaitAll(plans, waiter));
       int exitCode = ExitCode.SUCCESS;
       if (plans.size() == 1) {
         ApplyResetResponse applied =
@@ -412,9 +412,9 @@ public final class ResetCommand implements Callable<Integer> {
     }
 
     /** Waits for all groups to stop before resetting any, so that an interrupt changes nothing. */
-    private void awaitAll(List<PlanResetResponse> plans, GroupStopWait members) {
+    private void awaitAll(List<PlanResetResponse> plans, GroupStopWait waiter) {
       for (PlanResetResponse plan : plans) {
-        if (plan.getMembersCount() > 0 && !members.await(plan.getGroup())) {
+        if (plan.getMembersCount() > 0 && !waiter.await(plan.getGroup())) {
           output.warn("group '" + plan.getGroup() + "' did not stop within --wait " + wait);
           return;
         }
@@ -436,8 +436,7 @@ public final class ResetCommand implements Callable<Integer> {
     }
 
     /**
-     * Shows and applies a renewed plan. The server rejects it if it has failed partitions or
-     * undecided fallback offsets.
+     * Shows and applies a plan that was requested again after waiting for the group to stop. The server rejects the plan if it has failed partitions, or fallback offsets that the user has neither accepted nor skipped.
      */
     private ApplyResetResponse showAndApply(PlanResetResponse renewed) {
       if (renewed.getMembersCount() == 0) {

@@ -61,20 +61,20 @@ class BrokerClientTest {
   }
 
   @Test
-  void brokerSupportsNewerApiVersion_requestUsesCappedVersion() {
+  void brokerSupportsNewerApiVersion_requestUsesClientsMaximumVersion() {
     assertThat(request().latestAllowedVersion()).isGreaterThan((short) 5);
 
     assertThat(callOnNewClient().requestHeader().apiVersion()).isEqualTo((short) 5);
   }
 
   @Test
-  void apiWithoutVersionCap_throwsErrorNamingTheApi() {
+  void apiWithNoMaximumVersionDefined_throwsErrorNamingTheApi() {
     assertThatThrownBy(() -> ProtocolVersions.newest(ApiKeys.DELETE_TOPICS))
         .hasMessageContaining("DELETE_TOPICS");
   }
 
   @Test
-  void clientId_isConfiguredPrefixPlusRole() {
+  void clientId_isConfiguredIdFollowedByConnectionPurpose() {
     assertThat(callOnNewClient().requestHeader().clientId()).isEqualTo("whence-test");
     Connector withClientId =
         cluster.clients(Map.of("client.id", "audit")).connector("lookups", TIMEOUT);
@@ -124,7 +124,7 @@ class BrokerClientTest {
   }
 
   @Test
-  void connectionIdleBeyondTheLimit_isNotReused() {
+  void connectionIdleLongerThanMaxIdleTime_isNotReused() {
     try (BrokerClient client =
         cluster
             .clients(Map.of("connections.max.idle.ms", "10000"))

@@ -74,7 +74,7 @@ class LeaderMetadataTest {
   }
 
   @Test
-  void topicAbsentFromMetadataResponse_locateReturnsUnknown() {
+  void leaderLookup_topicAbsentFromMetadataResponse_returnsUnknown() {
     assertThat(metadata.locate(T0, ID)).isInstanceOf(Unknown.class);
 
     update();
@@ -83,7 +83,7 @@ class LeaderMetadataTest {
   }
 
   @Test
-  void partitionWithLeader_locateReturnsBrokerAndEpoch() {
+  void leaderLookup_partitionHasLeader_returnsBrokerAndEpoch() {
     update(topic(Errors.NONE, ID, 2, 7));
 
     assertThat(metadata.locate(T0, ID))
@@ -96,7 +96,7 @@ class LeaderMetadataTest {
   }
 
   @Test
-  void missingLeaderOrWrongTopicIdOrUnknownPartition_locateReturnsMatchingReason() {
+  void leaderLookup_noLeaderOrWrongTopicIdOrUnknownPartition_returnsSpecificError() {
     update(topic(Errors.NONE, ID, -1, 7));
 
     assertThat(fault(T0, ID).reason()).isEqualTo(ErrorReason.LEADER_UNAVAILABLE);
@@ -111,14 +111,14 @@ class LeaderMetadataTest {
     "TOPIC_AUTHORIZATION_FAILED,NOT_AUTHORIZED",
     "LEADER_NOT_AVAILABLE,LEADER_UNAVAILABLE"
   })
-  void topicErrorCode_locateReturnsMappedReason(Errors error, ErrorReason reason) {
+  void leaderLookup_topicHasErrorCodeInMetadata_returnsCorrespondingError(Errors error, ErrorReason reason) {
     update(topic(error, Uuid.ZERO_UUID, -1, -1));
 
     assertThat(fault(T0, ID).reason()).isEqualTo(reason);
   }
 
   @Test
-  void leaderHint_appliesOnlyWithANewerEpoch() {
+  void leaderReportedInFetchResponse_replacesCachedLeaderOnlyIfEpochIsNewer() {
     update(topic(Errors.NONE, ID, 1, 7));
     NodeEndpointCollection addresses = new NodeEndpointCollection();
     addresses.add(new NodeEndpoint().setNodeId(5).setHost("five").setPort(9005));

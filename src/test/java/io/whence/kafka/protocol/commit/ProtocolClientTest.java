@@ -89,7 +89,7 @@ class ProtocolClientTest {
   }
 
   @Test
-  void connectionBeyondTheIdleLimit_isNotReused() {
+  void connectionIdleLongerThanMaxIdleTime_isNotReused() {
     fetch(requests);
     cluster.advance(MAX_IDLE.plusSeconds(1));
     cluster.dropConnectionsSilently();
@@ -112,7 +112,7 @@ class ProtocolClientTest {
   }
 
   @Test
-  void rejectedLogin_isNotRepeatedDuringTheBackoff() {
+  void authenticationFails_isNotRetriedUntilBackoffElapses() {
     cluster.broker(1).rejectLogins();
     cluster.broker(2).rejectLogins();
     assertThatThrownBy(() -> fetch(requests)).isInstanceOf(AuthenticationException.class);
@@ -137,7 +137,7 @@ class ProtocolClientTest {
   }
 
   @Test
-  void offsetFetchAndCommit_useVersionsWithTopicNames() {
+  void offsetFetchAndOffsetCommit_useApiVersion9WhichIdentifiesTopicsByName() {
     fetch(requests);
     requests.commit("g", offsets(1), deadline());
 
@@ -149,7 +149,7 @@ class ProtocolClientTest {
   }
 
   @Test
-  void splitCommitThatFailsHalfway_reportsExactlyTheUncommittedOffsets() {
+  void commitSplitIntoSeveralRequests_failsPartway_reportsOnlyUncommittedOffsets() {
     commitErrors = attempt -> attempt == 0 ? Errors.NONE : Errors.UNKNOWN_MEMBER_ID;
     var offsets = offsets(20_000);
 

@@ -51,7 +51,7 @@ class BatchHeaderScannerTest {
 
   @ParameterizedTest
   @CsvSource({"0", "1", "11", "12", "16", "17", "60", "61", "79"})
-  void truncatedLastBatch_isSkippedWithoutFault(int bytes) {
+  void truncatedLastBatch_isSkippedWithoutError(int bytes) {
     ByteBuffer buffer = buffer(batch(5, 4, 1), batch(10, 0, 1)).limit(SIZE + bytes);
 
     scanner.scan(buffer, new FetchPosition(5, -1));
@@ -69,7 +69,7 @@ class BatchHeaderScannerTest {
   }
 
   @Test
-  void overlappingBatchOffsets_scanStopsWithFault() {
+  void overlappingBatchOffsets_scanStopsWithError() {
     scanner.scan(buffer(batch(5, 4, 1), batch(8, 0, 1)), new FetchPosition(5, -1));
 
     assertThat(scanner.end()).isEqualTo(SIZE);
@@ -91,7 +91,7 @@ class BatchHeaderScannerTest {
   }
 
   @Test
-  void negativeBatchLength_isReportedAsFault() {
+  void negativeBatchLength_isReportedAsError() {
     byte[] broken = batch(5, 0, 0);
     ByteBuffer.wrap(broken).putInt(BatchFormat.LENGTH, -100);
 

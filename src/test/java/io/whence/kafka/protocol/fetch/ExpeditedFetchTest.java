@@ -95,7 +95,7 @@ class ExpeditedFetchTest {
   }
 
   @Test
-  void noLookupWaiting_newRecordsAreFetchedAfterPause() {
+  void noQueryWaitingForRecords_nextFetchWaitsForConfiguredInterval() {
     log.append(2);
 
     assertThat(cluster.runUntil(() -> feed.nextOffset() == 3)).isGreaterThanOrEqualTo(PAUSE);
@@ -103,7 +103,7 @@ class ExpeditedFetchTest {
   }
 
   @Test
-  void lookupWaitsForPartition_onlyThatPartitionIsFetchedDuringPause() {
+  void queryWaitingForRecords_onlyItsPartitionIsFetchedAheadOfSchedule() {
     log.append(2);
     cluster.partition("t", 1).append(1);
     feed.await(3);
@@ -115,7 +115,7 @@ class ExpeditedFetchTest {
   }
 
   @Test
-  void afterExpeditedFetch_nextSessionFetchDeliversNoDuplicatesOrStaleHighWatermark() {
+  void regularFetchAfterExpeditedFetch_deliversNoDuplicatesOrStaleHighWatermark() {
     log.append(2);
     feed.await(3);
     cluster.runUntil(() -> feed.nextOffset() == 3);
@@ -131,7 +131,7 @@ class ExpeditedFetchTest {
   }
 
   @Test
-  void awaitedOffsetBeyondLogEnd_triggersOnlyOneExpeditedFetch() {
+  void queryWaitingForOffsetBeyondLogEnd_triggersOnlyOneExtraFetch() {
     feed.await(100);
 
     cluster.advance(Duration.ofSeconds(3));

@@ -70,7 +70,7 @@ class FeedHandleTest {
   }
 
   @Test
-  void feedCallbackThrows_queuedCallsForSameFetchPositionAreSkipped() throws Exception {
+  void callbackThrows_laterCallbacksAreSkippedUntilFetchPositionIsReset() throws Exception {
     List<String> executedCalls = Collections.synchronizedList(new ArrayList<>());
 
     deliver(3, throwing());
@@ -104,7 +104,7 @@ class FeedHandleTest {
   }
 
   @Test
-  void consecutiveQueuedFaults_onlyLatestIsReported() throws Exception {
+  void severalErrorsQueuedInARow_onlyLatestIsReported() throws Exception {
     for (int i = 0; i < 10_000; i++) {
       handle.failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "before " + i));
     }
@@ -125,7 +125,7 @@ class FeedHandleTest {
   }
 
   @Test
-  void feedThrowsUnexpectedException_reportsInternalFaultAndWorkerContinues() throws Exception {
+  void callbackThrowsUnexpectedException_reportsInternalErrorAndWorkerThreadContinues() throws Exception {
     deliver(
         1,
         () -> {
@@ -148,7 +148,7 @@ class FeedHandleTest {
   }
 
   @Test
-  void removedFeed_receivesNoFurtherCalls() throws Exception {
+  void feedRemoved_itsCallbacksAreNoLongerInvoked() throws Exception {
     deliver(0, () -> feed.fetched(ByteBuffer.allocate(0), BOUNDS));
     runAll();
     int calls = feed.callCount();
@@ -168,7 +168,7 @@ class FeedHandleTest {
   }
 
   @Test
-  void removeAfterWorkerTerminated_completesImmediately() throws Exception {
+  void removeFeed_afterWorkerThreadTerminated_completesImmediately() throws Exception {
     runAll();
     worker.stop();
     thread.join();
@@ -180,7 +180,7 @@ class FeedHandleTest {
   }
 
   @Test
-  void workerStopped_finishesRunningCallAndDropsQueuedCalls() throws Exception {
+  void workerThreadStopped_finishesRunningCallbackAndDropsQueuedCallbacks() throws Exception {
     List<String> executedCalls = Collections.synchronizedList(new ArrayList<>());
     CompletableFuture<Void> started = new CompletableFuture<>();
     CompletableFuture<Void> release = new CompletableFuture<>();

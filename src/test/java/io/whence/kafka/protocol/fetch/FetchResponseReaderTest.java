@@ -108,7 +108,7 @@ class FetchResponseReaderTest {
   }
 
   @Test
-  void responseWithRecords_advancesPositionAndDeliversLogBounds() {
+  void responseWithRecords_advancesFetchPositionAndReportsLogStartAndEndOffsets() {
     reader.read(state.toRequestedPartition(), data(Errors.NONE).setRecords(records(4)));
     deliver();
 
@@ -131,7 +131,7 @@ class FetchResponseReaderTest {
   }
 
   @Test
-  void feedThrowsNonRetriableError_usesMaximumBackoff() {
+  void recordCallbackThrowsNonRetriableError_nextFetchWaitsForMaximumBackoff() {
     assertThat(backoffAfter(new IllegalStateException("simulated failure"))).isBetween(90L, 110L);
     assertThat(backoffAfter(WhenceException.of(ErrorReason.OVERLOADED, "simulated failure")))
         .isBetween(180L, 220L);
@@ -142,7 +142,7 @@ class FetchResponseReaderTest {
   }
 
   @Test
-  void partitionOmittedFromResponse_isReportedUnchangedOnlyIfItsOffsetsAreCached() {
+  void partitionOmittedFromIncrementalFetch_reportsCachedLogOffsetsIfAvailable() {
     reader.unchanged(state.toRequestedPartition());
     assertThat(reader.deliveries()).isEmpty();
     sessionBounds.put(state.partition(), new FetchedBounds(1, 2, 2, 0, 5));
@@ -154,7 +154,7 @@ class FetchResponseReaderTest {
   }
 
   @Test
-  void responseForOutdatedFetchPosition_onlyUpdatesCachedLogOffsets() {
+  void responseArrivesAfterPositionReset_dropsRecordsButCachesLogOffsets() {
     RequestedPartition outdatedRequest = state.toRequestedPartition();
     state.invalidatePosition();
     state.feed().position(state.markPositionRequested()).run();
@@ -168,7 +168,7 @@ class FetchResponseReaderTest {
   }
 
   @Test
-  void divergingEpoch_notifiesFeedAndRereadsFetchPosition() {
+  void divergingEpoch_notifiesCallbackAndResumesFromTruncationOffset() {
     feed.moveTo(new FetchPosition(8, 2));
     follow();
 
@@ -200,7 +200,7 @@ class FetchResponseReaderTest {
   }
 
   @Test
-  void leaderChange_usesTheHintOrRequestsMetadata() {
+  void leaderChange_usesNewLeaderFromResponseOrElseRequestsMetadata() {
     PartitionData moved =
         data(Errors.NOT_LEADER_OR_FOLLOWER)
             .setCurrentLeader(new LeaderIdAndEpoch().setLeaderId(2).setLeaderEpoch(9));
@@ -215,7 +215,7 @@ class FetchResponseReaderTest {
   }
 
   @Test
-  void corruptHeader_deliversEarlierBatchesThenFailsWithBackoff() {
+  void corruptBatchHeader_deliversEarlierBatchesThenReportsErrorAndBacksOff() {
     byte[] validBatch = bytes(records(2));
     ByteBuffer twoBatches =
         ByteBuffer.allocate(2 * validBatch.length).put(validBatch).put(validBatch).flip();
@@ -270,7 +270,7 @@ class FetchResponseReaderTest {
   }
 
   @Test
-  void recordsFromFollower_areDeliveredWithLeaderBounds() {
+  void recordsFetchedFromFollower_areDeliveredWithLeadersHighWatermark() {
     BrokerFetches follower = redirectToFollower();
     FetchResponseReader followerReader =
         new FetchResponseReader("broker 2", new HashMap<>(), 99, NOW_MS);

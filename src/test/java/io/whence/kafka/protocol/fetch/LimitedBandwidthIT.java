@@ -96,7 +96,7 @@ class LimitedBandwidthIT {
 
   @ParameterizedTest
   @CsvSource({"backlog, 12, 30, 10000, 1000000", "large-batch, 1, 1, 900000, 300000"})
-  void slowLink_reportsFetchTimeoutAndStillCatchesUp(
+  void slowNetwork_reportsFetchTimeoutsButEventuallyFetchesAllRecords(
       String topic, int partitions, int records, int recordBytes, int bytesPerSecond) {
     TopicId id = topics.create(topic, partitions, Map.of());
     for (int partition = 0; partition < partitions; partition++) {

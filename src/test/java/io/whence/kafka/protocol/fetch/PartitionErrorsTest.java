@@ -32,7 +32,7 @@ class PartitionErrorsTest {
     "UNSUPPORTED_COMPRESSION_TYPE,UNSUPPORTED_FORMAT,RETRY,SLOWEST",
     "UNKNOWN_SERVER_ERROR,LEADER_UNAVAILABLE,FIND_LEADER,SLOWEST"
   })
-  void fetchErrorCode_mapsToReasonRecoveryActionAndRetryDelay(
+  void eachFetchErrorCode_hasExpectedErrorReasonAndRetryPolicy(
       Errors error, ErrorReason reason, Action action, RetryDelay retryDelay) {
     assertThat(PartitionErrors.recoveryFor(error)).isEqualTo(new Recovery(action, retryDelay));
     assertThat(LeaderMetadata.fault("broker 1", error).reason()).isEqualTo(reason);
@@ -40,7 +40,7 @@ class PartitionErrorsTest {
 
   @ParameterizedTest
   @EnumSource(value = Errors.class, mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-  void anyErrorCode_faultMessageNamesBrokerAndCode(Errors error) {
+  void anyErrorCode_errorMessageIncludesBrokerAndCode(Errors error) {
     KafkaFault fault = LeaderMetadata.fault("broker 1", error);
 
     assertThat(fault.message()).isEqualTo("broker 1 returned " + error.name());

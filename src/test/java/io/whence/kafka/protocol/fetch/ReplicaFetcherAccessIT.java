@@ -51,7 +51,7 @@ class ReplicaFetcherAccessIT {
   }
 
   @Test
-  void missingAcl_isRetriedWhileOtherTopicsContinue() throws Exception {
+  void topicWithoutReadAcl_fetchIsRetriedWhileOtherTopicsContinue() throws Exception {
     TopicId readableId = topics.create("open", 1, Map.of());
     TopicId describeOnlyId = topics.create("closed", 1, Map.of());
     TopicId noAclId = topics.create("hidden", 1, Map.of());

@@ -65,7 +65,7 @@ class ReplicaFetcherIT {
   }
 
   @Test
-  void transactionalTopic_deliversMarkersAndOpenTransactionHoldsLastStableOffset() {
+  void transactionalTopic_deliversMarkersAndLastStableOffsetStopsAtOpenTransaction() {
     TopicId id = topics.create("tx", 1, Map.of());
     try (var producer = topics.producer(Map.of("transactional.id", "fetcher-it"));
         TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers())) {
@@ -147,7 +147,7 @@ class ReplicaFetcherIT {
   }
 
   @Test
-  void deletedRecords_raiseTheLogStartAndPutEarlierPositionsOutOfRange() {
+  void deleteRecords_advancesLogStartOffsetAndFetchBelowItReportsOutOfRange() {
     TopicId id = topics.create("trim", 1, Map.of());
     topics.produce("trim", 0, 10, 10, Map.of("batch.size", "0"));
     try (TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers())) {
@@ -186,7 +186,7 @@ class ReplicaFetcherIT {
   }
 
   @Test
-  void recreatedTopic_isNeverReadAndRetriesBackOff() {
+  void topicRecreated_fetchWithOldTopicIdGetsNoNewRecordsAndBacksOff() {
     TopicId id = topics.create("recreated", 1, Map.of());
     topics.produce("recreated", 0, 5);
     try (TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers())) {

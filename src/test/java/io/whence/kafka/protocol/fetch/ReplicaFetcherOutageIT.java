@@ -195,7 +195,7 @@ class ReplicaFetcherOutageIT {
   }
 
   @Test
-  void httpServerAsBootstrap_fetcherThreadsSurvive() throws Exception {
+  void bootstrapAddressPointsToHttpServer_fetcherThreadsKeepRunning() throws Exception {
     try (ServerSocket web = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       Thread server = new Thread(() -> respondWithHttp(web), "web");
       server.setDaemon(true);

@@ -66,7 +66,7 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void idlePartition_reportedLogOffsetsCarryFetchRequestSendTime() {
+  void idlePartition_highWatermarkIsTimestampedWithFetchRequestSendTime() {
     replicate(3);
     int confirmations = feed.unchangedCount();
 
@@ -100,7 +100,7 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void leaderChanges_neitherSkipNorRepeatRecords_andReportNoFault() {
+  void leaderChanges_causeNoSkippedRecordsDuplicatesOrErrors() {
     replicate(5);
 
     for (int change = 1; change <= 6; change++) {
@@ -222,7 +222,7 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void topicCreatedAfterLastMetadataRefresh_isFetchedPromptlyAndReportedToObserver() {
+  void topicRecreatedSinceLastMetadataRefresh_isFetchedPromptlyAndListenerIsNotified() {
     replicate(2);
     cluster.advance(Duration.ofSeconds(2));
     TopicId recreated = cluster.createTopic("t", 3);
