@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
 /**
- * Runs one RPC and writes its response. Confined to the request's event loop, except for JSON
+ * Runs one RPC of the Connect protocol (gRPC-style calls as JSON over HTTP) and writes its response. Confined to the request's event loop, except for JSON
  * conversion, which runs on worker threads.
  */
 final class ConnectCall {
@@ -53,7 +53,7 @@ final class ConnectCall {
     this.loop = dispatcher.threads().currentLoop().get();
   }
 
-  /** Returns the status that was sent, or CANCELLED if there was none. */
+  /** Returns the status that was sent to the client, or CANCELLED if no status was sent. */
   Status.Code status() {
     return status;
   }
@@ -73,7 +73,7 @@ final class ConnectCall {
     }
   }
 
-  /** Requests the next message only when the socket has accepted the previous one. */
+  /** Runs a server-streaming RPC. Each response message is requested only after the previous message has been written to the socket. */
   private void stream(Message request) {
     response.setChunked(true);
     var subscription =
@@ -105,8 +105,7 @@ final class ConnectCall {
   }
 
   /**
-   * Converts a response to JSON on a worker. If the worker queue is full, it does so on the current
-   * thread, because the client must receive the result of a change that was already applied.
+   * Converts a response to JSON on a worker. If the worker queue is full, the conversion runs on the current thread instead of failing. The RPC may already have changed state, so the client must receive its result.
    */
   private Uni<Buffer> print(Object message) {
     Supplier<Buffer> json = () -> procedure.print(message);
@@ -130,8 +129,7 @@ final class ConnectCall {
   }
 
   /**
-   * Counts the bytes toward the connection's unread responses until the socket accepts them, and
-   * closes the connection if that takes longer than {@code stallTimeout}.
+   * Tracks a pending socket write. Until the write completes, its bytes count toward the connection's limit on responses that the client has not read. If the write takes longer than {@code stallTimeout}, the connection is closed.
    */
   private Future<Void> track(Future<Void> write, int bytes) {
     UnreadResponses unread = context.caller().connection().unread();

@@ -12,7 +12,7 @@ import java.util.Base64;
 import java.util.Locale;
 import java.util.Objects;
 
-/** Writes gRPC's status codes and details in Connect's error format. */
+/** Writes gRPC status codes and error details in the JSON error format of the Connect RPC protocol. */
 final class ConnectErrors {
   private ConnectErrors() {}
 

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the console's static files from the class path, never from the working directory. It
+ * Serves the web console's static files from the class path, never from the working directory. It
  * blocks on I/O, so it must not run on an event loop. Thread-safe.
  */
 final class ConsoleFiles {
@@ -31,8 +31,8 @@ final class ConsoleFiles {
   void handle(RoutingContext route) {
     String path =
         route.normalizedPath().equals("/") ? "/console/index.html" : route.normalizedPath();
-    Matcher name = PATH.matcher(path);
-    Asset asset = name.matches() ? assets.computeIfAbsent(path, ConsoleFiles::load) : null;
+    Matcher pathMatcher = PATH.matcher(path);
+    Asset asset = pathMatcher.matches() ? assets.computeIfAbsent(path, ConsoleFiles::load) : null;
     HttpServerResponse response = route.response();
     if (asset == null) {
       response.setStatusCode(404).end();
@@ -43,7 +43,7 @@ final class ConsoleFiles {
       response.setStatusCode(304).end();
     } else {
       response
-          .putHeader("Content-Type", TYPES.get(name.group(1)) + "; charset=utf-8")
+          .putHeader("Content-Type", TYPES.get(pathMatcher.group(1)) + "; charset=utf-8")
           .end(asset.content());
     }
   }

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Serves the console's sign-in settings and the caller's permissions. Thread-safe; never blocks.
+ * Serves the web console's sign-in settings and the caller's access rights. Thread-safe; never blocks.
  */
 record ConsoleSession(AccessControl access, HttpContexts contexts) {
   /**
@@ -28,8 +28,7 @@ record ConsoleSession(AccessControl access, HttpContexts contexts) {
   }
 
   /**
-   * Sends the caller's principal name, and the permissions that the caller lacks on the topic and
-   * group in the query parameters.
+   * Responds with the caller's access rights. The response contains the principal name, and the permissions that the caller is denied on the topics and groups named in the query parameters.
    */
   void rights(RoutingContext route) {
     AccessRequest request =

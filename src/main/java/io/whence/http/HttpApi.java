@@ -17,7 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The routes of the HTTP API and the console. Thread-safe. */
+/** Defines the routes of the HTTP API, which uses the Connect RPC protocol, and of the web console. Thread-safe. */
 public final class HttpApi {
   /** Receives the gRPC status code and the duration of each call. */
   public interface Listener {
@@ -45,7 +45,7 @@ public final class HttpApi {
     this.bodies = new RequestBodies(maxBodyBytes, stallTimeout);
   }
 
-  /** Adds the routes without affecting any other path, such as health and metrics. */
+  /** Adds the API and console routes to the router. Other paths, such as the health and metrics endpoints, are not affected. */
   public void mount(
       Router router,
       Operations operations,
@@ -134,12 +134,12 @@ public final class HttpApi {
     ConnectCall call =
         new ConnectCall(
             dispatcher, procedure, contexts.create(route), route.request(), stallTimeout);
-    int unaryCount = procedure.isStream() ? 0 : 1;
-    unaryCalls.addAndGet(unaryCount);
+    int unaryCallIncrement = procedure.isStream() ? 0 : 1;
+    unaryCalls.addAndGet(unaryCallIncrement);
     route.addEndHandler(
         ended -> {
           listener.ended(procedure.name(), call.status().name(), System.nanoTime() - startNanos);
-          if (unaryCalls.addAndGet(-unaryCount) == 0 && draining) {
+          if (unaryCalls.addAndGet(-unaryCallIncrement) == 0 && draining) {
             drained.countDown();
           }
         });

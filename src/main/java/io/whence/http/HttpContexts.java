@@ -20,15 +20,13 @@ import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Builds the dispatcher's context from an HTTP request. Thread-safe. */
+/** Builds a {@link RequestContext} (caller, deadline and cancellation signal) from an HTTP request. Thread-safe. */
 final class HttpContexts {
   private final AtomicLong unreadBytes = new AtomicLong();
   private final AtomicLong heldBytes = new AtomicLong();
 
   /**
-   * The quota state of each HTTP connection. A connection has only one close handler, and Quarkus
-   * already uses it. This class therefore cannot remove an entry on close, and uses weak keys
-   * instead.
+   * The quota usage of each HTTP connection. The keys are weak because this class is not notified when a connection closes: Vert.x allows only one close handler per connection, and Quarkus has already registered its own.
    */
   private final Map<HttpConnection, Connection> connections =
       Collections.synchronizedMap(new WeakHashMap<>());

@@ -22,8 +22,7 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Converts between messages and protobuf JSON. {@link JsonFormat} accepts malformed JSON and builds
- * an unbounded tree, so a streaming pass validates each request first. Unknown fields are errors,
+ * Converts protobuf messages to and from JSON. {@link JsonFormat} accepts malformed JSON and does not limit the size of the parsed tree, so each request is first validated with a streaming parser. Unknown fields are errors,
  * because ignoring a misspelled {@code dryRun} would turn a dry run into a real commit.
  */
 final class JsonMessages {
@@ -31,8 +30,7 @@ final class JsonMessages {
   private static final int MAX_VALUES = 250_000;
 
   /**
-   * Bounds the cost of parsing a number, which is quadratic in its length. It also applies to
-   * quoted numbers, which protobuf JSON allows.
+   * The maximum number of characters in a number. The limit is needed because parsing time grows quadratically with the length. It also applies to numbers in quotes, which protobuf JSON allows.
    */
   private static final int MAX_NUMBER_LENGTH = 100;
 
@@ -89,11 +87,11 @@ final class JsonMessages {
   }
 
   private void checkObject(Descriptor type, int depth) throws IOException {
-    Set<FieldDescriptor> seen = new HashSet<>();
+    Set<FieldDescriptor> seenFields = new HashSet<>();
     boolean isMap = type.getOptions().getMapEntry();
     while (parser.nextToken() == JsonToken.FIELD_NAME) {
       FieldDescriptor field = field(type, isMap ? "value" : parser.currentName());
-      if (!isMap && !seen.add(field)) {
+      if (!isMap && !seenFields.add(field)) {
         throw invalid(field.getJsonName() + " is set twice");
       }
       parser.nextToken();

@@ -18,8 +18,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Parses the text of the console's time fields with the CLI's time formats. It reads no topic data,
- * so it requires no credentials. Immutable.
+ * Handles the HTTP endpoint that converts a time that a user typed or pasted into the web console to epoch milliseconds. It accepts the same time formats as the CLI. The endpoint reads no topic data, so it requires no credentials. Immutable.
  */
 record PastedTimes(InstantSource clock) {
   private static final int MAX_LENGTH = 200;
@@ -69,12 +68,12 @@ record PastedTimes(InstantSource clock) {
     try {
       return parser.apply(text);
     } catch (TimeFormatException e) {
-      String remedy =
+      String hint =
           e.setting() == TimeFormatException.Setting.UNIT
               ? "; for epoch seconds, write @ before the number"
               : "";
       throw WhenceException.of(
-          ErrorReason.INVALID_TIME, "'" + text + "' " + e.getMessage() + remedy);
+          ErrorReason.INVALID_TIME, "'" + text + "' " + e.getMessage() + hint);
     }
   }
 

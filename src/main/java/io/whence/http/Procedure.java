@@ -19,7 +19,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
 
-/** Pairs a public RPC with the operation that handles it. Immutable. */
+/** An RPC that is exposed over HTTP. Pairs the RPC's gRPC method descriptor with the {@link Operation} that implements it. Immutable. */
 record Procedure(MethodDescriptor<?, ?> method, Object operation) {
   /** The services that are exposed over HTTP. Internal services must never be listed here. */
   private static final List<ServiceDescriptor> PUBLIC_SERVICES =
@@ -66,7 +66,7 @@ record Procedure(MethodDescriptor<?, ?> method, Object operation) {
     return isStream() ? WorkerPool.LOOKUPS : unary().pool();
   }
 
-  @SuppressWarnings("unchecked") // Requests are built from the same RPC's descriptor.
+  @SuppressWarnings("unchecked") // Safe: parse() returns this RPC's request type.
   Operation<Message, Object> unary() {
     return (Operation<Message, Object>) operation;
   }

@@ -6,11 +6,10 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** Bounded blocking reads of AdminClient results. */
+/** Helpers that wait for the result of an AdminClient call with a timeout. */
 public final class AdminFutures {
   /**
-   * Extra waiting time that lets the AdminClient time out first, because its error is more
-   * specific.
+   * How long to keep waiting after the deadline. This lets the AdminClient's own timeout expire first, because the AdminClient reports a more specific error.
    */
   public static final int GRACE_MS = 250;
 

@@ -16,7 +16,7 @@ public final class BackgroundTask {
   private final Semaphore wakeUps = new Semaphore(0);
   private volatile boolean stopped;
 
-  /** The work, usually a loop that ends when {@link #pause} returns false. */
+  /** The code that the thread runs, usually a loop that ends when {@link #pause} returns false. */
   @FunctionalInterface
   public interface Body {
     void run() throws InterruptedException;
@@ -58,7 +58,7 @@ public final class BackgroundTask {
     return stopped;
   }
 
-  /** Requests the task to stop, and returns without waiting. */
+  /** Signals the task to stop, and returns without waiting. */
   public void stop() {
     stopped = true;
     wakeUp();

@@ -7,24 +7,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A download rate limiter shared by several readers. Each reader reports the bytes that it received
- * and then pauses for the returned time. The pauses accumulate, so readers are served in arrival
- * order. Thread-safe.
+ * and then pauses for the returned time. Each pause also includes the time still reserved by earlier downloads, so readers resume in the order in which they reported. Thread-safe.
  */
 public final class Bandwidth {
-  /** Never pauses a reader. */
+  /** A limiter that never pauses a reader. */
   public static final Bandwidth UNLIMITED = new Bandwidth(Long.MAX_VALUE, System::nanoTime);
 
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * The maximum idle time whose unused bandwidth later downloads may use. This compensates for
-   * request latency.
+   * Bandwidth that goes unused while the readers are idle is credited to later downloads, up to this much idle time. Without the credit, the time spent waiting for responses would keep the actual rate below the limit.
    */
   private static final long CREDIT_NANOS = SECOND_NANOS / 2;
 
   private static final long MIN_THROTTLED_RATE = 16 << 10;
 
-  /** After throttling, the rate doubles once per this interval until it is back at the limit. */
+  /** The time that the rate takes to double while it recovers from broker throttling. */
   private static final double RECOVERY_NANOS = 120.0 * SECOND_NANOS;
 
   private final long limit;
@@ -43,7 +41,7 @@ public final class Bandwidth {
     this.reservedUntilNanos = new AtomicLong(nanoTime.getAsLong());
   }
 
-  /** Returns the current rate, which is below the limit for a while after throttling. */
+  /** Returns the current rate. After a broker throttles a request, the rate is temporarily below the configured limit. */
   public long bytesPerSecond() {
     Reduction lastReduction = reduction;
     if (lastReduction == null) {
@@ -54,8 +52,7 @@ public final class Bandwidth {
   }
 
   /**
-   * Halves the rate after a broker throttled a request, which leaves part of the broker's quota for
-   * fetching new records. The rate is halved at most once per second, and {@link #UNLIMITED} is
+   * Halves the rate because a broker has throttled a request. Slowing these downloads leaves part of the client quota for the fetchers that read newly produced records. The rate is halved at most once per second, and {@link #UNLIMITED} is
    * never reduced.
    */
   public void throttled() {
@@ -76,7 +73,7 @@ public final class Bandwidth {
     long now = nanoTime.getAsLong();
     long untilNanos =
         reservedUntilNanos.updateAndGet(
-            reserved -> now + Math.max(reserved - now, -CREDIT_NANOS) + costNanos);
+            previousUntilNanos -> now + Math.max(previousUntilNanos - now, -CREDIT_NANOS) + costNanos);
     return Math.max(0, TimeUnit.NANOSECONDS.toMillis(untilNanos - now));
   }
 }

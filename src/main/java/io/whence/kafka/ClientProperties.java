@@ -26,8 +26,7 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 public final class ClientProperties {
   /**
    * Settings that Whence ignores, because they tune an application's own producer or consumer.
-   * Whence's transactional commits, admin retries and consumers without a group rely on Kafka's
-   * defaults for these settings.
+   * Whence needs Kafka's default values for these settings in order to commit offsets in transactions, retry admin requests and consume without a group.
    */
   public static final Set<String> IGNORED =
       Set.of(
@@ -46,7 +45,7 @@ public final class ClientProperties {
           "retries",
           "transaction.two.phase.commit.enable");
 
-  /** The producer and consumer settings that take effect, in addition to all admin settings. */
+  /** The producer and consumer settings that Whence applies. It also applies all admin client settings. */
   private static final Set<String> USED =
       Set.of(
           "check.crcs",
@@ -57,7 +56,7 @@ public final class ClientProperties {
           "transaction.timeout.ms");
 
   /**
-   * Matches librdkafka's username and password lines. Its file format has no escape sequences, so a
+   * Matches librdkafka's username and password lines. The librdkafka file format has no escape sequences, so a
    * backslash in these lines is part of the value.
    */
   private static final Pattern LIBRDKAFKA_LOGIN =
@@ -65,7 +64,7 @@ public final class ClientProperties {
 
   private ClientProperties() {}
 
-  /** Reads a file of at most 1 MiB, in a Unicode encoding or in ISO 8859-1 as Kafka's tools do. */
+  /** Reads a properties file of at most 1 MiB. The file may use a Unicode encoding or ISO 8859-1, which is the encoding that Kafka's tools expect. */
   public static Map<String, String> read(Path file) throws IOException {
     Properties properties = new Properties();
     try (InputStream input = Files.newInputStream(file)) {
@@ -108,6 +107,7 @@ public final class ClientProperties {
         .toList();
   }
 
+  /** Returns whether a key looks like a setting name, and is therefore unlikely to be a secret. */
   static boolean isPrintable(String key) {
     return key.matches("[A-Za-z]{1,20}([._-][A-Za-z]{1,20}){1,9}");
   }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Checks and completes the TLS and SASL settings of a Kafka client. Never prints a secret. */
+/** Validates and normalizes the TLS and SASL settings of a Kafka client. Its warnings and advice never contain secrets. */
 public final class ClientSecurity {
   private static final String MECHANISM = "sasl.mechanism";
   private static final Set<String> MECHANISMS =
@@ -27,15 +27,16 @@ public final class ClientSecurity {
     }
     String protocol = protocol(settings);
     LibrdkafkaSettings librdkafka = new LibrdkafkaSettings(settings, warnings);
-    // A ${...} reference is resolved later by Kafka's config providers, so it may be any protocol.
-    boolean unresolved = protocol.contains("${");
-    if (unresolved || protocol.startsWith("SASL_")) {
+    // Kafka's config providers resolve a ${...} reference later, so the protocol is not yet known.
+    // In that case, translate both the SASL and the TLS settings.
+    boolean isUnresolvedReference = protocol.contains("${");
+    if (isUnresolvedReference || protocol.startsWith("SASL_")) {
       fixMechanism(settings, warnings);
       librdkafka.translateLogin(mechanism(settings));
     } else {
       warnAboutUnusedKeys(settings, "sasl.", "SASL_SSL or SASL_PLAINTEXT", warnings);
     }
-    if (unresolved || protocol.endsWith("SSL")) {
+    if (isUnresolvedReference || protocol.endsWith("SSL")) {
       librdkafka.translateTls();
     } else {
       warnAboutUnusedKeys(settings, "ssl.", "SSL or SASL_SSL", warnings);
@@ -48,7 +49,7 @@ public final class ClientSecurity {
   }
 
   /**
-   * Returns advice on the settings missing from an incomplete SASL configuration. It is shown when
+   * Returns advice on the settings missing from an incomplete SASL configuration. The advice is shown when
    * a client fails to start.
    */
   public static Optional<String> loginAdvice(Map<String, Object> settings) {
@@ -67,19 +68,19 @@ public final class ClientSecurity {
           : Optional.of(
               JAAS + " must end with ';', and a line that continues must end with a backslash");
     }
-    String password = " required username=\"USER\" password=\"PASSWORD\";";
+    String passwordOptions = " required username=\"USER\" password=\"PASSWORD\";";
     return switch (mechanism) {
-      case "PLAIN" -> jaas(LibrdkafkaSettings.PLAIN_MODULE + password);
-      case "SCRAM-SHA-256", "SCRAM-SHA-512" -> jaas(LibrdkafkaSettings.SCRAM_MODULE + password);
+      case "PLAIN" -> jaas(LibrdkafkaSettings.PLAIN_MODULE + passwordOptions);
+      case "SCRAM-SHA-256", "SCRAM-SHA-512" -> jaas(LibrdkafkaSettings.SCRAM_MODULE + passwordOptions);
       case "GSSAPI" ->
           jaas("com.sun.security.auth.module.Krb5LoginModule required useTicketCache=true;");
       case "OAUTHBEARER" -> {
-        String oauth = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLogin";
+        String oauthClassPrefix = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLogin";
         yield jaas(
-            oauth
+            oauthClassPrefix
                 + "Module required clientId=\"ID\" clientSecret=\"SECRET\"; and the line"
                 + " sasl.login.callback.handler.class="
-                + oauth
+                + oauthClassPrefix
                 + "CallbackHandler");
       }
       default -> jaas("LOGIN_MODULE required; with the login module of " + mechanism);

@@ -5,8 +5,7 @@ import java.util.Map;
 import org.apache.kafka.clients.CommonClientConfigs;
 
 /**
- * Timeouts for Kafka's standard clients. A request gets the full request timeout, because often
- * only one broker can serve it. A connection attempt has a shorter timeout, which leaves time to
+ * Default timeouts for Kafka's admin, consumer and producer clients. A request may use the whole request timeout, because it often cannot be retried on a different broker. A connection attempt has a shorter timeout, which leaves time to
  * try another broker.
  */
 public final class ClientTimeouts {
@@ -23,8 +22,7 @@ public final class ClientTimeouts {
   private ClientTimeouts() {}
 
   /**
-   * Adds the default timeouts to {@code settings}. The caller must then add the operator's
-   * settings, {@code configured}, which take precedence.
+   * Adds the default timeouts to {@code settings}. {@code configured} contains the operator's settings. The caller must add those to {@code settings} afterwards, so that they override the defaults.
    */
   public static void put(
       Map<String, Object> settings, Map<String, Object> configured, Duration requestTimeout) {

@@ -21,8 +21,7 @@ public record Deadline(long endNanos) {
   }
 
   /**
-   * Returns the remaining milliseconds, but at least 1, because 0 has special meanings for Kafka's
-   * clients.
+   * Returns the remaining milliseconds, but at least 1, because Kafka's clients treat a timeout of 0 as a special value, such as no timeout.
    */
   public int remainingMs() {
     long remainingMs = TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime());

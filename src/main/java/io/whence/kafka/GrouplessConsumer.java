@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 
-/** Settings for a consumer that joins no group, commits nothing and creates no topic. */
+/** Settings for a consumer that does not join a group, commit offsets or auto-create topics. */
 public final class GrouplessConsumer {
   private GrouplessConsumer() {}
 

@@ -45,16 +45,16 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
  * for a deletion, but for a read it may only mean that one broker has stale metadata.
  */
 public enum KafkaErrors {
-  /** Reads of a partition or its offsets by the admin client or a consumer. */
+  /** Admin client or consumer requests that read a partition's records or offsets. */
   READ(ErrorReason.LEADER_UNAVAILABLE),
 
-  /** Error codes of a partition in a raw Fetch, ListOffsets or Metadata response. */
+  /** Fetch, ListOffsets and Metadata requests that Whence sends directly to a broker. */
   FETCH(ErrorReason.LEADER_UNAVAILABLE),
 
-  /** Creating, changing, trimming and deleting topics. */
+  /** Requests that create, alter or delete topics, or that delete records. */
   TOPIC_CHANGE(ErrorReason.LEADER_UNAVAILABLE),
 
-  /** Reading and changing groups and their offsets. */
+  /** Requests that read or change consumer groups and their committed offsets. */
   GROUP(ErrorReason.INTERNAL);
 
   /** The first match wins, so subclasses precede their superclasses. */
@@ -67,8 +67,8 @@ public enum KafkaErrors {
           rule(CorruptRecordException.class, ErrorReason.DAMAGED_LOG, FETCH),
           rule(UnsupportedCompressionTypeException.class, ErrorReason.UNSUPPORTED_FORMAT, FETCH),
           rule(UnsupportedForMessageFormatException.class, ErrorReason.UNSUPPORTED_FORMAT, FETCH),
-          // The fetch offset was chosen by the local replica, not by a client, and the replica
-          // resets it automatically.
+          // This is a temporary condition and not a client error. Whence's local replica of the
+          // partition chose the fetch offset, and resets that offset automatically.
           rule(OffsetOutOfRangeException.class, ErrorReason.NOT_READY, FETCH),
           rule(OffsetOutOfRangeException.class, ErrorReason.OFFSET_OUT_OF_RANGE, TOPIC_CHANGE),
           rule(UnknownTopicIdException.class, ErrorReason.UNKNOWN_TOPIC, TOPIC_CHANGE, GROUP),
@@ -113,7 +113,7 @@ public enum KafkaErrors {
   }
 
   /**
-   * Returns the reason for a failure, which may be wrapped. For a {@link WhenceException}, returns
+   * Returns the error reason for a failure, after removing any wrapper exceptions. For a {@link WhenceException}, returns
    * the exception's reason.
    */
   public ErrorReason reason(Throwable failure) {

@@ -3,7 +3,7 @@ package io.whence.kafka;
 import io.whence.model.ErrorReason;
 import io.whence.model.Failures;
 
-/** Why a Kafka request failed, as reported to clients and operators. */
+/** The error reason and message of a failed Kafka request, as reported to clients and operators. */
 public record KafkaFault(ErrorReason reason, String message) {
   /** Describes the failure of a request that reads a partition or its offsets. */
   public static KafkaFault of(Throwable failure) {

@@ -10,8 +10,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Translates the security settings of librdkafka clients, such as kcat, for the Java client. An
- * existing Java setting takes precedence. A key that cannot be translated is left in place, so that
+ * Translates the security settings of librdkafka clients, such as kcat, into the equivalent Java client settings. If the Java setting is already present, it takes precedence. A key that cannot be translated is left in place, so that
  * it is reported as unknown.
  */
 record LibrdkafkaSettings(Map<String, Object> settings, Consumer<String> warnings) {
@@ -47,12 +46,12 @@ record LibrdkafkaSettings(Map<String, Object> settings, Consumer<String> warning
   }
 
   void translateTls() {
-    String hostCheck = "ssl.endpoint.identification.algorithm";
-    if (String.valueOf(settings.get(hostCheck)).strip().equalsIgnoreCase("none")) {
-      settings.put(hostCheck, "");
+    String hostnameVerificationKey = "ssl.endpoint.identification.algorithm";
+    if (String.valueOf(settings.get(hostnameVerificationKey)).strip().equalsIgnoreCase("none")) {
+      settings.put(hostnameVerificationKey, "");
     }
-    Object verify = settings.remove("enable.ssl.certificate.verification");
-    if (String.valueOf(verify).strip().equalsIgnoreCase("false")) {
+    Object verifyCertificates = settings.remove("enable.ssl.certificate.verification");
+    if (String.valueOf(verifyCertificates).strip().equalsIgnoreCase("false")) {
       warnings.accept(
           "enable.ssl.certificate.verification=false is not supported; trust the brokers' CA with"
               + " ssl.ca.location=FILE");
@@ -90,8 +89,7 @@ record LibrdkafkaSettings(Map<String, Object> settings, Consumer<String> warning
   }
 
   /**
-   * Removes the setting {@code PREFIX.pem} or {@code PREFIX.location}, and returns the PEM text
-   * from its value or file.
+   * Removes the setting {@code PREFIX.pem} or {@code PREFIX.location}, and returns the PEM text. The first setting contains the text itself, and the second names a file, which must contain {@code marker}.
    */
   private Optional<String> pem(String prefix, String marker) {
     if (settings.containsKey(prefix + ".pem")) {

@@ -16,12 +16,9 @@ import org.apache.kafka.common.Metric;
  * Holds an admin client, and replaces it when its requests receive no response for a while.
  *
  * <p>Kafka's admin client can get stuck on a broker that accepts connections but never responds,
- * such as a paused process. The client disconnects after {@code request.timeout.ms}, but its
- * Metadata call expires at about the same time, and the next call selects the same broker because a
- * connection to it is already in progress ({@code KafkaAdminClient} in Kafka 4.4.0). A new client
- * can start from any broker.
+ * such as a paused process. The client disconnects after {@code request.timeout.ms}, but its Metadata call expires at about the same time. The next call then selects the same broker again, because a connection to that broker is already in progress (see {@code KafkaAdminClient} in Kafka 4.4.0). A new client avoids this problem, because it can bootstrap from any broker.
  *
- * <p>Invariant: calls on a replaced client keep their full timeout. Thread-safe; clients are never
+ * <p>A replaced client stays open for one more request timeout, so that its pending calls can complete. Thread-safe; clients are never
  * created or closed under the lock.
  */
 public final class ReconnectingAdmin implements AutoCloseable {
@@ -84,8 +81,7 @@ public final class ReconnectingAdmin implements AutoCloseable {
   }
 
   /**
-   * Creates a client, which connects on first use. Each replacement reads the settings again, so
-   * that it can bootstrap from the broker addresses discovered since.
+   * Creates a client, which connects on first use. The settings are read again for each replacement client, so that the replacement can bootstrap from broker addresses that were discovered in the meantime.
    *
    * @throws IllegalArgumentException if a setting is invalid
    */
@@ -107,23 +103,22 @@ public final class ReconnectingAdmin implements AutoCloseable {
   }
 
   /**
-   * Returns the current client. Call this only to send a request to a broker, because it starts the
-   * timer that detects missing responses.
+   * Returns the current client. Call this method only when about to send a request to a broker, because the call starts the timer that detects an unresponsive client.
    */
   public Admin client() {
-    List<Admin> expired = new ArrayList<>();
-    boolean renew;
+    List<Admin> clientsToClose = new ArrayList<>();
+    boolean shouldReplace;
     synchronized (lock) {
       long now = nanoTime.getAsLong();
       while (!replacedClients.isEmpty()
           && now - replacedClients.peek().atNanos() > requestTimeoutNanos) {
-        expired.add(replacedClients.remove().admin());
+        clientsToClose.add(replacedClients.remove().admin());
       }
-      renew = isUnresponsive(now) && !renewing && !closed;
-      renewing |= renew;
+      shouldReplace = isUnresponsive(now) && !renewing && !closed;
+      renewing |= shouldReplace;
     }
-    expired.forEach(admin -> admin.close(CLOSE_IMMEDIATELY));
-    if (renew) {
+    clientsToClose.forEach(admin -> admin.close(CLOSE_IMMEDIATELY));
+    if (shouldReplace) {
       renew();
     }
     synchronized (lock) {
@@ -170,13 +165,13 @@ public final class ReconnectingAdmin implements AutoCloseable {
   /** Closes all clients, which fails their pending calls. */
   @Override
   public void close() {
-    List<Admin> expired = new ArrayList<>();
+    List<Admin> clientsToClose = new ArrayList<>();
     synchronized (lock) {
       closed = true;
-      replacedClients.forEach(entry -> expired.add(entry.admin()));
+      replacedClients.forEach(entry -> clientsToClose.add(entry.admin()));
       replacedClients.clear();
     }
-    expired.forEach(admin -> admin.close(CLOSE_IMMEDIATELY));
+    clientsToClose.forEach(admin -> admin.close(CLOSE_IMMEDIATELY));
     current.admin().close(CLOSE_TIMEOUT);
   }
 }

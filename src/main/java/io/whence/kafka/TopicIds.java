@@ -7,7 +7,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Converts between Kafka's and Whence's topic IDs. For a topic without an ID, Kafka uses the zero
- * UUID and Whence uses a placeholder ID.
+ * UUID and Whence uses a placeholder ID that is derived from the topic name.
  */
 public final class TopicIds {
   private TopicIds() {}

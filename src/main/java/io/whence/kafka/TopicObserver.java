@@ -3,11 +3,10 @@ package io.whence.kafka;
 import io.whence.model.TopicId;
 
 /**
- * A listener that is notified of each topic in the Metadata responses that a source's {@code
- * BrokerClient}s receive.
+ * A listener for topic metadata. Whenever a {@code BrokerClient} receives a Metadata response, the listener is called once for each topic that has no error.
  */
 @FunctionalInterface
 public interface TopicObserver {
-  /** Runs on an I/O thread and must not block. The broker's metadata may be out of date. */
+  /** Receives the metadata of one topic, which may be out of date. This method runs on an I/O thread and must not block. */
   void observed(String topic, TopicId id, int partitionCount);
 }

@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The aborted transactions of a log, append-only and in marker order. Safe for one writer and many
+ * The offset ranges (<i>spans</i>) of a log's aborted transactions. Each span extends from a transaction's first record to its abort marker. Spans are only appended, in the order of their markers. Safe for one writer and many
  * concurrent readers. A reader of an older log snapshot may see transactions that were aborted
- * later. This is harmless, because their records are at or above that snapshot's last stable
+ * later. This is harmless, because the records of those transactions are at or above that snapshot's last stable
  * offset.
  */
 final class AbortedSpans {
@@ -16,7 +16,7 @@ final class AbortedSpans {
   private final ConcurrentHashMap<Long, ProducerSpans> byProducer = new ConcurrentHashMap<>();
 
   /**
-   * One producer's aborted transactions in offset order, each from its first record to its marker.
+   * The spans of one producer's aborted transactions, in offset order.
    * Array elements at {@code count} and above may belong to a newer instance that shares the
    * arrays.
    */
@@ -25,11 +25,11 @@ final class AbortedSpans {
     ProducerSpans plus(long startOffset, long markerOffset) {
       boolean full = count == starts.length;
       int capacity = Math.max(INITIAL_CAPACITY, 2 * count);
-      long[] newStarts = full ? Arrays.copyOf(starts, capacity) : starts;
-      long[] newMarkers = full ? Arrays.copyOf(markers, capacity) : markers;
-      newStarts[count] = startOffset;
-      newMarkers[count] = markerOffset;
-      return new ProducerSpans(newStarts, newMarkers, count + 1);
+      long[] newStartOffsets = full ? Arrays.copyOf(starts, capacity) : starts;
+      long[] newMarkerOffsets = full ? Arrays.copyOf(markers, capacity) : markers;
+      newStartOffsets[count] = startOffset;
+      newMarkerOffsets[count] = markerOffset;
+      return new ProducerSpans(newStartOffsets, newMarkerOffsets, count + 1);
     }
 
     /**

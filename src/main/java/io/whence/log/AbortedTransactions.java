@@ -25,7 +25,7 @@ public final class AbortedTransactions {
   private final List<Damage> unknownOutcomes;
 
   /**
-   * Creates the state of a log.
+   * Creates the transaction state of a log.
    *
    * @param firstOpenOffset the first offset that is not known to be stable
    * @param unknownOutcomes the ranges whose transaction outcome is unknown
@@ -42,15 +42,15 @@ public final class AbortedTransactions {
   }
 
   /**
-   * Replays the transaction events of all segments.
+   * Builds the transaction state of a log by replaying the transactional batches and markers recorded in its segment indexes.
    *
-   * @param openBefore the first offset of each producer's transaction that was open before the
+   * @param initiallyOpenTransactions the first offset of each producer's transaction that was open before the
    *     first segment
-   * @param damages the corrupt ranges in offset order; transaction markers in them are unreadable
+   * @param corruptRanges the corrupt ranges in offset order; transaction markers in them are unreadable
    */
   public static AbortedTransactions of(
-      List<SegmentIndex> segments, Map<Long, Long> openBefore, List<Damage> damages) {
-    TransactionTracker tracker = new TransactionTracker(openBefore, damages);
+      List<SegmentIndex> segments, Map<Long, Long> initiallyOpenTransactions, List<Damage> corruptRanges) {
+    TransactionTracker tracker = new TransactionTracker(initiallyOpenTransactions, corruptRanges);
     segments.forEach(segment -> segment.transactions().forEach(tracker::add));
     return tracker.transactions();
   }
@@ -60,12 +60,12 @@ public final class AbortedTransactions {
     return firstOpenOffset;
   }
 
-  /** Returns the ranges whose outcome is unknown because a marker may be corrupt. */
+  /** Returns the offset ranges whose transaction outcome is unknown, because the commit or abort marker may be in a corrupt part of the log. */
   List<Damage> unknownOutcomes() {
     return unknownOutcomes;
   }
 
-  /** Returns the outcome of a transactional batch, ignoring corruption. */
+  /** Returns whether a transactional batch is committed, aborted or still open. This method does not check {@link #unknownOutcomes}. */
   TransactionOutcome transactionOutcome(long producerId, long baseOffset) {
     Long openStartOffset = open.get(producerId);
     if (openStartOffset != null && openStartOffset <= baseOffset) {

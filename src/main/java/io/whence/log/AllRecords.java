@@ -5,7 +5,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
 
-/** Visits all records from an offset until the visitor stops. Not thread-safe. */
+/** Passes all data records of a log to a visitor, starting at a given offset, until the visitor returns false. Records of aborted and open transactions are included. Not thread-safe. */
 final class AllRecords implements RecordVisitor {
   private final long fromOffset;
   private final RecordVisitor visitor;

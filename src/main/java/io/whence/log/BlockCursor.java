@@ -12,8 +12,7 @@ import io.whence.record.RecordBatch;
 /**
  * A cursor over the blocks of a log snapshot, which can skip blocks by timestamp. A <i>block</i> is
  * an indexed run of record batches of about 4 KiB. A record is <i>visible</i> if it is within the
- * cursor's offset bounds and readable at its isolation level. Each move returns whether it reached
- * a block. After a move returns {@code false}, reposition the cursor with {@link #moveToStart},
+ * cursor's offset bounds and readable at its isolation level. Each move or seek method returns whether the cursor is now on a block. After such a method returns {@code false}, reposition the cursor with {@link #moveToStart},
  * {@link #moveToOffset} or {@link #moveToEnd}. Not thread-safe.
  */
 public final class BlockCursor {
@@ -44,12 +43,12 @@ public final class BlockCursor {
     return hasReadFiles;
   }
 
-  /** Moves to the first block that may hold visible records. */
+  /** Moves to the first block that may contain visible records. */
   public boolean moveToStart() {
     return moveToOffset(bounds.logStartOffset());
   }
 
-  /** Moves to the block that may hold an offset, or to the first one after it. */
+  /** Moves to the block that may contain the given offset, or otherwise to the first block after that offset. */
   public boolean moveToOffset(long offset) {
     long from = Math.max(offset, bounds.logStartOffset());
     segment = firstSegmentEndingAfter(from);
@@ -60,7 +59,7 @@ public final class BlockCursor {
     return isVisible() || moveToNext();
   }
 
-  /** Moves to the last block that may hold visible records. */
+  /** Moves to the last block that may contain visible records. */
   public boolean moveToEnd() {
     segment = Math.min(firstSegmentEndingAfter(bounds.endOffset() - 1), log.segmentCount() - 1);
     block =
@@ -99,19 +98,19 @@ public final class BlockCursor {
   /** The timestamp condition of a seek. */
   private interface SeekCondition {
     /** Returns whether a segment with these timestamps may match. */
-    boolean mayMatch(TimestampHealth times);
+    boolean mayMatch(TimestampHealth timestampStats);
 
-    /** Returns the nearest matching block, starting with {@code from}. */
+    /** Returns the nearest matching block in the seek direction, starting at block {@code from}. */
     int nearest(BlockIndex blocks, int from);
   }
 
-  /** Seeks the first block, from the current one, with a record at or after a time. */
+  /** Moves forward to the nearest block that has a record at or after the given timestamp. The search includes the current block. */
   public boolean seekForward(long timestampMs) {
     return seekForward(
         new SeekCondition() {
           @Override
-          public boolean mayMatch(TimestampHealth times) {
-            return times.maxMs() >= timestampMs;
+          public boolean mayMatch(TimestampHealth timestampStats) {
+            return timestampStats.maxMs() >= timestampMs;
           }
 
           @Override
@@ -121,13 +120,13 @@ public final class BlockCursor {
         });
   }
 
-  /** Seeks the last block, up to the current one, with a record at or before a time. */
+  /** Moves backward to the nearest block that has a record at or before the given timestamp. The search includes the current block. */
   public boolean seekBackward(long timestampMs) {
     return seekBackward(
         new SeekCondition() {
           @Override
-          public boolean mayMatch(TimestampHealth times) {
-            return times.minMs() <= timestampMs;
+          public boolean mayMatch(TimestampHealth timestampStats) {
+            return timestampStats.minMs() <= timestampMs;
           }
 
           @Override
@@ -137,13 +136,13 @@ public final class BlockCursor {
         });
   }
 
-  /** Seeks the first block, from the current one, that overlaps a window. */
+  /** Moves forward to the nearest block whose timestamp range overlaps the given window. The search includes the current block. */
   public boolean seekForward(TimeWindow window) {
     return seekForward(
         new SeekCondition() {
           @Override
-          public boolean mayMatch(TimestampHealth times) {
-            return overlaps(times, window);
+          public boolean mayMatch(TimestampHealth timestampStats) {
+            return overlaps(timestampStats, window);
           }
 
           @Override
@@ -153,13 +152,13 @@ public final class BlockCursor {
         });
   }
 
-  /** Seeks the last block, up to the current one, that overlaps a window. */
+  /** Moves backward to the nearest block whose timestamp range overlaps the given window. The search includes the current block. */
   public boolean seekBackward(TimeWindow window) {
     return seekBackward(
         new SeekCondition() {
           @Override
-          public boolean mayMatch(TimestampHealth times) {
-            return overlaps(times, window);
+          public boolean mayMatch(TimestampHealth timestampStats) {
+            return overlaps(timestampStats, window);
           }
 
           @Override
@@ -169,7 +168,7 @@ public final class BlockCursor {
         });
   }
 
-  /** Seeks the next matching block. Loads the block index only for segments that may match. */
+  /** Moves forward to the nearest matching block. Loads the block index only for segments that may match. */
   private boolean seekForward(SeekCondition condition) {
     while (isInSegment() && index().baseOffset() < bounds.endOffset()) {
       if (moveTo(condition)) {
@@ -194,20 +193,20 @@ public final class BlockCursor {
 
   /** Moves to the nearest matching block of this segment, if any. */
   private boolean moveTo(SeekCondition condition) {
-    int hit =
+    int matchingBlock =
         condition.mayMatch(index().timestamps())
             ? condition.nearest(blocks(), block)
             : BlockIndex.NO_BLOCK;
-    block = hit == BlockIndex.NO_BLOCK ? block : hit;
-    return hit != BlockIndex.NO_BLOCK;
+    block = matchingBlock == BlockIndex.NO_BLOCK ? block : matchingBlock;
+    return matchingBlock != BlockIndex.NO_BLOCK;
   }
 
-  /** Returns the smallest offset that the block may hold. */
+  /** Returns the smallest offset that the block may contain. */
   public long startOffset() {
     return index().startOffset(blocks(), block);
   }
 
-  /** Returns the end of the offsets that the block may hold, exclusive. */
+  /** Returns the exclusive end of the block's offset range. */
   public long endOffset() {
     return index().endOffset(blocks(), block);
   }
@@ -222,7 +221,7 @@ public final class BlockCursor {
         && !(committedOnly && blocks().isTransactional(block));
   }
 
-  /** Returns how many data records the block holds, visible or not. */
+  /** Returns how many data records the block contains, visible or not. */
   public int recordCount() {
     return blocks().recordCount(block);
   }
@@ -325,7 +324,7 @@ public final class BlockCursor {
     return low;
   }
 
-  private static boolean overlaps(TimestampHealth times, TimeWindow window) {
-    return times.minMs() < window.toMs() && times.maxMs() >= window.fromMs();
+  private static boolean overlaps(TimestampHealth timestampStats, TimeWindow window) {
+    return timestampStats.minMs() < window.toMs() && timestampStats.maxMs() >= window.fromMs();
   }
 }

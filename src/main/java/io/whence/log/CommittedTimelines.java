@@ -11,15 +11,14 @@ import java.util.Optional;
 
 /**
  * Builds the timelines (in-memory timestamp indexes, one per segment) that serve read_committed
- * lookups in an immutable log. Segments with aborted or unstable records are rescanned. The other
+ * lookups in an immutable log. A segment is rescanned if it may contain aborted records or records at or above the last stable offset. The other
  * segments reuse their read_uncommitted timeline. Stateless.
  */
 final class CommittedTimelines {
   private CommittedTimelines() {}
 
   /**
-   * Returns a search over the read_committed timelines, or empty if a segment is unreadable. A
-   * segment whose timeline exceeds the memory budget is served from its log file instead.
+   * Returns a {@link TimelineSearch} that uses the read_committed timelines, or empty if a segment is unreadable. If a segment's timeline does not fit into the memory budget, lookups read that segment's log file instead.
    */
   static Optional<TimelineSearch> of(LogSnapshot log, TimelineBudget budget) {
     long logStartOffset = log.logStartOffset();
@@ -33,7 +32,8 @@ final class CommittedTimelines {
         }
       }
     } catch (WhenceException e) {
-      return Optional.empty(); // Lookups fall back to the log and report the failure.
+      // Lookups will read the log file instead, and will report this failure to their callers.
+      return Optional.empty();
     }
     return Optional.of(TimelineSearch.of(views, logStartOffset));
   }

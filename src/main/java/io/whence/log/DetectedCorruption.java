@@ -18,14 +18,13 @@ public final class DetectedCorruption {
   }
 
   /**
-   * Counts the corrupt ranges found during recovery, plus the segments in which a read has found
-   * corruption since. Offsets below the log start are ignored.
+   * Returns the number of corrupt ranges found during log recovery, plus the number of segments in which a later read has found corruption. Offsets below the log start are ignored.
    */
   public static int count(LogSnapshot log) {
     long start = log.logStartOffset();
     int count = 0;
-    for (Damage damage : log.damages()) {
-      count += damage.range().intersects(start, Long.MAX_VALUE) ? 1 : 0;
+    for (Damage corruptRange : log.damages()) {
+      count += corruptRange.range().intersects(start, Long.MAX_VALUE) ? 1 : 0;
     }
     for (SegmentView segment : log.views()) {
       boolean visible = segment.index().nextOffset() > start;

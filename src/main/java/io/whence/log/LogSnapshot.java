@@ -22,16 +22,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A consistent view of a partition's bounds, segments and indexes. The log start offset never
- * exceeds the end offset (invariant I3 in ARCHITECTURE.md). A <i>timeline</i> is a segment's
+ * exceeds the end offset. A <i>timeline</i> is a segment's
  * in-memory timestamp index, and a <i>block</i> is an indexed run of record batches. A <i>partial
- * replica</i> lacks the oldest offsets of its leader's log. Immutable.
+ * replica</i> is a local copy of a Kafka partition that lacks the oldest offsets of the leader's log. Those missing offsets are its <i>unreplicated prefix</i>. A {@link Damage} is a range of corrupt or missing data. Immutable.
  */
 public final class LogSnapshot {
-  // These fields are copied from the timelines. A bulk lookup in the active segment reads only
-  // them and the bounds, which avoids cache misses on TimelineSearch and TimelineSlot.
+  // The next four fields duplicate values from TimelineSearch. A bulk lookup in the active segment
+  // then needs only this object's fields, which avoids CPU cache misses on other objects.
   private final @Nullable SegmentTimeline active;
   private final long maxMs;
+
+  /** An upper bound of all timestamps that precede the active segment in the log. */
   private final long activeAfterMs;
+
   private final long activeMinMs;
 
   /** All segments but the last. */
@@ -67,7 +70,7 @@ public final class LogSnapshot {
   }
 
   /**
-   * Creates a snapshot that shares its sealed segments with earlier ones.
+   * Creates a snapshot that shares its sealed (no longer active) segments with earlier snapshots.
    *
    * @param committedTimelines the timelines for read_committed lookups, if the log has transactions
    */
@@ -133,12 +136,12 @@ public final class LogSnapshot {
     return logStartOffset;
   }
 
-  /** Returns the first local offset. It exceeds the log start in a partial replica. */
+  /** Returns the first offset that is stored locally. In a partial replica, this offset is greater than the log start offset. */
   public long firstOffset() {
     return unreplicatedPrefix == null ? logStartOffset : unreplicatedPrefix.endOffset();
   }
 
-  /** Returns a replica's leader epochs. Other logs have none. */
+  /** Returns the leader epochs, which are empty unless the log is a replica of a Kafka partition. */
   public LeaderEpochs leaderEpochs() {
     return epochs;
   }
@@ -170,7 +173,7 @@ public final class LogSnapshot {
     return isolation == IsolationLevel.READ_COMMITTED ? lastStableOffset : highWatermark;
   }
 
-  /** Returns how many bytes the .log files hold. */
+  /** Returns the total size of the .log files in bytes. */
   public long sizeBytes() {
     return views().stream().mapToLong(segment -> segment.index().sizeBytes()).sum();
   }
@@ -205,8 +208,7 @@ public final class LogSnapshot {
   }
 
   /**
-   * Returns an upper bound of the timestamps from an offset on, using only each segment's maximum
-   * timestamp.
+   * Returns an upper bound of the timestamps of the records at or after {@code fromOffset}. The bound is computed from the maximum timestamp of each segment, without reading any records.
    *
    * @return {@link Long#MIN_VALUE} if those segments have no timestamps
    */
@@ -223,8 +225,7 @@ public final class LogSnapshot {
   }
 
   /**
-   * Returns whether the segments' timestamp ranges suggest that the first record at or after a time
-   * is outside the indexed offsets.
+   * Estimates whether a lookup of the first record at or after the given timestamp needs records that are not stored locally. This is the case if the log is empty, if the timestamp is newer than all local records, or if the unreplicated prefix may contain a match.
    */
   public boolean mayBeOutsideIndex(long timestampMs, IsolationLevel isolation) {
     TimelineSearch committed = needsCommittedTimelines(isolation) ? committedTimelines : null;
@@ -234,9 +235,9 @@ public final class LogSnapshot {
   }
 
   /**
-   * Returns the timeline to search for the first record at or after a non-negative time. A record
-   * found in it is the result for the whole log. Returns null if that timeline is not loaded, or if
-   * deleted, corrupt or unindexed records could change the result.
+   * Returns the timeline in which to search for the first record at or after the given non-negative timestamp. If that timeline has a match, no other segment needs to be searched. Returns null if the timeline is not loaded, or if deleted, corrupt or unreplicated records could change the result.
+   *
+   * @param scratch a reusable object that this method may overwrite
    */
   public @Nullable SegmentTimeline firstTimeline(
       long timestampMs, IsolationLevel isolation, TimelineHit scratch) {
@@ -249,7 +250,7 @@ public final class LogSnapshot {
         : null;
   }
 
-  /** Like {@link #firstTimeline}, for the last record at or before a time. */
+  /** Like {@link #firstTimeline}, but for the last record at or before the given timestamp. */
   public @Nullable SegmentTimeline lastTimeline(
       long timestampMs, IsolationLevel isolation, TimelineHit scratch) {
     if (active != null && timestampMs >= activeMinMs && !needsCommittedTimelines(isolation)) {
@@ -263,7 +264,7 @@ public final class LogSnapshot {
     return isolation == IsolationLevel.READ_COMMITTED && hasTransactions();
   }
 
-  /** Returns the known corrupt ranges, by offset. */
+  /** Returns the known corrupt ranges in offset order. */
   public List<Damage> damages() {
     return damages;
   }
@@ -272,8 +273,7 @@ public final class LogSnapshot {
    * Fails if part of an offset range is corrupt or not replicated. Under read_committed, it also
    * fails if corruption makes the outcome of a transaction in or next to the range unknown.
    *
-   * @param fromMs unreplicated offsets are ignored if all their records are known to be older than
-   *     this
+   * @param fromMs the oldest timestamp that the caller needs; the unreplicated prefix causes no failure if all its records are known to be older
    * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} or {@code NOT_FOLLOWED}
    */
   public void requireReadable(
@@ -291,7 +291,7 @@ public final class LogSnapshot {
     }
   }
 
-  /** Returns whether {@link #requireReadable} would succeed for records of any time. */
+  /** Returns whether {@link #requireReadable} would succeed regardless of the records' timestamps. */
   public boolean isReadable(long startOffset, long endOffset, IsolationLevel isolation) {
     return firstDamage(startOffset, endOffset, isolation).isEmpty()
         && (unreplicatedPrefix == null
@@ -335,11 +335,10 @@ public final class LogSnapshot {
   }
 
   /**
-   * Reads visible records from the files.
+   * Reads the records that are visible at the given isolation level from the segment files.
    *
-   * @param offset the first offset, within the bounds
-   * @param maxBytes limits keys, values and headers. The first record is always returned, unless it
-   *     exceeds {@link StoredRecord#LARGEST_BYTES} and fails with {@code UNSUPPORTED}.
+   * @param offset the first offset to read, which must be within the log's bounds
+   * @param maxBytes the maximum total size of the keys, values and headers. The first record is returned even if it exceeds this limit. However, if the first record exceeds {@link StoredRecord#LARGEST_BYTES}, the read fails with {@code UNSUPPORTED}.
    */
   public List<StoredRecord> read(
       long offset,
@@ -363,8 +362,7 @@ public final class LogSnapshot {
    * visitor may call {@link #transactionOutcome}, but must not read other records.
    *
    * @param fromOffset the first offset; clamped to the log start
-   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if a record is unreadable; known
-   *     corruption fails before the first visit
+   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if a record is unreadable; if the corruption is already known, the exception is thrown before any record is visited
    */
   public void readAll(long fromOffset, RecordVisitor visitor, Cancellation cancellation) {
     long start = Math.max(fromOffset, logStartOffset());
@@ -398,7 +396,7 @@ public final class LogSnapshot {
   }
 
   /**
-   * Returns the in-memory search, or null if the timelines would also return records that are not
+   * Returns the {@link TimelineSearch} for in-memory lookups, or null if the timelines contain records that are not
    * visible at this isolation level.
    */
   public @Nullable TimelineSearch timelines(IsolationLevel isolation) {
@@ -430,7 +428,7 @@ public final class LogSnapshot {
     return transactions != AbortedTransactions.NONE;
   }
 
-  /** Returns whether a segment may have aborted or unstable records. */
+  /** Returns whether a segment may contain aborted records or records at or above the last stable offset. */
   public boolean mayHaveUncommittedRecords(SegmentIndex segment) {
     return segment.nextOffset() > lastStableOffset()
         || transactions.mayContainAborted(segment.baseOffset(), segment.nextOffset());
@@ -456,7 +454,7 @@ public final class LogSnapshot {
             || transactions.unknownOutcomes().isEmpty());
   }
 
-  /** Returns whether a record at or after a time may precede the indexed offsets. */
+  /** Returns whether the unreplicated prefix may contain a record at or after the given timestamp. */
   private boolean prefixMayContainAtOrAfter(long timestampMs) {
     return unreplicatedPrefix != null && unreplicatedPrefix.mayContainAtOrAfter(timestampMs);
   }

@@ -9,9 +9,7 @@ import java.util.Optional;
 
 /**
  * Removes the records below the log start offset from the first segment's <i>timeline</i>, its
- * in-memory timestamp index. A timeline may omit a record when an earlier record has a larger
- * timestamp. If that earlier record has been deleted, lookups may need the omitted records, so they
- * are reread from the log. Stateless.
+ * in-memory timestamp index. A timeline may omit a record when an earlier record has a larger timestamp, because a lookup would find the earlier record first. After the earlier record is deleted, an omitted record can become a lookup result. Trimming therefore rereads the affected records from the log. Stateless.
  */
 public final class LogStartTrim {
   private LogStartTrim() {}
@@ -53,7 +51,7 @@ public final class LogStartTrim {
   }
 
   /**
-   * Returns the trimmed timeline, or empty if it is not loaded, the log is unreadable, or more than
+   * Returns a segment's timeline without the records below the log start offset. Returns empty if the timeline is not loaded, if the log is unreadable, or if more than
    * {@code maxOffsets} offsets would have to be reread.
    */
   public static Optional<SegmentTimeline> of(
@@ -66,27 +64,28 @@ public final class LogStartTrim {
     if (!beginsBelow(timeline, logStartOffset)) {
       return Optional.of(timeline);
     }
-    long knownFrom = timeline.firstExactOffset(logStartOffset);
-    if (knownFrom - logStartOffset > maxOffsets) {
+    long validFromOffset = timeline.firstExactOffset(logStartOffset);
+    if (validFromOffset - logStartOffset > maxOffsets) {
       return Optional.empty();
     }
-    return rereadRecords(view, logStartOffset, knownFrom)
-        .map(reread -> timeline.startingAt(logStartOffset, knownFrom, reread));
+    return rereadRecords(view, logStartOffset, validFromOffset)
+        .map(rebuiltPrefix -> timeline.startingAt(logStartOffset, validFromOffset, rebuiltPrefix));
   }
 
   /**
-   * Builds a timeline of the records from the log start offset up to {@code knownFrom}, the offset
+   * Builds a timeline of the records from the log start offset up to {@code validFromOffset}, the offset
    * from which the existing timeline is still valid. Returns empty if the records are unreadable.
    */
   public static Optional<SegmentTimeline> rereadRecords(
-      SegmentView view, long logStartOffset, long knownFrom) {
+      SegmentView view, long logStartOffset, long validFromOffset) {
     try {
-      return Optional.of(read(view, logStartOffset, knownFrom));
+      return Optional.of(read(view, logStartOffset, validFromOffset));
     } catch (WhenceException e) {
       if (!e.reason().isRetriable()) {
         view.slot().setUntrimmable(logStartOffset);
       }
-      return Optional.empty(); // Lookups fall back to the log and report the failure.
+      // Lookups will read the log file instead, and will report this failure to their callers.
+      return Optional.empty();
     }
   }
 

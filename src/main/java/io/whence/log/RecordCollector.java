@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Copies records up to a count and size limit. Not thread-safe. */
+/** Collects copies of the visited records until a limit on their count or total size is reached. Not thread-safe. */
 final class RecordCollector implements RecordVisitor {
   private final long offset;
   private final int maxRecords;
@@ -44,15 +44,15 @@ final class RecordCollector implements RecordVisitor {
       full = true;
       return false;
     }
-    StoredRecord copy =
+    StoredRecord storedRecord =
         new StoredRecord(
             LogSnapshot.stampOf(batch, record), record.key(), record.value(), record.headers());
-    long size = sizeOf(copy);
+    long size = sizeOf(storedRecord);
     if (!records.isEmpty() && bytes + size > maxBytes) {
       full = true;
       return false;
     }
-    records.add(copy);
+    records.add(storedRecord);
     bytes += size;
     full = records.size() >= maxRecords || bytes >= maxBytes;
     return !full;

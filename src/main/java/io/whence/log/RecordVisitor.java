@@ -7,7 +7,7 @@ import io.whence.record.RecordCursor;
 @FunctionalInterface
 public interface RecordVisitor {
   /**
-   * Visits a record. Both arguments are views that change with the next record.
+   * Visits a record. Both arguments are reused for later records, so the visitor must not keep references to them.
    *
    * @return whether to continue
    */

@@ -14,12 +14,12 @@ public final class SegmentTable {
   private final SegmentView[] segments;
 
   /**
-   * For each segment, the maximum timestamp up to and including it. The first segment is excluded,
+   * For each segment, the maximum timestamp across that segment and all earlier segments. The first segment is excluded,
    * because its timestamp range may include deleted records.
    */
   private final long[] maxMsUpTo;
 
-  /** The minimum timestamp of each segment and all later ones. */
+  /** For each segment, the minimum timestamp across that segment and all later segments. */
   private final long[] minMsFrom;
 
   /** The index of the last segment that has timestamps, or -1 if there is none. */
@@ -51,6 +51,7 @@ public final class SegmentTable {
     return segments[segment].index().timestamps();
   }
 
+  /** Returns a table without the segments that end at or before the given offset. */
   SegmentTable from(long offset) {
     int skipped = 0;
     while (skipped < segments.length && segments[skipped].index().nextOffset() <= offset) {
@@ -78,7 +79,7 @@ public final class SegmentTable {
   }
 
   /**
-   * Returns the index of the earliest segment with a record at or after a time, or the segment
+   * Returns the index of the earliest segment with a record at or after the given timestamp, or the segment
    * count if there is none. The first segment is not considered.
    */
   int firstWithRecordAtOrAfter(long timestampMs) {
@@ -97,7 +98,7 @@ public final class SegmentTable {
   }
 
   /**
-   * Returns the index of the last segment with a record at or before a time, or -1 if there is
+   * Returns the index of the last segment with a record at or before the given timestamp, or -1 if there is
    * none.
    */
   int lastWithRecordAtOrBefore(long timestampMs) {

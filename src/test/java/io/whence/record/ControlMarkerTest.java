@@ -16,7 +16,7 @@ class ControlMarkerTest {
   }
 
   @Test
-  void nonTransactionControlRecord_returnsOther() {
+  void controlRecordThatIsNeitherCommitNorAbort_hasMarkerTypeOther() {
     assertThat(markerOf(controlBatch(0, 0, 0, 2))).isEqualTo(ControlMarker.OTHER);
     assertThat(markerOf(controlBatch(0, 0, 1, 0))).isEqualTo(ControlMarker.OTHER);
     assertThat(markerOf(controlBatch(0, 0, 255, 255))).isEqualTo(ControlMarker.OTHER);
@@ -28,7 +28,7 @@ class ControlMarkerTest {
   }
 
   @Test
-  void controlBatchEmptiedByCompaction_returnsOther() {
+  void controlBatchEmptiedByCompaction_hasMarkerTypeOther() {
     assertThat(markerOf(BatchBuilder.batch(3).control().build())).isEqualTo(ControlMarker.OTHER);
   }
 

@@ -58,7 +58,7 @@ class LargeBatchesTest {
   }
 
   @Test
-  void secondLargeBatch_waitsUntilTheFirstIsReleased() throws Exception {
+  void decompressingSecondLargeBatch_waitsUntilFirstBatchIsReleased() throws Exception {
     LargeBatches largeBatches = new LargeBatches(THRESHOLD);
     RecordCursor first = cursor(largeBatches);
     RecordCursor second = cursor(largeBatches);
@@ -99,7 +99,7 @@ class LargeBatchesTest {
   }
 
   @Test
-  void waiters_areAdmittedInFifoOrder() throws Exception {
+  void threadsWaitingToDecompressLargeBatches_proceedInFifoOrder() throws Exception {
     LargeBatches largeBatches = new LargeBatches(THRESHOLD);
     RecordCursor first = cursor(largeBatches);
     first.reset(LARGE);

@@ -12,7 +12,7 @@ class RecordBatchTest {
   private final RecordBatch view = new RecordBatch();
 
   @Test
-  void wrapSecondBatchInBuffer_readsSecondBatchHeader() {
+  void bufferWithTwoBatches_wrapAtSecondBatchPosition_readsItsHeaderFields() {
     byte[] first = batch(5).records(1, 2).build();
     byte[] second =
         batch(7)

@@ -44,13 +44,13 @@ class RecordCursorTest {
   }
 
   @Test
-  void deleteHorizon_recordsKeepTheirTimestamps() {
+  void batchWithDeleteHorizon_returnsOriginalRecordTimestamps() {
     assertThat(stamps(batch(0).records(100, 200).deleteHorizon(5_000_000).build()))
         .containsExactly("0@100", "1@200");
   }
 
   @Test
-  void recordsWithoutTimestamps_reportMinusOne() {
+  void recordsWithoutTimestamps_haveTimestampMinusOne() {
     assertThat(stamps(batch(0).records(-1, -1).build())).containsExactly("0@-1", "1@-1");
   }
 
@@ -91,7 +91,7 @@ class RecordCursorTest {
   }
 
   @Test
-  void keyBeforeFirstRecord_throwsIllegalState() {
+  void readingKeyBeforeCallingNext_throwsIllegalState() {
     reset(batch(0).record(1).build());
     assertThatThrownBy(cursor::key).isInstanceOf(IllegalStateException.class);
   }

@@ -65,14 +65,14 @@ class RemoteReadsTest {
   }
 
   @Test
-  void atOrAfterWithZeroScanBudget_succeedsAndBatchesRequestsAcrossPartitions() {
+  void timestampLookupWithZeroScanByteLimit_succeedsWithBatchedBrokerRequests() {
     assertThat(ALL.stream().map(run(0, false, log -> offsetAt(log, T + 777)))).containsOnly(777L);
     assertThat(broker.rounds).isEqualTo(4);
     assertThat(broker.fetchedBytes).isLessThan(ALL.size() * 21_000L);
   }
 
   @Test
-  void matchDeletedAfterTheBoundsWereRead_failsRetriablyInsteadOfReturningALaterRecord() {
+  void matchingRecordDeletedDuringTimestampLookup_failsWithRetriableError() {
     broker.startAtNextSearch = 900;
     Function<LogView, Long> lookup = log -> offsetAt(log, T + 777);
 
@@ -81,13 +81,13 @@ class RemoteReadsTest {
   }
 
   @Test
-  void lagLookupWithinScanBudget_returnsExactRecordCount() {
+  void lagLookupWithinScanByteLimit_returnsExactRecordCount() {
     assertThat(ALL.stream().map(run(20_000_000, false, log -> log.unread(1000).recordCount())))
         .containsOnly(1000L);
   }
 
   @Test
-  void lagLookupExceedsScanBudget_returnsTimestampsButNoRecordCount() {
+  void lagLookupExceedsScanByteLimit_returnsTimestampsButNoRecordCount() {
     assertThat(ALL.stream().map(run(4_000_000, false, log -> log.unread(5))))
         .allSatisfy(
             unread -> {
@@ -99,7 +99,7 @@ class RemoteReadsTest {
   }
 
   @Test
-  void windowLookupExceedsScanBudget_failsUnlessInexactResultsAreAllowed() {
+  void timeWindowLookupExceedsScanByteLimit_failsUnlessInexactResultsAreAllowed() {
     Function<LogView, Bounded<WindowResolution>> window =
         log -> log.window(new LogResolver(), new TimeWindow(T + 100, T + 200));
     assertFails(() -> run(8_000_000, false, window).apply(ALL.get(0)), ErrorReason.NOT_FOLLOWED);
@@ -121,7 +121,7 @@ class RemoteReadsTest {
   }
 
   @Test
-  void windowLookupAllowingInexactResults_scanFitsBudget_returnsExactResult() {
+  void timeWindowLookupWithinScanByteLimit_isExactEvenIfInexactResultsAreAllowed() {
     var windows =
         run(40_000_000, true, log -> log.window(new LogResolver(), new TimeWindow(T, T + 100)));
 
@@ -129,7 +129,7 @@ class RemoteReadsTest {
   }
 
   @Test
-  void windowWithMaxLateness_stopsScanningAtTheFirstRecordPastTheLimit() {
+  void timeWindowLookup_stopsScanningWhenTimestampsPassWindowEndPlusMaxLateness() {
     ScanLimits limits =
         new ScanLimits(OptionalLong.of(8_000_000), false, null).withMaxLatenessMs(150);
     var windows =
@@ -150,7 +150,7 @@ class RemoteReadsTest {
   }
 
   @Test
-  void resumedScan_continuesWhereItStopped() {
+  void scanRepeatedWithResumeTokens_continuesFromPreviousPositionUntilComplete() {
     ResumeTokens tokens = null;
     Bounded<WindowResolution> result;
     do {
@@ -172,7 +172,7 @@ class RemoteReadsTest {
   }
 
   @Test
-  void earliestLookupWhenTheFetchFails_succeedsWithoutRecordDetails() {
+  void earliestOffsetLookupWhenFetchFails_succeedsWithoutRecordDetails() {
     broker.unreadableBelow = 100;
     var found =
         run(0, false, log -> log.resolve(new Position.Earliest()).value()).apply(ALL.get(0));
@@ -248,7 +248,7 @@ class RemoteReadsTest {
   }
 
   @Test
-  void tooManyTimestampsInOnePartition_failOnlyTheExcessLookups() {
+  void tooManyTimestampLookupsInOnePartition_onlyLookupsBeyondTheLimitFail() {
     var offsets = lookUpTimestamps(300, Cancellation.NONE);
 
     assertThat(offsets.apply(250)).isEqualTo(250);

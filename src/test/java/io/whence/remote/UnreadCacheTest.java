@@ -66,7 +66,7 @@ class UnreadCacheTest {
   }
 
   @Test
-  void offsetMovesWithinCachedBatch_needsNoFetchUntilBatchIsEvicted() {
+  void lagLookupAtAnotherOffsetInCachedBatch_doesNotFetchUntilBatchIsEvicted() {
     FakeBrokers broker = FakeBrokers.ordered(T, 100);
     var unused = poll(broker, 405, retained);
     broker.fetchedBytes = 0;
@@ -84,7 +84,7 @@ class UnreadCacheTest {
   }
 
   @Test
-  void repeatedUnreadCount_fetchesOnlyTheNewRecords() {
+  void countingUnreadRecordsAgainAfterLogGrows_fetchesOnlyTheNewRecords() {
     Function<LogView, UnreadRecords> lookup = log -> log.unread(400, retained);
     var unused = run(FakeBrokers.ordered(T, 100), UNCOMMITTED, ScanLimits.DEFAULT, lookup);
     FakeBrokers grown = FakeBrokers.ordered(T, 101);
@@ -95,7 +95,7 @@ class UnreadCacheTest {
   }
 
   @Test
-  void trailingTransactionMarkerInCompactedTopic_isFetchedOnce() {
+  void compactedLogEndsWithTransactionMarker_secondLagLookupDoesNotFetchAgain() {
     FakeBrokers broker = brokerOf(batch(0, T), BatchBuilder.commit(1, 7, 0, T));
     var unused = poll(broker, 1, compacted);
     broker.fetchedBytes = 0;
@@ -105,7 +105,7 @@ class UnreadCacheTest {
   }
 
   @Test
-  void fetchExtendsBeyondTheLastStableOffset_laterAbortedRecordIsNotCached() {
+  void recordFetchedFromOpenTransaction_isNotReturnedFromCacheAfterAbort() {
     byte[] open = BatchBuilder.batch(1).producer(7, 0).transactional().records(T + 1).build();
     IsolationLevel isolation = IsolationLevel.READ_COMMITTED;
     var unused =
@@ -174,7 +174,7 @@ class UnreadCacheTest {
   }
 
   @Test
-  void compactionEnabledThenDisabled_removedRecordIsNotReturned() {
+  void compactionEnabledThenDisabled_recordRemovedByCompactionIsNotReturnedFromCache() {
     FakeBrokers broker = brokerOf(batch(0, T), batch(1, T + 1), batch(2, T + 2));
     var unused = poll(broker, 1, retained);
     unused = poll(broker, 1, compacted);
@@ -184,7 +184,7 @@ class UnreadCacheTest {
   }
 
   @Test
-  void revokedReadAcl_hidesCachedRecordsButNotTheBounds() {
+  void readAclRevoked_cachedLagLookupFailsButLogStartAndEndOffsetsAreStillReturned() {
     FakeBrokers broker = FakeBrokers.ordered(T, 10);
     var unused = poll(broker, 5, retained);
     broker.deniesFetch = true;
@@ -195,7 +195,7 @@ class UnreadCacheTest {
   }
 
   @Test
-  void manyOffsets_cacheStaysBoundedAndEvictsUnusedEntries() {
+  void lookupsAtManyOffsets_cacheStaysWithinSizeLimitAndEvictsUnusedEntries() {
     FakeBrokers broker = FakeBrokers.ordered(T, 15);
     for (int offset = 0; offset < 150; offset++) {
       var unused = poll(broker, offset, retained);
@@ -210,7 +210,7 @@ class UnreadCacheTest {
   }
 
   @Test
-  void randomChangingLogs_cachedLagEqualsBruteForce() {
+  void randomAppendsDeletionsAndCompaction_cachedLagMatchesBruteForceScan() {
     Random random = Seeds.random(this);
     int counted = 0;
     for (int i = 0; i < 150; i++) {

@@ -56,7 +56,7 @@ class FollowedHeadOracleTest {
   private long boundedResultCount;
 
   @Test
-  void partialReplica_lookupsEqualBruteForceOverTheCompleteLog() throws IOException {
+  void replicaMissingOldestOffsets_successfulLookupsMatchBruteForceScanOfFullLog() throws IOException {
     System.out.println("FollowedHeadOracleTest seed=" + SEED + " logs=" + LOGS);
     for (int index = 0; index < LOGS; index++) {
       long seed = SEED * 31 + index;

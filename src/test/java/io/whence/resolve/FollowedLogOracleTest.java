@@ -30,18 +30,18 @@ class FollowedLogOracleTest {
    */
   @Test
   @Tag(Tags.SLOW)
-  void randomReplicationSteps_everyQueryEqualsBruteForce() {
+  void randomReplicationWithFixedSeed_allLookupResultsMatchBruteForceScan() {
     check(Integer.getInteger("whence.oracle.followed", 200), 8_144_995_598_278L);
   }
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void randomReplicationStepsWithRandomSeed_everyQueryEqualsBruteForce() {
+  void randomReplicationWithRandomSeed_allLookupResultsMatchBruteForceScan() {
     check(200, System.nanoTime());
   }
 
   @Test
-  void replicaReopenedWithHigherLogStartThenTruncatedToEmpty_queriesEqualBruteForce() {
+  void replicaReopenedWithHigherLogStartThenFullyTruncated_lookupsMatchBruteForceScan() {
     baseSeed = 8_219_515_365_240L;
     follow(1420);
 

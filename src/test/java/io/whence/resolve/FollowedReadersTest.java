@@ -40,7 +40,7 @@ class FollowedReadersTest {
   private final LogResolver resolver = new LogResolver();
 
   @Test
-  void concurrentReaders_getTheSameResultsFromMemoryAndFiles() throws Exception {
+  void lookupsDuringReplicationAndCompaction_returnSameResultsFromMemoryAndFiles() throws Exception {
     long seed = System.nanoTime();
     System.out.println("FollowedReadersTest seed " + seed);
     FollowedLog log = open();

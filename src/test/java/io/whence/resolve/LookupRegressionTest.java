@@ -37,7 +37,7 @@ class LookupRegressionTest extends WrittenLogFixture {
 
   @ParameterizedTest
   @CsvSource({"102, 2, 102", "104, 4, 104", "105, 5, 200", "201, 6, 201"})
-  void atOrAfterTargetInsideBatch_returnsMatchingRecordNotBatchStart(
+  void timestampLookup_targetInsideBatch_returnsMatchingRecordNotBatchStart(
       long target, long offset, long timestampMs) {
     LogSnapshot log = load(log("0:100 1:101 2:102 3:103 4:104 | 5:200 6:201"));
 
@@ -53,7 +53,7 @@ class LookupRegressionTest extends WrittenLogFixture {
   }
 
   @Test
-  void outOfOrderLog_atOrAfterAndAllAfterReturnDifferentOffsets() {
+  void outOfOrderTimestamps_firstMatchDiffersFromOffsetAfterWhichAllRecordsMatch() {
     LogSnapshot log = load(log("0:500 1:100 2:600"));
 
     assertFound(resolve(log, new AtOrAfter(300)), 0, 500);
@@ -62,7 +62,7 @@ class LookupRegressionTest extends WrittenLogFixture {
 
   @ParameterizedTest
   @CsvSource({"2, 0, 2", "3, 1, 4", "5, 2, 6", "7, 3, 8"})
-  void atOrAfterTargetBetweenRecords_returnsLaterRecord(
+  void atOrAfterLookup_targetBetweenTwoRecords_returnsLaterRecord(
       long target, long offset, long timestampMs) {
     LogSnapshot log = load(log("0:2 1:4 2:6 3:8"));
 
@@ -71,7 +71,7 @@ class LookupRegressionTest extends WrittenLogFixture {
   }
 
   @Test
-  void atOrAfterLookup_targetNewerThanAllRecords_returnsAfterEndAndLogEndOffset() {
+  void timestampLookup_targetNewerThanAllRecords_reportsNoMatchAndLogEndOffset() {
     assertNoMatch(resolve(load(log("0:10")), new AtOrAfter(11)), Outcome.AFTER_END, 1);
 
     LogSnapshot tenRecords = load(log("0:0 1:1 2:2 3:3 4:4 5:5 6:6 7:7 8:8 9:9"));
@@ -79,7 +79,7 @@ class LookupRegressionTest extends WrittenLogFixture {
   }
 
   @Test
-  void atOrAfterWithReadCommitted_ignoresOpenTransaction() {
+  void timestampLookupWithReadCommitted_ignoresOpenTransaction() {
     byte[] openTransaction =
         BatchBuilder.batch(2).producer(7, 0).transactional().record(30).build();
     LogSnapshot log =
@@ -90,7 +90,7 @@ class LookupRegressionTest extends WrittenLogFixture {
   }
 
   @Test
-  void emptyPartition_timestampLookupsReturnEmptyInsteadOfAnOffset() {
+  void timestampLookupInEmptyPartition_reportsThatPartitionIsEmpty() {
     LogSnapshot log = load(log("0:1 1:2 2:3 3:4 4:5 5:6 6:7").startingAt(7));
 
     assertNoMatch(resolve(log, new MaxTimestamp()), Outcome.EMPTY, 7);
@@ -102,7 +102,7 @@ class LookupRegressionTest extends WrittenLogFixture {
 
   @ParameterizedTest
   @EnumSource(CompressionCodec.class)
-  void atOrAfterLookup_matchDeletedMidBatch_returnsLogStartAndFlagsDeletedRecords(
+  void timestampLookup_matchIsInDeletedPartOfBatch_returnsLogStartAndReportsDeletion(
       CompressionCodec codec) {
     WrittenLog written = empty().codec(codec).startingAt(5);
     LogSnapshot log =
@@ -115,12 +115,12 @@ class LookupRegressionTest extends WrittenLogFixture {
   }
 
   @Test
-  void atOrAfterTargetBetweenSegments_returnsFirstRecordOfLaterSegment() {
+  void timestampLookup_targetBetweenSegments_returnsFirstRecordOfLaterSegment() {
     assertFound(resolve(load(log("0:0 1:10 || 2:40 3:50")), new AtOrAfter(25)), 2, 40);
   }
 
   @Test
-  void atOrAfterWithEmptyLastSegment_stillSearchesEarlierSegments() {
+  void timestampLookupWithEmptyLastSegment_stillSearchesEarlierSegments() {
     LogSnapshot log = load(log("0:10 1:20 ||"));
 
     assertFound(resolve(log, new AtOrAfter(15)), 1, 20);
@@ -129,7 +129,7 @@ class LookupRegressionTest extends WrittenLogFixture {
   }
 
   @Test
-  void windowEndingAfterAllRecords_rangeEndsAtLogEnd() {
+  void timeWindowEndingAfterAllRecords_returnsOffsetRangeUpToLogEnd() {
     LogSnapshot log = load(log("0:0 1:1 2:2 3:3 4:4 5:5 6:6 7:7 8:8 9:9"));
 
     WindowResolution result = resolve(log, new TimeWindow(5, 1009));
@@ -140,7 +140,7 @@ class LookupRegressionTest extends WrittenLogFixture {
   }
 
   @Test
-  void atOrAfterWithEqualTimestamps_returnsFirstRecordForAnyLogSize() {
+  void timestampLookup_allRecordsHaveSameTimestamp_returnsFirstRecordForAnyLogSize() {
     for (int size = 1; size <= 64; size++) {
       long[] times = new long[size];
       Arrays.fill(times, 700);
@@ -151,7 +151,7 @@ class LookupRegressionTest extends WrittenLogFixture {
   }
 
   @Test
-  void targetBetweenRecords_atOrAfterAndAtOrBeforeReturnAdjacentRecords() {
+  void targetBetweenRecords_atOrAfterReturnsNextRecordAndAtOrBeforeReturnsPrevious() {
     LogSnapshot log = load(log("0:10 1:20"));
 
     assertFound(resolve(log, new AtOrAfter(15)), 1, 20);
@@ -159,7 +159,7 @@ class LookupRegressionTest extends WrittenLogFixture {
   }
 
   @Test
-  void atOrAfterWithTimestampsMonthsOutOfOrder_returnsLowestMatchingOffset() {
+  void timestampLookup_recordsOutOfOrderByMonths_returnsLowestMatchingOffset() {
     long june = ms("2026-06-29T00:00:00Z");
     long march = ms("2026-03-23T00:00:00Z");
     long april = ms("2026-04-01T00:00:00Z");
@@ -181,7 +181,7 @@ class LookupRegressionTest extends WrittenLogFixture {
   }
 
   @Test
-  void compactedOffset_resolvesToTheNextRecordAndItsTimestamp() {
+  void lookupOfOffsetRemovedByCompaction_returnsNextRecordAndItsTimestamp() {
     LogSnapshot log = load(log("0:1 1:2 2:3 3:4 4:5 | 7:50"));
 
     OffsetResolution result = resolve(log, 5, READ_UNCOMMITTED);
@@ -193,7 +193,7 @@ class LookupRegressionTest extends WrittenLogFixture {
   }
 
   @Test
-  void atOrAfterCurrentTimeInIdlePartition_returnsAfterEnd() {
+  void lookupOfCurrentTimeInIdlePartition_reportsNoMatchAndLogEndOffset() {
     long now = ms("2026-08-01T00:00:00Z");
     LogSnapshot log = load(log("0:" + (now - 2 * DAY_MS)));
 
@@ -213,7 +213,7 @@ class LookupRegressionTest extends WrittenLogFixture {
   }
 
   @Test
-  void lookupWithoutMatch_reportsWhetherTargetIsTooNewTimestampsMissingOrLogEmpty()
+  void timestampLookupWithoutMatch_reportsWhyNoRecordMatched()
       throws IOException {
     assertNoMatch(resolve(load(log("0:10")), new AtOrAfter(11)), Outcome.AFTER_END, 1);
     assertNoMatch(resolve(load(log("0:-1")), new AtOrAfter(11)), Outcome.NO_TIMESTAMP, 1);
@@ -222,7 +222,7 @@ class LookupRegressionTest extends WrittenLogFixture {
   }
 
   @Test
-  void emptyPartition_stillReportsItsBounds() {
+  void lookupInEmptyPartition_stillReturnsLogStartAndEndOffsets() {
     Resolution result = resolve(load(log("0:1 1:2 2:3 3:4").startingAt(4)), new AtOrAfter(2));
 
     assertThat(result.outcome()).isEqualTo(Outcome.EMPTY);
@@ -246,7 +246,7 @@ class LookupRegressionTest extends WrittenLogFixture {
   }
 
   @Test
-  void windowInOutOfOrderLog_countsRecordsOutsideWindow() {
+  void timeWindowLookupInOutOfOrderLog_countsNonMatchingRecordsWithinReturnedOffsetRange() {
     WindowResolution result =
         resolve(load(log("0:5 1:10 | 2:99 3:11 | 4:30")), new TimeWindow(10, 12));
 

@@ -40,7 +40,7 @@ import org.apache.kafka.common.utils.internals.LogContext;
  * A set of broker connections for sending Kafka protocol requests directly. The underlying {@link
  * NetworkClient} refreshes metadata, reconnects with backoff, honours throttling and times out
  * requests. Response handlers run only inside {@link #poll}, which propagates their exceptions.
- * Used by one thread at a time, except where noted.
+ * Not thread-safe, except where noted.
  */
 public final class BrokerClient implements AutoCloseable {
   private static final int MAX_IN_FLIGHT = 5;
@@ -177,7 +177,7 @@ public final class BrokerClient implements AutoCloseable {
             nowMs,
             true,
             timeoutMs,
-            // NetworkClient would swallow the handler's exceptions.
+            // Run the handler later, in poll(), because NetworkClient would swallow its exceptions.
             response -> pendingHandlers.add(() -> handle(response, handler))),
         nowMs);
   }
@@ -222,15 +222,14 @@ public final class BrokerClient implements AutoCloseable {
     } catch (AuthenticationException e) {
       return Optional.of(e);
     } catch (TopicAuthorizationException | InvalidTopicException e) {
-      // LeaderMetadata reports these for each partition.
+      // These are not login failures. LeaderMetadata reports them for each affected partition.
       return Optional.empty();
     }
     return Optional.empty();
   }
 
   /**
-   * Throws if any login was rejected since the last call, and starts the {@link Connector}'s login
-   * backoff. The caller must then close this client, which would otherwise keep retrying the login.
+   * Throws if a broker has rejected a login since the last call. In that case, it also starts the {@link Connector}'s login backoff, and the caller must close this client. Otherwise the client would keep retrying the login.
    */
   public void requireLogin() {
     Optional<AuthenticationException> failure = takeLoginFailure();
@@ -239,7 +238,7 @@ public final class BrokerClient implements AutoCloseable {
     }
   }
 
-  /** Like {@link #requireLogin()}, for the last login to one broker. */
+  /** Like {@link #requireLogin()}, but checks only the last login to the given broker. */
   public void requireLogin(Node broker) {
     AuthenticationException failure = client.authenticationException(broker);
     if (failure != null) {

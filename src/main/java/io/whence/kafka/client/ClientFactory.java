@@ -21,17 +21,15 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Configures the Kafka clients of one source. It caches the addresses of the Kafka brokers, so that
- * a client created later can connect even if the bootstrap address no longer works. Thread-safe.
+ * Configures the clients that connect to one Kafka cluster. It caches some of the broker addresses from the cluster's metadata (the <i>known brokers</i>), so that a client created later can connect even if the bootstrap address no longer works. Thread-safe.
  */
 public final class ClientFactory {
   /**
-   * Enough addresses to survive a few broker outages, without a DNS lookup of every broker for each
-   * new client.
+   * The maximum number of cached broker addresses. It is high enough to tolerate a few unavailable brokers, and low enough that a new client does not need a DNS lookup for every broker.
    */
   private static final int MAX_KNOWN_BROKERS = 5;
 
-  /** Below the idle timeouts of common load balancers, which drop connections silently. */
+  /** The default {@code connections.max.idle.ms}. It is shorter than the idle timeouts of common load balancers, which drop idle connections silently. */
   private static final long MAX_IDLE_MS = 180_000;
 
   private static final long METADATA_AGE_MS = 30_000;
@@ -65,7 +63,7 @@ public final class ClientFactory {
     return withKnownBrokers(configured);
   }
 
-  /** Returns a mutable copy of the settings, with the known brokers and the default idle limit. */
+  /** Returns a mutable copy of the settings, with the known brokers added to the bootstrap servers and with a default for {@code connections.max.idle.ms}. */
   public Map<String, Object> withKnownBrokers(Map<String, ?> settings) {
     Map<String, Object> result = new HashMap<>(settings);
     result.putIfAbsent(CommonClientConfigs.CONNECTIONS_MAX_IDLE_MS_CONFIG, MAX_IDLE_MS);
@@ -88,7 +86,7 @@ public final class ClientFactory {
         .toList();
   }
 
-  /** Replaces the known brokers with a sample of the given brokers. An empty list is ignored. */
+  /** Replaces the known brokers with a random sample of the given brokers. An empty list is ignored. */
   public void rememberBrokers(Collection<Node> brokers) {
     List<InetSocketAddress> addresses =
         brokers.stream()

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * account. Thread-safe.
  */
 public final class Connector {
-  /** The pause after consecutive rejected logins: one second, doubling up to a minute. */
+  /** The backoff after a rejected login. It starts at one second and doubles with each consecutive rejection, up to one minute. */
   public static final ExponentialBackoff LOGIN_BACKOFF =
       new ExponentialBackoff(1_000, 2, 60_000, 0);
 
@@ -41,7 +41,7 @@ public final class Connector {
    * Creates a client. The client connects on first use, but creating it may resolve hostnames and
    * run a login module.
    *
-   * @throws AuthenticationException the most recent login failure, during the login backoff
+   * @throws AuthenticationException if the login backoff has not ended; the exception is the most recent login failure
    * @throws org.apache.kafka.common.KafkaException if the client cannot be created
    */
   public BrokerClient open() {

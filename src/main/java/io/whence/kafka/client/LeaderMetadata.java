@@ -45,7 +45,7 @@ public final class LeaderMetadata extends Metadata {
   private int urgentRefreshes;
   private boolean outdated;
 
-  /** The result of looking up a partition's leader. */
+  /** The location of a partition's leader, or the reason why the location is not available. */
   public sealed interface Location {}
 
   /** No Metadata response has mentioned the topic yet. */
@@ -86,8 +86,7 @@ public final class LeaderMetadata extends Metadata {
   }
 
   /**
-   * Bootstraps again from both the configured addresses and the known brokers. Kafka's default uses
-   * only the original addresses, which may no longer be in service.
+   * Bootstraps again from both the configured addresses and the known brokers. Kafka's default implementation uses only the original addresses, which may no longer be in service.
    */
   @Override
   public synchronized void rebootstrap() {
@@ -100,7 +99,7 @@ public final class LeaderMetadata extends Metadata {
             .toList());
   }
 
-  /** Replaces the tracked topics, and requests an update if any is new. */
+  /** Replaces the tracked topics, and requests a metadata update if any of the topics is new. */
   public void track(Collection<String> newTopics) {
     boolean hasNewTopics = !topics.containsAll(newTopics);
     topics = Set.copyOf(newTopics);
@@ -110,8 +109,7 @@ public final class LeaderMetadata extends Metadata {
   }
 
   /**
-   * Requests a metadata update without backoff. A Metadata request that is already in flight does
-   * not satisfy this update.
+   * Requests a metadata update without backoff. A new Metadata request is sent even if an earlier request is still in flight.
    */
   public void refreshNow() {
     requestUpdateForNewTopics(); // Increments the requestVersion passed to update().
@@ -119,7 +117,7 @@ public final class LeaderMetadata extends Metadata {
     outdated = true;
   }
 
-  /** Returns true from {@link #refreshNow} until its response arrives. */
+  /** Returns whether an update requested by {@link #refreshNow} is still pending. */
   public boolean isOutdated() {
     return outdated;
   }
@@ -219,7 +217,7 @@ public final class LeaderMetadata extends Metadata {
     return new Leader(leader.leader.get(), leader.epoch);
   }
 
-  /** Describes the error code of a topic or partition. {@code error} must not be {@code NONE}. */
+  /** Converts the error code of a topic or partition to a {@link KafkaFault}. {@code sender} names the broker or cluster that returned the error. {@code error} must not be {@code NONE}. */
   public static KafkaFault fault(String sender, Errors error) {
     return new KafkaFault(
         KafkaErrors.FETCH.reason(error.exception()), sender + " returned " + error.name());

@@ -14,8 +14,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.requests.AbstractRequest;
 
 /**
- * Routes work to partition leaders, and tracks metadata for the topics in use. Each broker has at
- * most one request in flight, so work that arrives in the meantime is batched into the next
+ * Routes per-partition operations ({@link Routable}) to the partition leaders, and tracks metadata for the topics in use. Each broker has at
+ * most one request in flight, so operations that arrive in the meantime are batched into the next
  * request. Confined to the thread of its {@link NetworkLoop}.
  */
 public final class LeaderRouter {
@@ -36,13 +36,13 @@ public final class LeaderRouter {
   private boolean receivedResponse;
   private long nextExpiryMs;
 
-  /** Work for one partition. */
+  /** An operation, such as a fetch, that must be sent to the leader of one partition. */
   public interface Routable {
     TopicPartition partition();
 
     Uuid topicId();
 
-    /** Called when the partition has no reachable leader. The work must back off or fail. */
+    /** Called when the partition has no reachable leader. The implementation must either schedule a retry after a backoff or fail the operation. */
     void retry(KafkaFault cause, long nowMs);
   }
 
@@ -66,7 +66,7 @@ public final class LeaderRouter {
   }
 
   /**
-   * Marks a topic as in use. Returns true if it is new, in which case its metadata is requested.
+   * Marks a topic as in use. Returns true if the topic was not tracked before. In that case, the next poll requests its metadata.
    */
   public boolean track(String topic) {
     boolean isNew = topics.put(topic, true) == null;
@@ -75,13 +75,13 @@ public final class LeaderRouter {
   }
 
   /**
-   * Returns the leader if it is ready for a request. If the result is empty, the caller must try
+   * Returns the leader of the operation's partition if that broker is ready for a request. If the result is empty, the caller must try
    * again after the next poll, or after the backoff set by {@link Routable#retry}.
    */
-  public Optional<Node> route(Routable work) {
-    TopicPartition partition = work.partition();
+  public Optional<Node> route(Routable operation) {
+    TopicPartition partition = operation.partition();
     track(partition.topic());
-    LeaderMetadata.Location location = metadata().locate(partition, work.topicId());
+    LeaderMetadata.Location location = metadata().locate(partition, operation.topicId());
     if (location instanceof LeaderMetadata.Leader leader) {
       Node broker = leader.node();
       if (isReady(broker)) {
@@ -90,10 +90,10 @@ public final class LeaderRouter {
       if (busyBrokers.contains(broker) || !client.hasFailed(broker)) {
         return Optional.empty();
       }
-      work.retry(
+      operation.retry(
           KafkaFault.unavailable(BrokerClient.describe(broker) + " is unreachable"), nowMs());
     } else if (location instanceof LeaderMetadata.Missing missing) {
-      work.retry(missing.fault(), nowMs());
+      operation.retry(missing.fault(), nowMs());
     }
     refreshMetadata();
     return Optional.empty();

@@ -19,8 +19,7 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An I/O thread with its own connections, which passes work of type {@code T} to a {@link Session}
- * in submission order. The thread starts on demand and exits when idle. If the whole client fails,
+ * An I/O thread with its own broker connections. Callers submit work items of type {@code T}. The thread passes them in submission order to a {@link Session}, which turns them into Kafka requests. The thread starts on demand and exits when idle. If the whole client fails,
  * for example after a rejected login, all pending work fails and new work is rejected for a backoff
  * period. Thread-safe.
  */
@@ -55,13 +54,12 @@ public final class NetworkLoop<T> implements AutoCloseable {
   @GuardedBy("this")
   private long rejectUntilMs;
 
-  /** The protocol state of one run of the loop. Confined to the I/O thread. */
+  /** Turns work items into Kafka requests and tracks their progress. A new session is created each time the I/O thread starts, and is confined to that thread. */
   public interface Session<T> {
     void add(T work);
 
     /**
-     * Sends the requests that are ready, and returns the maximum delay in milliseconds before the
-     * next call.
+     * Sends the requests that are ready, and returns the maximum number of milliseconds that the loop may wait before calling this method again.
      */
     long send(long nowMs);
 
@@ -72,7 +70,7 @@ public final class NetworkLoop<T> implements AutoCloseable {
   /**
    * Creates the loop without starting its thread.
    *
-   * @param reject fails work that was never passed to a session; it can run on any thread and must
+   * @param reject a callback that fails a work item that was never passed to a session; it can run on any thread and must
    *     not block
    */
   public NetworkLoop(
@@ -167,17 +165,17 @@ public final class NetworkLoop<T> implements AutoCloseable {
         : KafkaFault.unavailable("the connection failed: " + KafkaFailureText.of(failure));
   }
 
-  /** Fails all pending work, and waits briefly for the thread. */
+  /** Fails all pending work, and waits briefly for the I/O thread to exit. */
   @Override
   public void close() {
-    BackgroundTask running;
+    BackgroundTask runningTask;
     synchronized (this) {
       closed = true;
-      running = task;
+      runningTask = task;
     }
     Optional.ofNullable(client).ifPresent(BrokerClient::wakeup);
-    if (running != null) {
-      running.awaitStop(Deadline.in(CLOSE_TIMEOUT));
+    if (runningTask != null) {
+      runningTask.awaitStop(Deadline.in(CLOSE_TIMEOUT));
     }
   }
 }

@@ -5,9 +5,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractRequest;
 
 /**
- * The newest version of each request that Whence sends. Kafka's builders default to the library's
- * newest, so an upgrade could otherwise change the meaning of a request without a compile error.
- * Raise a version only after reading what changed in it.
+ * The newest version of each request that Whence sends. Kafka's request builders default to the newest version that the client library supports. Without these limits, a library upgrade could change the meaning of a request without causing a compile error. Before raising a version, review the protocol changes in the new version.
  */
 public final class ProtocolVersions {
   /** The only Fetch version that both reports log divergence and identifies topics by name. */
