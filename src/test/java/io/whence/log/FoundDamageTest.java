@@ -84,7 +84,7 @@ class FoundDamageTest {
   }
 
   @Test
-  void readOfCorruptSegments_countsEachAsCorruptUntilLogStartPassesIt() throws IOException {
+  void corruptSegmentCount_increasesOnFailedReadsAndDecreasesWhenSegmentsAreDeleted() throws IOException {
     try (LeaderLogFixture testLog = createLog()) {
       List<Long> bases = testLog.baseOffsets();
       corruptLastBatch(testLog, bases.get(0));
@@ -102,7 +102,7 @@ class FoundDamageTest {
   }
 
   @Test
-  void corruptionFoundAtStartup_isCountedUntilLogStartPassesIt() throws IOException {
+  void corruptionFoundAtStartup_isCountedUntilCorruptRecordsAreDeleted() throws IOException {
     try (LeaderLogFixture testLog = createLog()) {
       long second = testLog.baseOffsets().get(1);
       corruptLastBatch(testLog, second);

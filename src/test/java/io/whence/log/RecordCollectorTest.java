@@ -40,7 +40,7 @@ class RecordCollectorTest {
   }
 
   @Test
-  void oversizedRecordAfterFirst_endsReadAtPreviousRecord() {
+  void secondRecordExceedsSizeLimit_readReturnsOnlyFirstRecord() {
     RecordCollector collector = collectFrom(10);
     assertThat(collector.records()).hasSize(1);
     assertThat(collector.isFull()).isTrue();
@@ -48,7 +48,7 @@ class RecordCollectorTest {
   }
 
   @Test
-  void oversizedFirstRecord_failsWithUnsupportedAndSuggestsNextOffset() {
+  void firstRecordExceedsSizeLimit_readFailsAndErrorSuggestsReadingFromNextOffset() {
     assertThatThrownBy(() -> collectFrom(11))
         .isInstanceOfSatisfying(
             WhenceException.class,

@@ -18,13 +18,11 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 
 /**
- * The rows of {@code --from-file} that a reset uses, each with its group. A row holds a fallback
- * offset if the tool that wrote the file found no record for its target and substituted another
- * offset. Immutable.
+ * The rows of the {@code --from-file} CSV file that a group offset reset uses. Each row has a group, a partition and an offset. The offset is called a fallback if the tool that wrote the file found no record at the requested reset position and substituted another offset. Immutable.
  */
 record ResetFile(OffsetsCsv csv) {
 
-  /** Selects the rows of the given groups. An empty list selects all. */
+  /** Reads the file and keeps the rows of the given groups, or all rows if the list is empty. */
   static ResetFile read(String file, List<String> groups, OutputOptions output) {
     OffsetsCsv csv = OffsetsCsv.read(file, output::warn);
     if (!csv.hasGroups() && groups.isEmpty()) {
@@ -60,17 +58,16 @@ record ResetFile(OffsetsCsv csv) {
   }
 
   /**
-   * Returns one request per group, in file order. The server treats the file's fallback offsets as
-   * ordinary offsets, so {@code keepFallback} must accept or skip them before planning.
+   * Returns one request per group, in file order. The server cannot distinguish fallback offsets from ordinary offsets, so they are filtered here. A row with a fallback offset is included only if {@code keepFallback} returns true for the row and the reason for its fallback.
    */
-  List<PlanResetRequest> requests(PlanResetRequest base, BiPredicate<Row, String> keepFallback) {
+  List<PlanResetRequest> requests(PlanResetRequest requestTemplate, BiPredicate<Row, String> keepFallback) {
     Map<String, PlanResetRequest.Builder> requests = new LinkedHashMap<>();
     for (Row row : csv.rows()) {
       if (fallbackReason(row.group(), row.topic(), row.partition())
           .map(reason -> keepFallback.test(row, reason))
           .orElse(true)) {
         requests
-            .computeIfAbsent(row.group(), group -> base.toBuilder().setGroup(group))
+            .computeIfAbsent(row.group(), group -> requestTemplate.toBuilder().setGroup(group))
             .getTargetBuilder()
             .getOffsetsBuilder()
             .addOffsets(
@@ -83,15 +80,15 @@ record ResetFile(OffsetsCsv csv) {
     return requests.values().stream().map(PlanResetRequest.Builder::build).toList();
   }
 
-  /** Returns a copy of the plan for display, with the file's fallbacks marked. */
+  /** Returns a copy of the plan for display, in which partitions whose offset was a fallback in the file have the outcome {@code FALLBACK}. */
   PlanResetResponse markFallbacks(PlanResetResponse plan) {
     PlanResetResponse.Builder marked = plan.toBuilder();
     for (PlannedReset.Builder reset : marked.getPartitionsBuilderList()) {
-      boolean planned =
+      boolean hasTargetOffset =
           reset.getOutcome() == PlanOutcome.PLAN_OUTCOME_MOVE
               || reset.getOutcome() == PlanOutcome.PLAN_OUTCOME_UNCHANGED;
       fallbackReason(plan.getGroup(), reset.getTopic(), reset.getPartition())
-          .filter(reason -> planned)
+          .filter(reason -> hasTargetOffset)
           .ifPresent(
               reason -> reset.setOutcome(PlanOutcome.PLAN_OUTCOME_FALLBACK).setReason(reason));
     }

@@ -22,8 +22,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the plans of several groups, each atomically. A group whose plan is rejected does not
- * affect the others; a server failure ends the run. The outcome of every group is reported, even
+ * Applies the offset reset plans of several consumer groups, one group at a time. If the server rejects one group's plan, the remaining plans are still applied. Any other failure, such as an unreachable server, stops the run. The outcome of every group is reported, even
  * after a failure or an interrupt. One thread applies the plans, and a shutdown hook may print the
  * summary concurrently.
  */
@@ -50,39 +49,38 @@ final class ResetRun {
   }
 
   /**
-   * Applies the plans in order, and returns the exit code of the last failure, or 0. A server
-   * failure ends the run, so the last failure is also the most severe.
+   * Applies the plans in order, and returns the exit code of the last failure, or 0 if all plans were applied. The last failure is also the most severe, because the run stops at the first failure that is not a rejection.
    */
-  int apply(Function<PlanResetResponse, ApplyResetResponse> apply) {
+  int apply(Function<PlanResetResponse, ApplyResetResponse> applyPlan) {
     Thread onInterrupt = new Thread(this::printSummary);
     Runtime.getRuntime().addShutdownHook(onInterrupt);
-    Failure last = null;
+    Failure lastFailure = null;
     for (int i = 0;
-        i < plans.size() && (last == null || last.exitCode() == ExitCode.REJECTED);
+        i < plans.size() && (lastFailure == null || lastFailure.exitCode() == ExitCode.REJECTED);
         i++) {
-      Failure failure = apply(i, apply);
+      Failure failure = apply(i, applyPlan);
       if (failure != null) {
-        last = failure;
+        lastFailure = failure;
         failures.put(i, failure);
         printFailure(plans.get(i).getGroup(), failure);
       }
     }
     Runtime.getRuntime().removeShutdownHook(onInterrupt);
     if (output.json()) {
-      printJson(last);
+      printJson(lastFailure);
     }
-    if (last == null) {
+    if (lastFailure == null) {
       return ExitCode.SUCCESS;
     }
     printSummary();
-    return last.exitCode();
+    return lastFailure.exitCode();
   }
 
   private @Nullable Failure apply(
-      int index, Function<PlanResetResponse, ApplyResetResponse> apply) {
+      int index, Function<PlanResetResponse, ApplyResetResponse> applyPlan) {
     set(index, Outcome.OUTCOME_UNKNOWN);
     try {
-      applied.add(apply.apply(plans.get(index)));
+      applied.add(applyPlan.apply(plans.get(index)));
       set(index, Outcome.RESET);
       return null;
     } catch (CallFailedException e) {
@@ -130,11 +128,10 @@ final class ResetRun {
   }
 
   /**
-   * Prints the results. After a failure, the document also has the standard top-level {@code error}
-   * object.
+   * Prints the results as a JSON document. After a failure, the document also lists the unfinished groups and has the same top-level {@code error} object as for other commands.
    */
-  private void printJson(@Nullable Failure last) {
-    if (last == null) {
+  private void printJson(@Nullable Failure lastFailure) {
+    if (lastFailure == null) {
       output.line(ResetCommand.results(applied));
       return;
     }
@@ -153,7 +150,7 @@ final class ResetRun {
       }
     }
     document.add("unfinished", unfinished);
-    document.add("error", json(last));
+    document.add("error", json(lastFailure));
     output.line(new GsonBuilder().setPrettyPrinting().create().toJson(document));
   }
 

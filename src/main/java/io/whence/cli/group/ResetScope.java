@@ -29,7 +29,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Selects the groups and partitions of a reset. Populated by picocli. */
+/** The options that select the consumer groups and partitions whose offsets are reset. Populated by picocli. */
 final class ResetScope {
   @Parameters(
       index = "0",
@@ -78,19 +78,19 @@ final class ResetScope {
     return group == null ? groups.stream().distinct().toList() : List.of(group);
   }
 
-  /** Returns each selected group with its topics to reset. Not used with {@code --from-file}. */
+  /** Returns a map from each selected group to the topics whose offsets are reset. Not used with {@code --from-file}. */
   Map<String, List<TopicPartitions>> groups(Client client, String source, OutputOptions output) {
-    List<String> named = namedGroups();
-    if (named.isEmpty() && !allGroups) {
+    List<String> groupNames = namedGroups();
+    if (groupNames.isEmpty() && !allGroups) {
       throw new BadInputException("GROUP", "missing GROUP; specify the group to reset");
     }
     List<TopicPartitions> topics = topics();
     Map<String, List<TopicPartitions>> selected = new LinkedHashMap<>();
-    (allGroups ? consumerGroups(client, source, topics.isEmpty(), output) : named)
+    (allGroups ? consumerGroups(client, source, topics.isEmpty(), output) : groupNames)
         .forEach(name -> selected.put(name, topics));
     if (allGroups && !topics.isEmpty()) {
       selected.replaceAll(
-          (name, wanted) -> topicsWithCommittedOffsets(client, source, name, wanted));
+          (name, requestedTopics) -> topicsWithCommittedOffsets(client, source, name, requestedTopics));
       selected.values().removeIf(List::isEmpty);
       if (selected.isEmpty()) {
         output.warn("no group has committed offsets in " + PartitionSet.of(topics));
@@ -99,31 +99,31 @@ final class ResetScope {
     return selected;
   }
 
-  /** Returns the groups that can be reset, and warns about the others. */
+  /** Lists the groups that can be reset, and prints a warning for the groups that are omitted. */
   private static List<String> consumerGroups(
-      Client client, String source, boolean needOffsets, OutputOptions output) {
+      Client client, String source, boolean requireCommittedOffsets, OutputOptions output) {
     ListGroupsResponse listing =
         GroupPages.all(
             client, ListGroupsRequest.newBuilder().setSource(source).setIncludeMembers(true));
     listing.getWarningsList().forEach(output::warn);
     List<String> names = new ArrayList<>();
-    Map<String, List<String>> omitted = new LinkedHashMap<>();
+    Map<String, List<String>> omittedGroupsByReason = new LinkedHashMap<>();
     for (GroupSummary group : listing.getGroupsList()) {
-      String note = "";
+      String omissionReason = "";
       if (group.getKind() == GroupKind.GROUP_KIND_SHARE) {
-        note = "share groups are omitted; use kafka-share-groups to reset them";
+        omissionReason = "share groups are omitted; use kafka-share-groups to reset them";
       } else if (group.getGroup().isEmpty()) {
-        note = "the group with the empty ID is omitted, because it cannot be reset";
-      } else if (needOffsets && group.getOffsetCount() == 0) {
-        note = "groups without committed offsets are omitted";
+        omissionReason = "the group with the empty ID is omitted, because it cannot be reset";
+      } else if (requireCommittedOffsets && group.getOffsetCount() == 0) {
+        omissionReason = "groups without committed offsets are omitted";
       }
-      if (note.isEmpty()) {
+      if (omissionReason.isEmpty()) {
         names.add(group.getGroup());
       } else {
-        omitted.computeIfAbsent(note, key -> new ArrayList<>()).add("'" + group.getGroup() + "'");
+        omittedGroupsByReason.computeIfAbsent(omissionReason, key -> new ArrayList<>()).add("'" + group.getGroup() + "'");
       }
     }
-    omitted.forEach((note, groups) -> output.warn(note + ": " + String.join(", ", groups)));
+    omittedGroupsByReason.forEach((omissionReason, groups) -> output.warn(omissionReason + ": " + String.join(", ", groups)));
     return names;
   }
 
@@ -139,15 +139,15 @@ final class ResetScope {
     if (result.hasError()) {
       throw unreadable(client, name, result.getError());
     }
-    Set<String> committed = new HashSet<>();
+    Set<String> committedTopics = new HashSet<>();
     for (OffsetResult offset : result.getOffsetsList()) {
       if (offset.hasCommitted()) {
-        committed.add(offset.getTopic());
+        committedTopics.add(offset.getTopic());
       } else if (offset.hasError()) {
         throw unreadable(client, name, offset.getError());
       }
     }
-    return topics.stream().filter(topic -> committed.contains(topic.getTopic())).toList();
+    return topics.stream().filter(topic -> committedTopics.contains(topic.getTopic())).toList();
   }
 
   private static CallFailedException unreadable(Client client, String name, PartitionError error) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
-/** The target options of a reset. The parser requires exactly one. Not thread-safe. */
+/** The options that specify the position to which a consumer group's offsets are reset. Exactly one of these options must be given. Not thread-safe. */
 final class ResetTargetChoice {
   @Option(
       names = {"--to-time", "--to-datetime"},
@@ -51,7 +51,7 @@ final class ResetTargetChoice {
 
   @Option(
       names = "--to-current",
-      description = "Current committed offsets. Also shows partitions that have none.")
+      description = "Current committed offsets. Also shows partitions without a committed offset.")
   private boolean current;
 
   @Option(
@@ -73,7 +73,7 @@ final class ResetTargetChoice {
 
   private String note = "";
 
-  /** The options for a group in another source. */
+  /** The options for copying a group's position from another source, such as the Kafka cluster from which the topics are mirrored. */
   static final class SourceGroup {
     @Option(
         names = "--from-source",
@@ -81,7 +81,7 @@ final class ResetTargetChoice {
         paramLabel = "NAME",
         description =
             "The group's position in another source with the same records, translated by"
-                + " timestamp. Prefers replaying records to skipping unread ones.")
+                + " timestamp. If the translation is inexact, records are replayed rather than skipped.")
     private String source = "";
 
     @Option(
@@ -103,7 +103,7 @@ final class ResetTargetChoice {
     private Map<String, String> topicNames = new LinkedHashMap<>();
   }
 
-  /** Returns the file to read offsets from; empty for another target. */
+  /** Returns the value of {@code --from-file}, or empty if that option was not given. */
   Optional<String> file() {
     return Optional.ofNullable(file);
   }
@@ -112,7 +112,7 @@ final class ResetTargetChoice {
     return time != null;
   }
 
-  /** Returns how an ambiguous time was interpreted, or an empty string. */
+  /** Returns a note that explains how an ambiguous time argument was interpreted, or an empty string if there is no such note. */
   String note() {
     return note;
   }
@@ -121,8 +121,8 @@ final class ResetTargetChoice {
   ResetTarget target(TimeOptions options, List<String> arguments) {
     ResetTarget.Builder target = ResetTarget.newBuilder();
     if (time != null) {
-      boolean alias = arguments.stream().anyMatch(word -> word.startsWith("--to-datetime"));
-      TimeText text = TimeText.parse(alias ? "--to-datetime" : "--to-time", time, options);
+      boolean usesDatetimeAlias = arguments.stream().anyMatch(argument -> argument.startsWith("--to-datetime"));
+      TimeText text = TimeText.parse(usesDatetimeAlias ? "--to-datetime" : "--to-time", time, options);
       note = text.note();
       target.setAtOrAfter(text.point());
     } else if (duration != null) {
@@ -152,7 +152,7 @@ final class ResetTargetChoice {
     return target.build();
   }
 
-  /** Describes the target for the plan's heading. */
+  /** Describes the reset target for the heading of the printed reset plan. */
   String describe() {
     if (time != null || duration != null) {
       return "at or after";

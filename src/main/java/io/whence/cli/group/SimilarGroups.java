@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 record SimilarGroups(Client client, String source, OutputOptions output) {
   private static final int MAX_EDITS = 2;
 
-  /** Suggests a group if the failure reports an unknown one. */
+  /** Suggests a similar group name if the call failed because the group does not exist. */
   void suggestFor(CallFailedException e) {
     Failure failure = Failure.of(e);
     String group = failure.metadata().get("group");
@@ -25,14 +25,14 @@ record SimilarGroups(Client client, String source, OutputOptions output) {
     }
   }
 
-  /** Suggests groups only in table output, because listing the groups can be expensive. */
-  void suggestFor(List<String> missing) {
-    if (missing.isEmpty() || !output.isTable()) {
+  /** Suggests a similar name for each missing group. Suggestions are printed only for table output, because listing all groups can be expensive. */
+  void suggestFor(List<String> missingGroups) {
+    if (missingGroups.isEmpty() || !output.isTable()) {
       return;
     }
-    List<String> known;
+    List<String> existingGroups;
     try {
-      known =
+      existingGroups =
           GroupPages.all(client, ListGroupsRequest.newBuilder().setSource(source))
               .getGroupsList()
               .stream()
@@ -41,23 +41,23 @@ record SimilarGroups(Client client, String source, OutputOptions output) {
     } catch (CallFailedException e) {
       return; // The command has already reported the missing group.
     }
-    for (String name : missing) {
-      nearest(name, known)
+    for (String name : missingGroups) {
+      nearest(name, existingGroups)
           .ifPresent(
               match ->
                   output.warn("did you mean group '" + match + "' instead of '" + name + "'?"));
     }
   }
 
-  static Optional<String> nearest(String name, List<String> known) {
-    int limit = Math.min(MAX_EDITS, name.length() / 3);
-    return known.contains(name)
+  static Optional<String> nearest(String name, List<String> existingGroups) {
+    int maxDistance = Math.min(MAX_EDITS, name.length() / 3);
+    return existingGroups.contains(name)
         ? Optional.empty()
-        : known.stream()
+        : existingGroups.stream()
             .filter(
                 candidate ->
-                    Math.abs(candidate.length() - name.length()) <= limit
-                        && editDistance(name, candidate) <= limit)
+                    Math.abs(candidate.length() - name.length()) <= maxDistance
+                        && editDistance(name, candidate) <= maxDistance)
             .min(Comparator.comparingInt(candidate -> editDistance(name, candidate)));
   }
 

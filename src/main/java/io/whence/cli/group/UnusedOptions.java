@@ -9,7 +9,7 @@ import io.whence.v1.SourceKind;
 
 /** Warns about options that were given but have no effect. */
 record UnusedOptions(OutputOptions output) {
-  /** If {@code unused} is true, prints "OPTION has no effect CONTEXT" for each given option. */
+  /** If {@code unused} is true, prints a warning for each of the options that appears on the command line. {@code context} ends the warning, for example "with --format csv". */
   void warnIf(boolean unused, String context, String... options) {
     for (String option : options) {
       if (unused && isGiven(option)) {
@@ -24,15 +24,14 @@ record UnusedOptions(OutputOptions output) {
 
   /**
    * Warns about --zone with CSV, because the CSV output of group commands has no formatted times.
-   * ZoneOption handles the other formats.
+   * ZoneOption prints the warning for the other formats that have no formatted times.
    */
   void checkZone() {
     warnIf(output.format() == Format.csv, "with --format csv", "--zone");
   }
 
   /**
-   * Warns about --writer on a Kafka source. The check needs an extra request. Call it after the
-   * commit or reset, so that a failure of that request cannot prevent the change.
+   * Warns if --writer was given for a Kafka source. The option names the author of an offset commit, which Kafka does not store. This method sends a ListTopics request, so call it after the commit or reset. Then a failed request cannot prevent the offset change.
    */
   void checkWriter(Client client, String source) {
     if (!isGiven("--writer")) {

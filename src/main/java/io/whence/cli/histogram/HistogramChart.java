@@ -10,7 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** Draws one horizontal bar per bucket. Immutable. */
+/** Prints a histogram of record counts as a text chart, with one horizontal bar per time bucket. Immutable. */
 record HistogramChart(OutputOptions output, TimeDisplay times) {
   private static final int MAX_BAR_COLUMNS = 60;
   private static final String EIGHTHS = "▏▎▍▌▋▊▉█";
@@ -33,44 +33,44 @@ record HistogramChart(OutputOptions output, TimeDisplay times) {
         TextStyle.DIM);
     output.line("");
     List<String> labels = labels(response);
-    long peak = Collections.max(response.getTotalsList());
-    String sum =
+    long maxCount = Collections.max(response.getTotalsList());
+    String totalText =
         count(
             response.getTotalsList().stream().mapToLong(Long::longValue).sum(),
             response.getIncompleteBuckets() > 0);
     int labelWidth = labels.stream().mapToInt(String::length).max().orElseThrow();
-    String format = "  %-" + labelWidth + "s  %" + sum.length() + "s";
+    String format = "  %-" + labelWidth + "s  %" + totalText.length() + "s";
     for (int bucket = 0; bucket < labels.size(); bucket++) {
       long total = response.getTotals(bucket);
       boolean incomplete = bucket < response.getIncompleteBuckets();
       String text = format.formatted(labels.get(bucket), count(total, incomplete)) + " │";
-      String bar = bar(total, peak, Math.min(MAX_BAR_COLUMNS, output.columns() - text.length()));
+      String bar = bar(total, maxCount, Math.min(MAX_BAR_COLUMNS, output.columns() - text.length()));
       output.line(
           text + (incomplete ? TextStyle.YELLOW : TextStyle.GREEN).paint(bar, output.colour()));
     }
-    output.line(TextStyle.BOLD.paint(format.formatted("sum", sum), output.colour()));
+    output.line(TextStyle.BOLD.paint(format.formatted("sum", totalText), output.colour()));
     output.line("");
   }
 
   private List<String> labels(GetHistogramResponse response) {
-    boolean oneDay = times.isSameDay(response.getFromMs(), response.getToMs() - 1);
+    boolean withinOneDay = times.isSameDay(response.getFromMs(), response.getToMs() - 1);
     return LongStream.range(0, response.getTotalsCount())
         .map(bucket -> response.getFromMs() + bucket * response.getBucketMs())
-        .mapToObj(startMs -> oneDay ? times.timeOfDay(startMs) : times.text(startMs))
+        .mapToObj(startMs -> withinOneDay ? times.timeOfDay(startMs) : times.text(startMs))
         .toList();
   }
 
-  private static String count(long count, boolean lowerBound) {
-    return (lowerBound ? "≥" : "") + count;
+  private static String count(long count, boolean isLowerBound) {
+    return (isLowerBound ? "≥" : "") + count;
   }
 
   /** Returns a bar scaled to the largest bucket. A non-empty bucket always gets a visible bar. */
-  private static String bar(long count, long peak, int columns) {
+  private static String bar(long count, long maxCount, int columns) {
     if (count == 0) {
       return "";
     }
-    int steps = EIGHTHS.length();
-    int length = (int) Math.max(1, Math.round((double) count / peak * columns * steps));
-    return "█".repeat((length - 1) / steps) + EIGHTHS.charAt((length - 1) % steps);
+    int eighthsPerColumn = EIGHTHS.length();
+    int length = (int) Math.max(1, Math.round((double) count / maxCount * columns * eighthsPerColumn));
+    return "█".repeat((length - 1) / eighthsPerColumn) + EIGHTHS.charAt((length - 1) % eighthsPerColumn);
   }
 }

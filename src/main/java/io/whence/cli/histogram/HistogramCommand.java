@@ -74,9 +74,9 @@ public final class HistogramCommand implements Callable<Integer> {
     }
     Window window = period.parse(times, "now");
     TimeDisplay display = times.display();
-    GetHistogramRequest.Builder selection = request();
+    GetHistogramRequest.Builder requestBuilder = request();
     try (Client client = server.connect()) {
-      GetHistogramRequest request = new HistogramPeriod(client, selection).apply(window);
+      GetHistogramRequest request = new HistogramPeriod(client, requestBuilder).apply(window);
       long startNanos = System.nanoTime();
       GetHistogramResponse response = fetch(client, request);
       if (output.isTable()
@@ -84,10 +84,10 @@ public final class HistogramCommand implements Callable<Integer> {
           && (request.getFrom().hasAgo() || window.startsAtEarliest())) {
         response = alignToRoundTime(client, request, response, display);
       }
-      long callMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+      long callDurationMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
       window.notes().forEach(output::info);
       int exitCode = print(response, display);
-      staleness(response, callMs).print(output);
+      staleness(response, callDurationMs).print(output);
       return exitCode;
     }
   }
@@ -107,10 +107,10 @@ public final class HistogramCommand implements Callable<Integer> {
         : ExitCode.NOTHING_FOUND;
   }
 
-  private StalenessNotes staleness(GetHistogramResponse response, long callMs) {
+  private StalenessNotes staleness(GetHistogramResponse response, long callDurationMs) {
     StalenessNotes notes = new StalenessNotes();
     if (topic.partitions().isEmpty()) {
-      notes.addPartitionList(response.getTopic(), response.getPartitionListAgeMs(), callMs);
+      notes.addPartitionList(response.getTopic(), response.getPartitionListAgeMs(), callDurationMs);
     }
     response.getPartitionsList().stream()
         .filter(PartitionHistogram::hasCompactionCheckAgeMs)
@@ -122,23 +122,21 @@ public final class HistogramCommand implements Callable<Integer> {
   }
 
   /**
-   * Requests the histogram. The default bucket width is known only from the response, so rounding
-   * it up takes a second request.
+   * Requests the histogram. If neither --bucket nor --buckets is given, the server computes the bucket width. If that width is not a round value, such as 5 minutes, the request is repeated with the width rounded up.
    */
   private GetHistogramResponse fetch(Client client, GetHistogramRequest request) {
     GetHistogramResponse response = client.histogram(request);
     if (width != null || maxBuckets != null) {
       return response;
     }
-    long roundMs = roundUp(response.getBucketMs());
-    return roundMs == response.getBucketMs()
+    long roundedWidthMs = roundUp(response.getBucketMs());
+    return roundedWidthMs == response.getBucketMs()
         ? response
-        : client.histogram(request.toBuilder().clearMaxBuckets().setBucketMs(roundMs).build());
+        : client.histogram(request.toBuilder().clearMaxBuckets().setBucketMs(roundedWidthMs).build());
   }
 
   /**
-   * Repeats the request with its start rounded down to a multiple of the bucket width in the
-   * display zone, such as 13:20 for 10-minute buckets.
+   * Repeats the request with an earlier start time, so that the buckets start at round times in the display time zone. For example, with 10-minute buckets, a start time of 13:27 becomes 13:20.
    */
   private static GetHistogramResponse alignToRoundTime(
       Client client,
@@ -146,19 +144,19 @@ public final class HistogramCommand implements Callable<Integer> {
       GetHistogramResponse response,
       TimeDisplay display) {
     long fromMs = response.getFromMs();
-    long offsetMs =
+    long zoneOffsetMs =
         1000L * display.zone().getRules().getOffset(Instant.ofEpochMilli(fromMs)).getTotalSeconds();
-    long excessMs =
+    long misalignmentMs =
         Math.floorMod(
-            fromMs + offsetMs, Math.min(response.getBucketMs(), Duration.ofDays(1).toMillis()));
-    if (excessMs == 0 || excessMs > fromMs) {
+            fromMs + zoneOffsetMs, Math.min(response.getBucketMs(), Duration.ofDays(1).toMillis()));
+    if (misalignmentMs == 0 || misalignmentMs > fromMs) {
       return response;
     }
     try {
       return client.histogram(
           request.toBuilder()
               .setAllowUnusualTime(true)
-              .setFrom(HistogramPeriod.point(fromMs - excessMs))
+              .setFrom(HistogramPeriod.point(fromMs - misalignmentMs))
               .setTo(HistogramPeriod.point(response.getToMs()))
               .setBucketMs(response.getBucketMs())
               .build());
@@ -177,8 +175,8 @@ public final class HistogramCommand implements Callable<Integer> {
             LongStream.of(1, 2, 5, 10, 15, 30).map(TimeUnit.SECONDS::toMillis),
             LongStream.of(1, 2, 5, 10, 15, 30).map(TimeUnit.MINUTES::toMillis),
             LongStream.of(1, 2, 3, 6, 12).map(TimeUnit.HOURS::toMillis))
-        .flatMapToLong(steps -> steps)
-        .filter(step -> step >= widthMs)
+        .flatMapToLong(widths -> widths)
+        .filter(candidateMs -> candidateMs >= widthMs)
         .findFirst()
         .orElse((widthMs + dayMs - 1) / dayMs * dayMs);
   }
@@ -213,30 +211,30 @@ public final class HistogramCommand implements Callable<Integer> {
 
   private void printCaveats(GetHistogramResponse response) {
     Tally tally = new Tally();
-    PartitionSet deleted = new PartitionSet();
-    PartitionSet unindexed = new PartitionSet();
+    PartitionSet partitionsWithDeletedRecords = new PartitionSet();
+    PartitionSet unindexedPartitions = new PartitionSet();
     for (PartitionHistogram partition : response.getPartitionsList()) {
       if (partition.hasError()) {
         tally.failed(response.getTopic(), partition.getPartition(), partition.getError());
       } else if (partition.getUnindexedBuckets() > 0) {
-        unindexed.add(response.getTopic(), partition.getPartition());
+        unindexedPartitions.add(response.getTopic(), partition.getPartition());
       } else if (partition.getBounds().getLogStartOffset() > 0
           && partition.getCountsCount() > 0
           && partition.getCounts(0) == 0) {
-        deleted.add(response.getTopic(), partition.getPartition());
+        partitionsWithDeletedRecords.add(response.getTopic(), partition.getPartition());
       }
     }
-    if (!deleted.isEmpty()) {
+    if (!partitionsWithDeletedRecords.isEmpty()) {
       output.note(
           "Older records were deleted from "
-              + deleted
-              + ", so the first buckets may have held more records.");
+              + partitionsWithDeletedRecords
+              + ", so the first buckets may have originally contained more records.");
     }
-    if (!unindexed.isEmpty()) {
+    if (!unindexedPartitions.isEmpty()) {
       output.note(
           "Some counts are lower bounds: the index does not cover this period in "
-              + unindexed
-              + ". If the server indexes on demand, retry when 'whence describe' shows the period."
+              + unindexedPartitions
+              + ". If the server indexes on demand, retry when 'whence describe' shows that the period is indexed."
               + " In a cluster, check 'whence nodes' for missing replicas."
               + " 'whence window' can count without an index.");
     }

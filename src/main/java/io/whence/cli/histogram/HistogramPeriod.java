@@ -23,8 +23,7 @@ import java.util.stream.LongStream;
  */
 record HistogramPeriod(Client client, GetHistogramRequest.Builder request) {
   /**
-   * Sets the request's time range. If the topic has no timestamps, the open ends default to the
-   * current time.
+   * Sets the request's time range. If the topic has no timestamps, {@code earliest} and {@code latest} are replaced with the current time.
    */
   GetHistogramRequest apply(Window window) {
     request
@@ -36,35 +35,32 @@ record HistogramPeriod(Client client, GetHistogramRequest.Builder request) {
       request.setFrom(point(minTimestampCandidates().min().orElse(nowMs - 1)));
     }
     if (window.endsAtLatest()) {
-      Position newest =
+      Position maxTimestampPosition =
           Position.newBuilder().setMaxTimestamp(MaxTimestampPosition.getDefaultInstance()).build();
       request.setTo(
-          point(Math.min(Long.MAX_VALUE - 1, timestamps(newest).max().orElse(nowMs)) + 1));
+          point(Math.min(Long.MAX_VALUE - 1, timestamps(maxTimestampPosition).max().orElse(nowMs)) + 1));
     }
     return request.build();
   }
 
   /**
-   * Returns candidates for the topic's smallest timestamp: the minimum of each partition's index,
-   * and the timestamp of each partition's first record. The first record only approximates the
-   * minimum of the unindexed records, which is acceptable because their buckets are marked as
-   * incomplete.
+   * Returns candidates for the topic's smallest timestamp: the smallest timestamp in each partition's time index, and the timestamp of each partition's first record. An unindexed record may have an even smaller timestamp. That inaccuracy is acceptable, because buckets that cover unindexed records are marked as incomplete.
    */
   private LongStream minTimestampCandidates() {
-    DescribeTopicRequest describe =
+    DescribeTopicRequest describeRequest =
         DescribeTopicRequest.newBuilder()
             .setSource(request.getSource())
             .setTopic(request.getTopic())
             .addAllPartitions(request.getPartitionsList())
             .build();
-    LongStream indexed =
-        client.log(log -> log.describeTopic(describe)).getPartitionsList().stream()
+    LongStream indexedMinTimestamps =
+        client.log(log -> log.describeTopic(describeRequest)).getPartitionsList().stream()
             .map(PartitionDescription::getTimestamps)
             .filter(TimestampHealth::hasMinTimestampMs)
             .mapToLong(TimestampHealth::getMinTimestampMs);
     TimePoint epoch = TimePoint.newBuilder().setTimestamp(Timestamps.EPOCH).build();
     return LongStream.concat(
-        indexed, timestamps(Position.newBuilder().setAtOrAfter(epoch).build()));
+        indexedMinTimestamps, timestamps(Position.newBuilder().setAtOrAfter(epoch).build()));
   }
 
   private LongStream timestamps(Position position) {
@@ -85,13 +81,12 @@ record HistogramPeriod(Client client, GetHistogramRequest.Builder request) {
   }
 
   /**
-   * Returns the partition's record, or throws if its lookup failed. A time range computed from only
-   * some partitions could silently omit records.
+   * Returns the record that the lookup found in one partition. Throws if the lookup failed, because a time range computed from only the other partitions could silently omit records.
    */
   private RecordInfo record(TimestampAnswer answer) {
     if (answer.hasError()) {
       String problem =
-          "cannot find the time range of %s partition %s: %s; or give times for --from and --to"
+          "cannot find the time range of %s partition %s: %s; to avoid this lookup, specify times for --from and --to"
               .formatted(request.getTopic(), answer.getPartition(), answer.getError().getMessage());
       Status status =
           answer.getError().getRetriable() ? Status.UNKNOWN : Status.FAILED_PRECONDITION;

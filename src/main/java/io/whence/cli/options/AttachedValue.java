@@ -8,12 +8,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Accepts an option's value only if it is attached, as in {@code --watch=5s}. A separate word after
- * {@code --watch} is a positional argument.
+ * A picocli preprocessor for an option whose value is optional. The value must be joined to the option name, as in {@code --watch=5s}. In {@code --watch 5s}, the option gets its fallback value and {@code 5s} is parsed as a positional argument.
  */
 public final class AttachedValue implements IParameterPreprocessor {
   @Override
-  @SuppressWarnings("JdkObsolete") // picocli's own type
+  @SuppressWarnings("JdkObsolete") // The picocli interface requires Stack.
   public boolean preprocess(
       Stack<String> args, CommandSpec command, ArgSpec argument, Map<String, Object> info) {
     boolean attached = !" ".equals(info.get("separator"));

@@ -31,11 +31,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * A connection to one server. Every call has a deadline, and throws {@link CallFailedException} if
- * it fails as a whole. Not thread-safe.
+ * The CLI's gRPC connection to one Whence server. Every call has a deadline. A failed RPC throws {@link CallFailedException}, whereas errors of individual partitions are returned in the response. Not thread-safe.
  */
 public final class Client implements AutoCloseable {
-  // Results for 10,000 partitions take about 1 MiB, but a Read of 10,000 records can be larger.
+  // A lookup response for 10,000 partitions is about 1 MiB, but a Read response with 10,000
+  // records can be much larger.
   private static final int MAX_RESPONSE_BYTES = 128 << 20;
 
   /** The HTTP/2 flow control window. The default would limit an export to 64 KiB per round trip. */
@@ -81,11 +81,11 @@ public final class Client implements AutoCloseable {
     if (!transport.serverName().isEmpty()) {
       channel.overrideAuthority(transport.serverName());
     }
-    ManagedChannel opened = channel.build();
-    return new Client(server, timeout, opened, opened::shutdownNow);
+    ManagedChannel managedChannel = channel.build();
+    return new Client(server, timeout, managedChannel, managedChannel::shutdownNow);
   }
 
-  /** Escapes the brackets and the zone of an IPv6 address for use in a URI. */
+  /** Percent-encodes the brackets of an IPv6 address, and the '%' before its zone ID, for use in a URI. */
   private static String escaped(String server) {
     return server.replace("%", "%25").replace("[", "%5B").replace("]", "%5D");
   }
@@ -101,6 +101,7 @@ public final class Client implements AutoCloseable {
     return server;
   }
 
+  /** Calls the log service. */
   public <R> R log(Function<LogServiceBlockingStub, R> call) {
     return invoke(
         call,
@@ -108,6 +109,7 @@ public final class Client implements AutoCloseable {
             .withDeadlineAfter(timeoutNanos(), TimeUnit.NANOSECONDS));
   }
 
+  /** Calls the cluster service. */
   public <R> R cluster(Function<ClusterServiceGrpc.ClusterServiceBlockingStub, R> call) {
     return invoke(
         call,
@@ -115,6 +117,7 @@ public final class Client implements AutoCloseable {
             .withDeadlineAfter(timeoutNanos(), TimeUnit.NANOSECONDS));
   }
 
+  /** Calls the resolver service. */
   public <R> R resolver(Function<ResolverServiceBlockingStub, R> call) {
     return invoke(
         call,
@@ -125,14 +128,14 @@ public final class Client implements AutoCloseable {
   /**
    * Streams watch events until the server completes the call or {@code onEvent} returns false.
    *
-   * @param limit the call's deadline, used instead of the client's timeout
+   * @param watchTimeout the timeout of this call, which overrides the client's timeout
    * @throws CallFailedException if the call fails, even after some events
    */
   public void watch(
-      WatchTimestampRequest request, Duration limit, Predicate<WatchTimestampResponse> onEvent) {
+      WatchTimestampRequest request, Duration watchTimeout, Predicate<WatchTimestampResponse> onEvent) {
     ResolverServiceBlockingStub stub =
         ResolverServiceGrpc.newBlockingStub(channel)
-            .withDeadlineAfter(limit.toNanos(), TimeUnit.NANOSECONDS);
+            .withDeadlineAfter(watchTimeout.toNanos(), TimeUnit.NANOSECONDS);
     boolean unused =
         invoke(
             resolver -> {
@@ -148,6 +151,7 @@ public final class Client implements AutoCloseable {
             stub);
   }
 
+  /** Calls the group offsets service. */
   public <R> R groups(Function<GroupOffsetsServiceBlockingStub, R> call) {
     return invoke(
         call,
@@ -155,6 +159,7 @@ public final class Client implements AutoCloseable {
             .withDeadlineAfter(timeoutNanos(), TimeUnit.NANOSECONDS));
   }
 
+  /** Calls the gRPC health service. */
   public <R> R health(Function<HealthGrpc.HealthBlockingStub, R> call) {
     return invoke(
         call,

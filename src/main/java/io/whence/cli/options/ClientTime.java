@@ -25,38 +25,38 @@ public final class ClientTime {
 
   private ClientTime() {}
 
-  /** Returns the value of the option {@code field} as epoch milliseconds, rounded down. */
-  public static long epochMs(String field, String text, TimeOptions options, Instant now) {
-    TimePoint point = TimeText.parse(field, text, options).point();
+  /** Returns the value of the option {@code optionName} as epoch milliseconds, rounded down. */
+  public static long epochMs(String optionName, String text, TimeOptions options, Instant now) {
+    TimePoint point = TimeText.parse(optionName, text, options).point();
     try {
-      return instant(field, point, options, now).toEpochMilli();
+      return instant(optionName, point, options, now).toEpochMilli();
     } catch (DateTimeException | ArithmeticException e) {
-      throw new BadInputException(field, field + " '" + text + "': " + e.getMessage());
+      throw new BadInputException(optionName, optionName + " '" + text + "': " + e.getMessage());
     }
   }
 
-  static Instant instant(String field, TimePoint point, TimeOptions options, Instant now) {
+  static Instant instant(String optionName, TimePoint point, TimeOptions options, Instant now) {
     return switch (point.getFormCase()) {
       case EPOCH_MS -> {
-        requirePlausible(field, point.getEpochMs(), options);
+        requirePlausible(optionName, point.getEpochMs(), options);
         yield Instant.ofEpochMilli(point.getEpochMs());
       }
       case TIMESTAMP ->
           Instant.ofEpochSecond(point.getTimestamp().getSeconds(), point.getTimestamp().getNanos());
       case RFC3339 -> OffsetDateTime.parse(point.getRfc3339()).toInstant();
-      case LOCAL_TIME -> local(field, point.getLocalTime());
+      case LOCAL_TIME -> local(optionName, point.getLocalTime());
       case AGO ->
           now.minusSeconds(point.getAgo().getSeconds()).minusNanos(point.getAgo().getNanos());
-      case FORM_NOT_SET -> throw new IllegalStateException(field + " has no time");
+      case FORM_NOT_SET -> throw new IllegalStateException(optionName + " has no time");
     };
   }
 
-  static void requirePlausible(String field, long epochMs, TimeOptions options) {
-    boolean usual = epochMs >= MIN_PLAUSIBLE_MS && epochMs < MAX_PLAUSIBLE_MS;
-    if (!usual && !options.allowUnusualTime()) {
+  static void requirePlausible(String optionName, long epochMs, TimeOptions options) {
+    boolean plausible = epochMs >= MIN_PLAUSIBLE_MS && epochMs < MAX_PLAUSIBLE_MS;
+    if (!plausible && !options.allowUnusualTime()) {
       throw new BadInputException(
-          field,
-          field
+          optionName,
+          optionName
               + " "
               + epochMs
               + " would be "
@@ -66,35 +66,35 @@ public final class ClientTime {
     }
   }
 
-  private static Instant local(String field, LocalTime time) {
+  private static Instant local(String optionName, LocalTime time) {
     String text = time.getDateTime();
     ZoneId zone = ZoneId.of(time.getZone());
     LocalDateTime dateTime =
         text.contains("T") ? LocalDateTime.parse(text) : LocalDate.parse(text).atStartOfDay();
-    ZoneOffsetTransition change = zone.getRules().getTransition(dateTime);
-    if (change == null) {
+    ZoneOffsetTransition transition = zone.getRules().getTransition(dateTime);
+    if (transition == null) {
       return dateTime.atZone(zone).toInstant();
     }
     if (time.getChoice() != LocalTimeChoice.LOCAL_TIME_CHOICE_UNSPECIFIED) {
-      Instant withOffsetBefore = dateTime.toInstant(change.getOffsetBefore());
-      Instant withOffsetAfter = dateTime.toInstant(change.getOffsetAfter());
+      Instant withOffsetBefore = dateTime.toInstant(transition.getOffsetBefore());
+      Instant withOffsetAfter = dateTime.toInstant(transition.getOffsetAfter());
       boolean earlier = time.getChoice() == LocalTimeChoice.LOCAL_TIME_CHOICE_EARLIER;
       return withOffsetBefore.isBefore(withOffsetAfter) == earlier
           ? withOffsetBefore
           : withOffsetAfter;
     }
-    // A date means the start of that day, even if the clocks change at midnight.
+    // A date without a time means the start of that day, even if the clocks change at midnight.
     ZonedDateTime start = dateTime.toLocalDate().atStartOfDay(zone);
     if (!text.contains("T") && start.toLocalDate().equals(dateTime.toLocalDate())) {
       return start.toInstant();
     }
     throw new BadInputException(
-        field,
-        field
+        optionName,
+        optionName
             + " '"
             + text
             + "' "
-            + (change.isGap() ? "does not exist" : "occurs twice")
+            + (transition.isGap() ? "does not exist" : "occurs twice")
             + " in "
             + zone
             + " because of a clock change; add --on-clock-change earlier|later");

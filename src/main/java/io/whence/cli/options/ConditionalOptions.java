@@ -6,15 +6,13 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Options that apply only in combination with certain other arguments. An option that had no effect
- * causes a warning instead of an error, because a script may always pass it while its other
- * arguments vary.
+ * Options that apply only in combination with certain other arguments. An option that has no effect causes a warning instead of an error, because a script may pass the same option on every run, regardless of the other arguments.
  */
 public interface ConditionalOptions {
   /** Returns a warning for each option that had no effect. Called after the command has run. */
   Stream<String> unusedOptionWarnings(Format format);
 
-  /** Prints the warnings of a command and its mixins. */
+  /** Prints the unused-option warnings of a command and of its picocli mixins. */
   static void warn(CommandSpec command) {
     Format format =
         commandAndMixins(command)

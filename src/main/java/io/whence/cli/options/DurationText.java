@@ -11,12 +11,12 @@ import java.util.Optional;
 public final class DurationText {
   private DurationText() {}
 
-  /** Parses an option's value, which must be from {@code min} to {@code max}. */
+  /** Parses an option's value, which must be between {@code min} and {@code max}, inclusive. */
   public static Duration parseInRange(
       String option, String text, String min, String max, String example) {
     return parse(text)
-        .filter(span -> span.compareTo(parse(min).orElseThrow()) >= 0)
-        .filter(span -> span.compareTo(parse(max).orElseThrow()) <= 0)
+        .filter(duration -> duration.compareTo(parse(min).orElseThrow()) >= 0)
+        .filter(duration -> duration.compareTo(parse(max).orElseThrow()) <= 0)
         .orElseThrow(
             () ->
                 new BadInputException(
@@ -25,12 +25,12 @@ public final class DurationText {
                         .formatted(option, text, min, max, example)));
   }
 
-  /** Returns a non-negative duration, or empty if the text is not one. */
+  /** Parses a non-negative duration. Returns empty if the text is not a valid duration. */
   public static Optional<Duration> parse(String text) {
     try {
       return DurationParser.parse(text.toLowerCase(Locale.ROOT));
     } catch (TimeFormatException e) {
-      return Optional.empty(); // The caller's error names the option's valid range.
+      return Optional.empty(); // The caller reports the error, with the option's valid range.
     }
   }
 }

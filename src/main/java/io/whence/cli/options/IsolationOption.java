@@ -39,7 +39,7 @@ public final class IsolationOption {
         : IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED;
   }
 
-  /** Returns the level for table headings. */
+  /** Returns the isolation level as text for table headings. */
   public String label() {
     return isReadCommitted() ? "read committed" : "read uncommitted";
   }

@@ -20,11 +20,12 @@ public final class LatenessOption {
       names = NAME,
       paramLabel = "SPAN",
       description =
-          "Without an index, search only for records that are at most this late, such as 1h."
-              + " Downloads less, and marks the result as bounded.")
+          "When scanning unindexed offsets, assume that timestamps are out of order by at most"
+              + " SPAN, such as 1h."
+              + " This downloads less data, but the result is marked as bounded (possibly inexact).")
   private @Nullable String span;
 
-  /** Returns the bound in milliseconds, or empty if there is none. */
+  /** Returns the maximum lateness in milliseconds, or empty if the option was not given. */
   public OptionalLong millis() {
     String text = span;
     if (text == null) {

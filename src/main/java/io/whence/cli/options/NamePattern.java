@@ -9,8 +9,7 @@ public final class NamePattern {
   private NamePattern() {}
 
   /**
-   * Reads {@code orders-*} as a glob, and {@code orders-.*} or other syntax as a regular
-   * expression.
+   * Compiles a glob, such as {@code orders-*}, or a regular expression. The text is treated as a regular expression if it contains {@code .*} or any regular expression syntax other than a dot and the wildcards {@code *} and {@code ?}.
    */
   public static Pattern of(String option, String text) {
     boolean glob = text.matches("[\\w.*?-]+") && !text.contains(".*");

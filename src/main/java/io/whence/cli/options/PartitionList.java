@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /**
  * Parses partition lists such as {@code 0-3,7}, {@code [0, 1]} or {@code all}. Ranges include both
- * ends, and the order is kept.
+ * ends, and the partitions are returned in the order in which they are listed.
  */
 public final class PartitionList {
   private static final Pattern PART = Pattern.compile("\\s*(\\d{1,9})\\s*(?:-\\s*(\\d{1,9})\\s*)?");
@@ -23,11 +23,11 @@ public final class PartitionList {
   }
 
   /**
-   * Parses the value of the option {@code field}. An empty result means all partitions.
+   * Parses the value of the option {@code optionName}. An empty result means all partitions.
    *
    * @throws BadInputException if the text is malformed or names more than 100,000 partitions
    */
-  static List<Integer> parse(String field, String text) {
+  static List<Integer> parse(String optionName, String text) {
     List<Integer> partitions = new ArrayList<>();
     String list =
         text.strip()
@@ -36,38 +36,38 @@ public final class PartitionList {
             .replaceAll(" ?\\p{Pd} ?", "-")
             .strip();
     if (!text.isBlank() && !list.matches("(?i)all|\\*")) {
-      for (String part : list.split(" ?[,;] ?| ", -1)) {
-        addPart(field, partitions, text, part);
+      for (String item : list.split(" ?[,;] ?| ", -1)) {
+        addPart(optionName, partitions, text, item);
       }
     }
     return List.copyOf(partitions);
   }
 
-  private static void addPart(String field, List<Integer> partitions, String text, String part) {
-    Matcher matcher = PART.matcher(part);
+  private static void addPart(String optionName, List<Integer> partitions, String text, String item) {
+    Matcher matcher = PART.matcher(item);
     if (!matcher.matches()) {
       throw invalid(
-          field,
+          optionName,
           text,
-          "'" + DisplayText.truncate(part, 40) + "' is neither a partition nor a range");
+          "'" + DisplayText.truncate(item, 40) + "' is neither a partition nor a range");
     }
     int first = Integer.parseInt(matcher.group(1));
     int last = matcher.group(2) == null ? first : Integer.parseInt(matcher.group(2));
     if (last < first) {
-      throw invalid(field, text, "the range '" + part.strip() + "' ends before it starts");
+      throw invalid(optionName, text, "the range '" + item.strip() + "' ends before it starts");
     }
     if (last - first >= MAX_PARTITIONS - partitions.size()) {
-      throw invalid(field, text, "the list has more than " + MAX_PARTITIONS + " partitions");
+      throw invalid(optionName, text, "the list has more than " + MAX_PARTITIONS + " partitions");
     }
     for (int partition = first; partition <= last; partition++) {
       partitions.add(partition);
     }
   }
 
-  private static BadInputException invalid(String field, String text, String problem) {
+  private static BadInputException invalid(String optionName, String text, String problem) {
     return new BadInputException(
-        field,
-        field
+        optionName,
+        optionName
             + " '"
             + DisplayText.truncate(text, 80)
             + "': "

@@ -32,7 +32,7 @@ public final class PositionChoice {
   @Option(
       names = "--all-after",
       paramLabel = "TIME",
-      description = "Offset from which all records have a timestamp at or after TIME.")
+      description = "Lowest offset such that it and all later records are at or after TIME.")
   private @Nullable String allAfter;
 
   @Option(
@@ -54,7 +54,7 @@ public final class PositionChoice {
       names = "--time",
       paramLabel = "TIME",
       description =
-          "As in kafka-get-offsets: a TIME for --at-or-after, latest (-1), earliest (-2),"
+          "As in kafka-get-offsets: a time (same as --at-or-after), latest (-1), earliest (-2),"
               + " max-timestamp (-3), earliest-local (-4), latest-tiered (-5) or"
               + " earliest-pending-upload (-6).")
   private @Nullable String kafkaTime;
@@ -83,7 +83,7 @@ public final class PositionChoice {
     return position.build();
   }
 
-  /** Returns how the time was interpreted, or an empty string if that is obvious. */
+  /** Returns a note that explains how the time argument was interpreted, or an empty string if the argument was unambiguous. */
   public String note() {
     return note;
   }
@@ -105,21 +105,21 @@ public final class PositionChoice {
     }
   }
 
-  private TimePoint time(String field, String text, TimeOptions options) {
-    TimeText time = TimeText.parse(field, text, options);
+  private TimePoint time(String optionName, String text, TimeOptions options) {
+    TimeText time = TimeText.parse(optionName, text, options);
     note = time.note();
     return time.point();
   }
 
-  /** Parses the value of the option {@code field} as a duration before now. */
-  public static TimePoint parseDurationAgo(String field, String text) {
-    return TimeText.parseOption(field, text, TimeParser::ago)
+  /** Parses the value of the option {@code optionName} as a duration before now. */
+  public static TimePoint parseDurationAgo(String optionName, String text) {
+    return TimeText.parseOption(optionName, text, TimeParser::ago)
         .map(TimeText::ago)
         .orElseThrow(
             () ->
                 new BadInputException(
-                    field,
-                    field
+                    optionName,
+                    optionName
                         + " '"
                         + text
                         + "' is not a valid duration; use a value such as 90m, 2h or 3d"));

@@ -48,7 +48,7 @@ public final class QueryOptions implements ConditionalOptions {
 
   @Option(
       names = "--exclude-internal-topics",
-      description = "Do not match Kafka's internal topics with patterns.")
+      description = "Exclude Kafka's internal topics from pattern matches.")
   private boolean excludeInternal;
 
   private boolean hasPatterns;
@@ -115,20 +115,20 @@ public final class QueryOptions implements ConditionalOptions {
             .toList();
     Map<String, Set<Integer>> matches = new TreeMap<>();
     patterns.forEach(pattern -> pattern.select(candidates, matches));
-    for (TopicPartitions named : scopes) {
+    for (TopicPartitions namedTopic : scopes) {
       matches
-          .getOrDefault(named.getTopic(), new TreeSet<>())
+          .getOrDefault(namedTopic.getTopic(), new TreeSet<>())
           .removeIf(
               partition ->
-                  named.getPartitionsCount() == 0 || named.getPartitionsList().contains(partition));
+                  namedTopic.getPartitionsCount() == 0 || namedTopic.getPartitionsList().contains(partition));
     }
     matches.values().removeIf(Set::isEmpty);
     Set<String> namedTopics =
         scopes.stream().map(TopicPartitions::getTopic).collect(Collectors.toSet());
     matches.forEach(
         (topic, partitions) -> {
-          // The ListTopics response may lack newly added partitions. An empty partition list
-          // selects all partitions, including those.
+          // Select a whole topic with an empty partition list, which also covers any partitions
+          // that were added too recently to appear in the ListTopics response.
           boolean wholeTopic =
               !namedTopics.contains(topic)
                   && patterns.stream().anyMatch(pattern -> pattern.selectsAllPartitions(topic));

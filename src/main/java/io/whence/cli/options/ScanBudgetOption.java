@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
  * are not indexed. Populated by picocli.
  */
 public final class ScanBudgetOption {
-  /** The note below a table with unknown counts. */
+  /** The footnote for a table in which some record counts are shown as "unknown". */
   public static final String UNKNOWN_NOTE =
       "unknown: not counted within the scan budget; raise --scan-budget (up to 1G)";
 
@@ -43,10 +43,10 @@ public final class ScanBudgetOption {
   }
 
   private static long bytes(String text) {
-    Matcher parts = SIZE.matcher(text.strip().toUpperCase(Locale.ROOT));
-    if (parts.matches()) {
-      int exponent = parts.group(2) == null ? 0 : 10 * ("KMG".indexOf(parts.group(2)) + 1);
-      double bytes = Math.scalb(Double.parseDouble(parts.group(1)), exponent);
+    Matcher matcher = SIZE.matcher(text.strip().toUpperCase(Locale.ROOT));
+    if (matcher.matches()) {
+      int exponent = matcher.group(2) == null ? 0 : 10 * ("KMG".indexOf(matcher.group(2)) + 1);
+      double bytes = Math.scalb(Double.parseDouble(matcher.group(1)), exponent);
       if (bytes <= MAX_BYTES) {
         return (long) bytes;
       }
@@ -56,7 +56,7 @@ public final class ScanBudgetOption {
         "--scan-budget '" + text + "': expected a size of at most 1G, such as 256M");
   }
 
-  /** Returns whether a lookup failed because a required scan stopped early. */
+  /** Returns whether a lookup failed because its scan of Kafka stopped early, leaving some offsets unscanned. */
   public static boolean wasExceeded(PartitionError error) {
     return error.containsMetadata("unscanned_offsets");
   }

@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Selects the server and the source. Populated by picocli. */
+/** Selects the Whence server and the source, which is a named Kafka cluster or other set of logs on that server. Populated by picocli. */
 public final class ServerOptions {
   private static final int DEFAULT_PORT = 9000;
   private static final Duration MAX_TIMEOUT = Duration.ofDays(1);
@@ -68,7 +68,7 @@ public final class ServerOptions {
         return address.toString();
       }
     } catch (IllegalArgumentException e) {
-      // The error below covers a malformed address too.
+      // The address is malformed. Fall through to the exception below.
     }
     throw new BadInputException(
         "--server",
@@ -80,9 +80,9 @@ public final class ServerOptions {
 
   private Duration timeout() {
     // As in Kafka's tools, a number without a unit is in milliseconds. Such a number must have at
-    // least four digits, because a smaller one might be meant as seconds.
+    // least four digits, because the user might have intended a smaller number as seconds.
     return DurationText.parse(timeout.matches("\\d{4,}") ? timeout + "ms" : timeout)
-        .filter(span -> !span.isZero() && span.compareTo(MAX_TIMEOUT) <= 0)
+        .filter(duration -> !duration.isZero() && duration.compareTo(MAX_TIMEOUT) <= 0)
         .orElseThrow(
             () ->
                 new BadInputException(

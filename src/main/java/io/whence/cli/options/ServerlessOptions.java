@@ -43,8 +43,8 @@ final class ServerlessOptions {
   /**
    * Returns whether the {@code --command-config} file sets {@code isolation.level=read_committed}.
    */
-  static boolean readsCommitted(CommandSpec mixee) {
-    ParseResult parsed = mixee.commandLine().getParseResult();
+  static boolean readsCommitted(CommandSpec command) {
+    ParseResult parsed = command.commandLine().getParseResult();
     return parsed.hasMatchedOption("--bootstrap-server")
         && parsed.hasMatchedOption("--command-config")
         && parsed.matchedOption("--command-config").<ClientFile>getValue().readsCommitted();
@@ -74,19 +74,18 @@ final class ServerlessOptions {
   }
 
   /**
-   * Rejects options that apply only to a Whence server. If --tls were ignored, the user might
-   * assume that it applies to the Kafka connection.
+   * Rejects options that apply only to a Whence server. Ignoring them would be misleading: for example, the user might assume that --tls encrypts the Kafka connection.
    */
   private void rejectConflicts(CommandSpec command) {
-    String mode = bootstrap != null ? "--bootstrap-server" : "--dir";
+    String serverlessOption = bootstrap != null ? "--bootstrap-server" : "--dir";
     for (OptionSpec option : command.commandLine().getParseResult().matchedOptions()) {
       String name = option.longestName();
-      if (!name.equals(mode) && name.matches("--(server|dir|tls.*|token-file)")) {
+      if (!name.equals(serverlessOption) && name.matches("--(server|dir|tls.*|token-file)")) {
         throw new BadInputException(
             name,
             name
                 + " cannot be combined with "
-                + mode
+                + serverlessOption
                 + (bootstrap != null && name.startsWith("--tls")
                     ? "; configure TLS for Kafka in --command-config"
                     : ""));

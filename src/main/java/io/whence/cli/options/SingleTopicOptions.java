@@ -24,7 +24,7 @@ public final class SingleTopicOptions {
     return scope().getPartitionsList();
   }
 
-  /** Returns the partition for a command that needs exactly one. */
+  /** Returns the selected partition, for commands that operate on exactly one partition. */
   public int partition() {
     if (partitions().size() != 1) {
       throw new BadInputException(
@@ -43,7 +43,7 @@ public final class SingleTopicOptions {
         && !options.partitions().equals(scopes.get(0).getPartitionsList())) {
       throw new BadInputException(
           "--partition",
-          "--partition contradicts the partitions after the topic; remove one of them");
+          "--partition contradicts the partition list in TOPIC:LIST; remove one of them");
     }
     return scopes.get(0);
   }

@@ -49,7 +49,7 @@ public final class TimeOptions implements ConditionalOptions {
       names = "--on-clock-change",
       paramLabel = "WHICH",
       description =
-          "Instant to use for a local time that a clock change repeats or skips:"
+          "How to resolve a local time that is repeated or skipped by a daylight saving change:"
               + " ${COMPLETION-CANDIDATES}.")
   private @Nullable ClockChange clockChange;
 
@@ -69,13 +69,14 @@ public final class TimeOptions implements ConditionalOptions {
     return options;
   }
 
-  /** Parses a time, and records which options applied to it. */
+  /** Parses a time argument. Also records the form of the time, so that options that had no effect can be reported later. */
   ParsedTime parse(String text) {
     ParsedTime time =
         new TimeParser(zone(), Optional.ofNullable(unit), allowUnusualTime, Instant.now())
             .parse(text);
     parsedTimeTypes.add(time.getClass());
-    // The zone also resolves an abbreviation such as CST, and the date of "yesterday".
+    // Besides local times, --zone affects times that contain words: it disambiguates a zone
+    // abbreviation such as CST, and determines which date "yesterday" refers to.
     zoneMayApply |=
         time instanceof ParsedTime.Local
             || (time instanceof ParsedTime.Absolute && text.matches("(?s).*[A-Za-z]{2}.*"));
@@ -112,13 +113,13 @@ public final class TimeOptions implements ConditionalOptions {
                 unit != null
                     && !parsedTimeTypes.contains(ParsedTime.Epoch.class)
                     && !parsedTimeTypes.contains(ParsedTime.EpochMillis.class),
-                "--unit has no effect, because no time is an epoch time"),
+                "--unit has no effect, because no time argument is an epoch timestamp"),
             ConditionalOptions.when(
                 clockChange != null && !parsedTimeTypes.contains(ParsedTime.Local.class),
-                "--on-clock-change has no effect, because no time is a local time"),
+                "--on-clock-change has no effect, because no time argument is a local time"),
             ConditionalOptions.when(
                 allowUnusualTime && !parsedTimeTypes.contains(ParsedTime.EpochMillis.class),
-                "--allow-unusual-time has no effect, because no time is in epoch milliseconds"),
+                "--allow-unusual-time has no effect, because no time argument is in epoch milliseconds"),
             ConditionalOptions.when(
                 !zone.isBlank() && !zoneMayApply && !(displayUsed && format.showsTimes()),
                 "--zone has no effect, because no local time is read or printed"))

@@ -13,14 +13,14 @@ import java.time.format.DateTimeFormatter;
 import java.util.function.Function;
 
 /**
- * A time argument converted for a request. Immutable.
+ * A command-line time argument, parsed into the {@code TimePoint} that requests use. Immutable.
  *
- * @param note how the argument was interpreted, or empty if that is obvious
+ * @param note an explanation of how the argument was interpreted, or empty if the argument was unambiguous
  */
 public record TimeText(TimePoint point, String note) {
-  /** Parses the value of the option {@code field}. */
-  public static TimeText parse(String field, String text, TimeOptions options) {
-    ParsedTime time = parseOption(field, text, options::parse);
+  /** Parses the value of the option {@code optionName}. */
+  public static TimeText parse(String optionName, String text, TimeOptions options) {
+    ParsedTime time = parseOption(optionName, text, options::parse);
     TimePoint.Builder point = TimePoint.newBuilder();
     String note = "";
     if (time instanceof ParsedTime.EpochMillis millis) {
@@ -35,7 +35,7 @@ public record TimeText(TimePoint point, String note) {
     } else if (time instanceof ParsedTime.Local local) {
       point.setLocalTime(
           LocalTime.newBuilder()
-              .setDateTime(local.date() + local.time().map(clock -> "T" + clock).orElse(""))
+              .setDateTime(local.date() + local.time().map(timeOfDay -> "T" + timeOfDay).orElse(""))
               .setZone(local.zone().getId())
               .setChoice(options.choice()));
     } else {
@@ -44,18 +44,18 @@ public record TimeText(TimePoint point, String note) {
     return new TimeText(point.build(), DisplayText.printable(note));
   }
 
-  /** Returns a time relative to the server's clock. */
-  static TimePoint ago(Duration span) {
+  /** Returns a time point that is the given duration before the server's current time. */
+  static TimePoint ago(Duration duration) {
     return TimePoint.newBuilder()
         .setAgo(
             com.google.protobuf.Duration.newBuilder()
-                .setSeconds(span.getSeconds())
-                .setNanos(span.getNano()))
+                .setSeconds(duration.getSeconds())
+                .setNanos(duration.getNano()))
         .build();
   }
 
-  /** Runs a parser and restates its error in terms of command-line options. */
-  static <T> T parseOption(String field, String text, Function<String, T> parser) {
+  /** Parses an option's value. If parsing fails, the error message names the option and, where relevant, suggests --zone or --unit. */
+  static <T> T parseOption(String optionName, String text, Function<String, T> parser) {
     try {
       return parser.apply(text);
     } catch (TimeFormatException e) {
@@ -66,7 +66,7 @@ public record TimeText(TimePoint point, String note) {
             case NONE -> "";
           };
       throw new BadInputException(
-          field, field + " '" + DisplayText.truncate(text, 80) + "' " + e.getMessage() + remedy);
+          optionName, optionName + " '" + DisplayText.truncate(text, 80) + "' " + e.getMessage() + remedy);
     }
   }
 }

@@ -30,7 +30,8 @@ final class TlsOptions implements ConditionalOptions {
   @Option(
       names = "--tls",
       defaultValue = "${env:WHENCE_TLS:-false}",
-      // Otherwise picocli would invert the default, so --tls would undo WHENCE_TLS=true.
+      // Without a fallback value, picocli sets a flag to the opposite of its default, so --tls
+      // would disable TLS when WHENCE_TLS=true.
       fallbackValue = "true",
       description = "Connect with TLS. Implied by the other --tls options. Default: WHENCE_TLS.")
   private boolean tls;
@@ -91,11 +92,11 @@ final class TlsOptions implements ConditionalOptions {
           certificate,
           () -> credentials.keyManager(new File(certificate), readableKeyFile(key)));
     }
-    ChannelCredentials built = credentials.build();
+    ChannelCredentials channelCredentials = credentials.build();
     if (!key.isEmpty()) {
-      requireUsableKey(built);
+      requireUsableKey(channelCredentials);
     }
-    return new Transport(built, serverName);
+    return new Transport(channelCredentials, serverName);
   }
 
   @Override
@@ -130,7 +131,7 @@ final class TlsOptions implements ConditionalOptions {
   }
 
   /**
-   * Validates the private key by creating a channel builder, because gRPC parses the key only then.
+   * Validates the private key by creating a channel builder, because gRPC does not parse the key until a builder is created.
    */
   private void requireUsableKey(ChannelCredentials credentials) {
     try {

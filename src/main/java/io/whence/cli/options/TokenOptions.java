@@ -34,8 +34,7 @@ final class TokenOptions {
   private @Nullable Path file;
 
   /**
-   * Cached because the file may be a pipe, which can be read only once, and a command may connect
-   * several times.
+   * The contents of the token file. They are cached because a command may connect several times, and the file may be a pipe that can be read only once.
    */
   private @Nullable String fileText;
 
@@ -63,21 +62,20 @@ final class TokenOptions {
   }
 
   /**
-   * Returns a supplier that rereads a regular token file for each call, because Kubernetes rotates
-   * projected tokens.
+   * Returns a supplier that rereads the token file for each RPC, because Kubernetes periodically replaces service account tokens. A file that is not a regular file, such as a pipe, is not reread.
    */
-  Supplier<String> rotating(String initial) {
+  Supplier<String> rotating(String initialToken) {
     Path path = file;
-    AtomicReference<String> latest = new AtomicReference<>(initial);
+    AtomicReference<String> latestToken = new AtomicReference<>(initialToken);
     return () -> {
       try {
         if (path != null && Files.isRegularFile(path)) {
-          latest.set(validate(OPTION, read(path)));
+          latestToken.set(validate(OPTION, read(path)));
         }
       } catch (BadInputException e) {
         // The file may be empty while it is being rewritten, so keep the previous token.
       }
-      return Objects.requireNonNull(latest.get());
+      return Objects.requireNonNull(latestToken.get());
     };
   }
 
@@ -92,17 +90,17 @@ final class TokenOptions {
       return new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
           .replace("\uFEFF", "");
     } catch (IOException e) {
-      // The path is not shown, in case the user passed the token instead.
+      // The path is not shown, in case the user passed the secret token itself as the path.
       throw new BadInputException(
           OPTION, OPTION + ": cannot read the file; check its path and permissions");
     }
   }
 
-  private static String validate(String origin, String text) {
+  private static String validate(String settingName, String text) {
     String token = text.strip().replaceFirst("(?i)^Bearer +", "");
     if (!token.matches("[!-~]+")) {
       throw new BadInputException(
-          origin, origin + ": expected one token of printable ASCII without spaces");
+          settingName, settingName + ": expected one token of printable ASCII without spaces");
     }
     return token;
   }

@@ -17,7 +17,7 @@ import picocli.CommandLine.ParameterException;
 /** The topic and partition options that commands share. Populated by picocli. */
 public final class TopicOptions implements ConditionalOptions {
   static final String UNUSED_PARTITIONS =
-      "--partitions has no effect, because every topic has its own list";
+      "--partitions has no effect, because every topic has its own partition list";
 
   @Option(
       names = {"--topic", "-t"},
@@ -65,7 +65,7 @@ public final class TopicOptions implements ConditionalOptions {
         .toList();
   }
 
-  /** Returns whether --partitions is given although every topic has a list of its own. */
+  /** Returns whether --partitions was given but has no effect, because every topic argument has its own partition list. */
   public boolean overridesPartitions(List<String> arguments) {
     return !partitions().isEmpty()
         && Stream.concat(

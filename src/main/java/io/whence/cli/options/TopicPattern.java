@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * Selects existing partitions of the topics whose whole name matches. Immutable.
+ * A topic name pattern with a partition filter. The pattern must match the entire topic name, and only partitions that exist are selected. Immutable.
  *
- * @param text the pattern as typed
+ * @param text the pattern as it was given on the command line
  */
 record TopicPattern(
     String field, String text, Pattern names, IntPredicate partitions, boolean allPartitions) {
@@ -27,26 +27,26 @@ record TopicPattern(
     return topic.chars().anyMatch(c -> "*?+|^$[({\\".indexOf(c) >= 0);
   }
 
-  static TopicPattern of(String field, String text, List<Integer> partitions) {
+  static TopicPattern of(String optionName, String text, List<Integer> partitions) {
     Set<Integer> selected = Set.copyOf(partitions);
     return new TopicPattern(
-        field,
+        optionName,
         text,
-        NamePattern.of(field, text),
+        NamePattern.of(optionName, text),
         partition -> selected.isEmpty() || selected.contains(partition),
         selected.isEmpty());
   }
 
   /**
-   * Reads an item of {@code kafka-get-offsets --topic-partitions}, whose ranges exclude their end.
+   * Parses one item in the syntax of {@code kafka-get-offsets --topic-partitions}, in which the end of a partition range is exclusive.
    */
   static TopicPattern ofKafka(String text) {
-    String field = "--topic-partitions";
+    String optionName = "--topic-partitions";
     Matcher spec = KAFKA_SPEC.matcher(text.strip());
     if (text.isBlank() || !spec.matches()) {
       throw new BadInputException(
-          field,
-          field
+          optionName,
+          optionName
               + " '"
               + text
               + "': expected items such as orders, orders:1, orders:0-3 or orders:5-");
@@ -54,9 +54,9 @@ record TopicPattern(
     int start = number(spec, 2).or(() -> number(spec, 3)).orElse(0);
     int end = spec.group(2) == null ? number(spec, 4).orElse(Integer.MAX_VALUE) : start + 1;
     return new TopicPattern(
-        field,
+        optionName,
         text,
-        NamePattern.regex(field, spec.group(1).isEmpty() ? ".*" : spec.group(1)),
+        NamePattern.regex(optionName, spec.group(1).isEmpty() ? ".*" : spec.group(1)),
         partition -> partition >= start && partition < end,
         start == 0 && end == Integer.MAX_VALUE);
   }
@@ -66,8 +66,7 @@ record TopicPattern(
   }
 
   /**
-   * Adds the matching partitions. A pattern without a match is probably mistyped, so it is an
-   * error.
+   * Adds the matching partitions to {@code selected}. Throws if nothing matches, because the pattern is then probably mistyped.
    */
   void select(List<TopicSummary> topics, Map<String, Set<Integer>> selected) {
     boolean matched = false;

@@ -9,35 +9,34 @@ import java.util.stream.Stream;
 public final class TopicScope {
   private TopicScope() {}
 
-  /** Parses a value of the option {@code field}. A topic without a list selects all partitions. */
-  static TopicPartitions parse(String field, String text) {
+  /** Parses a value of the option {@code optionName}. A topic without a partition list selects all partitions. */
+  static TopicPartitions parse(String optionName, String text) {
     String stripped = text.strip();
     // A topic name cannot contain a colon.
     int colon = stripped.indexOf(':');
     String topic = colon < 0 ? stripped : stripped.substring(0, colon).strip();
-    String list = colon < 0 ? "" : stripped.substring(colon + 1);
-    if (topic.isEmpty() || (colon >= 0 && list.isBlank())) {
+    String partitionList = colon < 0 ? "" : stripped.substring(colon + 1);
+    if (topic.isEmpty() || (colon >= 0 && partitionList.isBlank())) {
       throw new BadInputException(
-          field,
-          field
+          optionName,
+          optionName
               + " '"
               + text
               + "': expected a topic with optional partitions, such as orders:0-3,7");
     }
     return TopicPartitions.newBuilder()
         .setTopic(topic)
-        .addAllPartitions(PartitionList.parse(field, list))
+        .addAllPartitions(PartitionList.parse(optionName, partitionList))
         .build();
   }
 
-  /** Reads several arguments, each of which may list topics separated by commas. */
-  public static List<TopicPartitions> parseAll(String field, List<String> texts) {
-    return texts.stream().flatMap(TopicScope::split).map(text -> parse(field, text)).toList();
+  /** Parses several arguments, each of which may list topics separated by commas. */
+  public static List<TopicPartitions> parseAll(String optionName, List<String> texts) {
+    return texts.stream().flatMap(TopicScope::split).map(text -> parse(optionName, text)).toList();
   }
 
   /**
-   * Splits a list of topics at commas, except for commas within a partition list. Text with braces
-   * is a single pattern or partition list, and is not split.
+   * Splits a list of topics at commas, except for commas within a partition list. Text that contains braces is not split, because its commas may belong to a regular expression quantifier or to a partition list.
    */
   private static Stream<String> split(String text) {
     if (text.contains("{")) {

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The time window {@code [from, to)} of a command, ready for a request. Immutable.
+ * The time window {@code [from, to)} that was given on the command line, in the form that requests use. Immutable.
  *
- * @param allowUnusualTime the value for the request's {@code allow_unusual_time}
- * @param notes how the arguments were interpreted, where that is not obvious
+ * @param allowUnusualTime whether the server should accept epoch milliseconds that look like another unit
+ * @param notes explanations of how any ambiguous arguments were interpreted
  * @param computed whether the start or end is computed from the current time or from {@code --for}
  */
 public record Window(
@@ -20,8 +20,7 @@ public record Window(
   static final TimePoint EARLIEST = TimePoint.newBuilder().setEpochMs(0).build();
 
   /**
-   * The window end for {@code --to latest}. It includes even far-future timestamps, such as
-   * microseconds that a producer wrote as milliseconds.
+   * The window end for {@code --to latest}. It includes even far-future timestamps, which occur, for example, when a producer mistakenly sets timestamps in microseconds.
    */
   static final TimePoint LATEST = TimePoint.newBuilder().setEpochMs(Long.MAX_VALUE).build();
 

@@ -33,7 +33,8 @@ public final class WindowOptions {
       names = "--to",
       paramLabel = "TIME",
       description =
-          "End of the window, exclusive: a TIME, or latest (default, but now for a histogram).")
+          "End of the window, exclusive: a TIME, or latest. Default: latest, or now for"
+              + " 'whence histogram'.")
   private @Nullable String to;
 
   @Option(
@@ -47,7 +48,7 @@ public final class WindowOptions {
     return from != null || to != null || length != null;
   }
 
-  /** Returns the window. An omitted start is earliest, and an omitted end is latest. */
+  /** Returns the window. The start defaults to {@code earliest}, and the end defaults to {@code latest}. */
   public Window parse(TimeOptions times) {
     return parse(times, "latest");
   }
@@ -59,12 +60,13 @@ public final class WindowOptions {
     }
     Bound start = Bound.parse("--from", from == null ? "earliest" : from, "earliest", times);
     Bound end = Bound.parse("--to", to == null ? defaultTo : to, "latest", times);
-    // Earliest and latest require allow_unusual_time, which also disables the server's check of
-    // the other bound. That bound is therefore checked here.
-    boolean open = start.open() || end.open();
+    // "earliest" and "latest" are sent as extreme epoch times, which the server accepts only with
+    // allow_unusual_time. That flag also disables the server's plausibility check of the other
+    // bound, so the client performs the check instead.
+    boolean hasOpenBound = start.open() || end.open();
     List<String> notes = new ArrayList<>();
     for (Bound bound : List.of(start, end)) {
-      if (open && !bound.open() && bound.point().hasEpochMs()) {
+      if (hasOpenBound && !bound.open() && bound.point().hasEpochMs()) {
         bound.requirePlausible(times);
       }
       notes.addAll(bound.notes());
@@ -76,7 +78,7 @@ public final class WindowOptions {
     return new Window(
         start.point(),
         end.point(),
-        open || times.allowUnusualTime(),
+        hasOpenBound || times.allowUnusualTime(),
         notes,
         start.relative() || end.relative());
   }
@@ -109,6 +111,7 @@ public final class WindowOptions {
         : new Window(computedPoint, anchorPoint, times.allowUnusualTime(), anchor.notes(), true);
   }
 
+  /** Returns the bound from which the {@code --for} duration is measured. */
   private Bound anchor(TimeOptions times) {
     if (from != null && to != null) {
       throw new BadInputException("--for", "--from, --to and --for are all given; remove one");
@@ -134,7 +137,7 @@ public final class WindowOptions {
     return new BadInputException("--for", "--for '" + text + "': " + problem);
   }
 
-  /** The start or end of a window. It is open if it was given as earliest or latest. */
+  /** The start or end of a window. A bound is open (unlimited) if it was given as {@code earliest} or {@code latest}, and relative if it depends on the current time. */
   private record Bound(
       String option, TimePoint point, List<String> notes, boolean open, boolean relative) {
     static Bound parse(String option, String text, String openKeyword, TimeOptions times) {

@@ -1,17 +1,17 @@
 package io.whence.cli.output;
 
-/** An invalid command line. The message names the cause and the remedy. */
+/** Thrown when the command line is invalid. The message describes the problem and how to fix it. */
 public final class BadInputException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final String field;
 
-  public BadInputException(String field, String message) {
+  public BadInputException(String optionName, String message) {
     super(message, null, false, false);
-    this.field = field;
+    this.field = optionName;
   }
 
-  /** Returns the invalid option. */
+  /** Returns the name of the invalid option or argument. */
   public String field() {
     return field;
   }

@@ -2,7 +2,7 @@ package io.whence.cli.output;
 
 import java.util.Map;
 
-/** A command that connects directly to Kafka could not get metadata from any bootstrap broker. */
+/** Thrown when a command that connects directly to Kafka cannot get metadata from any bootstrap broker. */
 public final class BrokerUnreachableException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -2,7 +2,7 @@ package io.whence.cli.output;
 
 import io.grpc.StatusRuntimeException;
 
-/** An RPC that failed as a whole, with the address of its server. */
+/** Thrown when an entire RPC fails, as opposed to individual partitions in its response. Includes the address of the server. */
 public final class CallFailedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

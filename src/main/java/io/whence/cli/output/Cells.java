@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** Table cells that several commands share. */
+/** Factory methods for the table cells that several commands print. */
 public final class Cells {
   private static final Cell NONE = new Cell("–", TextStyle.DIM);
 
@@ -38,7 +38,7 @@ public final class Cells {
     return new Cell(enumLabel(outcome, "OUTCOME_"), style);
   }
 
-  /** Returns the name of a proto enum's value in words, without its prefix. */
+  /** Converts a protobuf enum constant to lowercase words, after removing the given prefix. */
   public static String enumLabel(Enum<?> value, String prefix) {
     String name = value.name();
     return (name.startsWith(prefix) ? name.substring(prefix.length()) : name)
@@ -55,27 +55,27 @@ public final class Cells {
     return isPresent ? Cell.of(TimeDisplay.formatDuration(ms)) : NONE;
   }
 
-  /** Returns the timestamp of a record. */
+  /** Returns the cell for a record's timestamp. */
   public static Cell time(RecordInfo record, TimeDisplay times) {
     return record.hasTimestampMs() ? Cell.of(times.text(record.getTimestampMs())) : NONE;
   }
 
-  /** Returns the notes for a result, separated by commas. */
+  /** Returns the cell that lists the notes on a lookup result, separated by commas. */
   public static Cell notes(
-      RecordInfo record, boolean olderRecordsDeleted, boolean future, String... more) {
+      RecordInfo record, boolean olderRecordsDeleted, boolean hasFutureTimestamp, String... additionalNotes) {
     List<String> notes = new ArrayList<>();
     if (olderRecordsDeleted) {
       notes.add("older records deleted");
     }
-    if (future) {
+    if (hasFutureTimestamp) {
       notes.add("future");
     }
     if (record.getTimestampType() == TimestampType.TIMESTAMP_TYPE_LOG_APPEND_TIME) {
       notes.add("LogAppendTime");
     }
-    Stream.of(more).filter(note -> !note.isEmpty()).forEach(notes::add);
+    Stream.of(additionalNotes).filter(note -> !note.isEmpty()).forEach(notes::add);
     return new Cell(
         String.join(", ", notes),
-        olderRecordsDeleted || future ? TextStyle.YELLOW : TextStyle.PLAIN);
+        olderRecordsDeleted || hasFutureTimestamp ? TextStyle.YELLOW : TextStyle.PLAIN);
   }
 }

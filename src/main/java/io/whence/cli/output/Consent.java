@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Set;
 import picocli.CommandLine.Option;
 
-/** Confirms a destructive command, through {@code --yes} or a prompt. Not thread-safe. */
+/** Obtains the user's confirmation for a destructive command, either from {@code --yes} or from a prompt. Not thread-safe. */
 public final class Consent {
   private static final Set<String> YES = Set.of("y", "yes");
 
@@ -21,7 +21,7 @@ public final class Consent {
    * Prompts unless {@code --yes} was given. The prompt goes to standard error, which keeps JSON
    * output valid.
    *
-   * @param effect what the command destroys, such as "This deletes ..."
+   * @param effect a description of what the command deletes, such as "This deletes ..."
    * @throws BadInputException if the user does not confirm
    */
   public void require(String effect, OutputOptions output) {

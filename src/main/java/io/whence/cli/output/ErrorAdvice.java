@@ -18,7 +18,7 @@ record ErrorAdvice(CommandSpec command) {
           "; (to start at the log start|for Kafka's special value), use (?:the position )?(earliest|latest|max_timestamp)");
 
   String rewrite(String message) {
-    // The CLI has no options for local_only and max_staleness_ms, so remove that advice.
+    // The CLI has no options for local_only and max_staleness_ms, so remove references to them.
     String text =
         rewritePositionAdvice(rewriteScanAdvice(message))
             .replace(" without local_only", "")
@@ -35,8 +35,7 @@ record ErrorAdvice(CommandSpec command) {
   }
 
   /**
-   * If the text suggests running another command, returns a reminder to pass it the same connection
-   * options.
+   * If the text suggests running another command, returns a reminder to run that command with the same connection options as the current command.
    */
   Optional<String> connectionOptionsReminder(String text) {
     List<String> options =

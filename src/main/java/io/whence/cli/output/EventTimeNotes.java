@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 /**
  * Notifies the user when a topic's times are event times (read from the key, value or a header)
  * rather than record timestamps. The note is printed once per topic, before the results. This class
- * observes every response that the client receives, so that no command can omit the note.
+ * observes every response that the client receives, so individual commands do not need to print the note themselves.
  * Thread-safe.
  */
 public final class EventTimeNotes {
@@ -31,25 +31,25 @@ public final class EventTimeNotes {
     this.command = command;
   }
 
-  /** Prints a note for the response's event-time topics that have not been announced yet. */
+  /** Prints a note for the response's event-time topics that have not been reported yet. */
   public synchronized void observe(Object response) {
-    Map<String, TreeSet<String>> topicsBySpec = new TreeMap<>();
+    Map<String, TreeSet<String>> topicsByEventTimeField = new TreeMap<>();
     eventTimes(response)
         .forEach(
-            (topic, spec) -> {
-              if (!spec.isEmpty() && announced.add(topic)) {
-                topicsBySpec.computeIfAbsent(spec, key -> new TreeSet<>()).add(topic);
+            (topic, eventTimeField) -> {
+              if (!eventTimeField.isEmpty() && announced.add(topic)) {
+                topicsByEventTimeField.computeIfAbsent(eventTimeField, key -> new TreeSet<>()).add(topic);
               }
             });
-    topicsBySpec.forEach(
-        (spec, topics) ->
+    topicsByEventTimeField.forEach(
+        (eventTimeField, topics) ->
             print(
                 "times in %s are event times from %s, not record timestamps"
                     .formatted(
                         topics.size() > MAX_LISTED_TOPICS
                             ? topics.size() + " topics"
                             : String.join(", ", topics),
-                        spec)));
+                        eventTimeField)));
   }
 
   /**
@@ -72,6 +72,7 @@ public final class EventTimeNotes {
             () -> OutputOptions.defaults(command).warn(note));
   }
 
+  /** Returns a map from each topic in the response to the record field that contains its event time. */
   private static Map<String, String> eventTimes(Object response) {
     if (response instanceof ResolveTimestampResponse timestamps) {
       return timestamps.getEventTimesMap();

@@ -14,7 +14,7 @@ public final class ExitCode {
   /** No server could be reached. */
   public static final int UNREACHABLE = 3;
 
-  /** No partition failed, and none has a match. */
+  /** The command ran without errors, but found no match in any partition. */
   public static final int NOTHING_FOUND = 4;
 
   /** The server was overloaded, timed out, is shutting down or had an internal error. */

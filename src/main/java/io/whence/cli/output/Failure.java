@@ -25,9 +25,9 @@ import picocli.CommandLine.Model.CommandSpec;
  * The failure of a whole command, printed as text or as one JSON document. Immutable.
  *
  * @param status the gRPC status name; empty if no call was made
- * @param reason the error reason without its prefix; empty if the server sent none
+ * @param reason the reason code from the server's ErrorInfo, such as {@code UNKNOWN_TOPIC}; empty if the server sent none
  * @param metadata the metadata of the server's ErrorInfo
- * @param hint the remedy; empty if none is known
+ * @param hint a suggestion for fixing the problem; empty if there is none
  */
 public record Failure(
     int exitCode,
@@ -96,17 +96,17 @@ public record Failure(
    * rejected.
    */
   public static Failure of(OutcomeUnknownException e) {
-    Failure last = of(e.last());
+    Failure lastAttempt = of(e.last());
     return new Failure(
         ExitCode.SERVER_FAILED,
-        last.status(),
-        last.reason(),
+        lastAttempt.status(),
+        lastAttempt.reason(),
         e.advice(),
-        last.metadata(),
-        "Last attempt: " + DisplayText.printable(last.message()));
+        lastAttempt.metadata(),
+        "Last attempt: " + DisplayText.printable(lastAttempt.message()));
   }
 
-  /** Prints the failure to the command's standard error, naming options instead of proto fields. */
+  /** Prints the failure to the command's standard error. Protobuf field names in the server's message are replaced with the corresponding command-line options. */
   public void print(CommandSpec command) {
     PrintWriter err = command.commandLine().getErr();
     ServerMessages messages = new ServerMessages(command);
@@ -166,11 +166,11 @@ public record Failure(
   }
 
   private static Failure unreachable(String server, Status status) {
-    boolean local = server.startsWith("localhost:") || server.startsWith("127.");
+    boolean isLocalhost = server.startsWith("localhost:") || server.startsWith("127.");
     Throwable cause = status.getCause();
-    boolean refused = cause instanceof ConnectException;
+    boolean connectionRefused = cause instanceof ConnectException;
     String problem =
-        refused
+        connectionRefused
             ? "connection refused at " + server
             : "cannot connect to " + server + ": " + describe(status);
     String hint =
@@ -178,11 +178,11 @@ public record Failure(
             ? "Check the trusted CAs (--tls-ca FILE), the name in the server's"
                 + " certificate (--tls-server-name NAME) and the client certificate"
                 + " (--tls-cert FILE --tls-key FILE)."
-            : !refused && wasClosedByServer(status)
+            : !connectionRefused && wasClosedByServer(status)
                 ? "Check that this is the gRPC port. If the server requires TLS, add"
                     + " --tls. For mutual TLS, add --tls-cert FILE --tls-key FILE."
                     + " For a Kafka broker, use --bootstrap-server instead of --server."
-                : local
+                : isLocalhost
                     ? "Start a server with 'whence serve', or select one with --server"
                         + " HOST:PORT."
                     : "Check the address in --server or WHENCE_SERVER.";

@@ -12,8 +12,7 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * Prints failures: as lines on standard error, or with {@code --format json} as the one document on
- * standard output. Immutable.
+ * Handles the exceptions of CLI commands. A failure is normally printed as text on standard error. With {@code --format json}, it is printed as a single JSON document on standard output. Immutable.
  */
 public final class FailureHandler
     implements IExecutionExceptionHandler, IParameterExceptionHandler {
@@ -21,8 +20,8 @@ public final class FailureHandler
   public int handleParseException(ParameterException e, String[] args) {
     CommandLine command = e.getCommandLine();
     Failure failure =
-        e.getCause() instanceof BadInputException bad
-            ? Failure.of(bad)
+        e.getCause() instanceof BadInputException badInput
+            ? Failure.of(badInput)
             : Failure.ofUsage(messageOf(e), command.getCommandSpec().qualifiedName());
     boolean json = Arrays.toString(args).matches("(?s).*--format(=|, )json\\b.*");
     return print(failure, command, json);
@@ -31,13 +30,13 @@ public final class FailureHandler
   private static String messageOf(ParameterException e) {
     String message = String.valueOf(e.getMessage()).replaceFirst("^Error: ", "");
     if (e instanceof UnmatchedArgumentException unmatched) {
-      String first = unmatched.getUnmatched().get(0);
+      String firstUnmatched = unmatched.getUnmatched().get(0);
       String problem =
           unmatched.isUnknownOption() ? "unknown option" : "unknown command or argument";
       List<String> suggestions = unmatched.getSuggestions();
       return problem
           + " '"
-          + first
+          + firstUnmatched
           + "'"
           + (suggestions.isEmpty() ? "" : "; did you mean " + suggestions.get(0) + "?");
     }
@@ -46,17 +45,17 @@ public final class FailureHandler
 
   @Override
   public int handleExecutionException(Exception e, CommandLine command, ParseResult result) {
-    if (e instanceof CallFailedException failed) {
-      return print(Failure.of(failed), command, wantsJson(command));
+    if (e instanceof CallFailedException callFailure) {
+      return print(Failure.of(callFailure), command, wantsJson(command));
     }
     if (e instanceof BrokerUnreachableException unreachable) {
       return print(unreachable.failure(), command, wantsJson(command));
     }
-    if (e instanceof OutcomeUnknownException unknown) {
-      return print(Failure.of(unknown), command, wantsJson(command));
+    if (e instanceof OutcomeUnknownException unknownOutcome) {
+      return print(Failure.of(unknownOutcome), command, wantsJson(command));
     }
-    if (e instanceof BadInputException bad) {
-      return print(Failure.of(bad), command, wantsJson(command));
+    if (e instanceof BadInputException badInput) {
+      return print(Failure.of(badInput), command, wantsJson(command));
     }
     command.getErr().println("whence: internal CLI error; please report it with this stack trace");
     e.printStackTrace(command.getErr());

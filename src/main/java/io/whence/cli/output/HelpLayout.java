@@ -16,15 +16,14 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 
 /**
  * Lays out {@code --help}: an example first, then the command's own options, then the shared
- * options grouped by purpose. A command declares its example as the first line of a footer headed
- * "Example".
+ * options grouped by purpose. To declare an example, a command sets its picocli footer heading to "Example" and puts the example in the first footer line.
  */
 public final class HelpLayout {
   public static final String EXAMPLE = "%nExample:%n";
 
   private static final String COMMAND_OPTIONS_HEADING = "Options";
 
-  /** Headings, in order, with the names of the shared options that they cover. */
+  /** The headings for shared options, in display order. Each heading is paired with a regular expression that matches the names of its options. */
   private static final List<Map.Entry<String, String>> OPTION_GROUPS =
       List.of(
           Map.entry(
@@ -129,7 +128,8 @@ public final class HelpLayout {
     if (option.group() != null && outermost(option).multiplicity().min() > 0) {
       return "Choose one";
     }
-    // The --partitions of 'create' is a count, not a selection.
+    // In 'whence create', --partitions is a partition count, so it is not listed with the shared
+    // options that select partitions.
     return option.paramLabel().equals("COUNT")
         ? COMMAND_OPTIONS_HEADING
         : findHeading(OPTION_GROUPS, Stream.of(option.names()).toList(), COMMAND_OPTIONS_HEADING);

@@ -1,6 +1,6 @@
 package io.whence.cli.output;
 
-/** A write that may or may not have been applied. */
+/** Thrown when a write request fails and it is unknown whether the server applied the write. */
 public final class OutcomeUnknownException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -10,12 +10,12 @@ public final class OutcomeUnknownException extends RuntimeException {
   /**
    * Creates the exception.
    *
-   * @param last the failure of the last attempt
-   * @param advice a message that describes the possible change and how to check for it
+   * @param lastFailure the failure of the last attempt
+   * @param advice a message that describes what may have been written and how the user can verify it
    */
-  public OutcomeUnknownException(CallFailedException last, String advice) {
-    super(last);
-    this.last = last;
+  public OutcomeUnknownException(CallFailedException lastFailure, String advice) {
+    super(lastFailure);
+    this.last = lastFailure;
     this.advice = advice;
   }
 

@@ -30,7 +30,7 @@ public final class OutputOptions {
   @Spec(Spec.Target.MIXEE)
   private @Nullable CommandSpec command;
 
-  /** Returns the defaults, for a command that has its own format option. */
+  /** Returns an instance with default settings, for a command that defines its own {@code --format} option instead of using this mixin. */
   public static OutputOptions defaults(CommandSpec command) {
     OutputOptions options = new OutputOptions();
     options.command = command;
@@ -42,9 +42,9 @@ public final class OutputOptions {
       paramLabel = "FORMAT",
       defaultValue = "table",
       description =
-          "table, json (one document, with 64-bit numbers as strings), csv (lookups, lists, records and"
-              + " plans), kafka (resolve, window, offsets), spark (resolve, window),"
-              + " jsonl or raw (read).")
+          "table or json (one document, with 64-bit numbers as strings). Some commands also support"
+              + " csv (lookups, lists, records and plans), kafka (resolve, window, offsets),"
+              + " spark (resolve, window), or jsonl and raw (read).")
   void selectFormat(Format selected) {
     List<Format> supported = new ArrayList<>(List.of(Format.table, Format.json));
     if (!supported.contains(selected)) {
@@ -75,7 +75,7 @@ public final class OutputOptions {
     return format == Format.table;
   }
 
-  /** Returns the terminal's width. Output to a pipe or file is unlimited unless COLUMNS is set. */
+  /** Returns the terminal's width. For output to a pipe or file, the width is unlimited unless the COLUMNS environment variable is set. */
   public int columns() {
     String columns = System.getProperty("whence.columns", "");
     return columns.matches("[1-9]\\d{0,4}")
@@ -88,8 +88,7 @@ public final class OutputOptions {
   }
 
   /**
-   * Returns the column heading for times: "event time" if any response used event time, and
-   * otherwise "record time".
+   * Returns the column heading for times: "event time" if any response contained times read from the record's key, value or a header, and otherwise "record time".
    */
   public String timeColumnHeading() {
     return eventTime ? "event time" : "record time";
@@ -120,7 +119,7 @@ public final class OutputOptions {
     return !noColour && terminal() && System.getenv("NO_COLOR") == null;
   }
 
-  /** Prints prose, wrapped to the terminal's width. */
+  /** Prints styled text, wrapped to the terminal's width. */
   public void line(String text, TextStyle style) {
     DisplayText.wrap(text, columns()).forEach(line -> out().println(style.paint(line, colour())));
   }
@@ -160,12 +159,11 @@ public final class OutputOptions {
   }
 
   /**
-   * Warns that retention may have deleted matching records. Tables and JSON already show this in
-   * each result.
+   * Warns that retention may have deleted matching records. The warning is omitted for table and JSON output, which include this information in each result.
    */
-  public void warnOfRetention(PartitionSet trimmed) {
-    if (!isTable() && !json() && !trimmed.isEmpty()) {
-      warn("retention may have deleted matching records in " + trimmed);
+  public void warnOfRetention(PartitionSet affectedPartitions) {
+    if (!isTable() && !json() && !affectedPartitions.isEmpty()) {
+      warn("retention may have deleted matching records in " + affectedPartitions);
     }
   }
 

@@ -32,8 +32,7 @@ public final class PartitionSet {
   }
 
   /**
-   * Adds a partition of the named topic. Without a partition, adds just the name, such as a topic
-   * or group.
+   * Adds a partition of the named topic. If {@code partition} is empty, only the name is added and it is printed without partition numbers. In that case, the name may be a topic name or a group ID.
    */
   void add(String name, OptionalInt partition) {
     partition.ifPresent(topics.computeIfAbsent(name, key -> new TreeSet<>())::add);
@@ -50,15 +49,15 @@ public final class PartitionSet {
     return DisplayText.printable(text.toString());
   }
 
-  private static String ranges(Set<Integer> sorted) {
+  private static String ranges(Set<Integer> sortedPartitions) {
     StringJoiner text =
-        new StringJoiner(",", sorted.size() == 1 ? " partition " : " partitions ", "")
+        new StringJoiner(",", sortedPartitions.size() == 1 ? " partition " : " partitions ", "")
             .setEmptyValue("");
-    int first = 0;
-    for (int partition : sorted) {
-      first = sorted.contains(partition - 1) ? first : partition;
-      if (!sorted.contains(partition + 1)) {
-        text.add(first == partition ? String.valueOf(first) : first + "-" + partition);
+    int rangeStart = 0;
+    for (int partition : sortedPartitions) {
+      rangeStart = sortedPartitions.contains(partition - 1) ? rangeStart : partition;
+      if (!sortedPartitions.contains(partition + 1)) {
+        text.add(rangeStart == partition ? String.valueOf(rangeStart) : rangeStart + "-" + partition);
       }
     }
     return text.toString();

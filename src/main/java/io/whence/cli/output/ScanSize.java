@@ -2,7 +2,7 @@ package io.whence.cli.output;
 
 import java.util.Locale;
 
-/** Describes the part of a log that remains to be scanned. */
+/** Formats the size of the offset range that remains to be scanned, for display to the user. */
 public final class ScanSize {
   private ScanSize() {}
 

@@ -12,7 +12,7 @@ class LeaderEpochsTest {
           List.of(new EpochEntry(3, 10), new EpochEntry(5, 80), new EpochEntry(9, 200)));
 
   @Test
-  void endOf_epochThatHasASuccessor_returnsStartOffsetOfNextEpoch() {
+  void epochEndOffset_laterEpochExists_returnsStartOffsetOfNextEpoch() {
     assertThat(EPOCHS.endOf(3)).hasValue(80);
     assertThat(EPOCHS.endOf(4)).hasValue(80);
     assertThat(EPOCHS.endOf(5)).hasValue(200);
@@ -20,7 +20,7 @@ class LeaderEpochsTest {
   }
 
   @Test
-  void endOf_latestEpochOrEpochOlderThanAllKnown_returnsEmpty() {
+  void epochEndOffset_latestEpochOrEpochOutsideKnownRange_returnsEmpty() {
     assertThat(EPOCHS.endOf(2)).isEmpty();
     assertThat(EPOCHS.endOf(9)).isEmpty();
     assertThat(EPOCHS.endOf(10)).isEmpty();

@@ -65,7 +65,7 @@ class SegmentFileTest {
   }
 
   @Test
-  void read_pastEndOfFile_failsWithDamagedLog() {
+  void read_pastEndOfFile_failsWithDamagedLogError() {
     assertThatThrownBy(() -> read(5))
         .isInstanceOfSatisfying(
             WhenceException.class,
@@ -76,7 +76,7 @@ class SegmentFileTest {
   }
 
   @Test
-  void read_afterFileIsRetired_failsInsteadOfReopeningPath() throws IOException {
+  void read_afterFileIsClosedPermanently_failsInsteadOfReopeningFile() throws IOException {
     file.close();
     assertThat(read(1)).containsExactly(1);
     file.closePermanently();

@@ -75,7 +75,7 @@ class BackfillLogTest {
   }
 
   @Test
-  void transactionsSpanningReplicaStart_haveCorrectOutcomeAfterBackfillAndReopen()
+  void transactionsSpanningBackfilledAndExistingRecords_readCommittedReturnsOnlyCommitted()
       throws IOException {
     try (Follower replica = partialReplica()) {
       assertThat(replica.log().prepend(stage(replica, leaderBatches(1)))).isTrue();
@@ -87,7 +87,7 @@ class BackfillLogTest {
   }
 
   @Test
-  void compactedGapAtReplicaStart_isNotMistakenForLostSegment() throws IOException {
+  void compactionGapBetweenBackfilledAndExistingRecords_allRecordsAreReadableAfterReopen() throws IOException {
     try (Follower replica = partialReplica()) {
       assertThat(replica.log().prepend(stage(replica, leaderBatches(1)[0], leaderBatches(1)[52])))
           .isTrue();
@@ -97,7 +97,7 @@ class BackfillLogTest {
   }
 
   @Test
-  void crashWhileMovingFiles_replicaIsIntactAndBackfillCanComplete() throws IOException {
+  void crashWhileMovingBackfilledSegments_replicaIsIntactAndBackfillCanBeRetried() throws IOException {
     try (Follower replica = partialReplica()) {
       stage(replica, leaderBatches(1)).close();
     }
@@ -174,7 +174,7 @@ class BackfillLogTest {
   }
 
   @Test
-  void backfillInSmallChunks_restoresAllRecordsAcrossBatchesAndGaps() throws IOException {
+  void backfillInSmallChunks_restoresAllRecordsDespiteSplitBatchesAndOffsetGaps() throws IOException {
     byte[][] batches = leaderBatches(1);
     try (Follower replica = partialReplica()) {
       for (long first = REPLICA_START; first > 0; ) {

@@ -34,7 +34,7 @@ class FollowedCompactionRacesTest {
   }
 
   @Test
-  void truncationOrRestartDuringCompaction_cancelsCompaction() throws IOException {
+  void partialOrFullLogTruncationDuringCompaction_cancelsCompaction() throws IOException {
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 1024)) {
       appendRandom(follower, 80, new Random(SEED));
       Map<IsolationLevel, List<Long>> before = contents(follower);

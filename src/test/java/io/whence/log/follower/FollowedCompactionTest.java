@@ -97,7 +97,7 @@ class FollowedCompactionTest {
   }
 
   @Test
-  void compactedRecords_areRemovedFromAllSegmentsDurably() throws IOException {
+  void recordsCompactedOnLeader_areRemovedFromReplicaAndStayRemovedAfterReopen() throws IOException {
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 1024)) {
       appendRandom(follower, 100, new Random(SEED));
       Map<IsolationLevel, List<Long>> before = contents(follower);
@@ -131,7 +131,7 @@ class FollowedCompactionTest {
   }
 
   @Test
-  void leaderCompactedNothing_segmentsAreUnchanged() throws IOException {
+  void noRecordsCompactedOnLeader_replicaSegmentsAreUnchanged() throws IOException {
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 1024)) {
       appendRandom(follower, 60, new Random(SEED));
       compact(follower, offset -> true);
@@ -146,7 +146,7 @@ class FollowedCompactionTest {
   }
 
   @Test
-  void leaderLogReplaced_compactionRemovesNothing() throws IOException {
+  void leaderLogDivergedFromReplica_compactionRemovesNoRecords() throws IOException {
     try (Follower follower = Follower.open(path(), 0)) {
       follower.append(batch(0, 1, 2, 3));
 
@@ -157,7 +157,7 @@ class FollowedCompactionTest {
   }
 
   @Test
-  void leaderLogIdentityCheckFails_compactionThrowsAndRemovesNothing() throws IOException {
+  void leaderTimesOutDuringDivergenceCheck_compactionThrowsAndRemovesNoRecords() throws IOException {
     try (Follower follower = Follower.open(path(), 0)) {
       follower.append(batch(0, 1, 2, 3));
       LeaderRecords unresponsiveLeader =
@@ -202,7 +202,7 @@ class FollowedCompactionTest {
   }
 
   @Test
-  void failedSegmentSwap_blocksCompactionUntilLogRestarts() throws IOException {
+  void failedSegmentSwap_blocksFurtherCompactionUntilLogIsFullyTruncated() throws IOException {
     try (Follower follower = Follower.open(path(), 0)) {
       follower.append(batch(0, 1, 2, 3, 4));
       Path blockingDirectory = SegmentNames.path(path(), 0, SegmentNames.LOG).resolve("x");

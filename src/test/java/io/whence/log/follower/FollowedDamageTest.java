@@ -86,7 +86,7 @@ class FollowedDamageTest {
   }
 
   @Test
-  void unreadableLastBatch_stillAdvancesAndPersistsFetchPositionAndLeaderEpoch()
+  void corruptLastBatch_fetchPositionAndLeaderEpochStillAdvanceAndSurviveReopen()
       throws IOException {
     byte[] corruptBatch = BatchBuilder.batch(2).leaderEpoch(3).records(3, 4).build();
     try (Follower follower = Follower.open(directory, 0, "segment.bytes", 1024)) {
@@ -121,7 +121,7 @@ class FollowedDamageTest {
   }
 
   @Test
-  void invalidHeaderOffsets_areMarkedCorruptUpToTheNextBatch() throws IOException {
+  void batchHeaderWithInvalidOffsets_rangeUpToNextBatchIsMarkedCorrupt() throws IOException {
     byte[] corruptBaseOffset = withFlippedBit(batch(1, 2, 3), 1);
     byte[] negativeOffsetDelta = batch(4, 5, 6);
     ByteBuffer.wrap(negativeOffsetDelta).putInt(BatchFormat.LAST_OFFSET_DELTA, -9);
@@ -136,7 +136,7 @@ class FollowedDamageTest {
   }
 
   @Test
-  void replicaStartsMidLog_readCommittedSeesNothingUntilLastStableOffsetPassesStart()
+  void replicaStartsAboveLeaderLastStableOffset_readCommittedIsEmptyUntilLsoCatchesUp()
       throws IOException {
     try (Follower follower = Follower.open(directory, 10)) {
       follower.appendWith(4, batch(10, 1, 2));
@@ -155,7 +155,7 @@ class FollowedDamageTest {
   }
 
   @Test
-  void staleLastStableOffset_markersStillCompleteTransactions() throws IOException {
+  void leaderReportsStaleLastStableOffset_commitMarkerStillMakesRecordsVisible() throws IOException {
     try (Follower follower = Follower.open(directory, 0)) {
       follower.appendWith(0, transactional(0, 7, 1, 2));
       follower.appendWith(0, BatchBuilder.commit(2, 7, 1, 3));
@@ -168,7 +168,7 @@ class FollowedDamageTest {
   }
 
   @Test
-  void transactionMarkerCompactedAway_onlyThatTransactionsOutcomeIsUnknown() throws IOException {
+  void transactionMarkerRemovedByCompaction_outcomeIsUnknownOnlyForThatTransaction() throws IOException {
     try (Follower follower = Follower.open(directory, 0)) {
       follower.appendWith(0, transactional(0, 7, 1, 2));
       follower.appendWith(0, batch(2, 3));

@@ -35,7 +35,7 @@ class LogEndClientIT {
   private TopicId id;
 
   @Test
-  void realBroker_returnsLogEndOffsetsAndUsesFallbackForStaleOrUnreachablePartitions()
+  void listLogEnds_realBroker_returnsOffsetsOrFallsBackIfMetadataIsStaleOrBrokerIsPaused()
       throws Exception {
     try (KafkaBroker broker = KafkaBroker.start(Map.of());
         Admin admin = broker.admin()) {

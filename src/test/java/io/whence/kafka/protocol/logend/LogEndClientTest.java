@@ -65,7 +65,7 @@ class LogEndClientTest {
   }
 
   @Test
-  void callsWhileRequestInFlight_shareNextRequestAndSeeNewRecords() {
+  void lookupsDuringInFlightRequest_areBatchedIntoNextRequestAndReturnLatestOffsets() {
     broker1.delayResponses(Duration.ofMillis(100));
     int before = broker1.requests(ApiKeys.LIST_OFFSETS).size();
     LogEndBatch firstBatch = submit(0);
@@ -81,7 +81,7 @@ class LogEndClientTest {
   }
 
   @Test
-  void unresponsiveLeader_lookupFallsBackBeforeRequestTimeout() {
+  void unresponsiveLeader_switchesToFallbackLookupWithoutWaitingForRequestTimeout() {
     broker1.silence();
     LogEndBatch batch = submit(0, 1);
 

@@ -59,7 +59,7 @@ class LeaderClientTest {
   }
 
   @Test
-  void partitionsOfOneLeader_shareARequest() {
+  void partitionsWithSameLeader_areBatchedIntoOneRequest() {
     cluster.partition("t", 0).append(3);
     cluster.partition("t", 2).elect(2);
     cluster.partition("t", 2).append(5);
@@ -92,7 +92,7 @@ class LeaderClientTest {
   }
 
   @Test
-  void unresponsiveBroker_failsOnlyItsOwnPartitions() {
+  void unresponsiveBroker_requestsFailOnlyForPartitionsItLeads() {
     cluster.partition("t", 1).elect(2);
     end(0).join();
     end(1).join();
@@ -118,14 +118,14 @@ class LeaderClientTest {
   }
 
   @Test
-  void recreatedTopic_failsWithStaleTopic() {
+  void requestForRecreatedTopic_failsWithStaleTopicError() {
     cluster.createTopic("t", 3);
 
     assertFails(end(0), ErrorReason.STALE_TOPIC, "was recreated");
   }
 
   @Test
-  void topicNewerThanTheCachedMetadata_isReadAfterARefresh() {
+  void topicCreatedAfterMetadataWasCached_requestSucceedsAfterMetadataRefresh() {
     end(0).join();
     id = cluster.createTopic("t", 4);
     cluster.partition("t", 3).append(2);
@@ -148,7 +148,7 @@ class LeaderClientTest {
   }
 
   @Test
-  void idleClient_stopsItsThreadAndReconnectsToKnownBrokers() {
+  void idleClient_stopsItsThreadAndReconnectsToKnownBrokersOnNextRequest() {
     end(0).join();
     cluster.advance(Duration.ofMinutes(5));
     assertThat(cluster.runningThreads()).isZero();

@@ -92,7 +92,7 @@ class BatchProducerTest {
   }
 
   @Test
-  void unresponsiveBroker_failsWithUnknownOutcomeAndNextBatchIsNotDeduplicated() {
+  void produceTimeout_reportsUnknownOutcomeAndNextBatchIsNotDroppedAsDuplicate() {
     offset(send(0, 1));
     firstBroker.delayResponses(Duration.ofHours(1));
 
