@@ -20,7 +20,7 @@ class DurationsTest {
     "PT0.0001S, PT0.0001S",
     "PT2562047788015215H0.5S, PT2562047788015215H0.5S"
   })
-  void format_usesLargestExactUnit(Duration duration, String expected) {
+  void format_usesLargestUnitThatGivesWholeNumber(Duration duration, String expected) {
     assertThat(Durations.format(duration)).isEqualTo(expected);
   }
 }

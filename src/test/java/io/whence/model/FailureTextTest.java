@@ -14,7 +14,7 @@ class FailureTextTest {
   }
 
   @Test
-  void rootCause_isAppendedOnceInParentheses() {
+  void exceptionWithCause_appendsRootCauseMessageOnceInParentheses() {
     Throwable root = new IllegalArgumentException("no such file: trust.jks");
     Throwable wrapper =
         new IllegalStateException("no client", new IllegalStateException("no TLS", root));

@@ -37,12 +37,12 @@ class ChangeCampaignIT {
   }
 
   @Test
-  void lookupsDuringTopicChanges_oneNode_areCorrectOrMarkedStaleOrFail() throws Exception {
+  void lookupsDuringTopicChanges_oneNode_neverSilentlyReturnWrongResults() throws Exception {
     new ChangeRun(broker, admin, Seeds.random(this)).run(1, RESULTS);
   }
 
   @Test
-  void lookupsDuringTopicChanges_threeNodes_areCorrectOrMarkedStaleOrFail() throws Exception {
+  void lookupsDuringTopicChanges_threeNodes_neverSilentlyReturnWrongResults() throws Exception {
     new ChangeRun(broker, admin, Seeds.random(this)).run(3, RESULTS);
   }
 }

@@ -9,7 +9,7 @@ import io.whence.record.RecordCursor;
 import java.util.Map;
 
 /**
- * Replays a partition of the offsets topic. Like Kafka's group coordinator, it ignores records of
+ * Rebuilds the state of consumer groups by replaying a partition of {@code __consumer_offsets}. Like Kafka's group coordinator, it ignores records of
  * aborted and open transactions. Not thread-safe.
  */
 public final class OffsetsReplay {
@@ -18,16 +18,16 @@ public final class OffsetsReplay {
   private final RequestListener requests;
   private final GroupsBuilder builder = new GroupsBuilder();
 
-  /** Receives the stored responses found in the log. */
+  /** Is notified of each record that stores the response to a commit request. Whence writes these records so that it can deduplicate retried requests. */
   @FunctionalInterface
   public interface RequestListener {
-    void onRequest(OffsetsKey.Request request, long respondedMs, long position);
+    void onRequest(OffsetsKey.Request request, long responseTimeMs, long recordOffset);
   }
 
-  private OffsetsReplay(LogSnapshot log, String name, RequestListener requests) {
+  private OffsetsReplay(LogSnapshot log, String name, RequestListener listener) {
     this.log = log;
     this.name = name;
-    this.requests = requests;
+    this.requests = listener;
   }
 
   /**
@@ -37,8 +37,8 @@ public final class OffsetsReplay {
    * @throws io.whence.model.WhenceException if any part of the log is unreadable or malformed
    */
   public static Map<String, Group> read(
-      LogSnapshot log, String name, RequestListener requests, Cancellation cancellation) {
-    OffsetsReplay replay = new OffsetsReplay(log, name, requests);
+      LogSnapshot log, String name, RequestListener listener, Cancellation cancellation) {
+    OffsetsReplay replay = new OffsetsReplay(log, name, listener);
     log.readAll(log.logStartOffset(), replay::visit, cancellation);
     return replay.builder.groups();
   }

@@ -6,10 +6,10 @@ import java.util.Map;
 public final class OffsetsTopic {
   public static final String NAME = "__consumer_offsets";
 
-  /** The partition count when Whence creates the topic; Kafka's default. */
+  /** The number of partitions with which Whence creates the topic. It matches Kafka's default. */
   public static final int PARTITION_COUNT = 50;
 
-  /** The maximum batch size. Each request is written as one batch. */
+  /** The maximum batch size. Each offset commit request is written as one batch. */
   public static final int LARGEST_BATCH_BYTES = 32 << 20;
 
   private OffsetsTopic() {}

@@ -5,13 +5,13 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * A compact, collision-resistant key for a request: the first 128 bits of the SHA-256 hash of its
+ * A compact, collision-resistant key for an offset commit request: the first 128 bits of the SHA-256 hash of its
  * group ID and request ID. Immutable.
  */
 public record RequestKey(long high, long low) {
   public static RequestKey of(String group, String requestId) {
-    BytesWriter names = new BytesWriter(64);
-    return hash(names.writeCompactString(group).writeCompactString(requestId).toBytes());
+    BytesWriter encodedIds = new BytesWriter(64);
+    return hash(encodedIds.writeCompactString(group).writeCompactString(requestId).toBytes());
   }
 
   /** Returns the first 128 bits of the SHA-256 hash. */

@@ -14,11 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads individual records of the offsets topic. */
+/** Reads individual records of {@code __consumer_offsets}. In this class, a <i>position</i> is the offset of a record in that topic, as opposed to the consumer offset that the record stores. */
 public final class StoredCommits {
   private StoredCommits() {}
 
-  /** Returns the stored response at a log offset. */
+  /** Returns the commit response that was stored at the given position for deduplicating retries. */
   public static StoredResponse responseAt(LogSnapshot log, long position) {
     byte[] value = recordAt(log, position, Cancellation.NONE).map(StoredRecord::value).orElse(null);
     if (value == null) {
@@ -99,10 +99,10 @@ public final class StoredCommits {
   }
 
   static WhenceException malformed(
-      String partition, long position, MalformedRecordException problem) {
+      String partition, long position, MalformedRecordException cause) {
     return WhenceException.of(
         ErrorReason.UNSUPPORTED_FORMAT,
-        partition + ", record at offset " + position + ": " + problem.getMessage(),
+        partition + ", record at offset " + position + ": " + cause.getMessage(),
         "path",
         partition,
         "position",

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The stored response to a request with an ID, encoded as a record value. Immutable.
+ * The response to an offset commit request that has a request ID. It is stored as a record value in the offsets topic, so that a retry of the request receives the same response. Immutable.
  *
  * <pre>
  *   int16 version 0, int64 fingerprint, int32 count, per result: int8 outcome, int64 before,
@@ -18,7 +18,7 @@ import java.util.List;
  * </pre>
  *
  * @param fingerprint a hash of the request, used to detect a different request that reuses the ID
- * @param results one per entry, in order
+ * @param results one result for each partition entry of the request, in request order
  */
 public record StoredResponse(long fingerprint, List<CommitResult> results) {
   private static final int VERSION = 0;

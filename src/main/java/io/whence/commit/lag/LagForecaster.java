@@ -8,7 +8,7 @@ import io.whence.model.TopicPartition;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks the progress of one source's groups in each partition. Thread-safe. */
+/** Forecasts consumer lag for one source (such as a Kafka cluster) by tracking each group's progress in each partition. Thread-safe. */
 final class LagForecaster {
   /** The estimated heap usage of one group's progress in one partition. */
   static final int PARTITION_BYTES = 400;
@@ -28,7 +28,7 @@ final class LagForecaster {
   }
 
   /**
-   * Records a known lag and returns its forecast.
+   * Records a lag measurement and returns the updated forecast. The lag must be known.
    *
    * @param timeMs when the committed offset was read
    */

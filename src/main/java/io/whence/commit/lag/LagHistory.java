@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The last hour of lag for each group and topic of one source. Thread-safe. */
+/** Keeps the last hour of consumer lag samples for each group and topic of one source (such as a Kafka cluster). Thread-safe. */
 public final class LagHistory {
   static final int MAX_SAMPLES = 60;
 
@@ -23,8 +23,7 @@ public final class LagHistory {
   /**
    * A group's lag in one topic at one time.
    *
-   * @param stalenessMs the time lag: the age of the next unread record, maximized over the
-   *     partitions; negative if unknown
+   * @param stalenessMs the largest time lag (the age of the next unread record) of any of the topic's partitions; negative if unknown
    */
   public record Sample(long timeMs, long offsetLag, long stalenessMs) {}
 
@@ -34,7 +33,7 @@ public final class LagHistory {
     series = new ExpiringMap<>(maxSeries);
   }
 
-  /** Records a topic's totals, unless a partition failed and they would understate the lag. */
+  /** Records a group's total lag in a topic. Nothing is recorded if the lookup of any partition failed, because the total would then understate the lag. */
   synchronized void add(String group, String topic, long nowMs, LagSum sum) {
     List<Sample> samples = new ArrayList<>(of(group, topic, nowMs));
     if (sum.partitionsKnown() == 0
@@ -52,7 +51,7 @@ public final class LagHistory {
   }
 
   /**
-   * Returns the index of the sample whose removal leaves the smallest gap relative to its age. The
+   * Returns the index of the sample whose removal leaves the smallest time gap between its neighbors, relative to the sample's age. The
    * first and last samples are always kept.
    */
   private static int indexToEvict(List<Sample> samples, long nowMs) {

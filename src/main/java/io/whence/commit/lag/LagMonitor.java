@@ -16,8 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Holds the state that is shared by one source's lag polls and GetGroupLag calls: fetched
- * timestamps, topic settings, and earlier samples for trends and history. The state is in memory
+ * Measures consumer lag for one source (such as a Kafka cluster). It holds the state that the periodic lag polls and the GetGroupLag calls share: record timestamps fetched from the brokers, topic retention settings, and earlier lag samples for trends and history. The state is in memory
  * and limited to a fraction of the heap. Thread-safe.
  */
 public final class LagMonitor {
@@ -50,7 +49,7 @@ public final class LagMonitor {
   }
 
   /**
-   * Starts measuring the lag in some topics, whose metadata the caller has checked.
+   * Starts measuring the lag in the given topics. The caller must already have checked that the topics' metadata is up to date.
    *
    * @param timeMs when the committed offsets were read, according to {@link #nowMs}
    */
@@ -62,7 +61,7 @@ public final class LagMonitor {
       BrokerWait wait) {
     return retentions
         .read(source, topics, timeMs, wait)
-        .map(found -> new Measurement(source, found, isolation, timeMs));
+        .map(retentionByTopic -> new Measurement(source, retentionByTopic, isolation, timeMs));
   }
 
   void endPoll() {
@@ -94,7 +93,7 @@ public final class LagMonitor {
     /** See {@link LagReader#lag}. */
     public PartitionLag lag(
         String topic, Optional<CommittedOffset> committed, LogView log, long nowMs) {
-      // Read the ID after the log, because the topic may have been recreated.
+      // Read the topic ID after the log, so that a recreation of the topic in between is detected.
       Optional<TopicId> topicId = source.topic(topic).topicId();
       var view = new UnreadCache.View(cache, retention(topic).mayCompact());
       return reader.lag(committed, topicId, log, nowMs, view);
@@ -107,14 +106,15 @@ public final class LagMonitor {
       }
       Retention retention = retention(partition.topic());
       if (source.eventTime().isPresent()) {
-        // Kafka applies retention.ms to record timestamps, but this source indexes event times.
+        // Kafka applies retention.ms to record timestamps, but this source indexes event times
+        // (times taken from the record contents), so age-based retention cannot be forecast.
         retention = new Retention(retention.mayCompact(), -1, retention.limitsSize());
       }
       var key = new LagForecaster.Key(group, partition, lag.topicId(), isolation);
       return forecaster.add(key, lag, timeMs, retention);
     }
 
-    /** Records the totals of a whole topic. Only lag measured with read_uncommitted is recorded. */
+    /** Adds a group's total lag over all partitions of a topic to the history. Only lag measured with read_uncommitted is recorded. */
     public void addToHistory(String group, String topic, LagSum sum) {
       if (isolation == IsolationLevel.READ_UNCOMMITTED) {
         history.add(group, topic, timeMs, sum);

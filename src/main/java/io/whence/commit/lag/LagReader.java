@@ -18,9 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class LagReader {
 
   /**
-   * Computes the lag of one partition. For an exact result, read the committed offset before the
-   * log, and the topic ID after it. An offset committed after the log was read could be beyond its
-   * end.
+   * Computes the lag of one partition. For an exact result, the caller must read the committed offset first, then the log, and then the topic ID. If the log were read first, a newer committed offset could appear to be beyond the log end.
    *
    * @param topicId the ID of the log's topic, if known
    * @param nowMs the time at which the age of the next unread record is measured, in epoch
@@ -43,7 +41,8 @@ public final class LagReader {
       return new PartitionLag(LagStatus.NO_OFFSET, -1, log.bounds(), UnreadRecords.NONE, nowMs);
     }
     long offset = committed.get().nextOffset();
-    // A recreated topic may be longer than the old one, so only the ID reveals a stale offset.
+    // An offset committed before the topic was recreated may be within the range of the new log, so
+    // only the topic ID shows that the offset is stale.
     if (committed.get().isStaleFor(topicId)) {
       return new PartitionLag(
           LagStatus.STALE_TOPIC, offset, log.bounds(), UnreadRecords.NONE, nowMs);

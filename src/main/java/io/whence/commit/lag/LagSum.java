@@ -64,7 +64,7 @@ public final class LagSum {
   }
 
   /**
-   * Counts a partition that does not exist. If it has a committed offset, its topic was deleted.
+   * Counts a partition that does not exist. If the group has a committed offset for the partition, the topic must have been deleted, so the offset is counted as stale.
    */
   private void countUnknown(PartitionLag lag) {
     if (lag.committedOffset().isPresent()) {
@@ -87,8 +87,7 @@ public final class LagSum {
   }
 
   /**
-   * Returns the largest time lag (the age of a partition's next unread record); empty if no
-   * partition has one, or if the next unread record of any partition is unreadable or has no
+   * Returns the largest time lag (the age of a partition's next unread record). Returns empty if no partition has a time lag, or if the next unread record of any partition is unreadable or has no
    * timestamp.
    */
   public OptionalLong maxStalenessMs() {
@@ -98,8 +97,7 @@ public final class LagSum {
   }
 
   /**
-   * Returns the largest time span covered by a partition's unread records; empty if no partition
-   * has one, or if any time lag is unknown.
+   * Returns the largest time span covered by a partition's unread records. Returns empty if no span is known, or if the time lag of any partition is unknown.
    */
   public OptionalLong maxSpanMs() {
     return maxSpanMs < 0 || timeLagUnknown ? OptionalLong.empty() : OptionalLong.of(maxSpanMs);
@@ -138,7 +136,7 @@ public final class LagSum {
     return known;
   }
 
-  /** Returns the number of partitions whose first unread record could not be fetched. */
+  /** Returns the number of partitions whose next unread record could not be fetched. */
   public int partitionsUnreadable() {
     return unreadable;
   }

@@ -31,7 +31,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Polls the lag of many groups of a source and sums it by topic. It covers the partitions that have
+ * Polls the lag of many consumer groups in one source (such as a Kafka cluster), and sums each group's lag by topic. It covers the partitions that have
  * a committed offset or are assigned to a member, and never reports an unknown lag as 0. It waits
  * for brokers and reads files, so it must not run on an event loop. Thread-safe.
  */
@@ -45,25 +45,25 @@ public final class LagSurvey {
   private final Supplier<PeerViews> peers;
 
   /** Creates a survey that neither describes group members nor queries other Whence nodes. */
-  public LagSurvey(LogSource source, Supplier<GroupsRead> groups, LagMonitor monitor) {
-    this(source, groups, (names, wait) -> DescribedGroups.none(), monitor, () -> PeerViews.NONE);
+  public LagSurvey(LogSource source, Supplier<GroupsRead> groupReader, LagMonitor monitor) {
+    this(source, groupReader, (names, wait) -> DescribedGroups.none(), monitor, () -> PeerViews.NONE);
   }
 
   /**
    * Creates a survey.
    *
-   * @param groups reads the groups to poll
-   * @param members describes the groups that may have members
+   * @param groupReader reads the groups to poll
+   * @param groupDescriber describes the groups that may have members
    */
   public LagSurvey(
       LogSource source,
-      Supplier<GroupsRead> groups,
-      BiFunction<Collection<String>, BrokerWait, Uni<DescribedGroups>> members,
+      Supplier<GroupsRead> groupReader,
+      BiFunction<Collection<String>, BrokerWait, Uni<DescribedGroups>> groupDescriber,
       LagMonitor monitor,
       Supplier<PeerViews> peers) {
     this.source = source;
-    this.groups = groups;
-    this.members = members;
+    this.groups = groupReader;
+    this.members = groupDescriber;
     this.monitor = monitor;
     this.peers = peers;
   }
@@ -95,8 +95,7 @@ public final class LagSurvey {
   }
 
   /**
-   * A group's lookups and assigned partitions. {@code assigned} is absent if its members are
-   * unknown.
+   * A group's lag lookups and assigned partitions. {@code assigned} is empty if the group's members are unknown.
    */
   private record PolledGroup(
       String name, List<Lookup> lookups, Optional<Set<TopicPartition>> assigned) {
@@ -113,21 +112,20 @@ public final class LagSurvey {
   }
 
   /**
-   * Polls once. All groups are read before any log: logs only grow, so a valid committed offset
-   * cannot appear to be beyond the log end.
+   * Runs one poll. The committed offsets of all groups are read before any log is read. Because logs only grow, this order ensures that a valid committed offset never appears to be beyond the log end.
    *
    * @throws WhenceException if no group can be read, or if the poll is cancelled
    */
   public LagPollResult poll(Cancellation cancellation) {
-    GroupsRead read = groups.get();
+    GroupsRead groupsRead = groups.get();
     long nowMs = monitor.nowMs();
-    List<WhenceException> failures = new ArrayList<>(read.failures());
-    List<PolledGroup> polled = withAssignments(read.groups(), failures, cancellation);
-    List<Lookup> keys = polled.stream().flatMap(group -> group.lookups().stream()).toList();
+    List<WhenceException> failures = new ArrayList<>(groupsRead.failures());
+    List<PolledGroup> polledGroups = withAssignments(groupsRead.groups(), failures, cancellation);
+    List<Lookup> keys = polledGroups.stream().flatMap(group -> group.lookups().stream()).toList();
     Results results = BrokerWait.block(cancellation, wait -> readAll(keys, nowMs, wait));
     PollTotals totals = new PollTotals(results.measurement());
     failures.forEach(totals::addFailedGroup);
-    for (PolledGroup group : polled) {
+    for (PolledGroup group : polledGroups) {
       cancellation.check();
       List<Lookup> lookups = group.lookups();
       totals.add(
@@ -141,26 +139,26 @@ public final class LagSurvey {
   }
 
   private List<PolledGroup> withAssignments(
-      Collection<Group> read, List<WhenceException> failures, Cancellation cancellation) {
-    List<String> running =
-        read.stream().filter(LagSurvey::mayHaveMembers).map(Group::name).toList();
+      Collection<Group> allGroups, List<WhenceException> failures, Cancellation cancellation) {
+    List<String> possiblyActiveGroups =
+        allGroups.stream().filter(LagSurvey::mayHaveMembers).map(Group::name).toList();
     DescribedGroups described =
-        BrokerWait.block(cancellation, wait -> members.apply(running, wait));
-    List<PolledGroup> polled = new ArrayList<>();
-    for (Group group : read) {
+        BrokerWait.block(cancellation, wait -> members.apply(possiblyActiveGroups, wait));
+    List<PolledGroup> polledGroups = new ArrayList<>();
+    for (Group group : allGroups) {
       Optional<Set<TopicPartition>> assigned = Optional.empty();
       try {
         assigned =
             mayHaveMembers(group)
-                ? described.membership(group.name()).map(found -> found.owners().keySet())
+                ? described.membership(group.name()).map(membership -> membership.owners().keySet())
                 : Optional.of(Set.of());
       } catch (WhenceException e) {
         failures.add(e);
       }
-      polled.add(PolledGroup.of(group, assigned));
+      polledGroups.add(PolledGroup.of(group, assigned));
     }
-    polled.sort(Comparator.comparing(PolledGroup::name));
-    return polled;
+    polledGroups.sort(Comparator.comparing(PolledGroup::name));
+    return polledGroups;
   }
 
   private static boolean mayHaveMembers(Group group) {
@@ -170,8 +168,7 @@ public final class LagSurvey {
   private record Results(LagMonitor.Measurement measurement, Function<Lookup, PartitionLag> lags) {}
 
   /**
-   * Runs all lookups. A poll never scans unindexed records, so a large lag in an unindexed
-   * partition has no record count.
+   * Runs all lookups. A poll never scans records that Whence has not indexed. If a group is far behind in an unindexed partition, the number of unread records is therefore not reported.
    */
   private Uni<Results> readAll(List<Lookup> keys, long nowMs, BrokerWait wait) {
     LookupOptions options =
@@ -199,8 +196,7 @@ public final class LagSurvey {
 
   /**
    * Prefetches the log bounds of partitions that Whence has not indexed. This is much cheaper than
-   * making each group's lookup wait for them separately. A Whence cluster skips this step, because
-   * the other nodes return the bounds with their results.
+   * making each group's lookup wait for them separately. This step is skipped when Whence runs as a multi-node cluster, because the other nodes return the bounds with their results.
    */
   private Uni<?> readBounds(PartitionLookups lookups, List<Lookup> keys) {
     if (source.cluster().isPresent()) {
@@ -217,7 +213,7 @@ public final class LagSurvey {
    * starts after the committed offset.
    */
   private Uni<Function<Lookup, PartitionLag>> readUnindexed(
-      PartitionLookups brokers,
+      PartitionLookups brokerLookups,
       List<Lookup> keys,
       Function<Lookup, PartitionLag> results,
       LagMonitor.Measurement measurement) {
@@ -226,12 +222,12 @@ public final class LagSurvey {
       try {
         var unused = results.apply(lookup);
       } catch (RuntimeException e) {
-        if (brokers.reads().canFallBack(e)) {
+        if (brokerLookups.reads().canFallBack(e)) {
           unindexed.add(lookup);
         }
       }
     }
-    return read(brokers, List.copyOf(unindexed), measurement)
+    return read(brokerLookups, List.copyOf(unindexed), measurement)
         .map(retried -> lookup -> (unindexed.contains(lookup) ? retried : results).apply(lookup));
   }
 
@@ -243,7 +239,8 @@ public final class LagSurvey {
             Lookup::partition,
             FreshnessRule.<Lookup, PartitionLag>always(),
             (key, partition) -> {
-              // A long poll can outlive the segment files of an older snapshot.
+              // Force a new log snapshot, because the segment files of an earlier snapshot may be
+              // deleted during a slow poll.
               lookups.reads().discard(key.partition());
               return measurement.lag(
                   key.partition().topic(), key.committed(), partition.view(), measurement.timeMs());

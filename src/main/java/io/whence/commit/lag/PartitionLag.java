@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param committed the offset of the next record to read; negative if there is no committed offset
  * @param logBounds the bounds that the lag was computed from; null if no log was read
- * @param unread the unread records; none if the lag is unknown
+ * @param unread a summary of the unread records; it describes no records if the lag is unknown
  * @param nowMs the time at which the age of the first unread record is measured, in epoch
  *     milliseconds
  * @param topicId the ID of the log's topic; null if unknown
@@ -67,8 +67,7 @@ public record PartitionLag(
   }
 
   /**
-   * Returns the distance to the log end from the committed offset, or from the log start if that is
-   * higher. It includes gaps and transaction markers. Empty if the lag is unknown.
+   * Returns the log end offset minus the committed offset. If the committed offset is below the log start offset, the log start offset is used instead. The result includes offset gaps and transaction markers. Empty if the lag is unknown.
    */
   public OptionalLong offsetLag() {
     return ifKnown(
@@ -92,7 +91,7 @@ public record PartitionLag(
     return recordsError != null && RemoteSearch.isReadDenied(recordsError);
   }
 
-  /** Returns the number of unread records; empty if the lag is unknown or they were not counted. */
+  /** Returns the number of unread records; empty if the lag is unknown or the records were not counted. */
   public OptionalLong recordLag() {
     return unread.recordCount() == UnreadRecords.UNCOUNTED ? none() : ifKnown(unread.recordCount());
   }
@@ -103,8 +102,7 @@ public record PartitionLag(
   }
 
   /**
-   * Returns the age of the first unread record, or 0 if there is none or its timestamp is in the
-   * future. Empty if it has no timestamp or the lag is unknown.
+   * Returns the time lag, which is the age of the first unread record. Returns 0 if there is no unread record or its timestamp is in the future. Returns empty if the record has no timestamp or the lag is unknown.
    */
   public OptionalLong stalenessMs() {
     RecordStamp next = unread.first();
@@ -120,8 +118,7 @@ public record PartitionLag(
   }
 
   /**
-   * Returns the largest unread timestamp minus that of the first unread record, or 0 if there is no
-   * unread record. Empty if the first one has no timestamp or the lag is unknown.
+   * Returns the time span of the unread records: their largest timestamp minus the timestamp of the first unread record. Returns 0 if there is no unread record. Returns empty if the first unread record has no timestamp or the lag is unknown.
    */
   public OptionalLong spanMs() {
     RecordStamp next = unread.first();

@@ -3,10 +3,10 @@ package io.whence.commit.lag;
 import java.util.OptionalLong;
 
 /**
- * Derives a group's trend in one partition from successive samples, in constant space.
+ * Derives a consumer group's lag trend in one partition from successive samples, using a constant amount of memory.
  *
- * <p>Lag is a sawtooth, because it grows between commits. Rates are therefore measured between
- * <i>checkpoints</i>: samples in which the committed offset has just moved or nothing is unread.
+ * <p>Lag grows between commits and drops at each commit, so arbitrary samples are not comparable. Rates are therefore measured between
+ * <i>checkpoints</i>: samples in which the committed offset has just advanced or there are no unread records.
  * Not thread-safe.
  */
 final class PartitionProgress {
@@ -16,12 +16,11 @@ final class PartitionProgress {
    */
   static final long MIN_INTERVAL_MS = 1_000;
 
-  /** Rates are measured over a sliding window of one to two of these periods. */
+  /** Rates are measured over a sliding window whose length is between one and two times this period. */
   private static final long PERIOD_MS = 150_000;
 
   /**
-   * A consumer that has committed or caught up before counts as stalled after this long without a
-   * commit, or after two of its commit intervals if that is longer.
+   * How long a consumer may go without committing before it counts as stalled. The limit is raised to twice the consumer's commit interval if that is longer. It applies only to a consumer that has already been seen to commit or catch up.
    */
   private static final long STALL_MS = 60_000;
 
@@ -34,7 +33,7 @@ final class PartitionProgress {
   /** Lag is steady if it changes by at most this fraction of the consumed offsets. */
   private static final double STEADY_FRACTION = 0.05;
 
-  /** The window runs from {@code windowStart} to {@code checkpoint}. */
+  /** The start of the measurement window, which runs from {@code windowStart} to {@code checkpoint}. */
   private Sample windowStart;
 
   private Sample nextWindowStart;
@@ -78,49 +77,51 @@ final class PartitionProgress {
    * Returns whether a new sample is comparable with the earlier ones. Returns false after an offset
    * rewind, a log truncation, or an out-of-range consumer's jump to the log start.
    */
-  boolean continuesWith(Sample now) {
-    if (now.timeMs - latest.timeMs < MIN_INTERVAL_MS) {
-      return latest.timeMs - now.timeMs < STALL_MS; // Otherwise the clock was set back.
+  boolean continuesWith(Sample sample) {
+    if (sample.timeMs - latest.timeMs < MIN_INTERVAL_MS) {
+      // A sample that is much older than the latest sample means that the clock was set back.
+      return latest.timeMs - sample.timeMs < STALL_MS;
     }
-    return !isRewound(now)
-        && (latest.committed >= latest.logStart || now.committed == latest.committed);
+    return !isRewound(sample)
+        && (latest.committed >= latest.logStart || sample.committed == latest.committed);
   }
 
-  private boolean isRewound(Sample now) {
-    return now.committed < latest.committed || now.end < latest.end;
+  private boolean isRewound(Sample sample) {
+    return sample.committed < latest.committed || sample.end < latest.end;
   }
 
-  void add(Sample now) {
-    if (now.timeMs - latest.timeMs < MIN_INTERVAL_MS) {
+  void add(Sample sample) {
+    if (sample.timeMs - latest.timeMs < MIN_INTERVAL_MS) {
       return;
     }
-    boolean moved = now.committed > latest.committed;
-    if (moved || !now.behind) {
-      addCheckpoint(now);
+    boolean commitAdvanced = sample.committed > latest.committed;
+    if (commitAdvanced || !sample.behind) {
+      addCheckpoint(sample);
     }
-    if (moved || !latest.behind) {
-      commitIntervalMs = moved ? now.timeMs - waitingSinceMs : commitIntervalMs;
-      waitingSinceMs = now.timeMs;
+    if (commitAdvanced || !latest.behind) {
+      commitIntervalMs = commitAdvanced ? sample.timeMs - waitingSinceMs : commitIntervalMs;
+      waitingSinceMs = sample.timeMs;
     }
-    if (!now.behind) {
-      caughtUpAtMs = now.timeMs;
+    if (!sample.behind) {
+      caughtUpAtMs = sample.timeMs;
     }
-    logStartMoved |= now.logStart > latest.logStart;
-    latest = now;
+    logStartMoved |= sample.logStart > latest.logStart;
+    latest = sample;
   }
 
-  private void addCheckpoint(Sample now) {
+  private void addCheckpoint(Sample sample) {
     if (isStalled()) {
       // Restart the window, so that the stall does not lower the resumed consumer's rate.
-      windowStart = now;
-      nextWindowStart = now;
-    } else if (checkpoints < 2 || now.timeMs - nextWindowStart.timeMs >= PERIOD_MS) {
-      // The first sample did not coincide with a commit, so drop it as soon as possible.
+      windowStart = sample;
+      nextWindowStart = sample;
+    } else if (checkpoints < 2 || sample.timeMs - nextWindowStart.timeMs >= PERIOD_MS) {
+      // Slide the window once per period. Also slide it at the first two checkpoints, to drop the
+      // very first sample, which was not taken right after a commit.
       windowStart = nextWindowStart;
-      nextWindowStart = now;
+      nextWindowStart = sample;
     }
     checkpoints = Math.min(2, checkpoints + 1);
-    checkpoint = now;
+    checkpoint = sample;
   }
 
   private boolean isStalled() {
@@ -130,29 +131,29 @@ final class PartitionProgress {
   }
 
   /** Returns the trend and the catch-up time, given the sample that was just added. */
-  LagForecast forecast(Sample now) {
+  LagForecast forecast(Sample sample) {
     long observedMs = latest.timeMs - windowStart.timeMs;
-    if (!now.behind) {
+    if (!sample.behind) {
       return forecast(
           observedMs == 0 && checkpoints == 0 ? LagTrend.UNKNOWN : LagTrend.STEADY, observedMs, 0);
     }
-    if (isRewound(now)) {
+    if (isRewound(sample)) {
       return LagForecast.UNKNOWN;
     }
     if (isStalled()) {
-      return now.committed > latest.committed
+      return sample.committed > latest.committed
           ? LagForecast.UNKNOWN
           : forecast(LagTrend.STALLED, latest.timeMs - waitingSinceMs, -1);
     }
-    return checkpoint.timeMs == windowStart.timeMs ? LagForecast.UNKNOWN : fromRates(now);
+    return checkpoint.timeMs == windowStart.timeMs ? LagForecast.UNKNOWN : fromRates(sample);
   }
 
-  private LagForecast fromRates(Sample now) {
+  private LagForecast fromRates(Sample sample) {
     long windowMs = checkpoint.timeMs - windowStart.timeMs;
     double producedPerMs = (double) (checkpoint.end - windowStart.end) / (double) windowMs;
-    double inFlight = producedPerMs * IN_FLIGHT_MS;
+    double normalLag = producedPerMs * IN_FLIGHT_MS;
     boolean recentlyCaughtUp = caughtUpAtMs > latest.timeMs - STALL_MS;
-    if (recentlyCaughtUp || (double) Math.max(windowStart.lag(), checkpoint.lag()) <= inFlight) {
+    if (recentlyCaughtUp || (double) Math.max(windowStart.lag(), checkpoint.lag()) <= normalLag) {
       return forecast(LagTrend.STEADY, windowMs, 0);
     }
     long lagDecrease = windowStart.lag() - checkpoint.lag();
@@ -165,7 +166,7 @@ final class PartitionProgress {
         : forecast(
             LagTrend.CATCHING_UP,
             windowMs,
-            (long) Math.ceil((double) now.lag() * (double) windowMs / (double) lagDecrease));
+            (long) Math.ceil((double) sample.lag() * (double) windowMs / (double) lagDecrease));
   }
 
   private static LagForecast forecast(LagTrend trend, long windowMs, long catchUpMs) {
@@ -178,15 +179,14 @@ final class PartitionProgress {
 
   /**
    * Estimates the time until size-based retention deletes the record at the committed offset.
-   * Assumes a constant log length, which holds once the log has reached retention.bytes. Returns
-   * empty until the log start has moved, because the log may still be below that limit.
+   * Assumes a constant log length, which holds once the log has reached retention.bytes. Returns empty until the log start offset has advanced, because the log may still be smaller than retention.bytes.
    */
-  OptionalLong sizeMarginMs(Sample now) {
+  OptionalLong sizeMarginMs(Sample sample) {
     long produced = latest.end - windowStart.end;
     if (!logStartMoved || produced <= 0) {
       return OptionalLong.empty();
     }
     double msPerOffset = (double) (latest.timeMs - windowStart.timeMs) / (double) produced;
-    return OptionalLong.of((long) (msPerOffset * (double) (now.committed - now.logStart)));
+    return OptionalLong.of((long) (msPerOffset * (double) (sample.committed - sample.logStart)));
   }
 }

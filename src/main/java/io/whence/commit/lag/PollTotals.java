@@ -12,11 +12,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 
-/** Sums the results of one poll by group and topic. Not thread-safe. */
+/** Sums the per-partition results of one consumer lag poll by group and topic. Not thread-safe. */
 final class PollTotals {
   private static final String OVER_BUDGET =
       "fetching the next unread records exceeds the poll's scan-budget, so later polls continue;"
-          + " if this persists, raise it or poll fewer groups";
+          + " if this persists, raise scan-budget or poll fewer groups";
   static final String NO_TIMESTAMP =
       "a group's next unread record has no timestamp or usable event time, so its time lag is unknown; 'whence lag' shows the partition";
 
@@ -38,10 +38,10 @@ final class PollTotals {
   }
 
   /**
-   * Adds a group.
+   * Adds the lag of all partitions of a group.
    *
-   * @param assigned empty if the group's members are unknown
-   * @param results returns the lag of the partition at an index, or throws its failure
+   * @param assigned the partitions assigned to the group's members; empty if the group's members are unknown
+   * @param results returns the lag for an index into {@code partitions}, or throws the exception with which that lookup failed
    */
   void add(
       String group,
@@ -84,9 +84,9 @@ final class PollTotals {
       }
       return lag;
     } catch (RuntimeException e) {
-      if (e instanceof WhenceException known
-          && (known.reason() == ErrorReason.UNKNOWN_TOPIC
-              || known.reason() == ErrorReason.UNKNOWN_PARTITION)) {
+      if (e instanceof WhenceException failure
+          && (failure.reason() == ErrorReason.UNKNOWN_TOPIC
+              || failure.reason() == ErrorReason.UNKNOWN_PARTITION)) {
         return PartitionLag.none(LagStatus.UNKNOWN_PARTITION, Optional.empty());
       }
       unknown++;
@@ -102,8 +102,7 @@ final class PollTotals {
   }
 
   /**
-   * Returns the totals. A missing ACL is reported only if there is no other problem, because it can
-   * be deliberate and permanent.
+   * Returns the totals. A missing ACL is reported only if there is no other problem, because an operator may have withheld the ACL deliberately, and the message would then permanently hide other problems.
    */
   LagPollResult result() {
     return new LagPollResult(

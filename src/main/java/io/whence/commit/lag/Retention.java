@@ -20,7 +20,7 @@ record Retention(boolean mayCompact, long maxAgeMs, boolean limitsSize) {
     if (config.isEmpty()) {
       return UNKNOWN;
     }
-    String policy = config.getOrDefault("cleanup.policy", "delete"); // Unset for embedded topics.
+    String policy = config.getOrDefault("cleanup.policy", "delete"); // Unset for topics that Whence itself stores.
     List<String> policies = Splitter.on(',').trimResults().splitToList(policy);
     boolean deletes = policies.contains("delete");
     return new Retention(

@@ -28,34 +28,34 @@ final class RetentionCache {
   Uni<Map<String, Retention>> read(
       LogSource source, Collection<String> topics, long nowMs, BrokerWait wait) {
     entries.values().removeIf(entry -> Math.abs(nowMs - entry.readAtMs()) >= MAX_AGE_MS);
-    Map<String, Retention> found = new HashMap<>();
-    Map<String, Key> missing = new HashMap<>();
+    Map<String, Retention> retentionByTopic = new HashMap<>();
+    Map<String, Key> uncachedTopics = new HashMap<>();
     for (String topic : topics) {
       Key key = key(source, topic).orElse(null);
       Entry entry = key == null ? null : entries.get(key);
       if (entry != null) {
-        found.put(topic, entry.retention());
+        retentionByTopic.put(topic, entry.retention());
       } else if (key != null) {
-        missing.put(topic, key);
+        uncachedTopics.put(topic, key);
       }
     }
-    if (missing.isEmpty()) {
-      return Uni.createFrom().item(found);
+    if (uncachedTopics.isEmpty()) {
+      return Uni.createFrom().item(retentionByTopic);
     }
     return source
-        .topicConfigs(missing.keySet(), wait)
+        .topicConfigs(uncachedTopics.keySet(), wait)
         .invoke(
             configs ->
-                missing.forEach(
+                uncachedTopics.forEach(
                     (topic, key) -> {
                       Map<String, String> config = configs.get(topic);
                       if (config != null) {
                         Retention retention = Retention.of(config);
                         entries.put(key, new Entry(retention, nowMs));
-                        found.put(topic, retention);
+                        retentionByTopic.put(topic, retention);
                       }
                     }))
-        .replaceWith(found);
+        .replaceWith(retentionByTopic);
   }
 
   private static Optional<Key> key(LogSource source, String topic) {

@@ -8,7 +8,7 @@ import java.util.OptionalLong;
  *
  * @param offsets the total offset lag; negative if no partition's lag is known
  * @param messages the number of unread records, or {@link UnreadRecords#UNCOUNTED}
- * @param timeLagMs the time lag: the age of the first unread record, maximized over the partitions;
+ * @param timeLagMs the largest time lag (the age of the first unread record) of any partition;
  *     negative if unknown
  */
 public record TopicLag(
@@ -34,22 +34,22 @@ public record TopicLag(
 
   public TopicLag {
     if (messages < UnreadRecords.UNCOUNTED) {
-      throw new IllegalArgumentException("messages: " + messages);
+      throw new IllegalArgumentException("invalid unread record count: " + messages);
     }
   }
 
-  /** Creates the lag of a stopped group whose forecast is unknown. */
-  public TopicLag(String group, String topic, long offsets, long messages, long timeLagMs) {
-    this(group, topic, offsets, messages, timeLagMs, LagForecast.UNKNOWN, Assignment.NONE);
+  /** Creates an instance with an unknown forecast, for a group that has no assigned partitions. */
+  public TopicLag(String group, String topic, long offsetLag, long recordLag, long timeLagMs) {
+    this(group, topic, offsetLag, recordLag, timeLagMs, LagForecast.UNKNOWN, Assignment.NONE);
   }
 
   static TopicLag of(String group, String topic, LagSum sum, int assignedPartitions) {
-    boolean known = sum.partitionsKnown() > 0;
+    boolean isLagKnown = sum.partitionsKnown() > 0;
     return new TopicLag(
         group,
         topic,
-        known ? sum.offsetLag() : -1,
-        known && sum.partitionsUncounted() == 0 ? sum.recordLag() : UnreadRecords.UNCOUNTED,
+        isLagKnown ? sum.offsetLag() : -1,
+        isLagKnown && sum.partitionsUncounted() == 0 ? sum.recordLag() : UnreadRecords.UNCOUNTED,
         sum.maxStalenessMs().orElse(-1),
         sum.forecast(),
         new Assignment(assignedPartitions, sum.partitionsUncommitted(), sum.uncommittedOffsets()));

@@ -47,13 +47,13 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
   private final LogSource source;
   private final Map<Integer, Contents> contentsByPartition = new ConcurrentHashMap<>();
 
-  /** Null until all archived partitions have been read. */
+  /** Determines which offsets partitions may be missing from the archive. Null until all archived partitions have been read. */
   private volatile @Nullable OffsetsCoverage coverage;
 
   /**
    * The contents of one offsets partition.
    *
-   * @param groups by name; empty if the partition is unreadable
+   * @param groups the groups by name; empty if the partition is unreadable
    * @param readError why the partition is unreadable; null if it was read
    */
   private record Contents(Map<String, Group> groups, @Nullable WhenceException readError) {
@@ -79,7 +79,7 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
           OffsetsReplay.read(
               log.get(),
               StoredCommits.nameOf(partition),
-              (request, respondedMs, position) -> {},
+              (request, responseTimeMs, position) -> {},
               Cancellation.NONE),
           null);
     } catch (WhenceException e) {
@@ -193,9 +193,9 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
     if (readFailure != null) {
       throw readFailure; // The group may be in the unreadable partition.
     }
-    OptionalInt absent = loadCoverage().absentPartitionFor(group);
-    if (absent.isPresent()) {
-      throw notArchived(group, absent.getAsInt());
+    OptionalInt absentPartition = loadCoverage().absentPartitionFor(group);
+    if (absentPartition.isPresent()) {
+      throw notArchived(group, absentPartition.getAsInt());
     }
     return OptionalInt.empty();
   }
@@ -210,31 +210,31 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
       }
       groups.addAll(contents.groups().values());
     }
-    // Infer from the groups' placement whether partitions are missing, for warnings().
+    // Load the coverage now, so that warnings() can report whether any partitions are missing.
     loadCoverage();
     return groups;
   }
 
   @Override
   public OptionalLong expiresAtMs(Group group, CommittedOffset offset) {
-    // Only an explicit expiry time is known. Other offsets expire according to the broker's
-    // retention setting, which is not stored in its log directory.
+    // The expiry time is known only if the commit record contains it. Other offsets expire according to the broker's
+    // retention setting, which is not stored in the log directories.
     return offset.explicitExpiryMs();
   }
 
   @Override
   public List<OffsetChange> history(
       String group, TopicPartition partition, int limit, Cancellation cancellation) {
-    OptionalInt number = partitionOf(group);
-    if (number.isEmpty()) {
+    OptionalInt offsetsPartition = partitionOf(group);
+    if (offsetsPartition.isEmpty()) {
       return List.of();
     }
-    return log(number.getAsInt())
+    return log(offsetsPartition.getAsInt())
         .map(log -> new CommitHistory(log, group, partition, limit).find(cancellation))
         .orElse(List.of());
   }
 
-  /** Collects the commits for one group and partition that remain in a log. Not thread-safe. */
+  /** Scans an offsets partition for a group's commits to one topic partition. Commits that compaction has removed are not found. Not thread-safe. */
   private static final class CommitHistory {
     private final LogSnapshot log;
     private final OffsetsKey targetKey;

@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Builds the records of the offsets topic. */
+/** Builds the {@code __consumer_offsets} records for offset commits and deletions. */
 final class CommitRecords {
   /** An upper bound on a record's size, excluding its strings. */
   private static final long FIXED_BYTES = 150;
@@ -26,10 +26,9 @@ final class CommitRecords {
   private CommitRecords() {}
 
   /**
-   * Rejects a request whose batch could be too large, before allocating it. Every record repeats
-   * the group, writer and request ID.
+   * Rejects a request whose record batch could exceed the size limit, before the batch is allocated. The estimate counts the group ID, the writer (the committing client's name) and the request ID once per record, because every record contains them.
    *
-   * @throws WhenceException {@code RECORD_TOO_LARGE}
+   * @throws WhenceException with {@code RECORD_TOO_LARGE} if the batch could be too large
    */
   static void requireSize(CommitRequest request, CommitValidation validation) {
     long bytesPerRecord =

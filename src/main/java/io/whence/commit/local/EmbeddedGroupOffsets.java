@@ -35,9 +35,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The group offsets of the embedded source (Whence's built-in log store). They are stored in its
- * offsets topic, which is created on the first commit. All offsets are held in memory; the log is
- * read at startup and for history. Thread-safe.
+ * The group offsets of the embedded source (Whence's built-in log store). They are stored in that source's {@code __consumer_offsets} topic, which is created on the first commit. All offsets are held in memory; the log is read at startup and when a client requests an offset's commit history. Thread-safe.
  */
 public final class EmbeddedGroupOffsets implements GroupOffsets {
   private static final int EXPIRY_BATCH_SIZE = 1_000;
@@ -48,7 +46,7 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
   private final ExpiryRule expiry;
   private final RequestTable.Capacity capacity;
 
-  /** The size of each partition's sealed segments after its last compaction. */
+  /** The size of each partition's sealed (non-active) segments after its last compaction. */
   private final Map<Integer, Long> compactedBytes = new ConcurrentHashMap<>();
 
   /** Empty until the topic is created. */
@@ -64,30 +62,30 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
   /**
    * Loads the committed offsets.
    *
-   * @param reader runs one loading task per partition of the offsets topic
+   * @param loadExecutor runs one loading task per partition of the offsets topic
    */
   public static EmbeddedGroupOffsets open(
-      WritableLogSource source, GroupOptions options, Executor reader) {
+      WritableLogSource source, GroupOptions options, Executor loadExecutor) {
     EmbeddedGroupOffsets offsets = new EmbeddedGroupOffsets(source, options);
     Optional<InternalTopic> topic = source.internalTopic(OffsetsTopic.NAME);
     if (topic.isPresent()) {
-      offsets.partitions = offsets.read(topic.get(), reader);
+      offsets.partitions = offsets.read(topic.get(), loadExecutor);
     }
     return offsets;
   }
 
-  private List<OffsetsPartition> read(InternalTopic topic, Executor reader) {
+  private List<OffsetsPartition> read(InternalTopic topic, Executor loadExecutor) {
     List<CompletableFuture<OffsetsPartition>> loads = new ArrayList<>();
     for (int i = 0; i < topic.partitionCount(); i++) {
-      int number = i;
-      loads.add(CompletableFuture.supplyAsync(() -> read(topic, number), reader));
+      int partitionId = i;
+      loads.add(CompletableFuture.supplyAsync(() -> read(topic, partitionId), loadExecutor));
     }
     return loads.stream().map(CompletableFuture::join).toList();
   }
 
-  private OffsetsPartition read(InternalTopic topic, int number) {
+  private OffsetsPartition read(InternalTopic topic, int partitionId) {
     RequestTable requests = new RequestTable(options.requestWindow().toMillis(), capacity);
-    return OffsetsPartition.open(topic, number, requests, options.clock().millis());
+    return OffsetsPartition.open(topic, partitionId, requests, options.clock().millis());
   }
 
   @Override
@@ -141,8 +139,8 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
     }
     long nowMs = options.clock().millis();
     if (request.dryRun() && partitions.isEmpty()) {
-      return OffsetsPartition.dryRun(
-          request, prechecks, nowMs); // A dry run must not create the topic.
+      // A dry run must not create the topic.
+      return OffsetsPartition.dryRun(request, prechecks, nowMs);
     }
     List<OffsetsPartition> currentPartitions = ensureCreated();
     if (!request.requestId().isEmpty() && capacity.isFull()) {
@@ -188,7 +186,7 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
   }
 
   /**
-   * Removes expired offsets. A concurrent commit takes precedence.
+   * Removes expired offsets. An offset that is committed again concurrently is not removed.
    *
    * @return the number of removed offsets, once the removal is durable; fails if any removal fails
    */
@@ -197,16 +195,16 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
     CompletionStage<Integer> removed = CompletableFuture.completedFuture(0);
     for (OffsetsPartition partition : readablePartitions()) {
       partition.evictExpiredRequests(nowMs);
-      Deque<String> names = new ArrayDeque<>();
+      Deque<String> groupNames = new ArrayDeque<>();
       for (Group group : partition.groups()) {
         if (!expiry.expired(group, nowMs).isEmpty()) {
-          names.add(group.name());
+          groupNames.add(group.name());
         }
       }
-      while (!names.isEmpty()) {
+      while (!groupNames.isEmpty()) {
         removed =
             removed.thenCombine(
-                partition.expire(expiry, names, EXPIRY_BATCH_SIZE, nowMs), Integer::sum);
+                partition.expire(expiry, groupNames, EXPIRY_BATCH_SIZE, nowMs), Integer::sum);
       }
     }
     return removed;
@@ -217,8 +215,7 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
    * Blocks on file I/O and may take a long time.
    *
    * @return the number of removed records
-   * @throws IOException if a partition could not be compacted. It is left unchanged and the others
-   *     are still compacted; later failures are attached to the first as suppressed exceptions.
+   * @throws IOException if a partition could not be compacted. That partition is left unchanged, and the other partitions are still compacted. Later failures are attached to the first failure as suppressed exceptions.
    */
   public long compact() throws IOException {
     long removed = 0;
@@ -280,15 +277,16 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
   /** Returns counts for metrics, excluding unreadable partitions. */
   public GroupOffsetCounts offsetCounts() {
     long nowMs = options.clock().millis();
-    long[] counts = new long[2];
+    long offsetCount = 0;
+    long expiringSoonCount = 0;
     int groups = 0;
     for (OffsetsPartition partition : readablePartitions()) {
       for (Group group : partition.groups()) {
         groups++;
-        counts[0] += group.offsetCount();
-        counts[1] += expiry.expired(group, nowMs + GroupOffsetCounts.SOON_MS).size();
+        offsetCount += group.offsetCount();
+        expiringSoonCount += expiry.expired(group, nowMs + GroupOffsetCounts.SOON_MS).size();
       }
     }
-    return new GroupOffsetCounts(groups, counts[0], counts[1], capacity.used());
+    return new GroupOffsetCounts(groups, offsetCount, expiringSoonCount, capacity.used());
   }
 }

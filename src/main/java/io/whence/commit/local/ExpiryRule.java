@@ -11,8 +11,7 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Kafka's offset expiry rules. An offset expires {@code retention} after its last commit. In a
- * classic group, all offsets expire together, {@code retention} after the last member left.
+ * Kafka's offset expiry rules. An offset expires when the retention period has passed since its last commit. In a group that uses the classic protocol, all offsets expire together when the retention period has passed since the last member left.
  * Retention does not apply while a group has members. Immutable.
  */
 record ExpiryRule(Duration retention) {

@@ -14,9 +14,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the records that survive compaction of an offsets partition: each offset's latest record
- * and recent changes, recent tombstones, stored responses within the deduplication window, and all
- * records of other types. Not thread-safe.
+ * Selects the records to keep when a {@code __consumer_offsets} partition is compacted:
+ *
+ * <ul>
+ *   <li>for each committed offset, the latest record and the records of the most recent changes
+ *   <li>recent tombstones
+ *   <li>commit responses that are still needed to deduplicate retried requests
+ *   <li>all records of other types
+ * </ul>
+ *
+ * <p>A <i>position</i> is a record's offset in this partition. A <i>renewal</i> is a commit that updates only the commit time, and does not count as a change. Not thread-safe.
  */
 final class OffsetsCompaction implements RecordKeeper {
   /** How long a tombstone is kept for readers of the log, like Kafka's delete.retention.ms. */
@@ -82,11 +89,11 @@ final class OffsetsCompaction implements RecordKeeper {
   }
 
   private OffsetsCompaction(
-      int historyLimit, long requestsSinceMs, long tombstonesSinceMs, long endOffset) {
+      int historyLimit, long responseCutoffMs, long tombstoneCutoffMs, long endOffset) {
     this.endOffset = endOffset;
     this.historyLimit = Math.max(historyLimit, MIN_HISTORY);
-    this.requestsSinceMs = requestsSinceMs;
-    this.tombstonesSinceMs = tombstonesSinceMs;
+    this.requestsSinceMs = responseCutoffMs;
+    this.tombstonesSinceMs = tombstoneCutoffMs;
   }
 
   /**

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
  * Determines whether a group could be stored in a {@code __consumer_offsets} partition that is
  * missing from an archive (a copy of a broker's log directories).
  *
- * <p>Kafka assigns a group to a partition by its hash modulo the partition count, but an archive
+ * <p>Kafka assigns a group to a partition by the hash of the group ID modulo the partition count, but an archive
  * only provides a lower bound of that count. This class therefore considers every count that is
  * consistent with the partitions in which the archived groups were found. Immutable.
  */
@@ -25,26 +25,26 @@ final class OffsetsCoverage {
   /**
    * Creates an instance.
    *
-   * @param knownCount a lower bound of the partition count
+   * @param minPartitionCount a lower bound of the partition count
    * @param groups the group IDs in each archived partition
    */
-  OffsetsCoverage(int knownCount, Map<Integer, Set<String>> groups) {
+  OffsetsCoverage(int minPartitionCount, Map<Integer, Set<String>> groups) {
     present = Set.copyOf(groups.keySet());
     firstGap =
-        IntStream.range(0, knownCount).filter(number -> !groups.containsKey(number)).findFirst();
+        IntStream.range(0, minPartitionCount).filter(partition -> !groups.containsKey(partition)).findFirst();
     possibleCounts =
-        firstGap.isEmpty() && isConsistent(knownCount, groups)
+        firstGap.isEmpty() && isConsistent(minPartitionCount, groups)
             ? List.of()
-            : IntStream.rangeClosed(knownCount, knownCount + MAX_UNSEEN_PARTITIONS)
+            : IntStream.rangeClosed(minPartitionCount, minPartitionCount + MAX_UNSEEN_PARTITIONS)
                 .filter(count -> isConsistent(count, groups))
                 .boxed()
                 .toList();
   }
 
   private static boolean isConsistent(int count, Map<Integer, Set<String>> groups) {
-    for (Map.Entry<Integer, Set<String>> stored : groups.entrySet()) {
-      for (String group : stored.getValue()) {
-        if (OffsetsTopic.partitionFor(group, count) != stored.getKey()) {
+    for (Map.Entry<Integer, Set<String>> entry : groups.entrySet()) {
+      for (String group : entry.getValue()) {
+        if (OffsetsTopic.partitionFor(group, count) != entry.getKey()) {
           return false;
         }
       }

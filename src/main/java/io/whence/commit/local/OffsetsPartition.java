@@ -36,16 +36,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups of one partition of the offsets topic. Under one lock, each change is validated
- * against all earlier writes and then written. Changes are published and acknowledged in the same
- * order once they are durable (invariant I9 in ARCHITECTURE.md). Readers take no lock. Thread-safe.
+ * Manages the consumer groups that are stored in one {@code __consumer_offsets} partition. Each change is validated against all earlier writes and appended to the log under a single lock. Once changes are durable, they are published (made visible to readers) and acknowledged in the order in which they were written. Readers take no lock. Thread-safe.
  */
 final class OffsetsPartition {
   private final Object lock = new Object();
   private final InternalTopic topic;
   private final int number;
 
-  /** The durable state. */
+  /** The groups by name, reflecting only durable changes. */
   private final Map<String, Group> groups;
 
   /** The error that prevented the partition from loading, or null if it loaded. */
@@ -59,13 +57,13 @@ final class OffsetsPartition {
 
   private OffsetsPartition(
       InternalTopic topic,
-      int number,
+      int partitionId,
       Map<String, Group> groups,
       long nextOffset,
       RequestTable requests,
       @Nullable WhenceException loadFailure) {
     this.topic = topic;
-    this.number = number;
+    this.number = partitionId;
     this.groups = new ConcurrentHashMap<>(groups);
     this.pending = new PendingCommits(nextOffset);
     this.requests = requests;
@@ -76,23 +74,23 @@ final class OffsetsPartition {
    * Loads a partition. If its log is unreadable or malformed, the partition still opens and fails
    * every request with that error, so that other partitions are unaffected.
    */
-  static OffsetsPartition open(InternalTopic topic, int number, RequestTable requests, long nowMs) {
-    LogSnapshot log = topic.snapshot(number);
+  static OffsetsPartition open(InternalTopic topic, int partitionId, RequestTable requests, long nowMs) {
+    LogSnapshot log = topic.snapshot(partitionId);
     try {
       Map<String, Group> groups =
           OffsetsReplay.read(
               log,
-              StoredCommits.nameOf(number),
-              (request, respondedMs, position) ->
+              StoredCommits.nameOf(partitionId),
+              (request, responseTimeMs, responseOffset) ->
                   requests.addStored(
                       RequestKey.of(request.group(), request.requestId()),
-                      respondedMs,
-                      position,
+                      responseTimeMs,
+                      responseOffset,
                       nowMs),
               Cancellation.NONE);
-      return new OffsetsPartition(topic, number, groups, log.highWatermark(), requests, null);
+      return new OffsetsPartition(topic, partitionId, groups, log.highWatermark(), requests, null);
     } catch (WhenceException e) {
-      return new OffsetsPartition(topic, number, Map.of(), log.highWatermark(), requests, e);
+      return new OffsetsPartition(topic, partitionId, Map.of(), log.highWatermark(), requests, e);
     }
   }
 
@@ -133,7 +131,7 @@ final class OffsetsPartition {
     return number;
   }
 
-  /** Validates a request against an empty group. */
+  /** Validates a request as if the group had no committed offsets, and writes nothing. */
   static CommitReply dryRun(CommitRequest request, List<EntryPrecheck> prechecks, long nowMs) {
     CommitValidation validation =
         CommitValidation.of(request, prechecks, Group.empty(request.group()), nowMs, 0);
@@ -150,7 +148,7 @@ final class OffsetsPartition {
     }
     RequestKey key = RequestKey.of(request.group(), request.requestId());
     long fingerprint = StoredResponse.fingerprintOf(request);
-    long position;
+    long responseOffset;
     synchronized (lock) {
       Optional<RequestTable.Entry> earlierRequest = requests.find(key, nowMs);
       if (earlierRequest.isEmpty()) {
@@ -162,14 +160,14 @@ final class OffsetsPartition {
         earlierRequest.get().requireFingerprint(fingerprint, request.group(), request.requestId());
         return new CommitReply(reply.get().results(), true, reply.get().durable());
       }
-      position = earlierRequest.get().position();
+      responseOffset = earlierRequest.get().position();
     }
-    return replayStoredResponse(request, fingerprint, position);
+    return replayStoredResponse(request, fingerprint, responseOffset);
   }
 
-  /** Reads the durable response to a retried request. */
-  private CommitReply replayStoredResponse(CommitRequest request, long fingerprint, long position) {
-    StoredResponse response = StoredCommits.responseAt(log(), position);
+  /** Responds to a retried request with the original response, which is read from the log. */
+  private CommitReply replayStoredResponse(CommitRequest request, long fingerprint, long responseOffset) {
+    StoredResponse response = StoredCommits.responseAt(log(), responseOffset);
     if (response.fingerprint() != fingerprint) {
       throw CommitFailures.requestIdReused(request.group(), request.requestId());
     }
@@ -193,8 +191,8 @@ final class OffsetsPartition {
     if (key != null) {
       records.add(CommitRecords.responseRecord(request, validation, fingerprint, nowMs));
     }
-    List<Group> after = validation.writes().isEmpty() ? List.of() : List.of(validation.after());
-    PendingCommits.Batch batch = pending.add(records.size(), after, key);
+    List<Group> updatedGroups = validation.writes().isEmpty() ? List.of() : List.of(validation.after());
+    PendingCommits.Batch batch = pending.add(records.size(), updatedGroups, key);
     CommitReply reply = new CommitReply(validation.results(), false, batch.durable());
     if (key != null) {
       requests.addPending(key, nowMs, fingerprint, batch.endOffset() - 1, reply);
@@ -210,26 +208,26 @@ final class OffsetsPartition {
 
   @GuardedBy("lock")
   private void write(PendingCommits.Batch batch, List<SourceRecord> records) {
-    CompletionStage<OffsetRange> written =
+    CompletionStage<OffsetRange> appendResult =
         CompletableFuture.failedFuture(
             WhenceException.of(
                 ErrorReason.INTERNAL, "could not write the commit; check the server log"));
     try {
-      written =
+      appendResult =
           topic.append(number, new AppendBatch(records, CompressionCodec.NONE), batch.baseOffset());
     } catch (RuntimeException e) {
-      written = CompletableFuture.failedFuture(e);
+      appendResult = CompletableFuture.failedFuture(e);
     } finally {
-      // This also runs after an Error such as OutOfMemoryError, because an unwritten batch must not
-      // stay pending.
-      completeWhenWritten(batch, written);
+      // This also runs after an Error such as OutOfMemoryError, because a batch that was never
+      // written must be failed and removed from the pending queue.
+      completeWhenWritten(batch, appendResult);
     }
   }
 
   private void completeWhenWritten(
-      PendingCommits.Batch batch, CompletionStage<OffsetRange> written) {
+      PendingCommits.Batch batch, CompletionStage<OffsetRange> appendResult) {
     CompletionStage<OffsetRange> unused =
-        written.whenComplete(
+        appendResult.whenComplete(
             (range, failure) -> {
               if (failure == null) {
                 publish(range.endOffset());
@@ -292,14 +290,14 @@ final class OffsetsPartition {
         long offset = before.offset(partition).map(CommittedOffset::nextOffset).orElse(-1L);
         deleted.add(new DeletedOffset(partition, offset));
       }
-      List<TopicPartition> present =
+      List<TopicPartition> partitionsWithOffset =
           deleted.stream().filter(d -> d.before() >= 0).map(DeletedOffset::partition).toList();
-      return remove(List.of(new Removal(before, present)), nowMs)
+      return remove(List.of(new Removal(before, partitionsWithOffset)), nowMs)
           .thenApply(ignored -> List.copyOf(deleted));
     }
   }
 
-  /** Deletes all offsets of a group and returns their count. */
+  /** Deletes all offsets of a group and returns the number of deleted offsets. */
   CompletionStage<Integer> deleteGroup(String group, long nowMs) {
     requireReadable();
     synchronized (lock) {
@@ -320,26 +318,25 @@ final class OffsetsPartition {
   }
 
   /**
-   * Removes expired offsets. Expiry is checked again under the lock, so a pending commit takes
-   * precedence.
+   * Removes expired offsets. Expiry is checked again under the lock, so an offset that a pending commit has just updated is not removed.
    *
-   * @param names the groups to check; each group is removed from the queue once it is fully
+   * @param groupNames the groups to check; each group is removed from the queue once it is fully
    *     processed
    * @param limit the maximum number of offsets to remove
    * @return the number of removed offsets, once the removal is durable
    */
-  CompletionStage<Integer> expire(ExpiryRule rule, Deque<String> names, int limit, long nowMs) {
+  CompletionStage<Integer> expire(ExpiryRule rule, Deque<String> groupNames, int limit, long nowMs) {
     synchronized (lock) {
       List<Removal> removals = new ArrayList<>();
       int count = 0;
-      while (!names.isEmpty() && count < limit) {
-        Group group = latest(names.element());
+      while (!groupNames.isEmpty() && count < limit) {
+        Group group = latest(groupNames.element());
         List<TopicPartition> expired = rule.expired(group, nowMs);
         List<TopicPartition> selected = expired.subList(0, Math.min(expired.size(), limit - count));
         removals.add(new Removal(group, selected));
         count += selected.size();
         if (selected.size() == expired.size()) {
-          names.remove();
+          groupNames.remove();
         }
       }
       int removed = count;
@@ -353,31 +350,31 @@ final class OffsetsPartition {
   @GuardedBy("lock")
   private CompletionStage<Void> remove(List<Removal> removals, long nowMs) {
     List<SourceRecord> records = new ArrayList<>();
-    List<Group> after = new ArrayList<>();
+    List<Group> updatedGroups = new ArrayList<>();
     for (Removal removal : removals) {
       if (!removal.partitions().isEmpty()) {
         records.addAll(CommitRecords.tombstones(removal.before(), removal.partitions(), nowMs));
-        after.add(removal.before().without(removal.partitions()));
+        updatedGroups.add(removal.before().without(removal.partitions()));
       }
     }
     if (records.isEmpty()) {
       return pending.whenAllDurable();
     }
     pending.requireCapacity();
-    PendingCommits.Batch batch = pending.add(records.size(), after, null);
+    PendingCommits.Batch batch = pending.add(records.size(), updatedGroups, null);
     write(batch, records);
     return batch.durable();
   }
 
   /** Compacts the log and returns the number of removed records. */
   long compact(GroupOptions options) throws IOException {
-    OffsetsCompaction keeper =
+    OffsetsCompaction compaction =
         OffsetsCompaction.of(
             log(),
             options.historyLimit(),
             options.requestWindow().toMillis(),
             options.clock().millis());
-    return topic.compact(number, keeper);
+    return topic.compact(number, compaction);
   }
 
   void evictExpiredRequests(long nowMs) {

@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The batches that have been written to one offsets partition but are not yet known to be durable,
- * in log order. A commit is validated against this pending state, so it depends on the earlier
- * commits and fails if one of them fails. Guarded by the partition's lock.
+ * in log order. A commit is validated against this pending state, so the commit depends on the earlier pending commits and fails if any of them fails. Guarded by the partition's lock.
  */
 final class PendingCommits {
   /** Bounds memory use when the disk stalls. */
@@ -35,9 +34,9 @@ final class PendingCommits {
    * A pending batch.
    *
    * @param endOffset the offset after its last record
-   * @param after the resulting state of the groups that it changes
-   * @param request the request whose response it stores; null if there is none
-   * @param durable completes when the batch is durable and published
+   * @param after the new state of each group that the batch changes
+   * @param request the commit request whose response is stored in the batch for deduplication; null if there is none
+   * @param durable completes when the batch is durable and its changes are visible to readers
    */
   record Batch(
       long baseOffset,
@@ -71,12 +70,12 @@ final class PendingCommits {
     }
   }
 
-  Batch add(int recordCount, List<Group> after, @Nullable RequestKey request) {
+  Batch add(int recordCount, List<Group> updatedGroups, @Nullable RequestKey request) {
     Batch batch =
-        new Batch(nextOffset, nextOffset + recordCount, after, request, new CompletableFuture<>());
+        new Batch(nextOffset, nextOffset + recordCount, updatedGroups, request, new CompletableFuture<>());
     batches.add(batch);
     nextOffset = batch.endOffset();
-    after.forEach(group -> latest.put(group.name(), group));
+    updatedGroups.forEach(group -> latest.put(group.name(), group));
     return batch;
   }
 
@@ -103,8 +102,7 @@ final class PendingCommits {
   }
 
   /**
-   * Removes and returns a failed batch and all later ones. Returns nothing if an earlier failure
-   * already removed the batch, because its offsets may have been reused.
+   * Removes and returns a failed batch and all later ones. If an earlier failure has already removed the batch, this method removes nothing, because newer batches may have reused the failed batch's offsets.
    *
    * @param durableEnd the end of the durable log
    */

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recent request IDs of one offsets partition, oldest first, for deduplication. No entry is
+ * Remembers the IDs of recent commit requests in one {@code __consumer_offsets} partition, oldest first, so that retries can be deduplicated. No entry is
  * evicted before its deduplication window ends; new requests are rejected when the limit is
  * reached. Guarded by the partition's lock.
  */
@@ -20,7 +20,7 @@ final class RequestTable {
   private final Capacity capacity;
   private final Map<RequestKey, Entry> byAge = new LinkedHashMap<>();
 
-  /** The limit on entries across all tables. Thread-safe. */
+  /** The limit on the total number of entries, shared by the tables of all partitions. Thread-safe. */
   static final class Capacity {
     private final int limit;
     private final AtomicInteger used = new AtomicInteger();
@@ -45,11 +45,11 @@ final class RequestTable {
     private @Nullable CommitReply pending;
 
     private Entry(
-        long respondedMs, long fingerprint, long position, @Nullable CommitReply pending) {
+        long respondedMs, long fingerprint, long responseOffset, @Nullable CommitReply pendingReply) {
       this.respondedMs = respondedMs;
       this.fingerprint = fingerprint;
-      this.position = position;
-      this.pending = pending;
+      this.position = responseOffset;
+      this.pending = pendingReply;
     }
 
     /** Returns the response if it is not yet durable. */
@@ -62,7 +62,7 @@ final class RequestTable {
       return position;
     }
 
-    /** Fails if the ID was used for a different request. Valid only while the entry is pending. */
+    /** Fails if the ID was used for a different request, as detected by comparing fingerprints (hashes of the request contents). Valid only while the entry is pending. */
     void requireFingerprint(long expected, String group, String requestId) {
       if (fingerprint != expected) {
         throw CommitFailures.requestIdReused(group, requestId);
@@ -89,14 +89,14 @@ final class RequestTable {
   }
 
   /** Adds a request whose response is not yet durable. */
-  void addPending(RequestKey key, long nowMs, long fingerprint, long position, CommitReply reply) {
-    put(key, new Entry(nowMs, fingerprint, position, reply));
+  void addPending(RequestKey key, long nowMs, long fingerprint, long responseOffset, CommitReply reply) {
+    put(key, new Entry(nowMs, fingerprint, responseOffset, reply));
   }
 
   /** Adds a request that was found in the log. */
-  void addStored(RequestKey key, long respondedMs, long position, long nowMs) {
+  void addStored(RequestKey key, long respondedMs, long responseOffset, long nowMs) {
     if (nowMs - respondedMs < windowMs) {
-      put(key, new Entry(respondedMs, 0, position, null));
+      put(key, new Entry(respondedMs, 0, responseOffset, null));
     }
   }
 
@@ -122,15 +122,16 @@ final class RequestTable {
   }
 
   void evictExpired(long nowMs) {
-    Iterator<Entry> oldest = byAge.values().iterator();
-    while (oldest.hasNext()) {
-      Entry entry = oldest.next();
-      // After the clock steps back, a future-dated entry must not delay the expiry of later ones.
+    Iterator<Entry> oldestFirst = byAge.values().iterator();
+    while (oldestFirst.hasNext()) {
+      Entry entry = oldestFirst.next();
+      // If the clock was set back, an entry can have a time in the future. Cap that time, so that
+      // the entry does not block the eviction of the entries after it.
       entry.respondedMs = Math.min(entry.respondedMs, nowMs);
       if (entry.pending != null || nowMs - entry.respondedMs < windowMs) {
         return;
       }
-      oldest.remove();
+      oldestFirst.remove();
       capacity.used.decrementAndGet();
     }
   }

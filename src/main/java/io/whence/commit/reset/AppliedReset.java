@@ -4,9 +4,9 @@ import io.whence.model.TopicPartition;
 import java.util.OptionalLong;
 
 /**
- * The result of a reset for one partition. Immutable.
+ * The result of a consumer group offset reset for one partition. Immutable.
  *
- * @param before the previously committed offset; negative for none
+ * @param before the previously committed offset; negative if there was none
  * @param after the offset that was read back after the commit
  */
 public record AppliedReset(TopicPartition partition, long before, long after) {

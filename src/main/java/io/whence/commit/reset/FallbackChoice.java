@@ -1,8 +1,7 @@
 package io.whence.commit.reset;
 
 /**
- * How to handle the fallback offsets of a reset plan. A fallback offset is the nearest valid
- * offset, planned when the requested target does not exist in a partition.
+ * How to handle the fallback offsets of a reset plan. When the requested reset target does not exist in a partition, the plan proposes the nearest valid offset instead. That substitute is called a fallback offset.
  */
 public enum FallbackChoice {
   /** Rejects the plan unless the client has accepted each fallback offset individually. */

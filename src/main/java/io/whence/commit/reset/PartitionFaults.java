@@ -6,6 +6,6 @@ import io.whence.model.WhenceException;
 /** Handles unexpected exceptions thrown while planning the offset reset of a partition. */
 @FunctionalInterface
 public interface PartitionFaults {
-  /** Reports the exception and returns the error for the client. */
-  WhenceException report(TopicPartition partition, RuntimeException fault);
+  /** Reports the exception on the server, and returns the error to send to the client. */
+  WhenceException report(TopicPartition partition, RuntimeException exception);
 }

@@ -22,9 +22,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the target offset of each partition in one offset reset. It reads a topic's ID before
- * its logs, so a plan for a topic that is recreated in between has the old ID and cannot be
- * applied. Not thread-safe.
+ * Computes the target offset of each partition in one offset reset. A topic's ID is read before the topic's logs. If the topic is recreated between the two reads, the plan therefore contains the old ID and is rejected when it is applied. Not thread-safe.
  */
 final class PartitionPlanner {
   private final ResetRequest request;
@@ -39,33 +37,33 @@ final class PartitionPlanner {
       ResetRequest request,
       PartitionReads reads,
       Function<TopicPartition, PartitionAccess> logs,
-      TargetFinder targets,
+      TargetFinder targetFinder,
       long nowMs) {
     this.request = request;
     this.reads = reads;
     this.logs = logs;
 
-    this.targets = targets;
+    this.targets = targetFinder;
 
     this.nowMs = nowMs;
   }
 
-  PlannedReset plan(TopicPartition partition, PartitionFaults faults) {
-    CommittedOffset stored = request.group().offset(partition).orElse(null);
-    ResetStart start = new ResetStart(partition, null, stored);
+  PlannedReset plan(TopicPartition partition, PartitionFaults exceptionHandler) {
+    CommittedOffset committedOffset = request.group().offset(partition).orElse(null);
+    ResetStart start = new ResetStart(partition, null, committedOffset);
     if (request.skipsStreamsTopic(partition.topic())) {
       return PlannedReset.skip(start, null, "Kafka Streams internal topic", List.of());
     }
     try {
       TopicInfo topic = reads.info(partition.topic());
-      start = new ResetStart(partition, topic.id(), stored);
+      start = new ResetStart(partition, topic.id(), committedOffset);
       return planned(start, logs.apply(partition));
     } catch (WhenceException e) {
       return notPlanned(start, e);
     } catch (ResponsePending e) {
       throw e;
     } catch (RuntimeException e) {
-      return PlannedReset.failed(start, faults.report(partition, e));
+      return PlannedReset.failed(start, exceptionHandler.report(partition, e));
     }
   }
 
@@ -81,9 +79,7 @@ final class PartitionPlanner {
   }
 
   /**
-   * Returns whether skipping the partition could leave the group partly reset. Kafka deletes
-   * offsets with their topic, so a committed offset indicates a partition that exists but that
-   * Whence has not discovered yet.
+   * Returns whether a partition that Whence cannot find may nevertheless exist, in which case skipping it would leave the group partly reset. The partition may exist if Whence is configured to exclude the topic, or if the group has a committed offset for the partition. Kafka deletes committed offsets together with their topic, so such an offset suggests that Whence has not discovered the partition yet.
    */
   private boolean mayExist(ResetStart start, WhenceException failure) {
     return ExcludedTopic.isCauseOf(failure)
@@ -91,8 +87,7 @@ final class PartitionPlanner {
   }
 
   /**
-   * Applies when offsets are copied from a group in another source. Returns an error if that group
-   * has an offset for the partition, but the other source is configured to exclude the topic.
+   * Checks a reset that copies offsets from a group in another source (such as another Kafka cluster). Returns an error if that group has an offset for the partition but the other source is configured to exclude the topic.
    */
   private Optional<WhenceException> excludedAtOrigin(TopicPartition partition) {
     return request.target() instanceof ResetTarget.OfSourceGroup other
@@ -135,12 +130,12 @@ final class PartitionPlanner {
     if (checkAgeMs == PartitionLogs.NO_AGE) {
       return Optional.empty();
     }
-    String since =
+    String period =
         checkAgeMs == PartitionLogs.UNCHECKED
             ? "at any time"
             : "in the last " + (checkAgeMs / 1000 + 1) + " s";
     return Optional.of(
-        "records that compaction removed " + since + " may still be shown and counted");
+        "records that compaction removed " + period + " may still be shown and counted");
   }
 
   private PlannedReset withEffect(
@@ -158,7 +153,7 @@ final class PartitionPlanner {
       if (!RemoteSearch.isUnavailable(e)) {
         throw e;
       }
-      warnings.add("the effect of this move is unknown: " + e.getMessage());
+      warnings.add("the number of records that this reset skips or replays is unknown: " + e.getMessage());
     }
     futureWarning(record).ifPresent(warnings::add);
 
@@ -178,30 +173,31 @@ final class PartitionPlanner {
   }
 
   private static PlanOutcome outcome(TargetOffset target, ResetStart start) {
-    // If the offset does not change, the client need not accept it, even as a fallback offset.
-    if (start.committed().filter(found -> found.nextOffset() == target.offset()).isPresent()) {
+    // A fallback offset (a substitute for a target that does not exist) normally needs the
+    // client's approval, but no approval is needed if it equals the committed offset.
+    if (start.committed().filter(current -> current.nextOffset() == target.offset()).isPresent()) {
       return PlanOutcome.UNCHANGED;
     }
     return target.kind() == TargetOffset.Kind.FALLBACK ? PlanOutcome.FALLBACK : PlanOutcome.MOVE;
   }
 
   private static Optional<String> startWarning(ResetStart start, LogBounds bounds) {
-    CommittedOffset stored = start.stored();
-    if (stored == null) {
+    CommittedOffset committedOffset = start.stored();
+    if (committedOffset == null) {
       return Optional.empty();
     }
-    String offset = "the committed offset " + stored.nextOffset();
+    String offset = "the committed offset " + committedOffset.nextOffset();
     if (start.isStale()) {
       return Optional.of(offset + " predates the recreation of the topic and is ignored");
     }
-    if (stored.nextOffset() < bounds.logStartOffset()) {
+    if (committedOffset.nextOffset() < bounds.logStartOffset()) {
       return Optional.of(
           offset
               + " is below the log start, "
               + bounds.logStartOffset()
               + ": deleted records are not counted");
     }
-    return stored.nextOffset() > bounds.endOffset()
+    return committedOffset.nextOffset() > bounds.endOffset()
         ? Optional.of(offset + " is beyond the log end, " + bounds.endOffset())
         : Optional.empty();
   }

@@ -4,7 +4,7 @@ package io.whence.commit.reset;
 public enum PlanOutcome {
   /** Commits the planned offset. */
   MOVE,
-  /** The planned offset is committed already. */
+  /** The planned offset equals the committed offset. */
   UNCHANGED,
   /**
    * The requested target does not exist in the partition. The nearest valid offset is planned

@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** The errors for plans that cannot be applied. */
+/** Creates the errors for offset reset plans that cannot be applied. */
 final class PlanRejections {
   private PlanRejections() {}
 
@@ -60,14 +60,14 @@ final class PlanRejections {
     };
   }
 
-  /** Reports a reset that a source without transactions applied to only some partitions. */
-  static WhenceException partial(long applied, PlannedReset failed, WhenceException failure) {
+  /** Creates the error for a reset that changed only some partitions. This can happen when the offsets are committed without a transaction. */
+  static WhenceException partial(long appliedCount, PlannedReset failed, WhenceException failure) {
     return withMessageSuffix(
-        withMetadata(failure, "applied_count", applied),
+        withMetadata(failure, "applied_count", appliedCount),
         "; the reset failed at "
             + failed.partition()
             + " after it changed "
-            + applied
+            + appliedCount
             + " other offsets without a transaction; check the committed offsets and create a new plan");
   }
 
@@ -94,10 +94,10 @@ final class PlanRejections {
         : "; nothing was changed, create a new plan";
   }
 
-  private static String describeCommitChange(OptionalLong before, OptionalLong now) {
-    return before.equals(now)
-        ? describeOffset(now) + " was committed again"
-        : describeOffset(before) + " was committed, and now it is " + describeOffset(now);
+  private static String describeCommitChange(OptionalLong before, OptionalLong current) {
+    return before.equals(current)
+        ? describeOffset(current) + " was committed again"
+        : describeOffset(before) + " was committed, and now it is " + describeOffset(current);
   }
 
   private static String describeOffset(OptionalLong offset) {

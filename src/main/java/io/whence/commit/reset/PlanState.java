@@ -66,12 +66,12 @@ final class PlanState {
    * retried, returns that attempt's result instead.
    */
   CompletionStage<List<AppliedReset>> applyOnce(
-      Supplier<CompletionStage<List<AppliedReset>>> work) {
+      Supplier<CompletionStage<List<AppliedReset>>> applyPlan) {
     CompletableFuture<List<AppliedReset>> attempt = new CompletableFuture<>();
     CompletableFuture<List<AppliedReset>> previous = latestAttempt.get();
     while (previous == null || allowsRetry(previous)) {
       if (latestAttempt.compareAndSet(previous, attempt)) {
-        run(work, attempt);
+        run(applyPlan, attempt);
         return attempt.copy();
       }
       previous = latestAttempt.get();
@@ -83,24 +83,24 @@ final class PlanState {
     if (!previous.isCompletedExceptionally()) {
       return false;
     }
-    // Retrying PLAN_OUTDATED cannot succeed, because the offset store saved that rejection under
-    // the plan's request ID.
+    // A retry after PLAN_OUTDATED cannot succeed. Every attempt uses the plan ID as its request ID,
+    // so the offset store would deduplicate the retry and return the same rejection.
     Throwable failure = previous.handle((result, thrown) -> thrown).join();
     return !(Failures.unwrap(failure) instanceof WhenceException rejection
         && rejection.reason() == ErrorReason.PLAN_OUTDATED);
   }
 
   private static boolean isOutcomeUnknownAfter(Throwable failure) {
-    return !(Failures.unwrap(failure) instanceof WhenceException known)
-        || known.isOutcomeUnknown()
-        || known.reason() == ErrorReason.INTERNAL;
+    return !(Failures.unwrap(failure) instanceof WhenceException error)
+        || error.isOutcomeUnknown()
+        || error.reason() == ErrorReason.INTERNAL;
   }
 
   private void run(
-      Supplier<CompletionStage<List<AppliedReset>>> work,
+      Supplier<CompletionStage<List<AppliedReset>>> applyPlan,
       CompletableFuture<List<AppliedReset>> attempt) {
     try {
-      work.get()
+      applyPlan.get()
           .whenComplete(
               (result, failure) -> {
                 if (failure == null) {

@@ -12,12 +12,13 @@ import org.jspecify.annotations.Nullable;
  * The planned offset reset of one partition. Its offset, effect and bounds come from one log
  * snapshot, which was taken after the committed offset was read. Immutable.
  *
- * @param bounds null if the log was not read
- * @param planned null for {@code SKIP} and {@code FAILED}
- * @param effect null if no offset is planned or none was committed
+ * @param start the partition, with its topic ID and committed offset at planning time
+ * @param bounds the log start and end offsets; null if the log was not read
+ * @param planned the offset to commit; null for {@code SKIP} and {@code FAILED}
+ * @param effect how many records the reset skips or replays; null if no offset is planned or the group had no committed offset
  * @param reason a human-readable explanation
- * @param warnings what to review before applying the plan
- * @param error null unless {@code FAILED}
+ * @param warnings messages that the user should review before applying the plan
+ * @param error the planning error; null unless the outcome is {@code FAILED}
  */
 public record PlannedReset(
     ResetStart start,
@@ -54,11 +55,11 @@ public record PlannedReset(
 
   /** Returns the committed offset, unless it predates the recreation of the topic. */
   public OptionalLong offsetBefore() {
-    return start.committed().stream().mapToLong(found -> found.nextOffset()).findFirst();
+    return start.committed().stream().mapToLong(committed -> committed.nextOffset()).findFirst();
   }
 
   /**
-   * Returns the time from the next unread record to the planned one, or empty if either is missing
+   * Returns the timestamp of the record at the planned offset minus the timestamp of the group's next unread record. Returns empty if either record is missing
    * or has no timestamp.
    */
   public OptionalLong timeDistanceMs() {

@@ -41,8 +41,9 @@ public final class ResetApplier {
    * result and ignores {@code decision}. After an attempt with an unknown outcome, a retry succeeds
    * if all planned offsets are committed.
    *
-   * @param writer the name to record in the history
-   * @param offsets the group offsets of the plan's source
+   * @param decision which fallback offsets (substitutes for targets that do not exist) the client accepts
+   * @param writer the client name to record in the offsets' commit history
+   * @param offsets the offset store of the source (such as a Kafka cluster) that the plan was created for
    * @return the changed offsets, sorted by topic and partition; fails if the commit is rejected,
    *     for example with {@code PLAN_OUTDATED}, or if its outcome is unknown
    * @throws WhenceException {@code UNKNOWN_PLAN}, {@code PLAN_INCOMPLETE} or {@code
@@ -55,9 +56,9 @@ public final class ResetApplier {
       GroupOffsets offsets,
       Cancellation cancellation) {
     PlanState state = plans.require(planId);
-    Optional<CompletionStage<List<AppliedReset>>> earlier = state.existingAttempt();
-    if (earlier.isPresent()) {
-      return earlier.get();
+    Optional<CompletionStage<List<AppliedReset>>> earlierAttempt = state.existingAttempt();
+    if (earlierAttempt.isPresent()) {
+      return earlierAttempt.get();
     }
     List<PlannedReset> included = included(state.plan(), decision);
     return state.applyOnce(
@@ -70,21 +71,21 @@ public final class ResetApplier {
                     }));
   }
 
-  /** Returns the partitions to commit, including unchanged ones, which must be verified. */
+  /** Returns the partitions to commit, including those whose offset does not change, because the commit must verify that their offsets are still the same. */
   private static List<PlannedReset> included(ResetPlan plan, FallbackDecision decision) {
     List<PlannedReset> included = new ArrayList<>(plan.partitions().size());
-    List<PlannedReset> undecided = new ArrayList<>();
+    List<PlannedReset> unacceptedFallbacks = new ArrayList<>();
     for (PlannedReset planned : plan.partitions()) {
       switch (planned.outcome()) {
         case MOVE, UNCHANGED -> included.add(planned);
         case FALLBACK ->
-            (decision.accepts(planned.partition()) ? included : undecided).add(planned);
+            (decision.accepts(planned.partition()) ? included : unacceptedFallbacks).add(planned);
         case SKIP -> {}
         case FAILED -> throw PlanRejections.incomplete(plan, planned);
       }
     }
-    if (!undecided.isEmpty() && decision.choice() == FallbackChoice.REFUSE) {
-      throw PlanRejections.notAccepted(plan, undecided);
+    if (!unacceptedFallbacks.isEmpty() && decision.choice() == FallbackChoice.REFUSE) {
+      throw PlanRejections.notAccepted(plan, unacceptedFallbacks);
     }
     return included;
   }
@@ -117,7 +118,7 @@ public final class ResetApplier {
     return reply
         .durable()
         .thenApply(
-            durable -> {
+            ignored -> {
               requireCommitted(state, included, reply.results());
               return readBack(included, readGroup(plan.group(), offsets));
             });
@@ -147,15 +148,15 @@ public final class ResetApplier {
     ResetStart start = planned.start();
     Optional<CommittedOffset> before = start.committed();
     boolean change = isChange(planned);
-    PlannedOffset to = Objects.requireNonNull(planned.planned());
+    PlannedOffset target = Objects.requireNonNull(planned.planned());
     return new CommitEntry(
         planned.partition(),
-        to.offset(),
-        change ? to.leaderEpoch() : before.map(CommittedOffset::epoch).orElse(NO_EPOCH),
+        target.offset(),
+        change ? target.leaderEpoch() : before.map(CommittedOffset::epoch).orElse(NO_EPOCH),
         change ? "" : before.map(CommittedOffset::metadata).orElse(""),
         before.<Expected>map(Expected.Change::new).orElse(Expected.NOTHING),
-        // Reuse the writer epoch of the replaced commit, so that the reset cannot override a newer
-        // writer.
+        // Reuse the writer epoch (a fencing token) of the commit that is being replaced, so that
+        // the reset is rejected if a client with a newer epoch has committed since.
         before.map(CommittedOffset::highestWriterEpoch).orElse(NO_WRITER_EPOCH),
         start.topicId(),
         true,
@@ -180,8 +181,7 @@ public final class ResetApplier {
   }
 
   /**
-   * Counts the offsets that the commit changed. Only a Kafka source without transactions can apply
-   * part of an atomic commit.
+   * Counts the offsets that the commit changed. An atomic commit can be partly applied only when it is sent to Kafka without a transaction.
    */
   private static long countApplied(List<PlannedReset> included, List<CommitResult> results) {
     return IntStream.range(0, included.size())
@@ -197,8 +197,8 @@ public final class ResetApplier {
       CommitResult result = results.get(i);
       boolean onlyConflicts =
           result.failure().stream().allMatch(f -> f.reason() == ErrorReason.CONFLICT);
-      PlannedOffset to = Objects.requireNonNull(included.get(i).planned());
-      if (!onlyConflicts || !result.offsetNow().equals(OptionalLong.of(to.offset()))) {
+      PlannedOffset target = Objects.requireNonNull(included.get(i).planned());
+      if (!onlyConflicts || !result.offsetNow().equals(OptionalLong.of(target.offset()))) {
         return false;
       }
     }
@@ -209,13 +209,13 @@ public final class ResetApplier {
     List<AppliedReset> applied = new ArrayList<>(included.size());
     for (PlannedReset planned : included) {
       if (isChange(planned)) {
-        long committed = Objects.requireNonNull(planned.planned()).offset();
-        // Report the planned offset if the stored one has since been deleted or cannot be read.
+        long plannedOffset = Objects.requireNonNull(planned.planned()).offset();
+        // Report the planned offset if the committed offset has since been deleted or cannot be read.
         long after =
             group
-                .flatMap(found -> found.offset(planned.partition()))
+                .flatMap(currentGroup -> currentGroup.offset(planned.partition()))
                 .map(CommittedOffset::nextOffset)
-                .orElse(committed);
+                .orElse(plannedOffset);
         applied.add(
             new AppliedReset(planned.partition(), planned.offsetBefore().orElse(-1), after));
       }

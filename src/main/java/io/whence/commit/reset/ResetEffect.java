@@ -6,19 +6,18 @@ import io.whence.resolve.LogView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The number of records that a reset makes a group skip or replay. A count that would exceed the
- * scan limit is {@link UnreadRecords#UNCOUNTED}. Immutable.
+ * The number of records that a reset makes a group skip or replay. A count is {@link UnreadRecords#UNCOUNTED} if computing it would read more data than the request's scan limit allows. Immutable.
  *
  * @param nextUnread the record that the group would read next without the reset; null if there is
  *     none
  */
 public record ResetEffect(
     long recordsSkipped, long recordsReplayed, @Nullable RecordStamp nextUnread) {
-  static ResetEffect of(LogView log, long before, long planned) {
-    RecordStamp next = log.recordAt(before).orElse(null);
+  static ResetEffect of(LogView log, long committedOffset, long plannedOffset) {
+    RecordStamp next = log.recordAt(committedOffset).orElse(null);
     return new ResetEffect(
-        log.count(before, planned).orElse(UnreadRecords.UNCOUNTED),
-        log.count(planned, before).orElse(UnreadRecords.UNCOUNTED),
+        log.count(committedOffset, plannedOffset).orElse(UnreadRecords.UNCOUNTED),
+        log.count(plannedOffset, committedOffset).orElse(UnreadRecords.UNCOUNTED),
         next);
   }
 }

@@ -6,11 +6,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A stored reset plan. Immutable.
+ * A stored plan for resetting a consumer group's offsets. Immutable.
  *
  * @param id 22 characters of URL-safe base64
  * @param expiresAtMs the exclusive end of the plan's lifetime, in epoch milliseconds
- * @param partitions sorted by topic and partition
+ * @param partitions the planned reset of each partition, sorted by topic and partition
  * @param wholeTopics the topics that were selected without a partition list
  */
 public record ResetPlan(
@@ -25,7 +25,7 @@ public record ResetPlan(
     wholeTopics = Set.copyOf(wholeTopics);
   }
 
-  /** Returns the partition count of each of the {@link #wholeTopics} when the plan was created. */
+  /** Returns the number of partitions that each topic in {@link #wholeTopics} had when the plan was created. */
   Map<String, Integer> partitionCounts() {
     return partitions.stream()
         .map(reset -> reset.partition().topic())

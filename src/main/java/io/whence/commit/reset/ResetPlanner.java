@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans resets without changing offsets. Each partition fails independently. Reads files, so it
+ * Plans consumer group offset resets without changing any offsets. A failure in one partition does not affect the planning of the others. The planner reads files, so it
  * must not run on an event loop. Thread-safe.
  */
 public final class ResetPlanner {
@@ -36,24 +36,23 @@ public final class ResetPlanner {
       LogSource source,
       ScanLimits limits,
       BrokerWait wait,
-      PartitionFaults faults) {
-    return plan(request, source, limits, wait, faults, PeerViews.NONE);
+      PartitionFaults exceptionHandler) {
+    return plan(request, source, limits, wait, exceptionHandler, PeerViews.NONE);
   }
 
   /**
-   * Plans a reset and emits one result per partition, in request order. The caller must have just
-   * checked the topics' metadata with the brokers.
+   * Plans a reset and emits one result per partition, in request order. The caller must refresh the topics' metadata from the brokers immediately before this call.
    */
   public Uni<List<PlannedReset>> plan(
       ResetRequest request,
       LogSource source,
       ScanLimits limits,
       BrokerWait wait,
-      PartitionFaults faults,
+      PartitionFaults exceptionHandler,
       PeerViews peers) {
     LookupOptions options = new LookupOptions(request.isolation(), limits, peers, wait);
     Supplier<Uni<List<PlannedReset>>> attempt =
-        () -> attempt(request, PartitionLookups.onCachedMetadata(source, options), faults);
+        () -> attempt(request, PartitionLookups.onCachedMetadata(source, options), exceptionHandler);
     Uni<List<PlannedReset>> plans = attempt.get();
     // If another Whence node fails during planning, start again. Continuing on another replica
     // would mix data from different log snapshots.
@@ -66,10 +65,10 @@ public final class ResetPlanner {
   }
 
   private Uni<List<PlannedReset>> attempt(
-      ResetRequest request, PartitionLookups lookups, PartitionFaults faults) {
+      ResetRequest request, PartitionLookups lookups, PartitionFaults exceptionHandler) {
     LogSource source = lookups.reads().source();
-    // Always confirm the log end with the leader. A lagging replica would reset the group to an
-    // offset before the real log end.
+    // Always fetch the log end offset from the partition leader. If Whence's local replica is
+    // lagging, relying on it could reset the group to an offset before the real log end.
     return lookups
         .run(
             request.partitions(),
@@ -78,13 +77,14 @@ public final class ResetPlanner {
         .chain(
             logs -> {
               if (!(request.target() instanceof ResetTarget.OfSourceGroup other)) {
-                return planAll(request, lookups, logs::of, null, faults);
+                return planAll(request, lookups, logs::of, null, exceptionHandler);
               }
-              // Snapshot the other source after these logs, so that its snapshot contains every
-              // record that was mirrored into them.
+              // The offsets are copied from a group in another source (such as a mirrored cluster).
+              // Take that source's snapshot after the snapshots of the target logs, so that it
+              // contains every record that has been mirrored into the target logs.
               return SourceGroupFinder.open(
                       request, source, other, lookups.forOtherSource(other.source()))
-                  .chain(finder -> planAll(request, lookups, logs::of, finder, faults));
+                  .chain(finder -> planAll(request, lookups, logs::of, finder, exceptionHandler));
             });
   }
 
@@ -104,7 +104,7 @@ public final class ResetPlanner {
       PartitionLookups lookups,
       Function<TopicPartition, PartitionAccess> logs,
       @Nullable SourceGroupFinder sourceGroup,
-      PartitionFaults faults) {
+      PartitionFaults exceptionHandler) {
     PartitionPlanner planner =
         new PartitionPlanner(
             request,
@@ -116,7 +116,7 @@ public final class ResetPlanner {
         .run(
             request.partitions(),
             FreshnessRule.<TopicPartition, PlannedReset>never(),
-            (partition, log) -> planner.plan(partition, faults))
+            (partition, log) -> planner.plan(partition, exceptionHandler))
         .map(plans -> request.partitions().stream().map(plans::of).toList());
   }
 }

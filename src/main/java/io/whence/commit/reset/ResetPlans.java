@@ -24,7 +24,7 @@ public final class ResetPlans {
   private final InstantSource clock;
   private final RandomGenerator random;
 
-  /** In order of expiry, unless the clock moves backwards. */
+  /** The plans by ID. They are in order of expiry, unless the clock moves backwards. */
   @GuardedBy("lock")
   private final Map<String, PlanState> plans = new LinkedHashMap<>();
 
@@ -38,12 +38,12 @@ public final class ResetPlans {
     this.random = random;
   }
 
-  /** Stores a plan that does not depend on any partition count. */
+  /** Stores a plan that stays valid even if partitions are added to its topics. */
   public ResetPlan store(String source, String group, List<PlannedReset> partitions) {
     return store(source, group, partitions, Set.of());
   }
 
-  /** Stores a plan under a new ID. */
+  /** Stores a plan under a new ID. The plan becomes outdated if the partition count of any topic in {@code wholeTopics} changes. */
   public ResetPlan store(
       String source, String group, List<PlannedReset> partitions, Set<String> wholeTopics) {
     synchronized (lock) {
@@ -104,7 +104,7 @@ public final class ResetPlans {
     }
   }
 
-  /** Renews a plan's lifetime, so that a client whose response was lost can get the result. */
+  /** Renews a plan's lifetime, so that a client that did not receive the response to its apply request can retry and get the result. */
   void renew(String id) {
     synchronized (lock) {
       PlanState state = plans.remove(id);

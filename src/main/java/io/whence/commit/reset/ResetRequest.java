@@ -23,8 +23,7 @@ public record ResetRequest(
     ResetTarget target,
     IsolationLevel isolation) {
   /**
-   * Matches the suffixes of the repartition and foreign-key join topics of Kafka Streams. With the
-   * classic group protocol, only the name identifies such a topic. Changelog topics are omitted
+   * Matches the suffixes of the repartition and foreign-key join topics of Kafka Streams. With the classic group protocol, such a topic can be recognized only by its name. Changelog topics are omitted
    * because Streams commits no offsets for them.
    */
   private static final Pattern STREAMS_TOPIC =
@@ -41,8 +40,8 @@ public record ResetRequest(
     if (new HashSet<>(partitions).size() < partitions.size()) {
       throw new IllegalArgumentException("a partition is listed twice");
     }
-    if (target instanceof ResetTarget.Offsets given
-        && !given.offsets().keySet().containsAll(partitions)) {
+    if (target instanceof ResetTarget.Offsets explicitOffsets
+        && !explicitOffsets.offsets().keySet().containsAll(partitions)) {
       throw new IllegalArgumentException("a partition has no target offset");
     }
   }
@@ -50,9 +49,7 @@ public record ResetRequest(
   /**
    * Returns whether the reset would rewind or advance an internal topic of the group's Kafka
    * Streams application. When the application replays its input, it writes the same records to the
-   * internal topic again, so rewinding that topic as well would process them twice. Copying a
-   * group's position from another source is safe, because it neither rewinds nor advances the
-   * group.
+   * internal topic again, so rewinding that topic as well would make the application process those records twice. Copying a group's offsets from another source (such as a mirrored cluster) is safe, because the group resumes at the same records.
    */
   boolean movesStreamsTopic(String topic) {
     return !(target instanceof ResetTarget.Current || target instanceof ResetTarget.OfSourceGroup)

@@ -32,7 +32,7 @@ class PartitionLogRecoveryTest {
   @TempDir private Path directory;
 
   @Test
-  void recovery_lastBatchTornAtAnyByte_truncatesToPreviousBatch() throws IOException {
+  void recovery_lastBatchPartiallyWritten_truncatesToPreviousBatch() throws IOException {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
       testLog.append(10, 30, 20);
       long intactSize = testLog.snapshot().sizeBytes();
@@ -147,7 +147,7 @@ class PartitionLogRecoveryTest {
   }
 
   @Test
-  void corruptLeaderEpochCheckpoint_isRebuilt() throws IOException {
+  void recovery_corruptLeaderEpochCheckpoint_isRebuilt() throws IOException {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
       testLog.append(1);
       Files.writeString(directory.resolve("leader-epoch-checkpoint"), "nonsense\n");
@@ -159,7 +159,7 @@ class PartitionLogRecoveryTest {
   }
 
   @Test
-  void corruptionInSealedSegment_isPreservedAndFailsOnlyAffectedLookups() throws IOException {
+  void recovery_corruptInactiveSegment_leavesFileUnchangedAndOnlyAffectedLookupsFail() throws IOException {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024)) {
       for (int i = 0; i < 40; i++) {
         testLog.append(1000 + i, 1000 + i);
@@ -185,7 +185,7 @@ class PartitionLogRecoveryTest {
   }
 
   @Test
-  void corruptionBelowRecoveryPoint_isPreservedAndAppendsContinue() throws IOException {
+  void recovery_corruptBatchBelowRecoveryPoint_reportsCorruptionAndStillAcceptsAppends() throws IOException {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
       for (int i = 0; i < 20; i++) {
         testLog.append(1000 + i, 1000 + i);
@@ -267,7 +267,7 @@ class PartitionLogRecoveryTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void overlappingEmptyLastSegment_isDeletedAndAppendsContinue(boolean crashed) throws IOException {
+  void recovery_emptyLastSegmentOverlapsPreviousSegment_deletesEmptySegment(boolean crashed) throws IOException {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 2048)) {
       for (int i = 0; i < 6; i++) {
         testLog.append(1000 + i, 900 + i);
@@ -291,7 +291,7 @@ class PartitionLogRecoveryTest {
   }
 
   @Test
-  void recovery_afterCrashOf64MiBLog_scansOnlyDataAfterIndexCheckpoint() throws IOException {
+  void recovery_largeLogAfterCrash_scansOnlyDataWrittenSinceLastIndexCheckpoint() throws IOException {
     try (LeaderLogFixture testLog =
         LeaderLogFixture.open(directory, "max.message.bytes", 2 << 20)) {
       byte[] payload = new byte[1 << 20];

@@ -27,7 +27,7 @@ class PartitionLogTest {
 
   @ParameterizedTest
   @EnumSource(CompressionCodec.class)
-  void append_eachCodec_isReadableAfterReopenAndCrash(CompressionCodec codec) {
+  void append_withEachCompressionCodec_recordsAreReadableAfterRestartOrCrash(CompressionCodec codec) {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "index.interval.bytes", 100)) {
       testLog.codec = codec;
       testLog.append(500);
@@ -54,7 +54,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void append_whileFlushIsBlocked_isNotVisible() {
+  void append_whileFlushIsBlocked_isNotVisibleToReadersUntilFlushCompletes() {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
       testLog.append(LongStream.range(0, 10).toArray());
       testLog.holdFlushes();
@@ -125,7 +125,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void snapshot_isUnaffectedByLaterAppendsRollsAndTrims() throws Exception {
+  void snapshot_isUnaffectedByLaterAppendsSegmentRollsAndRecordDeletion() throws Exception {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024)) {
       for (int i = 0; i < 20; i++) {
         testLog.append(1000 - i, i);
@@ -195,7 +195,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void append_timestampBeyondSegmentMs_rollsSegmentRegardlessOfWallClock() {
+  void append_recordTimestampsSpanMoreThanSegmentMs_rollsSegmentRegardlessOfWallClock() {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.ms", 1000)) {
       testLog.append(10_000);
       testLog.setClock(900_000_000);
@@ -209,7 +209,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void append_emptySegmentOfAnyAge_doesNotRoll() {
+  void append_toEmptySegmentOlderThanSegmentMs_doesNotRollNewSegment() {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.ms", 1)) {
       testLog.setClock(Long.MAX_VALUE / 2);
       testLog.append(5);
@@ -279,7 +279,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void append_timestampOutsideLimits_isRejectedWithRecordIndex() {
+  void append_timestampOutsideAllowedRange_failsWithErrorIdentifyingTheRecord() {
     try (LeaderLogFixture testLog =
         LeaderLogFixture.open(
             directory,
@@ -323,7 +323,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void close_withPendingAppends_completesThemFirst() throws Exception {
+  void close_withPendingAppends_completesAppendsBeforeClosing() throws Exception {
     LeaderLogFixture testLog = LeaderLogFixture.open(directory);
     testLog.holdFlushes();
     CompletableFuture<OffsetRange> pending = testLog.appendAsync(1, 2);

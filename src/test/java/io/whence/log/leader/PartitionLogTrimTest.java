@@ -24,7 +24,7 @@ class PartitionLogTrimTest {
   @TempDir private Path directory;
 
   @Test
-  void trim_insideBatch_hidesEarlierRecords() {
+  void trim_toOffsetInsideBatch_advancesLogStartAndHidesEarlierRecords() {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
       testLog.append(900, 100, 500);
       testLog.append(200, 700);
@@ -140,7 +140,7 @@ class PartitionLogTrimTest {
   }
 
   @Test
-  void load_leftoverDeletedSegments_areRemoved() throws IOException {
+  void load_leftoverSegmentFilesMarkedForDeletion_areRemoved() throws IOException {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024)) {
       for (int i = 0; i < 30; i++) {
         testLog.append(i);
@@ -153,7 +153,7 @@ class PartitionLogTrimTest {
   }
 
   @Test
-  void load_logEndBelowLogStart_resumesAtLogStart() {
+  void load_logEndBelowStoredLogStart_nextAppendGetsLogStartOffset() {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
       testLog.append(1, 2, 3);
       testLog.storedStart = 10;
@@ -212,7 +212,7 @@ class PartitionLogTrimTest {
   }
 
   @Test
-  void timeRetention_futureTimestamp_blocksDeletionUnlessConfiguredToIgnore() {
+  void timeRetention_futureTimestamp_keepsSegmentUnlessFutureTimestampsAreIgnored() {
     long now = NOW_MS;
     for (String policy : List.of("block", "ignore")) {
       try (LeaderLogFixture testLog =

@@ -68,7 +68,7 @@ class RetentionTest {
   }
 
   @Test
-  void retention_recentUnflushedRecord_keepsItsSegment() {
+  void retention_segmentHasRecentUnflushedRecord_doesNotDeleteSegment() {
     reopen("retention.ms", HOUR, "segment.bytes", 1 << 20);
     log.append(NOW);
     log.pauseDisk();
@@ -155,7 +155,7 @@ class RetentionTest {
   }
 
   @Test
-  void retention_configuredToIgnoreFutureTimestamps_expiresByOtherRecords() {
+  void retention_futureTimestampsIgnored_deletesSegmentOnceItsOtherRecordsExpire() {
     reopen(
         "retention.ms",
         HOUR,

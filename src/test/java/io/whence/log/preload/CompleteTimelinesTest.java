@@ -70,7 +70,7 @@ class CompleteTimelinesTest extends PreloadFixture {
   }
 
   @Test
-  void preload_smallMemoryBudget_keepsFullIndexesForNewSegmentsAndReducedOnesForOld()
+  void preload_smallMemoryBudget_loadsNewSegmentIndexesFullyAndOldOnesPartially()
       throws InterruptedException {
     LeaderLogFixture log = closedJitteredLog();
     open(loadAllOptions(1 << 20));
@@ -102,7 +102,7 @@ class CompleteTimelinesTest extends PreloadFixture {
   }
 
   @Test
-  void preload_afterMemoryIsFreed_reloadsReducedIndexesInFullWithoutScanningTheLog()
+  void preload_afterMemoryIsFreed_fullyLoadsPartiallyLoadedIndexesWithoutLogScan()
       throws InterruptedException {
     LeaderLogFixture log = closedJitteredLog();
     open(loadAllOptions(1 << 20));
@@ -123,7 +123,7 @@ class CompleteTimelinesTest extends PreloadFixture {
   }
 
   @Test
-  void version1TimelineFiles_areUpgradedOnceWithoutModifyingOriginals()
+  void preload_timeIndexFilesInOldFormat_upgradesThemOnceAndKeepsOriginalFiles()
       throws IOException, InterruptedException {
     LeaderLogFixture log = closedJitteredLog();
     Path file = log.file(0, ".timeline");
@@ -151,7 +151,7 @@ class CompleteTimelinesTest extends PreloadFixture {
   }
 
   @Test
-  void upgradedTimelineFileThatIsMismatchedOrTruncated_isIgnored()
+  void preload_upgradedTimeIndexFileIsTruncatedOrFromAnotherSegment_ignoresFile()
       throws IOException, InterruptedException {
     LeaderLogFixture log = closedJitteredLog();
     FirstVersionFiles.downgrade(log.file(0, ".timeline").getParent());
@@ -171,7 +171,7 @@ class CompleteTimelinesTest extends PreloadFixture {
   }
 
   @Test
-  void timelineUpgradeOfCorruptSegment_failsOnceAndKeepsOldTimeline()
+  void timeIndexFormatUpgrade_corruptSegment_failsWithoutRetryAndKeepsOldIndex()
       throws IOException, InterruptedException {
     LeaderLogFixture log = closedJitteredLog();
     FirstVersionFiles.downgrade(log.file(0, ".timeline").getParent());

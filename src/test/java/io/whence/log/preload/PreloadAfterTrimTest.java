@@ -38,7 +38,7 @@ class PreloadAfterTrimTest extends PreloadFixture {
   }
 
   @Test
-  void logTrimmedWhilePreloadIsRunning_loadedTimelineIsTrimmedToo() throws InterruptedException {
+  void logStartAdvancesDuringIndexPreload_loadedIndexExcludesDeletedRecords() throws InterruptedException {
     LeaderLogFixture log = closedLog("a", 4, 1000);
     open(new PreloadOptions(1 << 20, PreloadOptions.Mode.LAZY, 0));
     assertThat(loadedBases(log)).hasSize(1);
@@ -72,7 +72,7 @@ class PreloadAfterTrimTest extends PreloadFixture {
   }
 
   @Test
-  void compactingTrimmedFirstSegment_lookupsAreStillServedFromMemory()
+  void compactionOfPartlyDeletedFirstSegment_lookupsAreStillServedFromMemory()
       throws IOException, InterruptedException {
     LeaderLogFixture log = closedLog("a", 4, 1000);
     open(loadAllOptions(1 << 20));
@@ -88,7 +88,7 @@ class PreloadAfterTrimTest extends PreloadFixture {
   }
 
   @Test
-  void trimDeletesRecordWithFutureTimestamp_lookupsAreStillServedFromMemory()
+  void recordWithFutureTimestampIsDeleted_lookupsAreStillServedFromMemory()
       throws InterruptedException {
     LeaderLogFixture testLog =
         LeaderLogFixture.open(directory.resolve("a"), "segment.bytes", 1 << 17);
@@ -111,7 +111,7 @@ class PreloadAfterTrimTest extends PreloadFixture {
   }
 
   @Test
-  void trimOfLargeActiveSegment_lookupsAreServedFromMemoryBeforeAndAfterRoll()
+  void logStartAdvancesWithinActiveSegment_lookupsAreServedFromMemoryBeforeAndAfterRoll()
       throws InterruptedException {
     LeaderLogFixture testLog =
         LeaderLogFixture.open(directory.resolve("a"), "segment.bytes", 1 << 20);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class PreloadTest extends PreloadFixture {
   @Test
-  void startup_largeBudget_loadsAllTimelinesAndReportsProgress() throws InterruptedException {
+  void startup_largeMemoryBudget_loadsAllTimeIndexesAndReportsProgress() throws InterruptedException {
     LeaderLogFixture log = closedLog("a", 30, 1000);
 
     Preload preload = open(loadAllOptions(1 << 20));
@@ -46,7 +46,7 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void startup_smallBudget_loadsNewestTimelinesAcrossAllLogs() throws InterruptedException {
+  void startup_smallMemoryBudget_loadsOnlyNewestTimeIndexesAcrossAllLogs() throws InterruptedException {
     LeaderLogFixture older = closedLog("a", 10, 1000);
     LeaderLogFixture newer = closedLog("b", 10, 1_000_000);
     open(loadAllOptions(1 << 20));
@@ -69,7 +69,7 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void memoryPressure_evictsOldestTimelinesAndReloadsThemWhenMemoryIsFree()
+  void memoryPressure_evictsOldestTimeIndexesAndReloadsThemWhenMemoryIsFree()
       throws InterruptedException {
     LeaderLogFixture log = closedLog("a", 10, 1000);
     open(loadAllOptions(1 << 20));
@@ -99,7 +99,7 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void lazyMode_loadsTimelineOnlyAfterLookupNeedsIt() throws InterruptedException {
+  void lazyMode_loadsTimeIndexOnlyAfterLookupNeedsIt() throws InterruptedException {
     LeaderLogFixture log = closedLog("a", 10, 1000);
 
     Preload preload = open(new PreloadOptions(1 << 20, PreloadOptions.Mode.LAZY, 0));
@@ -117,7 +117,7 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void recentMode_startupWaitsOnlyForRecentSegments() throws InterruptedException {
+  void preloadModeRecent_startupWaitsOnlyForIndexesOfRecentSegments() throws InterruptedException {
     LeaderLogFixture old = closedLog("a", 5, 1000);
     LeaderLogFixture recent = closedLog("b", 5, Duration.ofDays(3).toMillis());
 
@@ -134,7 +134,7 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void recentMode_futureTimestampInOneLog_stillLoadsRecentSegmentsOfOthers()
+  void preloadModeRecent_futureTimestampInOneLog_stillLoadsRecentSegmentsOfOtherLogs()
       throws InterruptedException {
     long nowMs = Duration.ofDays(3).toMillis() + 1_000;
     LeaderLogFixture recent = closedLog("b", 5, Duration.ofDays(3).toMillis());
@@ -150,7 +150,7 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void reservedMemory_countsAgainstTheBudget() throws InterruptedException {
+  void reserveMemory_countsAgainstPreloadMemoryBudget() throws InterruptedException {
     LeaderLogFixture log = closedLog("a", 6, 1000);
     Preload preload = open(loadAllOptions(1 << 20));
     long loadedBytes = preload.status().loadedBytes();
@@ -165,7 +165,7 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void missingTimelines_areRebuiltAfterStartupUnlessTheLogIsCorrupt()
+  void missingTimeIndexFiles_areRebuiltAfterStartupUnlessSegmentIsCorrupt()
       throws IOException, InterruptedException {
     LeaderLogFixture log = closedLog("a", 6, 1000);
     List<Long> bases = log.snapshot().segments().stream().map(SegmentInfo::baseOffset).toList();
@@ -194,7 +194,7 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void timelineLoad_transientDiskFailure_isRetriedAfterBackoff()
+  void timeIndexLoad_transientDiskFailure_isRetriedAfterBackoff()
       throws IOException, InterruptedException {
     LeaderLogFixture log = closedLog("a", 3, 1000);
     Files.delete(log.file(0, ".timeline"));
@@ -217,7 +217,7 @@ class PreloadTest extends PreloadFixture {
 
   @Test
   @Tag(Tags.SLOW)
-  void randomAppendsTrimsAndRetention_neverExceedMemoryBudget() throws InterruptedException {
+  void randomAppendsAndDeletions_preloadedIndexesNeverExceedMemoryBudget() throws InterruptedException {
     long seed = System.nanoTime();
     System.out.println("PreloadTest seed=" + seed);
     Random random = new Random(seed);
@@ -291,7 +291,7 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void lookupsDuringConcurrentTimelineEvictionAndLoading_returnExactResults() throws Exception {
+  void lookups_whileTimeIndexesAreEvictedAndReloaded_returnCorrectResults() throws Exception {
     LeaderLogFixture log = closedLog("a", 20, 1000);
     open(loadAllOptions(1 << 20));
     List<SegmentView> views = log.snapshot().views();
@@ -328,7 +328,7 @@ class PreloadTest extends PreloadFixture {
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void startup_1010Segments_readsOnlyBatchHeadersAndActiveSegment() throws InterruptedException {
+  void startup_overThousandSegments_readsOnlyBatchHeadersAndActiveSegment() throws InterruptedException {
     LeaderLogFixture log = closedLog("a", 1010, 1000);
 
     log.disk.resetReadBytes();

@@ -26,7 +26,7 @@ class LogWatchersTest {
   }
 
   @Test
-  void appendWithTimestampsBeforeTarget_doesNotNotifyListener() {
+  void append_timestampsBeforeWatchedTimestamp_doesNotNotifyListener() {
     watch("a", 100);
 
     testLog.append(50, 99);
@@ -35,7 +35,7 @@ class LogWatchersTest {
   }
 
   @Test
-  void appendWithTimestampAtOrAfterTarget_notifiesListenerUntilWatchIsClosed() {
+  void append_atOrAfterWatchedTimestamp_notifiesListenerUntilWatchIsClosed() {
     LogWatch watch = watch("a", 100);
     watch("b", 201);
 
@@ -64,7 +64,7 @@ class LogWatchersTest {
   }
 
   @Test
-  void targetOfLongMaxValue_listenerIsNotifiedByMatchingRecord() {
+  void watchForTimestampLongMaxValue_appendWithThatTimestamp_notifiesListener() {
     watch("a", Long.MAX_VALUE);
 
     testLog.append(Long.MAX_VALUE);
@@ -73,7 +73,7 @@ class LogWatchersTest {
   }
 
   @Test
-  void trim_doesNotNotifyListeners() throws IOException {
+  void advancingLogStartOffset_doesNotNotifyListeners() throws IOException {
     testLog.append(100, 200);
     watch("a", 100);
 
