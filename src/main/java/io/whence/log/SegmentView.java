@@ -8,7 +8,7 @@ import io.whence.timeline.SegmentTimeline;
 import java.util.Optional;
 
 /**
- * A segment within a snapshot. Immutable, except for the slot's contents.
+ * A read-only view of one segment in a log snapshot. Immutable, except that the timeline in {@code slot} can be loaded into memory or evicted.
  *
  * @param file the .log file, which may have grown since the snapshot
  * @param slot holds the segment's timeline (its exact timestamp index) while that is in memory; the
@@ -19,7 +19,7 @@ public record SegmentView(SegmentFile file, SegmentIndex index, TimelineSlot slo
     this(file, index, new TimelineSlot(timeline));
   }
 
-  /** Returns the memory size of the timeline, even if it is not loaded. */
+  /** Returns the number of bytes that the timeline occupies, or would occupy if it were loaded. */
   public long timelineBytes() {
     long bytes = slot.sizeInBytes();
     return bytes == 0 && index.blocks() instanceof StoredBlocks stored

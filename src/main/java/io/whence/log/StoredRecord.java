@@ -30,9 +30,9 @@ public record StoredRecord(
         ErrorReason.UNSUPPORTED,
         "the record at offset "
             + offset
-            + " has "
+            + " is "
             + sizeInBytes
-            + " bytes and the read limit is "
+            + " bytes long, which exceeds the read limit of "
             + largestBytes
             + " (1/32 of the heap); read from the next offset, or increase the heap (-Xmx)",
         "offset",

@@ -95,8 +95,7 @@ public final class TimelineScan implements RecordVisitor {
   }
 
   /**
-   * Returns the record counts and timestamp range of the scan. It does not measure how far
-   * timestamps are out of order, and reports 0 for that.
+   * Returns the record counts and timestamp range of the scan. The scan does not measure how far timestamps are out of order, so that field of the result is always 0.
    */
   public TimestampHealth timestampHealth() {
     return new TimestampHealth(recordCount, recordCount - timestampedCount, minMs, maxMs, 0);

@@ -9,8 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches the timelines (per-segment timestamp indexes) of a log snapshot that are in memory,
- * without locks, I/O or allocation. Like {@link BlockCursor}, it skips corrupt ranges. Immutable.
+ * Searches a log snapshot by timestamp, without locks, I/O or allocation. Each segment has a <i>timeline</i>, which is its exact timestamp-to-offset index. This class uses only the timelines that are already in memory. Like {@link BlockCursor}, it skips corrupt ranges. The search methods store the record that they find in a {@link TimelineHit} supplied by the caller. Immutable.
  */
 public final class TimelineSearch {
   /** The outcome of a search. */
@@ -29,7 +28,7 @@ public final class TimelineSearch {
   private final int lastIndex;
   private final long logStartOffset;
 
-  /** Copied from the segments to avoid cache misses during a search. */
+  /** The largest timestamp of the first segment. This field and the next two are copied from the segments to avoid CPU cache misses during a search. */
   private final long firstMaxMs;
 
   private final long lastMaxMs;
@@ -80,8 +79,7 @@ public final class TimelineSearch {
   }
 
   /**
-   * Returns whether every segment that may overlap a time window has its timeline in memory and can
-   * be searched cheaply, as defined by {@link SegmentTimeline#isCheapWindow}.
+   * Returns whether every segment that may overlap a time window has its timeline in memory and can be searched quickly enough for an event loop thread, as defined by {@link SegmentTimeline#isCheapWindow}.
    */
   public boolean isCheapWindow(long fromMs, long toMs) {
     int end = lastSegmentAtOrBefore(toMs - 1);
@@ -220,8 +218,7 @@ public final class TimelineSearch {
   }
 
   /**
-   * Returns whether a timeline has no records below the log start offset. Such a record could cause
-   * the timeline to omit later records with smaller timestamps.
+   * Returns whether a timeline has no records below the log start offset. A timeline may omit a record whose timestamp is smaller than that of an earlier record. If the earlier record is below the log start offset, the omitted record could be the correct result.
    */
   private boolean isTrimmed(SegmentTimeline timeline, TimelineHit scratch) {
     return !timeline.first(scratch) || scratch.offset() >= logStartOffset;
@@ -335,7 +332,7 @@ public final class TimelineSearch {
   }
 
   /**
-   * Returns whether the log has any record. If {@code requireTimestamp} is set, only records with a
+   * Returns {@link Result#FOUND} if the log has at least one record. If {@code requireTimestamp} is set, only records with a
    * timestamp count.
    */
   public Result anyRecord(boolean requireTimestamp, TimelineHit scratch) {

@@ -32,7 +32,7 @@ public final class TransactionTracker {
    * Creates a tracker positioned at the beginning of a log.
    *
    * @param openBefore the first offset of each producer's transaction that was already open
-   * @param damages the corrupt ranges, by offset
+   * @param damages the corrupt ranges, in offset order
    */
   public TransactionTracker(Map<Long, Long> openBefore, List<Damage> damages) {
     openBefore.entrySet().stream()
@@ -77,16 +77,16 @@ public final class TransactionTracker {
   }
 
   /**
-   * Ends the transactions that have completed without a readable marker, because it was compacted
-   * away or is corrupt.
+   * Ends the transactions that are known to have completed, but whose commit or abort marker was removed by compaction or is corrupt.
    *
    * @param completedBelowOffset transactions that began below this offset have completed
    * @param endOffset the end of the fetched offsets, exclusive
+   * @param logName the name of the log in error messages
    * @return the offset ranges of those transactions, whose outcome is unknown
    */
   public List<Damage> endTransactionsWithoutMarker(
-      long completedBelowOffset, long endOffset, String log) {
-    List<Damage> found = new ArrayList<>();
+      long completedBelowOffset, long endOffset, String logName) {
+    List<Damage> unknownRanges = new ArrayList<>();
     while (!open.isEmpty()) {
       Map.Entry<Long, Long> first = open.entrySet().iterator().next();
       if (first.getValue() >= completedBelowOffset) {
@@ -94,13 +94,14 @@ public final class TransactionTracker {
       }
       OffsetRange range = new OffsetRange(first.getValue(), endOffset);
       String expected = "a transaction marker for producer " + first.getKey();
-      found.add(new Damage(range, log, 0, expected, "none up to offset " + (endOffset - 1)));
+      unknownRanges.add(new Damage(range, logName, 0, expected, "none up to offset " + (endOffset - 1)));
       open.remove(first.getKey());
     }
-    addUnknown(found);
-    return found;
+    addUnknown(unknownRanges);
+    return unknownRanges;
   }
 
+  /** Adds offset ranges whose transaction outcome is unknown. */
   public void addUnknown(List<Damage> unknown) {
     if (!unknown.isEmpty()) {
       missingMarkers.addAll(unknown);

@@ -17,7 +17,7 @@ final class UnknownOutcomes {
   private final List<Damage> damages;
   private int nextDamageIndex;
 
-  /** The last corrupt range that each producer's open transaction spans. */
+  /** For each producer ID, the most recent corrupt range that started while the producer had an open transaction. */
   private final Map<Long, Damage> spannedDamage = new HashMap<>();
 
   private final List<Damage> found = new ArrayList<>();
@@ -27,7 +27,7 @@ final class UnknownOutcomes {
   }
 
   /**
-   * Advances to an event.
+   * Processes the corrupt ranges that start at or before an event. If the event is the marker of a transaction that was open at a corrupt range, records that the outcome of the transaction's records before that range is unknown.
    *
    * @param open the first offset of each producer's transaction that is open before the event
    */

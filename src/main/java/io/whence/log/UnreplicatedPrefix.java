@@ -31,10 +31,11 @@ public record UnreplicatedPrefix(
             + startOffset
             + ", "
             + endOffset
-            + "), which this server does not follow. To backfill them, set whence.kafka."
+            + "), which this server has not replicated. To backfill them, set whence.kafka."
             + source
-            + ".start to an earlier time and restart, or query that time if the topic is indexed on"
-            + " demand. index-retention limits the backfill, and whence describe shows its progress",
+            + ".start to an earlier time and restart the server. If the topic is indexed on demand,"
+            + " query the earlier time instead. The index-retention setting limits the backfill,"
+            + " and 'whence describe' shows its progress",
         "first_offset",
         endOffset);
   }

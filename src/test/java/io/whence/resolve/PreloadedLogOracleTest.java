@@ -83,12 +83,12 @@ class PreloadedLogOracleTest {
   }
 
   @Test
-  void preloadedOrderedReplicaWithFilesDeleted_lookupsEqualBruteForce() throws IOException {
+  void orderedLogIndexedInMemory_lookupsEqualBruteForceWithoutReadingFiles() throws IOException {
     checkVariants(TimestampPattern.ORDERED, Restart.NONE, Restart.CLEAN);
   }
 
   @Test
-  void preloadedOutOfOrderReplicaWithFilesDeleted_lookupsEqualBruteForce() throws IOException {
+  void outOfOrderLogIndexedInMemory_lookupsEqualBruteForceWithoutReadingFiles() throws IOException {
     checkVariants(TimestampPattern.JITTERED, Restart.UPGRADE);
   }
 
@@ -299,7 +299,7 @@ class PreloadedLogOracleTest {
   }
 
   @Test
-  void windowLookup_timeIndexNotLoaded_readsSegmentOnlyIfWindowEndsInsideIt() throws IOException {
+  void timeRangeLookup_timeIndexNotLoaded_readsSegmentOnlyIfRangeEndsInsideIt() throws IOException {
     try (TestLogs.Loaded loaded =
         new WrittenLog(directory).write("0:10 1:20 || 2:50 3:30 4:40 || 5:60 6:70").load()) {
       Files.delete(directory.resolve("%020d.log".formatted(0)));

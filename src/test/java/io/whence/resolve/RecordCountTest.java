@@ -40,7 +40,7 @@ class RecordCountTest {
   }
 
   @Test
-  void countOfWholeBlocks_readsNoFile() throws IOException {
+  void countRecords_rangeAlignedWithIndexEntries_readsNoLogFile() throws IOException {
     delete(0);
     delete(4);
 
@@ -52,7 +52,7 @@ class RecordCountTest {
   }
 
   @Test
-  void countOfPartialBlock_readsOnlyThatBlock() throws IOException {
+  void countRecords_rangeCoversPartOfLogBlock_readsOnlyThatBlock() throws IOException {
     assertThat(count(1, 8)).isEqualTo(6);
     delete(4);
 

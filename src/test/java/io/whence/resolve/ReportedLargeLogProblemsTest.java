@@ -84,7 +84,7 @@ class ReportedLargeLogProblemsTest extends WrittenLogFixture {
   }
 
   @Test
-  void atOrAfterMatchingLastOfMillionRecords_readsOneBlock() throws IOException {
+  void timestampLookup_matchIsLastOfMillionRecords_readsOnlyOneLogBlock() throws IOException {
     LogSnapshot log = load(millionRecordLog().indexIntervalBytes(4096));
     AtomicInteger blocks = new AtomicInteger();
 

@@ -92,7 +92,7 @@ class AccessTokensProcessIT {
   }
 
   @Test
-  void tokenWithGroupsOverageClaim_isDeniedWithExplanationAndAudited() throws Exception {
+  void oidcTokenOmitsGroupsBecauseUserHasTooMany_isDeniedWithReasonAndAudited() throws Exception {
     Instant before = Instant.now().minusMillis(1);
     try (Client client = server.client()) {
       String token = token("_claim_names", Map.of("groups", "src1"));
@@ -109,7 +109,7 @@ class AccessTokensProcessIT {
   }
 
   @Test
-  void invalidPolicy_showsInAMetricUntilItIsFixed() throws Exception {
+  void invalidAccessPolicy_isReportedByMetricUntilFixed() throws Exception {
     Path policy = directory.resolve("policy.yaml");
     String valid = Files.readString(policy);
     assertThat(server.metric("whence_policy_reload_failing")).isZero();
@@ -127,7 +127,7 @@ class AccessTokensProcessIT {
     "Connect-Protocol-Version, 2, invalid_argument",
     "Connect-Content-Encoding, gzip, unimplemented"
   })
-  void streamWithInvalidHeader_reportsErrorInEndOfStreamMessage(
+  void httpStreamingCallWithInvalidHeader_reportsErrorInEndOfStreamMessage(
       String header, String value, String code) throws Exception {
     HttpResponse<byte[]> response =
         HttpClient.newHttpClient()
@@ -150,7 +150,7 @@ class AccessTokensProcessIT {
   }
 
   @Test
-  void unknownHttpProcedure_returnsConnectUnimplementedError() throws Exception {
+  void unknownRpcOverHttp_returnsUnimplementedError() throws Exception {
     HttpResponse<String> response =
         HttpClient.newHttpClient()
             .send(

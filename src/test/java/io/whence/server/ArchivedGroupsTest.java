@@ -44,7 +44,7 @@ class ArchivedGroupsTest {
   }
 
   @Test
-  void listGroups_returnsTheBrokersGroups() {
+  void listGroups_returnsGroupsStoredInBrokerLogDirectory() {
     assertThat(
             client
                 .groups
@@ -56,7 +56,7 @@ class ArchivedGroupsTest {
   }
 
   @Test
-  void fetchOffset_returnsTheBrokersCommit() {
+  void fetchOffset_returnsCommittedOffsetStoredInBrokerLogDirectory() {
     OffsetResult fetched =
         client
             .groups

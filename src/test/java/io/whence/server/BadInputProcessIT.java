@@ -100,7 +100,7 @@ class BadInputProcessIT {
   }
 
   @Test
-  void hugeRequest_isRejectedWithSizeAndLimit() {
+  void hugeRequest_isRejectedWithErrorStatingSizeAndLimit() {
     AppendRequest request = append(ByteString.copyFrom(new byte[100_000_000]));
     StatusRuntimeException failure = Client.failure(() -> client.log.append(request));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
@@ -153,7 +153,7 @@ class BadInputProcessIT {
   }
 
   @Test
-  void invalidTimes_areRejectedWithFieldPath() {
+  void invalidTimestamps_areRejectedWithErrorNamingTheField() {
     assertRejected(TimePoint.newBuilder().setEpochMs(-5), "epoch_ms: ", "negative");
     assertRejected(TimePoint.newBuilder().setEpochMs(T / 1000), "epoch_ms: ", "seconds");
     assertRejected(TimePoint.newBuilder().setRfc3339("2024-03-09T14:00:00"), "rfc3339: ", "offset");
@@ -176,7 +176,7 @@ class BadInputProcessIT {
   }
 
   @Test
-  void unknownTopicOrPartition_failsOnlyThatResult() {
+  void lookupOfUnknownTopicOrPartition_returnsPerPartitionErrorWithoutFailingCall() {
     TimePoint time = TimePoint.newBuilder().setEpochMs(T).build();
     ResolveTimestampResponse partition = resolve("orders", 99, time);
     assertThat(partition.getResults(0).getAnswers(0).getError().getReason())

@@ -124,7 +124,7 @@ class CallStatusTest {
   }
 
   @Test
-  void unknownMethod_isCountedAsOther() {
+  void callToUnknownMethod_isCountedUnderMetricLabelOther() {
     Call call =
         new Call(
             LogServiceGrpc.getListTopicsMethod().toBuilder()

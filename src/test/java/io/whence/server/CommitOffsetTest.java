@@ -121,7 +121,7 @@ class CommitOffsetTest {
   }
 
   @Test
-  void retriedRequest_returnsTheFirstResult() {
+  void retryWithSameRequestId_returnsTheOriginalResult() {
     CommitOffsetRequest.Builder request = group.request(entry(topic, 0, 4)).setRequestId("r-1");
     CommitOffsetResponse first = group.commit(request);
     group.commit(entry(topic, 0, 7));
@@ -133,7 +133,7 @@ class CommitOffsetTest {
   }
 
   @Test
-  void retryOnAnotherConnection_returnsTheFirstResult() throws InterruptedException {
+  void retryOnAnotherConnection_returnsTheOriginalResult() throws InterruptedException {
     CommitOffsetRequest request =
         group.request(entry(topic, 0, 4)).setRequestId("from-anywhere").build();
     CommitOffsetResponse first = client.groups.commitOffset(request);
@@ -145,7 +145,7 @@ class CommitOffsetTest {
   }
 
   @Test
-  void reusedRequestId_isRejected() {
+  void requestIdReusedForDifferentCommit_isRejected() {
     group.commit(group.request(entry(topic, 0, 4)).setRequestId("mine"));
     StatusRuntimeException failure =
         Client.failure(() -> group.commit(group.request(entry(topic, 0, 5)).setRequestId("mine")));
@@ -157,7 +157,7 @@ class CommitOffsetTest {
   }
 
   @Test
-  void requestIdReusedInOneGroup_doesNotAffectTheOthers() {
+  void multiGroupCommit_requestIdAlreadyUsedByOneGroup_failsOnlyThatGroup() {
     group.commit(group.request(entry(topic, 0, 4)).setRequestId("shared"));
     String other = "other-of-" + topic;
     CommitOffsetResponse response =
@@ -209,7 +209,7 @@ class CommitOffsetTest {
   }
 
   @Test
-  void writerEpoch_fencesOlderWriters() {
+  void commitWithOlderOrMissingWriterEpoch_isFenced() {
     group.commit(entry(topic, 0, 1).setWriterEpoch(2));
     assertFailed(group.commit(entry(topic, 0, 2).setWriterEpoch(1)), "FENCED");
     assertFailed(group.commit(entry(topic, 0, 2)), "FENCED");

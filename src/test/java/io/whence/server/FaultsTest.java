@@ -86,7 +86,7 @@ class FaultsTest {
   }
 
   @Test
-  void unexpectedException_failsTheCallWithoutDetails() {
+  void unexpectedException_returnsInternalErrorWithoutLeakingDetails() {
     StatusRuntimeException failure =
         Client.failure(
             () ->
@@ -178,7 +178,7 @@ class FaultsTest {
   }
 
   @Test
-  void oversizedRequest_isRejectedWithSizeAndLimit() {
+  void oversizedRequest_isRejectedWithErrorStatingSizeAndLimit() {
     AppendRequest request =
         AppendRequest.newBuilder()
             .addEntries(

@@ -24,7 +24,7 @@ class GroupOffsetsProcessIT {
   }
 
   @Test
-  void killedServer_keepsCommitsAndRequestResults() throws Exception {
+  void restartAfterKill_keepsCommittedOffsetsAndDeduplicatesRetriedCommit() throws Exception {
     CommitOffsetRequest request = request();
     CommitOffsetResponse first;
     GroupOffsetsResult before;

@@ -112,7 +112,7 @@ class GroupOffsetsServiceTest {
   }
 
   @Test
-  void fetchHistory_isLimitedToTheRequestedLength() {
+  void fetchOffsetWithHistoryLimit_returnsOnlyTheMostRecentChanges() {
     for (int offset = 0; offset < 4; offset++) {
       group.commit(entry(topic, 0, Math.min(offset, 3)));
     }
@@ -123,7 +123,7 @@ class GroupOffsetsServiceTest {
   }
 
   @Test
-  void invalidFetchOffsetRequests_areRejectedWithFieldPath() {
+  void invalidFetchOffsetRequests_areRejectedWithErrorNamingTheField() {
     assertRejected(FetchOffsetRequest.getDefaultInstance(), "queries: ");
     assertRejected(fetch(GroupQuery.newBuilder()), "queries[0].group: ");
     assertRejected(
@@ -244,7 +244,7 @@ class GroupOffsetsServiceTest {
   }
 
   @Test
-  void invalidDeleteRequests_areRejectedWithFieldPath() {
+  void invalidDeleteRequests_areRejectedWithErrorNamingTheField() {
     assertThat(
             Client.failure(() -> client.groups.deleteGroup(DeleteGroupRequest.getDefaultInstance()))
                 .getStatus()

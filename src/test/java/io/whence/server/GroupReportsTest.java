@@ -140,7 +140,7 @@ class GroupReportsTest {
 
   /** KAFKA-16371: one oversized metadata string left the rest of its batch pending. */
   @Test
-  void oversizedMetadata_failsOnlyItsEntry() {
+  void commitWithOversizedMetadata_failsOnlyThatPartition() {
     assertFailed(
         group
             .commit(
@@ -171,7 +171,7 @@ class GroupReportsTest {
 
   /** Reported bug: offsets outside the log were accepted. */
   @Test
-  void offsetOutsideTheLog_isRejectedUnlessAllowed() {
+  void commitOfOutOfRangeOffset_isRejectedUnlessAllowOutOfRangeIsSet() {
     String shortTopic = "short-" + topic;
     client.topic(shortTopic, 1, times(10));
     client.log.trimLog(
@@ -211,7 +211,7 @@ class GroupReportsTest {
    * any records.
    */
   @Test
-  void oldOffsetBeyondEndOfRecreatedTopic_isReportedAsStale() {
+  void topicRecreated_committedOffsetBeyondNewLogEnd_isReportedAsStale() {
     group.commit(entry(topic, 0, RECORDS));
     recreate(5);
     assertStale();
@@ -222,7 +222,7 @@ class GroupReportsTest {
    * skipped its first records.
    */
   @Test
-  void oldOffsetWithinRecreatedTopic_isReportedAsStale() {
+  void topicRecreated_committedOffsetWithinNewLog_isReportedAsStale() {
     group.commit(entry(topic, 0, 5));
     recreate(10);
     assertStale();
@@ -242,7 +242,7 @@ class GroupReportsTest {
 
   /** Reported bug: JavaScript clients rounded large offsets. */
   @Test
-  void offsetAbove2To53_isPreservedInProtobufAndJson() throws Exception {
+  void offsetTooLargeForDoublePrecision_isPreservedInProtobufAndJson() throws Exception {
     long large = (1L << 53) + 1;
     group.commit(entry(topic, 0, large).setAllowOutOfRange(true));
     OffsetResult fetched = group.fetch(topic, 0);

@@ -18,8 +18,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Caches the indexes that Whence builds for a broker's segment files on disk, so that they survive
- * a restart. Each segment has a sparse <i>block index</i> of file positions, and a <i>timeline</i>,
+ * An on-disk cache of the indexes that Whence builds for a broker's segment files. It avoids rebuilding them after a restart. Each segment has a sparse <i>block index</i> of file positions, and a <i>timeline</i>,
  * which is its exact timestamp index. The cache never causes a failure: an unreadable file is
  * treated as missing, and a failed write only produces a warning. Not thread-safe.
  */
@@ -28,8 +27,8 @@ final class ArchivedIndexCache {
   private final int indexIntervalBytes;
   private boolean writeFailed;
 
-  ArchivedIndexCache(ArchiveLoadOptions rules, int indexIntervalBytes) {
-    this.rules = rules;
+  ArchivedIndexCache(ArchiveLoadOptions options, int indexIntervalBytes) {
+    this.rules = options;
     this.indexIntervalBytes = indexIntervalBytes;
   }
 
@@ -131,8 +130,7 @@ final class ArchivedIndexCache {
   }
 
   /**
-   * Applies the memory budget to a segment that is not cached. Its block index stays in memory, but
-   * its timeline does so only if it fits. A dropped timeline cannot be loaded later, because it has
+   * Applies the memory budget to a segment that is not cached. Its block index stays in memory, but its timeline is kept only if it fits into the budget. A dropped timeline cannot be loaded later, because it has
    * no file.
    */
   SegmentView withinBudget(SegmentView view) {

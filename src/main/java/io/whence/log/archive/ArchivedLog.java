@@ -40,19 +40,18 @@ public final class ArchivedLog {
   private final List<Damage> damages = new ArrayList<>();
 
   /**
-   * The positions at which the log was truncated because of corruption. They are reported as
-   * corruption, but their offset ranges are empty and affect no lookup.
+   * The positions at which the log ends early because of corruption. They are reported to the operator, but their offset ranges are empty, so they do not affect lookups.
    */
   private final List<Damage> truncations = new ArrayList<>();
 
   private final List<String> warnings = new ArrayList<>();
   private boolean truncatedByRecovery;
 
-  private ArchivedLog(Path directory, ArchiveLoadOptions rules) throws IOException {
+  private ArchivedLog(Path directory, ArchiveLoadOptions options) throws IOException {
     this.directory = directory;
-    this.rules = rules;
-    this.missing = new MissingSegments(directory, rules);
-    this.cache = new ArchivedIndexCache(rules, ArchivedScan.INDEX_INTERVAL_BYTES);
+    this.rules = options;
+    this.missing = new MissingSegments(directory, options);
+    this.cache = new ArchivedIndexCache(options, ArchivedScan.INDEX_INTERVAL_BYTES);
   }
 
   /** A loaded log and warnings for the operator. */
@@ -65,9 +64,9 @@ public final class ArchivedLog {
    * @throws WhenceException {@code UNSUPPORTED_FORMAT}, {@code DAMAGED_LOG} or {@code
    *     STORAGE_ERROR} if the whole log is unusable
    */
-  public static Loaded load(Path directory, ArchiveLoadOptions rules) throws IOException {
+  public static Loaded load(Path directory, ArchiveLoadOptions options) throws IOException {
     try {
-      return new ArchivedLog(directory, rules).load();
+      return new ArchivedLog(directory, options).load();
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
@@ -167,17 +166,17 @@ public final class ArchivedLog {
     }
   }
 
-  /** Reports and returns whether the last segment's indexes refer to records missing from it. */
+  /** Checks whether the broker's index files refer to records beyond the end of the most recently loaded segment. If they do, records those offsets as missing and returns true. */
   private boolean reportTruncation(Path path, OptionalLong nextBase) {
     SegmentIndex last = lastIndex();
     BrokerIndexCheck.OffsetGap gap =
         new BrokerIndexCheck.OffsetGap(
             last.baseOffset(), last.nextOffset(), nextBase.orElse(Long.MAX_VALUE));
-    OptionalLong indexed =
+    OptionalLong lastIndexedOffset =
         nextBase.isPresent() && gap.startOffset() < gap.endOffset()
             ? BrokerIndexCheck.lastOffsetIn(gap, path)
             : OptionalLong.empty();
-    indexed.ifPresent(
+    lastIndexedOffset.ifPresent(
         offset ->
             damages.add(
                 new Damage(
@@ -186,7 +185,7 @@ public final class ArchivedLog {
                     last.sizeBytes(),
                     "records up to indexed offset " + offset,
                     "the end of the file")));
-    return indexed.isPresent();
+    return lastIndexedOffset.isPresent();
   }
 
   private void handleCorruptTail(
@@ -199,8 +198,7 @@ public final class ArchivedLog {
       return;
     }
     if (tail.position() == 0) {
-      // No batch confirms the file's base offset, so the loss may start at the previous segment's
-      // end.
+      // The file has no readable batch, so its base offset cannot be verified. The missing offsets may start as early as the end of the previous segment.
       nextOffset = Math.min(nextOffset, previousEnd);
     }
     // The last segment must reach the recovery point, because all data below it was flushed.
@@ -254,7 +252,7 @@ public final class ArchivedLog {
         .withCommittedTimelines(rules.memory().timelines());
   }
 
-  /** Returns the end of the segments and unreadable ranges found so far. */
+  /** Returns the highest end offset among the segments and unreadable ranges found so far. */
   private long knownEnd() {
     long end = segments.isEmpty() ? missing.startWithoutSegments() : lastIndex().nextOffset();
     for (Damage damage : damages) {

@@ -9,8 +9,7 @@ import java.util.OptionalLong;
 
 /**
  * Uses a broker's index files to detect records that are missing from a .log file. A file that was
- * emptied, or truncated at a batch boundary, otherwise looks compacted. The indexes are trusted for
- * nothing else. Read-only and stateless.
+ * emptied, or truncated at a batch boundary, otherwise looks compacted. Whence does not use the broker's indexes for any other purpose. Read-only and stateless.
  */
 final class BrokerIndexCheck {
   private static final int OFFSET_ENTRY_BYTES = 8;
@@ -54,9 +53,8 @@ final class BrokerIndexCheck {
     long highest = -1;
     for (int position = 0; position + entryBytes <= entries.limit(); position += entryBytes) {
       int relative = entries.getInt(position + offsetFieldPosition);
-      boolean unused =
-          entries.getLong(position)
-              == 0; // After an unclean shutdown, preallocated index files end in zeros.
+      // After an unclean shutdown, preallocated index files end in zeros.
+      boolean unused = entries.getLong(position) == 0;
       long offset = gap.baseOffset() + relative;
       if (!unused && offset >= gap.startOffset() && offset < gap.endOffset()) {
         highest = Math.max(highest, offset);

@@ -17,8 +17,7 @@ import java.util.stream.Stream;
 /**
  * Finds offsets that the broker had but that are missing from the archive (the copy of its log
  * directory). An offset gap alone does not prove that data is missing, because compaction and
- * retention also leave gaps. This class therefore requires a checkpoint that covers the offsets, or
- * an index file whose segment is absent.
+ * retention also leave gaps. This class therefore reports offsets as missing only if a checkpoint shows that the broker had them, or if an index file exists without its segment.
  */
 final class MissingSegments {
   private final Path directory;
@@ -27,9 +26,9 @@ final class MissingSegments {
   /** Base offsets of index files that have no segment. */
   private final TreeSet<Long> orphanedIndexes = new TreeSet<>();
 
-  MissingSegments(Path directory, ArchiveLoadOptions rules) throws IOException {
+  MissingSegments(Path directory, ArchiveLoadOptions options) throws IOException {
     this.directory = directory;
-    this.rules = rules;
+    this.rules = options;
     List<String> names;
     try (Stream<Path> files = Files.list(directory)) {
       names = files.map(file -> String.valueOf(file.getFileName())).toList();
@@ -74,7 +73,7 @@ final class MissingSegments {
    * Returns the broker's log start offset, which with tiered storage is below the first local
    * segment. The checkpointed offset is also below the first segment if retention deleted segments
    * after the checkpoint was written. The leader epoch checkpoint distinguishes the two cases:
-   * retention truncates it, but deleting the local copy of a tiered segment does not.
+   * retention removes the old entries from that file, whereas deleting the local copy of a tiered segment leaves them in place.
    */
   private long tieredLogStart(long firstOffset) {
     long checkpointed = rules.logStartOffset().orElse(firstOffset);
@@ -114,7 +113,7 @@ final class MissingSegments {
             + endOffset
             + ", "
             + nextBase
-            + "); unless the topic was compacted, the copy is incomplete and results omit them");
+            + "); unless the topic was compacted, the copy is incomplete and results omit these offsets");
   }
 
   /**

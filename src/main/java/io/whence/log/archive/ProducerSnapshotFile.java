@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
  * <pre>
  *    0  int16   version: 1
  *    2  uint32  CRC-32C of everything after it
- *    6  int32   how many entries follow
+ *    6  int32   number of entries
  *   10  entries of 46 bytes
  *        0  int64  producer id
  *        8  int16  producer epoch
@@ -29,7 +29,7 @@ import java.util.zip.CRC32C;
  *       22  int32  offset delta of the last batch
  *       26  int64  timestamp of the last batch
  *       34  int32  coordinator epoch
- *       38  int64  first offset of the open transaction; -1 none
+ *       38  int64  first offset of the open transaction, or -1 if there is none
  * </pre>
  */
 final class ProducerSnapshotFile {

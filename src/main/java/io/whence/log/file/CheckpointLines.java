@@ -83,6 +83,7 @@ public final class CheckpointLines {
       return fields.get(field);
     }
 
+    /** Parses a field as a number from 0 to {@code max}. */
     public long number(int field, long max) {
       try {
         long number = Long.parseLong(text(field));

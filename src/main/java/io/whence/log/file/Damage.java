@@ -5,10 +5,12 @@ import io.whence.model.OffsetRange;
 import io.whence.model.WhenceException;
 
 /**
- * An unreadable part of a log. Immutable.
+ * Describes a part of a log that cannot be read because it is corrupt, missing or in an unsupported format. Immutable.
  *
  * @param range the offsets that may be affected
  * @param position the byte position in the file
+ * @param expected a description of what should be at that position
+ * @param found a description of what is actually there
  * @param olderFormat whether the data is intact but predates message format v2
  */
 public record Damage(

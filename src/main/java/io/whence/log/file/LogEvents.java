@@ -7,22 +7,22 @@ import java.nio.file.Path;
 public interface LogEvents {
   LogEvents NOOP = new LogEvents() {};
 
-  /** One fsync made {@code batchCount} batches durable. */
+  /** Called after an fsync has made {@code batchCount} batches durable. */
   default void flushed(TopicPartition partition, int batchCount, long nanos) {}
 
   default void rolled(TopicPartition partition, long baseOffset) {}
 
-  /** The log start offset advanced. */
+  /** Called after the log start offset has advanced. */
   default void trimmed(TopicPartition partition, long logStartOffset, String reason) {}
 
-  /** A future timestamp prevents retention from deleting a segment. */
+  /** Called when retention cannot delete a segment because it contains a timestamp in the future. */
   default void retentionBlocked(TopicPartition partition, long baseOffset, long timestampMs) {}
 
   /** Reports a warning, such as a repair during recovery or detected corruption. */
   default void warned(TopicPartition partition, String warning) {}
 
   /**
-   * A reader found corruption in a .log file that was intact when opened. Reported once per file.
+   * Called when a reader finds corruption in a .log file that was intact when opened. Reported once per file.
    *
    * @param position the byte position in the file
    */

@@ -15,7 +15,7 @@ import java.util.Map;
  * thread-safe.
  */
 public final class OffsetCheckpoint {
-  /** Offsets below a recovery point are durable. */
+  /** Lists the recovery points. All records below a recovery point have been flushed to disk. */
   public static final String RECOVERY_POINT = "recovery-point-offset-checkpoint";
 
   /** Lists the log start offsets that are above the first segment's base offset. */
@@ -36,7 +36,7 @@ public final class OffsetCheckpoint {
   }
 
   /**
-   * Reads the offsets; empty if the file is missing. The last entry for a partition wins.
+   * Reads the offsets; empty if the file is missing. If a partition has several entries, the last entry is used.
    *
    * @throws CorruptFileException if the file is malformed
    */

@@ -44,7 +44,7 @@ public final class PartitionMetadataFile {
     }
     String id = lineAt(lines, 1);
     if (!id.startsWith(TOPIC_ID)) {
-      throw corrupt(1, TOPIC_ID + "and an id", id);
+      throw corrupt(1, TOPIC_ID + "followed by the topic ID", id);
     }
     try {
       return TopicId.parse(id.substring(TOPIC_ID.length()));

@@ -43,7 +43,7 @@ public final class Reserve {
       new AtomicFile(path).write(new byte[bytes]);
       return true;
     } catch (IOException e) {
-      return false; // The disk is already full; this is retried periodically.
+      return false; // The disk is already full. The reservation is retried periodically.
     }
   }
 

@@ -31,7 +31,7 @@ public final class SegmentFile {
 
   private final Object lock = new Object();
 
-  /** Held during fsync; taken after the log's lock, never before. */
+  /** Held during fsync. A thread that also needs the log's lock must acquire the log's lock first. */
   private final Object forceLock = new Object();
 
   private final boolean writable;
@@ -52,8 +52,7 @@ public final class SegmentFile {
   private volatile boolean corruptionReported;
 
   /**
-   * The number of modifications; {@code forcedChanges} counts those that are fsynced. The channel
-   * stays open until the two are equal, because a write error is reported only to this channel.
+   * The number of completed writes and truncations. {@code forcedChanges} is the number of them that have been fsynced. The channel stays open until the two counts are equal, because the operating system may not report a failed write to a channel that is opened later.
    */
   @GuardedBy("lock")
   private long changes;
@@ -128,7 +127,7 @@ public final class SegmentFile {
       } catch (ClosedByInterruptException e) {
         throw e;
       } catch (ClosedChannelException e) {
-        // Another reader's interrupt or the open file limit closed the channel.
+        // The channel was closed because another reader was interrupted, or because too many files were open. Reopen it and retry.
         target.position(filled);
         if (tries == READ_TRIES) {
           throw e;
@@ -265,7 +264,7 @@ public final class SegmentFile {
     }
   }
 
-  /** Counts a change on completion, because an fsync that began earlier may not cover it. */
+  /** Marks a write or truncation as finished. The change is counted only now, because an fsync that began while the change was in progress may not have flushed it. */
   private void endChange() {
     synchronized (lock) {
       activeOperations--;

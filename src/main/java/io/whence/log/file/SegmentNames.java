@@ -14,6 +14,8 @@ public final class SegmentNames {
   public static final String TIME_INDEX = ".timeindex";
   static final String TRANSACTION_INDEX = ".txnindex";
   public static final String PRODUCER_SNAPSHOT = ".snapshot";
+
+  /** The suffix of Whence's timestamp index for READ_COMMITTED lookups. */
   public static final String COMMITTED = ".committed";
 
   /** The suffixes of all files that Kafka renames together when it replaces a segment. */

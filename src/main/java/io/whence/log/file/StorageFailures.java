@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class StorageFailures {
   private StorageFailures() {}
 
-  /** Returns the error for a write that left the log unchanged. */
+  /** Returns the error for a failed write that left the log unchanged. */
   public static WhenceException ofWrite(Exception cause, Path path) {
     return of(cause, "write " + path + "; nothing was written", path);
   }

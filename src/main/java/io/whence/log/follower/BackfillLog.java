@@ -39,7 +39,7 @@ import java.util.zip.CRC32C;
  * <p>Invariant: a complete backfill ends exactly at the replica's first offset, because recovery
  * treats a gap between segments as a lost file. Only one thread may write at a time.
  *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. The replica's <i>state file</i> stores its {@link FollowedState}.
  */
 public final class BackfillLog {
   private static final String DIRECTORY = "backfill";
@@ -140,20 +140,19 @@ public final class BackfillLog {
   }
 
   /** Appends whole batches, dropping the records that the replica already has. */
-  public void append(ByteBuffer batches, LeaderOffsets ends) throws IOException {
+  public void append(ByteBuffer batches, LeaderOffsets leaderOffsets) throws IOException {
     ByteBuffer in = batches.slice();
     RecordBatch batch = new RecordBatch();
     int bytesInRange = 0;
     while (bytesInRange < in.limit() && batch.wrap(in, bytesInRange).lastOffset() < endOffset) {
       bytesInRange += (int) batch.sizeInBytes();
     }
-    staged.append(in.slice(0, bytesInRange), ends);
+    staged.append(in.slice(0, bytesInRange), leaderOffsets);
     if (bytesInRange < in.limit() && !isComplete()) {
       staged.append(
-          batch.baseOffset() < endOffset ? truncateToRange(batch) : emptyLastBatch(), ends);
+          batch.baseOffset() < endOffset ? truncateToRange(batch) : emptyLastBatch(), leaderOffsets);
     }
-    // Release the timelines of sealed segments. They do not count towards the preload budget, and
-    // no lookup reads a staging log.
+    // Release the timelines of sealed segments. Their memory is not counted in the memory budget for timelines, and lookups never read a staging log.
     for (SegmentView view : staged.snapshot().views()) {
       if (view.index().blocks() instanceof StoredBlocks) {
         view.slot().set(Optional.empty());
@@ -213,7 +212,7 @@ public final class BackfillLog {
   Prefix moveInto(LogContext replica) throws IOException {
     FollowedState state =
         FollowedState.read(staged.directory(), FollowedLoader.nameOf(staged.partition()))
-            .orElseThrow(() -> new IOException(staged.directory() + " has lost its checkpoint"));
+            .orElseThrow(() -> new IOException(staged.directory() + ": the state file is missing"));
     deletePreviouslyMovedSegments(replica);
     LogSnapshot log = staged.snapshot();
     List<LogSegment> segments = new ArrayList<>();
@@ -231,7 +230,7 @@ public final class BackfillLog {
     return new Prefix(segments, state, log.leaderEpochs());
   }
 
-  /** Deletes the segments that an earlier, failed attempt left below the replica. */
+  /** Deletes the segments that an earlier, failed attempt left in the replica's directory, below its first offset. */
   private void deletePreviouslyMovedSegments(LogContext replica) throws IOException {
     try (Stream<Path> files = Files.list(replica.directory())) {
       for (Path file : files.toList()) {

@@ -16,19 +16,18 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Stores a sealed segment's read committed timeline as a {@link TimelineFile} named {@code <base
- * offset>.committed}. Invariant: the file is used only while the segment and its aborted
+ * Stores the timestamp index that READ_COMMITTED lookups use for a sealed segment. It is a {@link TimelineFile} named {@code <base offset>.committed}. Invariant: the file is used only while the segment and its aborted
  * transactions are unchanged. Stateless.
  *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. A segment's <i>committed view</i> has a timeline that excludes the records of aborted transactions, and its <i>uncommitted view</i> includes them.
  */
 final class CommittedFile {
 
   private CommittedFile() {}
 
   /**
-   * Writes the timeline of a segment's read committed view. Does nothing unless the timeline is in
-   * memory and the segment's block index has been written to disk.
+   * Writes the timeline of a segment's committed view. Does nothing unless the timeline is in
+   * memory and the segment's block index (its sparse index of file positions) has been written to disk.
    */
   static void write(LogSnapshot log, SegmentView committedView) throws IOException {
     Optional<BlocksSummary> blocks = blocks(committedView);
@@ -39,7 +38,7 @@ final class CommittedFile {
     }
   }
 
-  /** Reads a segment's read committed view, if the file matches the segment and is complete. */
+  /** Reads a segment's committed view, if the file matches the segment and its timeline omits no committed records. */
   static Optional<SegmentView> read(LogSnapshot log, SegmentView uncommittedView) {
     Optional<BlocksSummary> blocks = blocks(uncommittedView);
     if (blocks.isEmpty()) {

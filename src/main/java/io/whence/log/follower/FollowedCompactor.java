@@ -40,7 +40,7 @@ final class FollowedCompactor {
   private final LogContext context;
   private final ReadyContents contents;
 
-  /** Publishes the log and returns the new snapshot; called with the lock held. */
+  /** Makes a new snapshot of the log visible to readers and returns it. Called with the lock held. */
   private final Supplier<LogSnapshot> publisher;
 
   /** Counts calls of {@link #interrupt}. */
@@ -81,7 +81,7 @@ final class FollowedCompactor {
     }
   }
 
-  /** One pass over all sealed segments. */
+  /** The state of one compaction pass over all sealed segments. */
   private record Pass(FollowedContents contents, LeaderRecords leader, Cancellation cancellation) {}
 
   /** See {@link FollowedLog#removeCompactedRecords}. */
@@ -152,7 +152,7 @@ final class FollowedCompactor {
     return 0;
   }
 
-  /** Returns the part of a group that is still in the log. */
+  /** Returns a group with only those segments of {@code group} that are still in the log. */
   private CompactionGroup remaining(Pass pass, CompactionGroup group) {
     CompactionGroup remainingGroup = new CompactionGroup(context.config());
     synchronized (lock) {

@@ -24,10 +24,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments and transaction state of an open {@link FollowedLog}.
+ * The segments and transaction state of an open {@link FollowedLog}, the local replica of a Kafka partition. State that cannot be derived from the segments is stored in the <i>state file</i>; see {@link FollowedState}. A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  *
- * <p>Invariant: no replicated offset is visible to READ_COMMITTED readers until the leader reports
- * that all transactions that began before the first fetched offset have completed. Not thread-safe;
+ * <p>Replication can start in the middle of a transaction. READ_COMMITTED readers therefore see no replicated records until the leader reports that every transaction that began before the first fetched offset has completed. Not thread-safe;
  * callers hold the log's lock.
  */
 final class FollowedContents {
@@ -48,11 +47,11 @@ final class FollowedContents {
   private final List<Damage> unknownOutcomes;
 
   /**
-   * {@code stateChanged} means that the state file is outdated. {@code mustWriteState} means that
-   * recovery from the outdated file would be incorrect.
+   * Whether the state file is outdated.
    */
   private boolean stateChanged;
 
+  /** Whether the state file must be rewritten before the next append, because recovery from the outdated file would be incorrect. */
   private boolean mustWriteState;
 
   /** The leader's offsets from the last two Fetch responses. */
@@ -86,11 +85,11 @@ final class FollowedContents {
       LogContext context,
       long startOffset,
       List<LogSegment> openSegments,
-      UnreplicatedPrefixTracker head)
+      UnreplicatedPrefixTracker prefixTracker)
       throws IOException {
     FollowedLoader.Loaded loaded = FollowedLoader.load(context, startOffset, openSegments);
     try {
-      return new FollowedContents(context, loaded, head);
+      return new FollowedContents(context, loaded, prefixTracker);
     } catch (CorruptFileException | WhenceException e) {
       context.warn("rebuilding indexes from the log: " + e.getMessage());
       loaded.segments().closePermanently();
@@ -98,7 +97,7 @@ final class FollowedContents {
         LogSegment.deleteIndexes(context.directory(), segment.baseOffset());
       }
       loaded = FollowedLoader.load(context, startOffset, List.of());
-      return new FollowedContents(context, loaded, head);
+      return new FollowedContents(context, loaded, prefixTracker);
     }
   }
 
@@ -137,52 +136,53 @@ final class FollowedContents {
   }
 
   /** Appends fetched batches and applies the leader's offsets. */
-  void append(ByteBuffer batches, LeaderOffsets ends) throws IOException {
+  void append(ByteBuffer batches, LeaderOffsets leaderOffsets) throws IOException {
     if (mustWriteState) {
       writeState();
     }
     try {
-      if (appender.append(batches, ends.highWatermark())) {
-        mustWriteState = true; // Recovery would mistake the corrupt range for a gap.
+      if (appender.append(batches, leaderOffsets.highWatermark())) {
+        // A batch was corrupt. Unless that is stored, recovery would mistake its offsets for a gap.
+        mustWriteState = true;
         writeState();
       }
     } finally {
-      applyLeaderOffsets(ends);
+      applyLeaderOffsets(leaderOffsets);
     }
   }
 
   /** Applies the leader's offsets; returns whether anything changed. */
-  boolean applyLeaderOffsets(LeaderOffsets ends) {
+  boolean applyLeaderOffsets(LeaderOffsets leaderOffsets) {
     boolean changed = false;
     if (!earlierTransactionsComplete
-        && ends.provesCompletedBelow(ends.lastStableOffset())
-        && ends.lastStableOffset() >= followedFrom) {
+        && leaderOffsets.provesCompletedBelow(leaderOffsets.lastStableOffset())
+        && leaderOffsets.lastStableOffset() >= followedFrom) {
       earlierTransactionsComplete = true;
       stateChanged = true;
       changed = true;
     }
-    changed |= earlierTransactionsComplete && endTransactionsWithoutMarker(ends);
-    changed |= prefixTracker.setStart(ends.logStartOffset());
+    changed |= earlierTransactionsComplete && endTransactionsWithoutMarker(leaderOffsets);
+    changed |= prefixTracker.setStart(leaderOffsets.logStartOffset());
     previousEnds = latestEnds;
-    latestEnds = ends;
+    latestEnds = leaderOffsets;
     return changed;
   }
 
   /**
-   * Completes open transactions whose markers will never arrive, for example after compaction, and
+   * Ends open transactions whose markers will never arrive, for example after compaction, and
    * marks their outcome as unknown. The last three Fetch responses must agree, because up to two
    * can be misleading: one may come from a previous leader, and another may be inconsistent because
    * the leader reads its last stable offset after its high watermark.
    */
-  private boolean endTransactionsWithoutMarker(LeaderOffsets ends) {
-    long highWatermark = ends.highWatermark();
-    long stableOffset = ends.lastStableOffset();
+  private boolean endTransactionsWithoutMarker(LeaderOffsets leaderOffsets) {
+    long highWatermark = leaderOffsets.highWatermark();
+    long stableOffset = leaderOffsets.lastStableOffset();
     for (LeaderOffsets earlier : List.of(latestEnds, previousEnds)) {
       highWatermark = Math.max(highWatermark, earlier.highWatermark());
       stableOffset = Math.min(stableOffset, earlier.lastStableOffset());
     }
     long endOffset = segments.endOffset();
-    if (endOffset < highWatermark || !ends.provesCompletedBelow(stableOffset)) {
+    if (endOffset < highWatermark || !leaderOffsets.provesCompletedBelow(stableOffset)) {
       return false;
     }
     List<Damage> newUnknownOutcomes =
@@ -214,9 +214,7 @@ final class FollowedContents {
   }
 
   /**
-   * Returns the last stable offset to use while transactions that began before the replica may
-   * still be open. Only offsets before the replica can then be stable, up to the leader's last
-   * stable offset.
+   * Returns the first unstable offset (the last stable offset) for the period in which transactions that began before the replica's first offset may still be open. No replicated record is stable during that period. The older, unreplicated offsets are stable up to the leader's last stable offset.
    */
   private long firstUnstableOffset(@Nullable UnreplicatedPrefix unreplicated) {
     return unreplicated == null
@@ -253,8 +251,7 @@ final class FollowedContents {
   /**
    * Returns new contents with older segments prepended, or empty if their leader epochs show that
    * the leader's log has diverged. Transactions are replayed from all segment indexes, which
-   * resolves the transactions that span the old and new segments. Writing the state file commits
-   * the change; until then this object stays valid.
+   * resolves the transactions that span the old and new segments. The change takes effect when the state file is written. If a failure occurs before that, this object remains valid.
    */
   Optional<FollowedContents> prepend(BackfillLog.Prefix prefix) throws IOException {
     long first = segments.logStartOffset();
@@ -303,8 +300,7 @@ final class FollowedContents {
   }
 
   /**
-   * Installs a compacted segment. {@code committedView} is its READ_COMMITTED view, if that differs
-   * from its ordinary view.
+   * Installs a compacted segment. {@code committedView} is its READ_COMMITTED view, if that differs from its READ_UNCOMMITTED view.
    */
   void replace(List<LogSegment> old, LogSegment replacement, Optional<SegmentView> committedView) {
     for (LogSegment segment : old) {
@@ -328,7 +324,7 @@ final class FollowedContents {
     }
   }
 
-  /** Writes a checkpoint if due, to shorten recovery. */
+  /** Writes the active segment's index and the state file if a checkpoint is due, so that recovery has less data to scan. */
   void maybeCheckpoint() {
     if (segments.maybeCheckpoint() && stateChanged) {
       try {
@@ -365,7 +361,7 @@ final class FollowedContents {
     return openTransactionsRecoverable ? state : state.withEarlierTransactionsUnresolved(firstBase);
   }
 
-  /** Moves a truncation offset inside a corrupt range back to the start of that range. */
+  /** Returns the start of the corrupt range that contains an offset, or the offset itself if no corrupt range contains it. */
   private long truncationOffset(long offset) {
     for (CorruptRange corrupt : segments.corruptRanges()) {
       OffsetRange range = corrupt.damage().range();

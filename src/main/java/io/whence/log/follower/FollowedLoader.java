@@ -26,11 +26,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Recovers a {@link FollowedLog} after a shutdown or crash. It truncates the log at the first
+ * Recovers a {@link FollowedLog}, the local replica of a Kafka partition, from its segments and its state file after a shutdown or crash. It truncates the log at the first
  * corruption, because the data can be fetched again. Not thread-safe; use one loader per directory.
  */
 final class FollowedLoader {
-  /** Suffixes of temporary files that no reader has open. */
+  /** Suffixes of the temporary files that recovery deletes. Readers never open these files. */
   private static final List<String> TEMPORARY_SUFFIXES =
       List.of(SegmentNames.CLEANED, AtomicFile.TEMPORARY_SUFFIX);
 
@@ -43,7 +43,7 @@ final class FollowedLoader {
   private final LogContext context;
   private final List<LogSegment> segments = new ArrayList<>();
 
-  /** Segments that snapshots still use, by base offset. A file must not be opened twice. */
+  /** The segments that are already open because snapshots still use them, by base offset. They are reused, because a file must not be opened twice. */
   private final Map<Long, LogSegment> openSegments;
 
   private FollowedState state;
@@ -51,7 +51,7 @@ final class FollowedLoader {
   /** Whether the last segment that was loaded can be appended to. */
   private boolean appendable;
 
-  /** Whether a truncation requires dropping all later segments. */
+  /** Whether recovery has truncated the log, so that all remaining segment files must be deleted. */
   private boolean truncated;
 
   private FollowedLoader(LogContext context, FollowedState state, List<LogSegment> openSegments) {
@@ -97,7 +97,7 @@ final class FollowedLoader {
     return loader.load(hasStateFile, startOffset);
   }
 
-  /** Returns the path reported for corruption in fetched data. */
+  /** Returns the name that error messages use in place of a file path when data fetched from the leader is corrupt. */
   static String nameOf(TopicPartition partition) {
     return partition + ", as fetched";
   }
@@ -147,8 +147,7 @@ final class FollowedLoader {
   }
 
   /**
-   * Returns whether a segment continues the log. If it overlaps the previous segment or follows the
-   * gap left by a lost file, the log is truncated before it.
+   * Returns whether a segment continues the log. If the segment overlaps the previous segment, or a segment file is missing between the two, the log is truncated before this segment.
    */
   private boolean continuesLog(long baseOffset) {
     long lastEnd = segments.isEmpty() ? 0 : lastEnd();
@@ -203,15 +202,15 @@ final class FollowedLoader {
 
   private void truncateAtCorruption(LoadedSegment loaded, Path path, long baseOffset)
       throws IOException {
-    Damage fault =
+    Damage corruption =
         loaded.damages().isEmpty()
-            ? loaded.tail().orElseThrow(() -> new IllegalStateException("no fault"))
+            ? loaded.tail().orElseThrow(() -> new IllegalStateException("no corruption found"))
             : loaded.damages().get(0);
-    context.warn("truncating corrupt data to refetch it: " + fault);
+    context.warn("truncating corrupt data to refetch it: " + corruption);
     // Delete the indexes first: stale ones could appear to match the refetched data.
     PartitionFiles.deleteIndexes(context.directory(), baseOffset);
     SegmentFile file = context.writableFile(path);
-    file.truncateTo(fault.position());
+    file.truncateTo(corruption.position());
     file.close();
   }
 
@@ -228,7 +227,7 @@ final class FollowedLoader {
     }
   }
 
-  /** Deletes the segments if all are below the log start, as after a crash or corruption. */
+  /** Deletes all segments if the log ends below its log start offset, which can happen after a crash or corruption. */
   private void dropBelowStart() throws IOException {
     if (!segments.isEmpty()
         && FollowedSegments.endOf(lastEnd(), state.corruptRanges()) < state.logStartOffset()) {

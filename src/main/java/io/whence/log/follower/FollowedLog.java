@@ -21,15 +21,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica of a Kafka partition that stores only offsets, timestamps and transaction state. Writes
- * are published without fsync, because data lost in a crash can be fetched again. Readers use
+ * A local replica of a Kafka partition that stores only offsets, timestamps and transaction state. In the class name, "followed" means replicated. Writes are published (made visible to readers) without fsync, because data lost in a crash can be fetched again. Readers use
  * {@link #snapshot} and never block. Thread-safe, but only one thread may write at a time.
  *
  * <p>Invariants: snapshots are unaffected by later truncation. The high watermark equals the fetch
  * position, and every replicated record below it is either present or covered by a {@link
  * io.whence.log.file.Damage}. The last stable offset decreases only on truncation or restart.
  *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. A <i>watch</i> is a listener that waits for a record at or after a target time.
  */
 public final class FollowedLog {
   private final Object lock = new Object();
@@ -70,7 +69,7 @@ public final class FollowedLog {
     this.context = context;
     this.prefixTracker = new UnreplicatedPrefixTracker(source);
     this.contents = FollowedContents.load(context, startOffset, List.of(), prefixTracker);
-    // A truncation that deletes every segment must not move a stored log start forward.
+    // Use the stored log start offset if it is lower. Otherwise a truncation that deletes every segment would restart the log at a higher offset.
     this.startOffset = Math.min(startOffset, contents.segments().logStartOffset());
     this.snapshot = contents.snapshot();
     this.compactor =
@@ -137,9 +136,7 @@ public final class FollowedLog {
   }
 
   /**
-   * Sets an exclusive upper bound, {@code timestampBoundMs}, on the timestamps of the leader's
-   * records that precede both this replica's first offset and {@code endOffset}. Lookups of later
-   * timestamps can then use the replica alone. The bound is valid until {@link #restartAt} is
+   * Records that the leader's older, unreplicated records all have timestamps below {@code timestampBoundMs}. This bound applies to the offsets below {@code endOffset} or below this replica's first offset, whichever is lower. Lookups of timestamps at or above the bound can then use the replica alone. The bound is valid until {@link #restartAt} is
    * called.
    */
   public void setPrefixTimestampBound(long endOffset, long timestampBoundMs) {
@@ -152,7 +149,7 @@ public final class FollowedLog {
         publish();
       }
     }
-    watchers.notifyAllListeners(); // The new bound may resolve a pending watch.
+    watchers.notifyAllListeners(); // With the new bound, a pending watch may now have a result.
   }
 
   /**
@@ -199,22 +196,21 @@ public final class FollowedLog {
   }
 
   /**
-   * Appends and publishes ascending v2 batches. Skips a partial trailing batch and records below
+   * Appends and publishes record batches, which must be in message format v2 and in offset order. Skips a partial trailing batch and records below
    * the fetch position, and preserves offset gaps. An unreadable batch is recorded as corrupt and
    * skipped.
    *
-   * @param batches read from position to limit, which stay unchanged
-   * @param ends the leader's offsets from the same Fetch response
+   * @param batches the fetched batches; the buffer's position and limit are not modified
+   * @param leaderOffsets the leader's offsets from the same Fetch response
    * @throws IOException if a write fails; earlier batches stay in the log
-   * @throws WhenceException {@code UNSUPPORTED_FORMAT} or {@code DAMAGED_LOG} if the next batch
-   *     cannot be located (earlier ones stay); {@code DRAINING} or {@code STALE_TOPIC} when closed
+   * @throws WhenceException {@code UNSUPPORTED_FORMAT} or {@code DAMAGED_LOG} if the start of the next batch cannot be determined, in which case earlier batches stay in the log; {@code DRAINING} or {@code STALE_TOPIC} if the log is closed
    */
-  public void append(ByteBuffer batches, LeaderOffsets ends) throws IOException {
+  public void append(ByteBuffer batches, LeaderOffsets leaderOffsets) throws IOException {
     try {
       synchronized (lock) {
         writableContents();
         try {
-          contents.append(batches, ends);
+          contents.append(batches, leaderOffsets);
         } finally {
           publish();
         }
@@ -226,10 +222,10 @@ public final class FollowedLog {
   }
 
   /** Applies the leader's offsets from an empty Fetch response. */
-  public void applyLeaderOffsets(LeaderOffsets ends) {
+  public void applyLeaderOffsets(LeaderOffsets leaderOffsets) {
     synchronized (lock) {
       requireOpen();
-      if (contents.applyLeaderOffsets(ends)) {
+      if (contents.applyLeaderOffsets(leaderOffsets)) {
         publish();
       }
     }
@@ -320,8 +316,7 @@ public final class FollowedLog {
   }
 
   /**
-   * Seals the active segment if it has aborted records, so that a prepend does not have to rescan
-   * it under the lock.
+   * Seals the active segment if it may contain aborted records. Sealing stores the segment's READ_COMMITTED timeline, so that {@link #prepend} does not have to rescan the segment while it holds the lock.
    */
   @GuardedBy("lock")
   private void storeCommittedTimeline() throws IOException {
@@ -336,9 +331,8 @@ public final class FollowedLog {
   }
 
   /**
-   * Drops the leading segments that are older than {@code cutoffMs}. Call this only after the
-   * leader's log start offset is known. Otherwise the dropped records would appear to have been
-   * deleted from Kafka.
+   * Deletes the segments at the start of the log that are older than {@code cutoffMs}. Call this only after the
+   * leader's log start offset is known. Otherwise their records would appear to have been deleted from Kafka too.
    */
   public void expireBefore(long cutoffMs) throws IOException {
     synchronized (lock) {
@@ -349,7 +343,7 @@ public final class FollowedLog {
     }
   }
 
-  /** Trims the first timeline to the log start. Call after loading a timeline. */
+  /** Removes the records below the log start offset from the first segment's timeline. Call this after loading a timeline. */
   public void trimLoadedTimeline() {
     synchronized (lock) {
       if (closeReason == null && !needsReload && contents.segments().trimToLogStart()) {
@@ -362,10 +356,10 @@ public final class FollowedLog {
    * Removes records that the leader has compacted, keeping transaction markers. Appends continue
    * and existing snapshots are unaffected.
    *
-   * @param leader queried in offset order; only one pass may run at a time
+   * @param leader reports which records the leader still has, and is queried in offset order; only one compaction pass may run at a time
    * @return the number of records removed, or empty if the pass was cancelled by a truncation, a
    *     restart or a replacement of the leader's log
-   * @throws IOException if a write fails or the identity of the leader's log cannot be confirmed;
+   * @throws IOException if a write fails or it cannot be verified that the leader's log is still the log that was replicated;
    *     the log stays valid
    * @throws WhenceException if the log is unreadable, or closed (see {@link #append})
    */
@@ -374,8 +368,7 @@ public final class FollowedLog {
   }
 
   /**
-   * Registers a listener for newly published records that may be at or after {@code targetMs}, and
-   * for {@link #abandon}. Take the {@link #snapshot} after registering to avoid missing records.
+   * Registers a listener that is called when newly published records may be at or after {@code targetMs}. It is also called when the log is closed by {@link #abandon}. Take the {@link #snapshot} after registering to avoid missing records.
    *
    * @param onRecords runs on the appending thread, outside the lock; must not block
    */
