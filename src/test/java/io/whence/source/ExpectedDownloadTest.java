@@ -15,7 +15,7 @@ class ExpectedDownloadTest {
   }
 
   @Test
-  void downloadEstimate_reportsUnknownPartitionSizeOnlyIfRecordsAreMissing() {
+  void partitionOfUnknownSize_isReportedOnlyIfItHasRecordsLeftToDownload() {
     assertThat(ExpectedDownload.of(900, new OffsetRange(0, 0), LOCAL, 0))
         .isEqualTo(new ExpectedDownload(100, 0, 0, 1));
     assertThat(ExpectedDownload.of(900, LOCAL, LOCAL, 0)).isEqualTo(ExpectedDownload.NONE);

@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Everything a transport passes to the dispatcher besides the request message. Thread-safe.
+ * The caller, deadline and cancellation signal of a request. A transport, such as gRPC or HTTP, passes this context to the dispatcher together with the request message. Thread-safe.
  *
  * @param deadlineNanos the deadline on the {@link System#nanoTime} clock, if there is one
  */

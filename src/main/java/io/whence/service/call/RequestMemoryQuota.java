@@ -9,10 +9,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * never run. Thread-safe.
  */
 public final class RequestMemoryQuota {
-  /** The server limit is the maximum heap divided by this. */
+  /** The server-wide limit is the maximum heap size divided by this value. */
   private static final int MEMORY_SHARE = 8;
 
-  /** The connection limit is the server limit divided by this. */
+  /** The per-connection limit is the server-wide limit divided by this value. */
   private static final int CONNECTION_SHARE = 4;
 
   private final AtomicLong serverBytes;
@@ -31,17 +31,16 @@ public final class RequestMemoryQuota {
   }
 
   /**
-   * Counts a request's bytes until {@link #leave} is called. If that would exceed a limit, counts
-   * nothing and returns the rejection reason.
+   * Reserves memory for a request until {@link #leave} is called. If the reservation would exceed a limit, reserves nothing and returns the reason to reject the request.
    */
   public Optional<String> enter(long requestBytes) {
-    long before = bytes.getAndAdd(requestBytes);
+    long connectionBefore = bytes.getAndAdd(requestBytes);
     long serverBefore = serverBytes.getAndAdd(requestBytes);
     Optional<String> rejection = Optional.empty();
-    if (before > 0 && before + requestBytes > maxBytes()) {
+    if (connectionBefore > 0 && connectionBefore + requestBytes > maxBytes()) {
       rejection =
           Optional.of(
-              "pending requests on this connection already use " + before + " bytes of memory");
+              "pending requests on this connection already use " + connectionBefore + " bytes of memory");
     } else if (serverBefore > 0 && serverBefore + requestBytes > maxServerBytes()) {
       rejection =
           Optional.of(

@@ -17,47 +17,46 @@ final class SliceScheduler {
   }
 
   <R> Uni<R> run(SlicedTask<R> task, RequestContext context) {
-    SlicedTask.Step step = task.advance(new TimeSlice(threads.nanoClock()));
-    if (step == SlicedTask.Step.DONE) {
+    SlicedTask.Step status = task.advance(new TimeSlice(threads.nanoClock()));
+    if (status == SlicedTask.Step.DONE) {
       return Uni.createFrom().item(task.result());
     }
     return Uni.createFrom()
         .<R>emitter(
-            done -> {
+            emitter -> {
               EventLoop loop = threads.currentLoop().get();
-              proceed(PendingTask.start(task, context, done, loop), step, loop);
+              proceed(PendingTask.start(task, context, emitter, loop), status, loop);
             });
   }
 
-  private void proceed(PendingTask queued, SlicedTask.Step step, EventLoop loop) {
-    if (step == SlicedTask.Step.YIELD) {
-      queues.computeIfAbsent(loop, key -> new LoopQueue(threads, key)).add(queued);
-    } else if (step == SlicedTask.Step.NEEDS_IO) {
-      queued.finishOnWorker(threads, () -> {});
-    } else if (queued.claim()) {
-      queued.park(loop, () -> resume(queued, loop));
+  private void proceed(PendingTask pending, SlicedTask.Step status, EventLoop loop) {
+    if (status == SlicedTask.Step.YIELD) {
+      queues.computeIfAbsent(loop, key -> new LoopQueue(threads, key)).add(pending);
+    } else if (status == SlicedTask.Step.NEEDS_IO) {
+      pending.finishOnWorker(threads, () -> {});
+    } else if (pending.claim()) {
+      pending.park(loop, () -> resume(pending, loop));
     }
   }
 
   /**
-   * Runs another slice immediately, without queueing, for a small task whose wait for a broker has
-   * completed.
+   * Resumes a small task that was waiting for a broker's response. The task's next time slice runs immediately, without being pending.
    */
-  private void resume(PendingTask work, EventLoop loop) {
-    if (!work.claim()) {
+  private void resume(PendingTask pending, EventLoop loop) {
+    if (!pending.claim()) {
       return;
     }
-    SlicedTask.Step step;
+    SlicedTask.Step status;
     try {
-      step = work.task().advance(new TimeSlice(threads.nanoClock()));
+      status = pending.task().advance(new TimeSlice(threads.nanoClock()));
     } catch (RuntimeException | Error e) {
-      work.end(e);
+      pending.end(e);
       return;
     }
-    if (step == SlicedTask.Step.DONE) {
-      work.end(null);
-    } else if (work.unclaim()) {
-      proceed(work, step, loop);
+    if (status == SlicedTask.Step.DONE) {
+      pending.end(null);
+    } else if (pending.unclaim()) {
+      proceed(pending, status, loop);
     }
   }
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
  * Not thread-safe.
  */
 public interface SlicedTask<R> {
-  /** The reason that {@link SlicedTask#advance} returned. */
+  /** The status of the task when {@link SlicedTask#advance} returns. */
   enum Step {
     DONE,
     /**
@@ -26,12 +26,11 @@ public interface SlicedTask<R> {
   Step advance(TimeSlice slice);
 
   /**
-   * Returns the future that a {@link Step#WAITING} task is waiting for. It completes no later than
-   * the call's deadline.
+   * Returns the future that a {@link Step#WAITING} task is waiting for. The future completes no later than the call's deadline.
    */
   CompletableFuture<?> awaited();
 
-  /** Completes the remaining work on a worker. It may block on files, but not on brokers. */
+  /** Completes the remaining work on a worker thread. This method may block on file I/O, but must not block while waiting for a broker. */
   Uni<Void> finish();
 
   /** Returns the response of a completed task. */

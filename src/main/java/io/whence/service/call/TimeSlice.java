@@ -3,7 +3,7 @@ package io.whence.service.call;
 import java.util.function.LongSupplier;
 
 /**
- * Limits how long a task holds an event loop. Reading the clock costs as much as a lookup, so the
+ * Limits how long a task runs on an event loop before it yields. Reading the clock costs as much as an in-memory offset lookup, so the
  * clock is read only every {@value #UNITS_PER_CHECK} units of work. Not thread-safe.
  */
 public final class TimeSlice {

@@ -5,13 +5,13 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Counts the bytes of responses that clients have not read yet, per connection and per server.
- * These responses occupy memory, so large lookups are rejected above a limit. Thread-safe.
+ * These responses occupy memory, so large lookup requests are rejected while either count exceeds its limit. Thread-safe.
  */
 public final class UnreadResponses {
   /** The limit per connection. */
   public static final long MAX_BYTES = 32L << 20;
 
-  /** The server limit is the maximum heap divided by this. */
+  /** The server-wide limit is the maximum heap size divided by this value. */
   private static final int MEMORY_SHARE = 8;
 
   private final AtomicLong serverBytes;

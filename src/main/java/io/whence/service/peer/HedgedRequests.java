@@ -17,10 +17,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Obtains one result per partition from the Whence nodes that host its replicas. It sends one
+ * Obtains one result per partition from the other Whence nodes (peers) that host the replicas of the partitions. It sends one
  * request per peer, and contacts as few peers as possible. If a peer fails or returns an incomplete
- * result, its partitions are retried on their next replicas. If a peer is slow, the request is
- * hedged: its partitions are also sent to their next replicas. Thread-safe; each instance is used
+ * result, the affected partitions are retried on other replicas. If a peer is slow, the request is hedged: the same partitions are also requested from other replicas. Thread-safe; each instance is used
  * once.
  */
 public final class HedgedRequests<K, V> {
@@ -69,13 +68,12 @@ public final class HedgedRequests<K, V> {
     this.peers = peers;
     this.source = source;
     this.protocol = protocol;
-    // Reserve the last third of the remaining time for searching on the Kafka brokers.
+    // Reserve the last third of the remaining time for falling back to the Kafka brokers.
     deadlineNanos = System.nanoTime() + Math.min(MAX_TIMEOUT.toNanos(), remainingNanos / 3 * 2);
   }
 
   /**
-   * Runs the requests and emits the results in partition order. Each is the partition's complete
-   * result if there is one, otherwise its last incomplete result, or empty if no peer responded.
+   * Runs the requests and emits the results in partition order. Each element is the partition's complete result or, if no peer returned a complete result, the last incomplete result. An element is empty if no peer responded for that partition.
    */
   public static <K, V> Uni<List<Optional<V>>> run(
       Peers peers, LogSource source, List<K> partitions, Protocol<K, V> protocol, BrokerWait wait) {
@@ -83,7 +81,7 @@ public final class HedgedRequests<K, V> {
         new HedgedRequests<>(peers, source, protocol, wait.cancellation().remainingNanos());
     requests.add(partitions);
     return new BrokerWait(wait.cancellation(), wait.executor(), peers.waits)
-        .await(requests.remaining(), requests::start, sent -> sent)
+        .await(requests.remaining(), requests::start, futures -> futures)
         .onFailure(BrokerWait::isOverloaded)
         .recoverWithNull()
         .eventually(
@@ -98,12 +96,12 @@ public final class HedgedRequests<K, V> {
   }
 
   private void add(List<K> partitions) {
-    IdentityHashMap<List<Member>, List<Peer>> resolved = new IdentityHashMap<>();
+    IdentityHashMap<List<Member>, List<Peer>> peersByReplicaList = new IdentityHashMap<>();
     for (K partition : partitions) {
       partitionRequests.add(
           new PartitionRequest(
               partition,
-              resolved.computeIfAbsent(
+              peersByReplicaList.computeIfAbsent(
                   protocol.replicas(partition), members -> peers.others(source, members))));
     }
     pendingCount.set(partitionRequests.size());
@@ -115,7 +113,7 @@ public final class HedgedRequests<K, V> {
   }
 
   /**
-   * Sends the pending partitions to their next replicas, and returns whether any request was sent.
+   * Requests each pending partition from a replica that has not been tried yet, and returns whether any request was sent.
    */
   private boolean dispatch(List<PartitionRequest> candidates) {
     Map<Peer, List<PartitionRequest>> batches = finished.isDone() ? Map.of() : assign(candidates);
@@ -144,14 +142,13 @@ public final class HedgedRequests<K, V> {
   }
 
   /**
-   * Chooses a replica. It prefers responsive peers, and among those a peer that is already being
-   * contacted.
+   * Chooses a replica. Responsive peers are preferred. Among equally responsive peers, a peer that was already chosen for another partition is preferred.
    */
-  private static @Nullable Peer choose(List<Peer> replicas, Set<Peer> contacted) {
+  private static @Nullable Peer choose(List<Peer> replicas, Set<Peer> chosenPeers) {
     Peer best = null;
     int bestCost = Integer.MAX_VALUE;
     for (Peer peer : replicas) {
-      int cost = (peer.isSuspect() ? 2 : 0) + (contacted.contains(peer) ? 0 : 1);
+      int cost = (peer.isSuspect() ? 2 : 0) + (chosenPeers.contains(peer) ? 0 : 1);
       if (peer.isAvailable() && cost < bestCost) {
         best = peer;
         bestCost = cost;
@@ -191,12 +188,12 @@ public final class HedgedRequests<K, V> {
 
   private synchronized List<Optional<V>> results() {
     List<Optional<V>> results = new ArrayList<>(partitionRequests.size());
-    int unserved = 0;
+    int incompleteCount = 0;
     for (PartitionRequest request : partitionRequests) {
       results.add(Optional.ofNullable(request.result));
-      unserved += request.complete ? 0 : 1;
+      incompleteCount += request.complete ? 0 : 1;
     }
-    peers.listener().onUnserved(source.name(), unserved);
+    peers.listener().onUnserved(source.name(), incompleteCount);
     return results;
   }
 }

@@ -16,13 +16,13 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another Whence node and its reachability. A slow or failed request triggers a ping, which
+ * A client for another Whence node, which also tracks whether that node is reachable. A slow or failed request triggers a ping, which
  * distinguishes a node that is busy or waiting for a broker from a node that is dead or paused. A
  * failed ping fails all outstanding requests, and routing skips the node until a ping succeeds.
  * Thread-safe.
  */
 public final class Peer {
-  /** The latency after which a request is hedged and its peer is pinged. */
+  /** The latency after which the peer is pinged and the request is hedged (also sent to another replica). */
   public static final Duration SLOW = Duration.ofMillis(100);
 
   private static final Logger LOG = Logger.getLogger("io.whence.cluster");
@@ -80,7 +80,7 @@ public final class Peer {
     return failedPings.get() == 0;
   }
 
-  /** Returns whether a request was slow or failed, and no ping has succeeded since. */
+  /** Returns whether a request has been slow or has failed since the last successful ping. */
   boolean isSuspect() {
     return suspect;
   }
@@ -162,7 +162,7 @@ public final class Peer {
   }
 
   void close() {
-    failedPings.incrementAndGet(); // Stops the failing calls from triggering a new ping.
+    failedPings.incrementAndGet(); // Calls that fail on disconnect must not trigger a new ping.
     channel.disconnect();
   }
 }

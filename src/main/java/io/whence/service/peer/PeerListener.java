@@ -1,6 +1,6 @@
 package io.whence.service.peer;
 
-/** Receives peer events for metrics. Implementations are thread-safe. */
+/** Receives events about requests to peers (other Whence nodes), in order to record metrics. Implementations are thread-safe. */
 public interface PeerListener {
   PeerListener NOOP = new PeerListener() {};
 
@@ -14,8 +14,8 @@ public interface PeerListener {
   default void onHedge(String source) {}
 
   /** Reports the number of partitions in a request that no peer could serve. */
-  default void onUnserved(String source, int partitions) {}
+  default void onUnserved(String source, int partitionCount) {}
 
   /** Reports the number of nodes that are currently failing their pings. */
-  default void onUnreachable(String source, int members) {}
+  default void onUnreachable(String source, int nodeCount) {}
 }

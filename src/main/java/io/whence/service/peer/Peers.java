@@ -20,15 +20,14 @@ import org.jspecify.annotations.Nullable;
 /** The connections to the other Whence nodes, for each source. Thread-safe; no method blocks. */
 public final class Peers implements AutoCloseable {
   /**
-   * An instance that never forwards requests. Calls from other nodes use it, which limits each
-   * request to one hop.
+   * An instance that never forwards requests. It is used to handle calls from other nodes, so that a request is forwarded at most once.
    */
   public static final Peers NONE = new Peers(null, PeerListener.NOOP, Duration.ZERO);
 
   private static final int MAX_WAITS = 512;
 
   /**
-   * Limits the calls that wait for a peer. Calls that wait for a broker have a separate limit, so
+   * Limits the number of calls that are waiting for a peer. Calls that wait for a broker have a separate limit, so
    * that a hung broker cannot block lookups that peers serve from memory.
    */
   final Semaphore waits = new Semaphore(MAX_WAITS);
@@ -39,8 +38,7 @@ public final class Peers implements AutoCloseable {
   private final Map<String, Map<Member, Peer>> bySource = new ConcurrentHashMap<>();
 
   /**
-   * The earliest timestamp from which the peers were recently requested to index a topic, keyed by
-   * source and topic. Entries expire so that a lost request is sent again.
+   * The index requests recently sent to the peers. The key is the source and topic, and the value is the earliest timestamp from which indexing was requested. Entries expire so that a lost request is sent again.
    */
   private final Cache<List<String>, Long> recentIndexRequests =
       CacheBuilder.newBuilder().expireAfterWrite(Duration.ofSeconds(2)).maximumSize(10_000).build();
@@ -84,14 +82,13 @@ public final class Peers implements AutoCloseable {
   }
 
   /**
-   * Pings the members of a source's Whence cluster, disconnects from former members, and notifies
-   * the peers of this node's queries for on-demand topics. Must be called periodically.
+   * Pings the members of a source's Whence cluster, disconnects from former members, and notifies the peers of the topics that were queried on this node, if the source indexes topics on demand. Must be called periodically.
    */
   public void refresh(LogSource source) {
     cluster(source)
         .ifPresent(
             cluster -> {
-              List<Peer> live = others(source, cluster.members());
+              List<Peer> currentPeers = others(source, cluster.members());
               for (Peer peer : peersOf(source).values()) {
                 if (!cluster.members().contains(peer.member())) {
                   peersOf(source).remove(peer.member());
@@ -99,14 +96,14 @@ public final class Peers implements AutoCloseable {
                 }
               }
               listener.onUnreachable(
-                  source.name(), (int) live.stream().filter(peer -> !peer.isAvailable()).count());
-              live.forEach(Peer::ping);
-              source.onDemandIndex().ifPresent(index -> sendNotices(index, live));
+                  source.name(), (int) currentPeers.stream().filter(peer -> !peer.isAvailable()).count());
+              currentPeers.forEach(Peer::ping);
+              source.onDemandIndex().ifPresent(index -> sendNotices(index, currentPeers));
             });
   }
 
   /**
-   * Passes {@link LogSource#requestIndex} to this node and, without waiting, to all other members.
+   * Requests that a topic be indexed from the given time. Calls {@link LogSource#requestIndex} on this node, and sends the same request to all other members without waiting for their responses.
    * The caller must be authorized for the topic.
    */
   public void requestIndex(LogSource source, String topic, long fromMs) {

@@ -5,7 +5,7 @@ import io.whence.model.WhenceException;
 
 /** Creates validation errors that name the field and its value. */
 public final class BadRequests {
-  /** Longer values are truncated, because clients limit trailers to 8 KiB. */
+  /** Longer values are truncated, because errors are sent in gRPC trailers, which clients limit to 8 KiB. */
   private static final int MAX_DISPLAY_LENGTH = 100;
 
   private BadRequests() {}
@@ -15,22 +15,22 @@ public final class BadRequests {
     return failure(ErrorReason.INVALID_ARGUMENT, field, value, problem);
   }
 
-  public static WhenceException missing(FieldPath field, String needed) {
-    return failure(ErrorReason.INVALID_ARGUMENT, field, "", needed);
+  public static WhenceException missing(FieldPath field, String hint) {
+    return failure(ErrorReason.INVALID_ARGUMENT, field, "", hint);
   }
 
   static WhenceException invalidTime(FieldPath field, Object value, String problem) {
     return failure(ErrorReason.INVALID_TIME, field, value, problem);
   }
 
-  public static WhenceException tooMany(FieldPath field, long value, long limit, String what) {
+  public static WhenceException tooMany(FieldPath field, long value, long limit, String unit) {
     return WhenceException.of(
         ErrorReason.LIMIT_EXCEEDED,
         field
             + ": "
             + value
             + " "
-            + what
+            + unit
             + " exceed the limit of "
             + limit
             + " per call; split the request",
@@ -42,7 +42,7 @@ public final class BadRequests {
         limit);
   }
 
-  /** Truncates client text for use in an error. */
+  /** Truncates text supplied by the client, so that it can be included in an error message. */
   public static String shown(String text) {
     return text.length() <= MAX_DISPLAY_LENGTH
         ? text

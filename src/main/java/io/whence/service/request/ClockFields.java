@@ -5,16 +5,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Builds the response fields that report which record field a source uses as its event time. */
+/** Builds the response fields that report which field in a record's key, value or headers a source indexes as the event time. */
 public final class ClockFields {
   private ClockFields() {}
 
-  /** Returns {@code event_time}, which is empty if the source indexes record timestamps. */
+  /** Returns the value of {@code event_time}, which is empty if the source indexes record timestamps. */
   public static String of(LogSource source, String topic) {
     return source.eventTime().map(setting -> setting.of(topic).toString()).orElse("");
   }
 
-  /** Returns {@code event_times}, which is empty if the source indexes record timestamps. */
+  /** Returns the value of {@code event_times}, keyed by topic. The map is empty if the source indexes record timestamps. */
   public static Map<String, String> of(LogSource source, Stream<String> topics) {
     if (source.eventTime().isEmpty()) {
       return Map.of();

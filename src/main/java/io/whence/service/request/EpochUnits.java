@@ -5,14 +5,14 @@ import java.util.Optional;
 
 /** Detects epoch millisecond values that appear to be in another unit. */
 final class EpochUnits {
-  /** Smaller values look like seconds. As milliseconds, this is March 1973. */
+  /** Values below this threshold are probably seconds. In milliseconds, the threshold is a date in March 1973. */
   private static final long MIN_MS = 100_000_000_000L;
 
-  /** This and larger values look like microseconds. As milliseconds, it is the year 5138. */
+  /** Values at or above this threshold are probably microseconds. In milliseconds, the threshold is a date in the year 5138. */
   private static final long MIN_MICROS = 100_000_000_000_000L;
 
   /**
-   * This and larger values look like nanoseconds or ticks. As microseconds, it is the year 5138.
+   * Values at or above this threshold are probably nanoseconds or .NET ticks. In microseconds, the threshold is a date in the year 5138.
    */
   private static final long MIN_NANOS = 100_000_000_000_000_000L;
 
@@ -20,8 +20,7 @@ final class EpochUnits {
   private static final long TICKS_OF_1970 = 621_355_968_000_000_000L;
 
   /**
-   * The upper bound for values that look like ticks. It is the year 2219 as ticks, and 1992 as
-   * nanoseconds.
+   * The upper bound for values that are probably .NET ticks. The bound is a date in 2219 if it is read as ticks, and in 1992 if it is read as nanoseconds.
    */
   private static final long MAX_TICKS = 700_000_000_000_000_000L;
 
@@ -57,7 +56,7 @@ final class EpochUnits {
     return looksLike(value, "nanoseconds", nanos(value)) + "; divide it by 1000000";
   }
 
-  private static String looksLike(long value, String unit, Instant meaning) {
+  private static String looksLike(long value, String unit, Instant instantInUnit) {
     return value
         + " looks like "
         + unit
@@ -66,7 +65,7 @@ final class EpochUnits {
         + ", as "
         + unit
         + " "
-        + meaning;
+        + instantInUnit;
   }
 
   private static String negative(long value) {

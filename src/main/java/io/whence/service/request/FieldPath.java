@@ -3,8 +3,7 @@ package io.whence.service.request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request field's path, such as {@code queries[3].position}. It is formatted only for errors, so
- * valid requests build no strings. Immutable.
+ * A request field's path, such as {@code queries[3].position}. It is formatted only for errors, so no strings are built for a valid request. Immutable.
  *
  * @param parent null for a top-level field
  * @param index the index in a repeated field, or negative for a singular field
@@ -23,13 +22,13 @@ public record FieldPath(@Nullable FieldPath parent, String name, int index) {
     return new FieldPath(this, field, -1);
   }
 
-  public FieldPath child(String field, int at) {
-    return new FieldPath(this, field, at);
+  public FieldPath child(String field, int elementIndex) {
+    return new FieldPath(this, field, elementIndex);
   }
 
   @Override
   public String toString() {
-    String own = index < 0 ? name : name + "[" + index + "]";
-    return parent == null ? own : parent + "." + own;
+    String segment = index < 0 ? name : name + "[" + index + "]";
+    return parent == null ? segment : parent + "." + segment;
   }
 }

@@ -20,8 +20,7 @@ final class LocalTimes {
   private LocalTimes() {}
 
   /**
-   * Converts a local time. Rejects a malformed time, and a time that a clock change repeats or
-   * skips unless the request sets {@code choice}.
+   * Converts a local time. A malformed time is rejected. A time that is repeated or skipped by a clock change, such as daylight saving time, is also rejected unless the request sets {@code choice}.
    */
   static Instant instant(LocalTime time, FieldPath field) {
     ZoneId zone = zone(time.getZone(), field.child("zone"));
@@ -41,7 +40,7 @@ final class LocalTimes {
     LocalDateTime dateTime = local.dateTime();
     if (local.dateOnly()) {
       ZonedDateTime start = dateTime.toLocalDate().atStartOfDay(zone);
-      // A date that a zone skipped, as Samoa did with 2011-12-30, has no start.
+      // A time zone can skip a whole date (Samoa skipped 2011-12-30). Such a date has no start of day, and is handled below as a skipped time.
       if (start.toLocalDate().equals(dateTime.toLocalDate())) {
         return start.toInstant();
       }

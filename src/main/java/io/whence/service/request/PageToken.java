@@ -6,13 +6,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * An opaque pagination token: a format version and the last name on the page, in URL-safe base64.
+ * An opaque pagination token: a format version and the name of the last item on the page, encoded in URL-safe base64.
  */
 public record PageToken(String lastName) {
   private static final String VERSION = "1:";
 
   /**
-   * Parses a token created by {@link #text()}. Its last name must start with {@code prefix}, the
+   * Parses a token created by {@link #text()}. The item name in the token must start with {@code prefix}, the
    * name filter of the list request.
    */
   public static PageToken parse(String text, String prefix, FieldPath field) {

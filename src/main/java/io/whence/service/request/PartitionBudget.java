@@ -1,7 +1,7 @@
 package io.whence.service.request;
 
 /**
- * Enforces a limit, such as the number of partitions, across all queries of a call. Not
+ * Enforces a limit, such as the maximum number of partitions, across all queries of a call. Not
  * thread-safe.
  */
 public final class PartitionBudget {

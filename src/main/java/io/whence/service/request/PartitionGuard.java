@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
-/** Keeps the failure of one partition or group from failing the whole call. Stateless. */
+/** Keeps the failure of one partition or consumer group from failing the whole call. Stateless. */
 public final class PartitionGuard {
   private static final Logger LOG = Logger.getLogger("io.whence.grpc.PartitionGuard");
 
@@ -24,25 +24,25 @@ public final class PartitionGuard {
       String topic,
       int partition,
       Supplier<A> work,
-      Function<PartitionError, A> failed) {
+      Function<PartitionError, A> toErrorResult) {
     try {
       return work.get();
     } catch (RuntimeException e) {
-      return failed.apply(errorUnlessDeadlineExceeded(scope, topic, partition, e));
+      return toErrorResult.apply(errorUnlessDeadlineExceeded(scope, topic, partition, e));
     }
   }
 
   /** Like {@link #error}, but rethrows {@code DEADLINE_EXCEEDED}. */
   public static PartitionError errorUnlessDeadlineExceeded(
       CallScope scope, String topic, int partition, RuntimeException failure) {
-    if (failure instanceof WhenceException known
-        && known.reason() == ErrorReason.DEADLINE_EXCEEDED) {
+    if (failure instanceof WhenceException whenceException
+        && whenceException.reason() == ErrorReason.DEADLINE_EXCEEDED) {
       throw failure;
     }
     return error(scope, topic, partition, failure);
   }
 
-  /** Converts a query's failure, or rethrows it if it applies to the whole call. */
+  /** Converts a query's failure into an error for the response, or rethrows the failure if it applies to the whole call. */
   public static PartitionError queryError(WhenceException failure) {
     return switch (failure.reason()) {
       case DEADLINE_EXCEEDED, LIMIT_EXCEEDED, NOT_READY -> throw failure;
@@ -50,25 +50,25 @@ public final class PartitionGuard {
     };
   }
 
-  /** Converts a group's failure into a result, or rethrows it if it applies to the whole call. */
+  /** Runs {@code work} and converts its failure into a result for the consumer group. A failure that applies to the whole call is rethrown. */
   public static <A> A group(
-      CallScope scope, String group, Supplier<A> work, Function<PartitionError, A> failed) {
+      CallScope scope, String group, Supplier<A> work, Function<PartitionError, A> toErrorResult) {
     try {
       return work.get();
     } catch (WhenceException e) {
-      return failed.apply(queryError(e));
+      return toErrorResult.apply(queryError(e));
     } catch (RuntimeException e) {
       scope.listener().onFault(scope.rpc());
       LOG.errorf(e, "group failed: rpc=%s group=%s", scope.rpc(), group);
-      return failed.apply(CallErrors.partitionError(CallErrors.internal()));
+      return toErrorResult.apply(CallErrors.partitionError(CallErrors.internal()));
     }
   }
 
   /** Returns the error for the client, and logs unexpected exceptions. */
   public static PartitionError error(
       CallScope scope, String topic, int partition, Throwable failure) {
-    if (failure instanceof WhenceException known) {
-      return CallErrors.partitionError(known);
+    if (failure instanceof WhenceException whenceException) {
+      return CallErrors.partitionError(whenceException);
     }
     scope.listener().onFault(scope.rpc());
     LOG.errorf(

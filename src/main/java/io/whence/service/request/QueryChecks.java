@@ -3,7 +3,7 @@ package io.whence.service.request;
 import io.whence.model.TopicName;
 import java.util.List;
 
-/** Shared request validation. A violation fails the whole call before any work. */
+/** Shared request validation. A violation fails the whole call before any query is executed. */
 public final class QueryChecks {
   private QueryChecks() {}
 
@@ -14,7 +14,7 @@ public final class QueryChecks {
   }
 
   /**
-   * Requires a topic name. Overlong names are rejected, because the response would repeat them for
+   * Requires a topic name. Overlong names are rejected, because the response would repeat the name for
    * every partition.
    */
   public static void requireTopic(String topic, FieldPath parent) {
@@ -57,7 +57,7 @@ public final class QueryChecks {
       throw BadRequests.invalid(
           FieldPath.of("max_staleness_ms"),
           maxStalenessMs,
-          maxStalenessMs + " is negative; use 0 to confirm every result with the leader");
+          maxStalenessMs + " is negative; use 0 to check every result against the leader's log end");
     }
     return maxStalenessMs;
   }

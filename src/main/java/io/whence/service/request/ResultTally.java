@@ -24,7 +24,7 @@ public final class ResultTally {
   private final long[] counts = new long[POSITIONS.length * OUTCOMES.length];
   private final long[] lookups = new long[PATHS.length];
 
-  /** Counts a failed result. It is not counted as a lookup, because it has no {@link Origin}. */
+  /** Counts a failed result. The result is left out of the per-origin lookup counts, because it has no {@link Origin} (such as memory, a log scan or a broker). */
   public void failed(PositionKind position) {
     count(position, Outcome.OUTCOME_FAILED, Origin.ORIGIN_UNSPECIFIED);
   }

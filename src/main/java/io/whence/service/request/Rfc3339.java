@@ -48,8 +48,8 @@ final class Rfc3339 {
     return local(text, text);
   }
 
-  private static Local local(String text, String part) {
-    Matcher matcher = LOCAL.matcher(part);
+  private static Local local(String text, String localText) {
+    Matcher matcher = LOCAL.matcher(localText);
     if (!matcher.matches()) {
       throw new DateTimeException(quoted(text) + localProblem(text));
     }
@@ -69,7 +69,7 @@ final class Rfc3339 {
 
   private static String localProblem(String text) {
     return INSTANT.matcher(text).matches()
-        ? " has an offset; use rfc3339 for it, or omit the offset"
+        ? " has an offset; use the rfc3339 field instead, or omit the offset"
         : " is not an ISO 8601 date and time, such as 2024-03-09T14:00:00 or 2024-03-09";
   }
 
@@ -77,7 +77,7 @@ final class Rfc3339 {
     int second = matcher.group(6) == null ? 0 : number(matcher, 6);
     if (second == 60) {
       throw new DateTimeException(
-          quoted(text) + " is a leap second, which epoch milliseconds do not have; use :59 or :00");
+          quoted(text) + " is a leap second, which epoch time cannot represent; use :59 or :00");
     }
     return LocalTime.of(number(matcher, 4), number(matcher, 5), second, nanos(text, matcher));
   }

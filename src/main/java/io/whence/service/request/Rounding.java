@@ -2,7 +2,7 @@ package io.whence.service.request;
 
 import java.time.Instant;
 
-/** How to round a fraction of a millisecond without changing a lookup's result. */
+/** The direction in which a requested time is rounded to whole milliseconds. Record timestamps are whole milliseconds, so each kind of lookup uses the direction that does not change its result. */
 public enum Rounding {
   /** Used for {@code at_or_after}, {@code all_after} and both ends of a time window. */
   UP,

@@ -14,14 +14,14 @@ public final class SameTopic {
   /**
    * Verifies that a topic's ID has not changed. Must be called after reading the log.
    *
-   * @param before the topic ID before the log was read, if the topic had one
+   * @param expectedId the topic ID before the log was read, if the topic had one
    * @throws WhenceException {@code STALE_TOPIC} if the topic was recreated, {@code UNKNOWN_TOPIC}
    *     if it was deleted
    */
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
-  public static void require(LogSource source, String topic, Optional<TopicId> before) {
-    Optional<TopicId> now = source.topic(topic).topicId();
-    if (!now.equals(before)) {
+  public static void require(LogSource source, String topic, Optional<TopicId> expectedId) {
+    Optional<TopicId> currentId = source.topic(topic).topicId();
+    if (!currentId.equals(expectedId)) {
       throw WhenceException.of(
           ErrorReason.STALE_TOPIC,
           "topic '"
@@ -30,7 +30,7 @@ public final class SameTopic {
           "topic",
           topic,
           "topic_id",
-          now.map(TopicId::toString).orElse(""));
+          currentId.map(TopicId::toString).orElse(""));
     }
   }
 
@@ -40,11 +40,11 @@ public final class SameTopic {
    */
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
   public static <T> T read(
-      LogSource source, String topic, Optional<TopicId> before, Supplier<T> read) {
+      LogSource source, String topic, Optional<TopicId> expectedId, Supplier<T> read) {
     try {
       return read.get();
     } finally {
-      require(source, topic, before);
+      require(source, topic, expectedId);
     }
   }
 }

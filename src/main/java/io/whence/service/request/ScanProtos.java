@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Converts scan options from protobuf, and bounded results to protobuf. A bounded result comes from
+ * Converts the options for scanning records on a broker from protobuf, and converts bounded results to protobuf. A bounded result comes from
  * a scan that stopped at a limit, and lists the offsets that were not searched.
  */
 public final class ScanProtos {

@@ -6,10 +6,11 @@ import io.whence.v1.PositionKind;
 import io.whence.v1.TieredBoundary;
 
 /**
- * The position that a query requests, with its time converted to epoch milliseconds. Immutable.
+ * The log position that a query looks up, such as the earliest offset or the first record at or after a time. Any time is converted to epoch milliseconds. Immutable.
  *
- * @param kind the kind of position, which the response repeats
+ * @param kind the kind of position, which is echoed in the response
  * @param timestampMs the requested timestamp if {@code timed} is true, otherwise 0
+ * @param timed whether the position is specified by a timestamp
  */
 public record Target(PositionKind kind, Position position, long timestampMs, boolean timed) {
 

@@ -45,11 +45,11 @@ public record TimePoints(long serverTimeMs, boolean allowUnusual) {
 
   private static long timestamp(Timestamp timestamp, Rounding rounding, FieldPath field) {
     if (!Timestamps.isValid(timestamp)) {
-      String shown = timestamp.getSeconds() + " s and " + timestamp.getNanos() + " ns";
+      String displayValue = timestamp.getSeconds() + " s and " + timestamp.getNanos() + " ns";
       throw BadRequests.invalidTime(
           field,
-          shown,
-          shown + " is outside years 1 to 9999, or has nanoseconds outside 0 to 999999999");
+          displayValue,
+          displayValue + " is outside years 1 to 9999, or has nanoseconds outside 0 to 999999999");
     }
     return rounding.toEpochMs(Instant.ofEpochSecond(timestamp.getSeconds(), timestamp.getNanos()));
   }
@@ -80,7 +80,7 @@ public record TimePoints(long serverTimeMs, boolean allowUnusual) {
   }
 
   private static WhenceException invalidAgo(Duration duration, FieldPath field, String problem) {
-    String shown = duration.getSeconds() + " s and " + duration.getNanos() + " ns";
-    return BadRequests.invalidTime(field, shown, shown + problem);
+    String displayValue = duration.getSeconds() + " s and " + duration.getNanos() + " ns";
+    return BadRequests.invalidTime(field, displayValue, displayValue + problem);
   }
 }

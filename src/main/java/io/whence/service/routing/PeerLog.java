@@ -20,11 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks one request's searches in a partition that is hosted on another Whence node (a peer). A
- * method whose result has not arrived yet throws {@link ResponsePending}, and the caller repeats it
- * after the next round of peer requests.
+ * method whose result has not arrived yet throws {@link ResponsePending}, and the caller calls the method again after the next round of requests to the peers.
  *
- * <p>All results come from one snapshot (invariant I4 in docs/ARCHITECTURE.md). The first round may
- * use any replica, and later rounds use only the snapshot that the first round pinned. Not
+ * <p>To be consistent, all results must come from one snapshot of the log. The first round may use any replica. Later rounds use only the snapshot that the peer pinned (retained) in the first round. Not
  * thread-safe.
  */
 final class PeerLog {
@@ -128,8 +126,8 @@ final class PeerLog {
     boolean usable =
         reply != null && (keepPartial ? !reply.results().hasError() : reply.isComplete());
     if (canUseBrokers && !usable) {
-      // If the pinned peer stopped responding, the retry can use another replica instead of the
-      // brokers.
+      // If the peer that pinned the snapshot stopped responding, the retry can use another replica
+      // instead of the brokers.
       needsBrokers = firstReply == null || reply != null;
       failure = lostSnapshot();
     } else if (reply == null) {
@@ -145,6 +143,6 @@ final class PeerLog {
   }
 
   private WhenceException lostSnapshot() {
-    return PeerProtos.unavailable(partition, "lost its replica during the request; retry");
+    return PeerProtos.unavailable(partition, "could not be searched because its replica became unavailable; retry");
   }
 }

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Protobuf conversions shared by all peer requests. */
+/** Protobuf conversions shared by all requests to peers (other Whence nodes). */
 public final class PeerProtos {
   private PeerProtos() {}
 
@@ -44,7 +44,7 @@ public final class PeerProtos {
     return TimePoint.newBuilder().setEpochMs(epochMs).build();
   }
 
-  /** Converts any position that a replica can resolve. */
+  /** Converts a position to protobuf. Positions that only a Kafka broker can resolve are not supported. */
   public static io.whence.v1.Position position(Position position) {
     io.whence.v1.Position.Builder proto = io.whence.v1.Position.newBuilder();
     if (position instanceof Position.AtOrAfter timed) {
@@ -65,9 +65,9 @@ public final class PeerProtos {
     return proto.build();
   }
 
-  /** Returns the error for a {@code local_only} lookup to which no peer responded. */
+  /** Returns the error for a lookup that received no response from any peer and may not fall back to the brokers ({@code local_only}). */
   public static WhenceException noReplica(TopicPartition partition) {
-    return unavailable(partition, "has no reachable replica; check whence nodes");
+    return unavailable(partition, "has no reachable replica; run 'whence nodes' to check the nodes");
   }
 
   static WhenceException unavailable(TopicPartition partition, String problem) {

@@ -24,11 +24,9 @@ import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 
 /**
- * A {@link LogView} that runs its lookups as searches of another Whence node's snapshot. Each
- * method queues its search before it reads the log bounds, so that both arrive in the same round of
- * requests.
+ * A {@link LogView} that forwards each lookup to another Whence node, which searches its own snapshot of the log. Each method queues its search before it reads the log bounds, so that the search result and the bounds arrive in the same response.
  *
- * @param requestIndex requests that the topic's on-demand index be extended back to a timestamp
+ * @param requestIndex a callback that requests indexing of the topic from the given timestamp onwards
  */
 record PeerView(PeerLog log, IsolationLevel isolation, LongConsumer requestIndex)
     implements LogView {

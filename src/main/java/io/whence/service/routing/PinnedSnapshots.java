@@ -10,12 +10,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Retains log snapshots for a limited time, so that a peer can search the same snapshot in several
+ * Pins (retains) log snapshots for a limited time, so that another Whence node can search the same snapshot in several
  * requests. Thread-safe.
  */
 final class PinnedSnapshots {
   /**
-   * The retention time. It must be shorter than the delay before replaced segment files are
+   * How long a snapshot stays pinned. This time must be shorter than the delay before replaced segment files are
    * deleted.
    */
   private static final int KEEP_SECONDS = 30;
@@ -29,7 +29,7 @@ final class PinnedSnapshots {
   private record Key(String source, long id) {}
 
   /**
-   * Retains the snapshots and returns an ID for them. Returns 0 if there are none, or if the
+   * Retains the snapshots and returns an ID for them. Returns 0 if there are no snapshots, or if the
    * capacity is exhausted.
    */
   long pin(String source, Map<TopicPartition, LogSnapshot> snapshots) {
@@ -50,7 +50,7 @@ final class PinnedSnapshots {
   LogSnapshot get(String source, long id, TopicPartition partition) {
     LogSnapshot log = pins.getOrDefault(new Key(source, id), Map.of()).get(partition);
     if (log == null) {
-      throw PeerProtos.unavailable(partition, "was searched for too long; retry");
+      throw PeerProtos.unavailable(partition, "could not be searched because its snapshot expired; retry");
     }
     return log;
   }

@@ -42,9 +42,9 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Runs searches from another Whence node on this node's replicas, after waiting for them to reach
- * their leaders' log end offsets where necessary. It fetches no records from the brokers, because
- * only the node that received the client's request tracks that request's download limit.
+ * Handles search requests from other Whence nodes by searching this node's replicas. If a result depends on the log end, the handler first waits for the replica to catch up with the partition leader.
+ *
+ * <p>The handler never reads records from the brokers. Such reads count against a per-request byte limit, which is tracked only by the node that received the client's request.
  * Thread-safe.
  */
 public final class SearchHandler {
@@ -67,8 +67,7 @@ public final class SearchHandler {
     private final Map<TopicPartition, LogSnapshot> snapshots = new HashMap<>();
 
     /**
-     * The errors for topics that differ between the two nodes, by the topic's position in the
-     * request.
+     * The errors for topics that are unknown on this node or have a different topic ID than on the requesting node. The key is the topic's index in the request.
      */
     private final Map<Integer, WhenceException> mismatches = new HashMap<>();
 
@@ -135,12 +134,12 @@ public final class SearchHandler {
       checkTopics();
       List<PartitionResults.Builder> results = new ArrayList<>();
       for (PartitionSearches partition : request.getPartitionsList()) {
-        TopicPartition name = name(partition);
+        TopicPartition topicPartition = name(partition);
         results.add(
             PartitionGuard.isolate(
                 scope,
-                name.topic(),
-                name.partition(),
+                topicPartition.topic(),
+                topicPartition.partition(),
                 () -> {
                   requireSameTopic(partition);
                   return lookupResults.at(results.size());
@@ -162,25 +161,25 @@ public final class SearchHandler {
 
     private PartitionResults.Builder results(PartitionSearches partition, PartitionAccess access) {
       requireSameTopic(partition);
-      TopicPartition name = name(partition);
-      TopicReads topic = reads.topic(name.topic());
-      long stalenessMs = topic.stalenessMs(name.partition());
+      TopicPartition topicPartition = name(partition);
+      TopicReads topic = reads.topic(topicPartition.topic());
+      long stalenessMs = topic.stalenessMs(topicPartition.partition());
       LogSnapshot log =
           partition.getPinId() == 0
-              ? snapshots.computeIfAbsent(name, key -> access.replica())
-              : pins.get(reads.source().name(), partition.getPinId(), name);
+              ? snapshots.computeIfAbsent(topicPartition, key -> access.replica())
+              : pins.get(reads.source().name(), partition.getPinId(), topicPartition);
       PartitionResults.Builder results =
           PartitionResults.newBuilder()
               .setUncommitted(Protos.bounds(log.bounds(IsolationLevel.READ_UNCOMMITTED)))
               .setCommitted(Protos.bounds(log.bounds(IsolationLevel.READ_COMMITTED)))
               .setStalenessMs(stalenessMs);
-      Protos.setAge(topic.compactionCheckAgeMs(name.partition()), results::setCompactionCheckAgeMs);
+      Protos.setAge(topic.compactionCheckAgeMs(topicPartition.partition()), results::setCompactionCheckAgeMs);
       for (LogSearch search : partition.getSearchesList()) {
         SearchResult result =
             PartitionGuard.isolate(
                 scope,
-                name.topic(),
-                name.partition(),
+                topicPartition.topic(),
+                topicPartition.partition(),
                 () -> run(view(log, search), search),
                 error -> SearchResult.newBuilder().setError(error).build());
         results.addResults(result);

@@ -15,7 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends the searches of several partitions to a peer. See {@link SearchRequest} for the flags. */
+/**
+ * Sends the searches of several partitions to another Whence node in one {@link SearchRequest}.
+ *
+ * @param localOnly whether the node searches its replicas without checking the leaders' log end offsets
+ * @param pin whether the node retains its log snapshots for later requests
+ */
 record SearchProtocol(boolean localOnly, boolean pin)
     implements HedgedRequests.Protocol<SearchProtocol.Query, SearchProtocol.Reply> {
   record Query(List<Member> replicas, TopicInfo topic, PartitionSearches searches) {}
@@ -35,13 +40,13 @@ record SearchProtocol(boolean localOnly, boolean pin)
   @Override
   public CompletableFuture<List<Reply>> send(Peer peer, List<Query> queries, Duration timeout) {
     SearchRequest.Builder request = SearchRequest.newBuilder().setLocalOnly(localOnly).setPin(pin);
-    Map<String, Integer> topics = new HashMap<>();
+    Map<String, Integer> topicIndexes = new HashMap<>();
     for (Query query : queries) {
-      int topic =
-          topics.computeIfAbsent(
+      int topicIndex =
+          topicIndexes.computeIfAbsent(
               query.topic().name(),
               name -> request.addTopics(PeerProtos.topic(query.topic())).getTopicsCount() - 1);
-      request.addPartitions(query.searches().toBuilder().setTopic(topic));
+      request.addPartitions(query.searches().toBuilder().setTopic(topicIndex));
     }
     return peer.call(PeerMethod.SEARCH, request.build(), timeout)
         .thenApply(

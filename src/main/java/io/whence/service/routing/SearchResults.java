@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Converts search results to and from their wire form. */
+/** Converts search results to and from the protobuf messages that Whence nodes exchange. The {@code startCut} field indicates that deleted records could have changed the result. */
 final class SearchResults {
   private static final Map<io.whence.v1.Outcome, Outcome> OUTCOMES =
       Stream.of(Outcome.values()).collect(Collectors.toMap(Protos::outcome, value -> value));
@@ -34,55 +34,55 @@ final class SearchResults {
 
   private SearchResults() {}
 
-  static SearchResult of(Resolution found) {
-    return startingWith(found.record())
-        .setOutcome(Protos.outcome(found.outcome()))
-        .setOffset(found.offset())
-        .setBoundaryOffset(found.boundaryOffset())
-        .setStartCut(found.startCut())
+  static SearchResult of(Resolution modelResult) {
+    return startingWith(modelResult.record())
+        .setOutcome(Protos.outcome(modelResult.outcome()))
+        .setOffset(modelResult.offset())
+        .setBoundaryOffset(modelResult.boundaryOffset())
+        .setStartCut(modelResult.startCut())
         .build();
   }
 
-  static SearchResult of(WindowResolution found) {
+  static SearchResult of(WindowResolution modelResult) {
     SearchResult.Builder result =
-        startingWith(found.firstRecord())
-            .setOutcome(Protos.outcome(found.outcome()))
-            .setRecordCount(found.recordCount())
-            .setOutsideCount(found.outsideCount())
-            .setStartCut(found.startCut());
-    Optional.ofNullable(found.lastRecord()).map(Protos::record).ifPresent(result::setLast);
-    Optional.ofNullable(found.range()).map(Protos::range).ifPresent(result::setRange);
+        startingWith(modelResult.firstRecord())
+            .setOutcome(Protos.outcome(modelResult.outcome()))
+            .setRecordCount(modelResult.recordCount())
+            .setOutsideCount(modelResult.outsideCount())
+            .setStartCut(modelResult.startCut());
+    Optional.ofNullable(modelResult.lastRecord()).map(Protos::record).ifPresent(result::setLast);
+    Optional.ofNullable(modelResult.range()).map(Protos::range).ifPresent(result::setRange);
     return result.build();
   }
 
-  static SearchResult of(OffsetResolution found) {
-    return startingWith(found.record())
-        .setOutcome(Protos.outcome(found.outcome()))
-        .setExact(found.exact())
-        .setStartCut(found.startCut())
+  static SearchResult of(OffsetResolution modelResult) {
+    return startingWith(modelResult.record())
+        .setOutcome(Protos.outcome(modelResult.outcome()))
+        .setExact(modelResult.exact())
+        .setStartCut(modelResult.startCut())
         .build();
   }
 
-  static SearchResult of(RecordTimes found) {
+  static SearchResult of(RecordTimes modelResult) {
     return SearchResult.newBuilder()
-        .setRecordCount(found.recordCount())
-        .setTimedCount(found.timedCount())
-        .setTimestampMs(found.minTimestampMs())
+        .setRecordCount(modelResult.recordCount())
+        .setTimedCount(modelResult.timedCount())
+        .setTimestampMs(modelResult.minTimestampMs())
         .build();
   }
 
-  static SearchResult of(UnreadRecords found) {
-    return startingWith(found.first())
-        .setRecordCount(found.recordCount())
-        .setTimestampMs(found.maxTimestampMs())
+  static SearchResult of(UnreadRecords modelResult) {
+    return startingWith(modelResult.first())
+        .setRecordCount(modelResult.recordCount())
+        .setTimestampMs(modelResult.maxTimestampMs())
         .build();
   }
 
-  static SearchResult of(Histogram found) {
+  static SearchResult of(Histogram modelResult) {
     SearchResult.Builder result =
-        SearchResult.newBuilder().setUnindexedBuckets(found.unindexedBuckets());
-    Arrays.stream(found.counts()).forEach(result::addCounts);
-    Optional.ofNullable(found.unindexed()).map(Protos::range).ifPresent(result::setRange);
+        SearchResult.newBuilder().setUnindexedBuckets(modelResult.unindexedBuckets());
+    Arrays.stream(modelResult.counts()).forEach(result::addCounts);
+    Optional.ofNullable(modelResult.unindexed()).map(Protos::range).ifPresent(result::setRange);
     return result.build();
   }
 

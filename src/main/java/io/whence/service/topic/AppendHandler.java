@@ -23,7 +23,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Appends all entries concurrently, and returns results in request order. */
+/** Handles the Append RPC. Each entry of a request is a batch of records for one partition. All entries are appended concurrently, and the results are returned in request order. */
 public final class AppendHandler {
   /**
    * The header that {@code whence replay} adds to each replayed record, after its original headers.
@@ -44,11 +44,11 @@ public final class AppendHandler {
     }
     return Uni.createFrom()
         .completionStage(CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new)))
-        .map(done -> response(results))
+        .map(ignored -> response(results))
         .invoke(response -> auditReplay(request, response, source, scope));
   }
 
-  /** Audits the entries that come from a replay. Other appends are too frequent to audit. */
+  /** Writes an audit event for each entry that was sent by {@code whence replay}. Other appends are too frequent to audit. */
   private static void auditReplay(
       AppendRequest request, AppendResponse response, String source, CallScope scope) {
     for (int i = 0; i < request.getEntriesCount(); i++) {
@@ -91,7 +91,7 @@ public final class AppendHandler {
         .toCompletableFuture();
   }
 
-  /** Counts each entry's outcome, because a failed entry does not fail the call. */
+  /** Records an entry's outcome in the metrics. Entries are counted separately because a failed entry does not fail the call. */
   private static AppendResult countResult(AppendResult result, CallScope scope) {
     String reason =
         result.hasError()

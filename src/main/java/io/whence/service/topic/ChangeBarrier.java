@@ -21,9 +21,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays the response to a topic change until every reachable Whence node has applied the change.
- * The change is already durable, so a node that does not respond cannot fail the call; that node
- * finds the change in its next metadata refresh.
+ * Delays the response to a topic change (topic creation, topic deletion or record deletion) until every reachable Whence node has applied the change.
+ * The change is already durable, so a node that does not respond cannot fail the call; that node discovers the change in its next metadata refresh.
  *
  * @param <Q> the message that describes the change
  */
@@ -58,7 +57,7 @@ public record ChangeBarrier<Q extends Message>(
     if (!source.isFollower()) {
       return;
     }
-    CompletableFuture<?>[] peers =
+    CompletableFuture<?>[] peerResponses =
         scope.peers().cluster(source).stream()
             .flatMap(
                 cluster ->
@@ -74,7 +73,7 @@ public record ChangeBarrier<Q extends Message>(
             .toArray(CompletableFuture<?>[]::new);
     try (KafkaWait unused = beginWait()) {
       source.awaitChange(decode.apply(change), MAX_WAIT);
-      CompletableFuture.allOf(peers).join();
+      CompletableFuture.allOf(peerResponses).join();
     }
   }
 
@@ -82,8 +81,8 @@ public record ChangeBarrier<Q extends Message>(
     try {
       return KafkaWait.begin();
     } catch (WhenceException overloaded) {
-      // Too many workers are already waiting for Kafka. Wait anyway, holding the worker pool slot,
-      // because a completed write must not be reported as rejected.
+      // Too many workers are already waiting for Kafka. Wait anyway, without releasing this thread's
+      // slot in the worker pool, because a completed write must not be reported as rejected.
       return null;
     }
   }

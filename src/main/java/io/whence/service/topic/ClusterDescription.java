@@ -43,25 +43,24 @@ final class ClusterDescription {
   }
 
   /**
-   * Queries the other nodes and merges their responses. {@code local} describes partitions on this
-   * node, using the Kafka brokers for those that have no local replica.
+   * Queries the other nodes and merges their responses. The {@code describeLocally} function describes the given partitions on this node. It queries the Kafka brokers for any partition that has no local replica.
    */
   Uni<DescribeTopicResponse> describe(
-      DescribeTopicRequest request, Function<List<Integer>, DescribeTopicResponse> local) {
+      DescribeTopicRequest request, Function<List<Integer>, DescribeTopicResponse> describeLocally) {
     Cluster cluster = source.cluster().orElseThrow();
     Map<Member, List<Integer>> partitionsByMember = new HashMap<>();
     partitions.stream()
         .distinct()
-        .filter(number -> number < topic.partitionCount())
+        .filter(partitionId -> partitionId < topic.partitionCount())
         .forEach(
-            number ->
+            partitionId ->
                 cluster
-                    .replicas(topicId, number)
+                    .replicas(topicId, partitionId)
                     .forEach(
                         member ->
                             partitionsByMember
                                 .computeIfAbsent(member, key -> new ArrayList<>())
-                                .add(number)));
+                                .add(partitionId)));
     partitionsByMember.remove(cluster.self());
     Map<Member, DescribeTopicRequest> requests = new HashMap<>();
     partitionsByMember.forEach(
@@ -76,7 +75,7 @@ final class ClusterDescription {
                     (member, reply) ->
                         addReply(
                             member, Objects.requireNonNull(partitionsByMember.get(member)), reply)))
-        .replaceWith(() -> complete(local));
+        .replaceWith(() -> complete(describeLocally));
   }
 
   private void addReply(
@@ -87,42 +86,42 @@ final class ClusterDescription {
     }
     String problem =
         reply.problem().isEmpty() ? "the topic was just recreated; retry" : reply.problem();
-    ReplicaDescription failed =
+    ReplicaDescription failedReplica =
         ReplicaDescription.newBuilder().setNodeId(member.id()).setProblem(problem).build();
-    memberPartitions.forEach(number -> replicasOf(number).put(member.id(), failed));
+    memberPartitions.forEach(partitionId -> replicasOf(partitionId).put(member.id(), failedReplica));
   }
 
   private void add(PartitionDescription description) {
-    int number = description.getPartition();
+    int partitionId = description.getPartition();
     descriptions.merge(
-        number, description, (known, next) -> isIndexed(known) && !isIndexed(next) ? known : next);
+        partitionId, description, (existing, next) -> isIndexed(existing) && !isIndexed(next) ? existing : next);
     description
         .getReplicasList()
-        .forEach(replica -> replicasOf(number).put(replica.getNodeId(), replica));
+        .forEach(replica -> replicasOf(partitionId).put(replica.getNodeId(), replica));
   }
 
-  private DescribeTopicResponse complete(Function<List<Integer>, DescribeTopicResponse> local) {
-    Set<Integer> hosted =
+  private DescribeTopicResponse complete(Function<List<Integer>, DescribeTopicResponse> describeLocally) {
+    Set<Integer> localPartitions =
         source.replicas(topic.name()::equals).stream()
             .map(replica -> replica.partition().partition())
             .collect(Collectors.toSet());
     DescribeTopicResponse localResponse =
-        local.apply(
+        describeLocally.apply(
             partitions.stream()
                 .distinct()
                 .filter(
-                    number ->
-                        hosted.contains(number)
-                            || !descriptions.containsKey(number)
-                            || descriptions.get(number).hasError())
+                    partitionId ->
+                        localPartitions.contains(partitionId)
+                            || !descriptions.containsKey(partitionId)
+                            || descriptions.get(partitionId).hasError())
                 .toList());
     localResponse.getPartitionsList().forEach(this::add);
     DescribeTopicResponse.Builder response = localResponse.toBuilder().clearPartitions();
-    for (int number : partitions) {
+    for (int partitionId : partitions) {
       response.addPartitions(
-          Objects.requireNonNull(descriptions.get(number)).toBuilder()
+          Objects.requireNonNull(descriptions.get(partitionId)).toBuilder()
               .clearReplicas()
-              .addAllReplicas(replicasOf(number).values()));
+              .addAllReplicas(replicasOf(partitionId).values()));
     }
     return response.build();
   }

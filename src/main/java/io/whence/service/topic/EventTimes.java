@@ -21,9 +21,9 @@ import java.util.Optional;
 final class EventTimes {
   private final Map<String, EventTimeExtractor> extractors = new HashMap<>();
 
-  EventTimes(String requested, Collection<String> topics, LogSource source, CallScope scope) {
+  EventTimes(String requestedField, Collection<String> topics, LogSource source, CallScope scope) {
     Optional<EventTimeSpec> requestedSpec =
-        requested.isEmpty() ? Optional.empty() : Optional.of(parse(requested));
+        requestedField.isEmpty() ? Optional.empty() : Optional.of(parse(requestedField));
     for (String topic : topics) {
       requestedSpec
           .or(() -> source.eventTime().map(setting -> setting.of(topic)))
@@ -40,12 +40,12 @@ final class EventTimes {
     }
   }
 
-  /** Returns whether the records have event times. */
+  /** Returns whether an event-time field is specified for any of the request's topics. */
   boolean isEnabled() {
     return !extractors.isEmpty();
   }
 
-  /** Returns a topic's event-time spec, or an empty string if it has none. */
+  /** Returns the specification of a topic's event-time field, or an empty string if the topic has none. */
   String field(String topic) {
     EventTimeExtractor extractor = extractors.get(topic);
     return extractor == null ? "" : extractor.spec().toString();

@@ -24,7 +24,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects an export's records. It decodes a key or value only after the cheaper filters have
+ * Selects the records that match the filters of an ExportRecords request. It decodes a key or value only after the cheaper filters have
  * matched. Not thread-safe.
  */
 final class ExportFilter {
@@ -38,7 +38,7 @@ final class ExportFilter {
   private final Object keyDocument;
 
   /**
-   * Latin-1 maps each byte to one character, so searching for this string is equivalent to
+   * The bytes to search for, decoded as Latin-1. Latin-1 maps each byte to one character, so searching for this string is equivalent to
    * searching for the bytes.
    */
   private final String substring;
@@ -74,14 +74,13 @@ final class ExportFilter {
     }
   }
 
-  /** Returns whether {@link #match} can wait for the Schema Registry. */
+  /** Returns whether {@link #match} can block on the Schema Registry. */
   boolean mayWait() {
     return mapper.decodes() || eventTimes.isEnabled();
   }
 
   /**
-   * Sets the response fields that report which filter options were applied, and the counts of
-   * undecodable records and records without an event time since the previous response.
+   * Sets the response fields that report which filter options were applied. Also reports how many records since the previous response could not be decoded or had no event time.
    */
   void report(ExportRecordsResponse.Builder response) {
     response
@@ -96,7 +95,7 @@ final class ExportFilter {
     withoutEventTimeExample = "";
   }
 
-  /** Returns the record's message, or null if it does not match. */
+  /** Returns the record as a protobuf message, or null if the record does not match the filters. */
   @Nullable ReadRecord match(int rangeIndex, StoredRecord record) {
     if (!hasHeaders(record)) {
       return null;
@@ -106,7 +105,7 @@ final class ExportFilter {
     boolean inWindow =
         isInWindow(
             eventTime.isPresent() ? eventTime.get().timestampMs() : record.stamp().timestampMs());
-    // A record without an event time is reported only if it passes the other filters.
+    // A record without an event time is counted in the response only if it passes the other filters.
     EventTime.Unusable problem =
         eventTime.orElse(null) instanceof EventTime.Unusable unusable ? unusable : null;
     if (!inWindow && problem == null) {
@@ -137,8 +136,8 @@ final class ExportFilter {
     return inWindow ? RecordMapper.message(record, decodedKey, decodedValue, eventTime) : null;
   }
 
-  private void countOmitted(Optional<Decoded> compared) {
-    if (compared.isPresent() && compared.get().json() == null) {
+  private void countOmitted(Optional<Decoded> decoded) {
+    if (decoded.isPresent() && decoded.get().json() == null) {
       undecodableOmitted++;
     }
   }
@@ -187,7 +186,7 @@ final class ExportFilter {
 
   /**
    * Converts JSON to a value whose equality ignores the order of fields. Numbers are compared as
-   * text, because Gson would round them to doubles and Protobuf's mapping quotes 64-bit integers.
+   * text, because Gson would round them to doubles, and because Protobuf's JSON mapping writes 64-bit integers as strings.
    */
   private static Object comparable(JsonElement json) {
     if (json.isJsonObject()) {

@@ -33,12 +33,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Handles ExportRecords. A separate worker task reads the records for each response once the client
- * is ready to receive it, so a slow client holds no thread. Thread-safe.
+ * Handles ExportRecords. The records for each response are read in a separate worker task, which starts only when the client is ready for that response. A slow client therefore does not block a thread. Thread-safe.
  */
 public final class ExportHandler {
   /**
-   * The limit of concurrent exports: one per 128 MiB of heap, because each export buffers several
+   * The maximum number of concurrent exports: one per 128 MiB of heap, because each export buffers several
    * fetches.
    */
   static final int MAX_EXPORTS =
@@ -107,7 +106,7 @@ public final class ExportHandler {
     return ids;
   }
 
-  /** Logs the offsets but not the filters, which can contain personal data. */
+  /** Writes the offset ranges to the audit log. The filters are omitted, because they can contain personal data. */
   private static void audit(LogSource source, List<RecordScan.Range> ranges, CallScope scope) {
     Map<String, Map<String, List<Long>>> byTopic = new TreeMap<>();
     for (RecordScan.Range range : ranges) {
@@ -150,7 +149,7 @@ public final class ExportHandler {
     return List.copyOf(ranges.values());
   }
 
-  /** Closes the scan exactly once, and never during a read. */
+  /** An export in progress. It closes its record scan exactly once, and never during a read. */
   private final class RunningExport {
     private final ExportResponses responses;
     private final Executor workers;

@@ -27,7 +27,7 @@ final class ExportResponses implements AutoCloseable {
   private long responseBytes;
   private long startNanos;
 
-  /** The part of a chunk that did not fit into the previous response. */
+  /** The remaining records of a chunk (consecutive records from one partition) that did not fit into the previous response. */
   private @Nullable Chunk pending;
 
   ExportResponses(RecordScan scan, ExportFilter filter, long limit, Runnable topicCheck) {
@@ -50,7 +50,7 @@ final class ExportResponses implements AutoCloseable {
         response.addChunks(take(pending == null ? scan.next() : pending));
       } while (hasNext() && responseBytes < RESPONSE_BYTES && !isOverdue());
     } finally {
-      topicCheck.run(); // If the topic was recreated, report that instead of the read failure.
+      topicCheck.run(); // If the topic was recreated, this error replaces any read failure.
     }
     if (!hasNext()) {
       scan.verifyTopics();
@@ -59,7 +59,7 @@ final class ExportResponses implements AutoCloseable {
     return response.build();
   }
 
-  /** If the filter can block on the Schema Registry, the time limit is checked for every record. */
+  /** Returns whether the current response has reached its size or time limit. This method runs for every record, so it checks the time limit only if the filter can block on the Schema Registry. */
   private boolean isFull() {
     return responseBytes >= RESPONSE_BYTES || (filter.mayWait() && isOverdue());
   }

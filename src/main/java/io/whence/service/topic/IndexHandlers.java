@@ -28,8 +28,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Handles StartIndex and DropIndex, which control a topic's on-demand index. Each is applied on
- * this node and then on the other Whence nodes, and is idempotent.
+ * Handles StartIndex and DropIndex, which create and delete a topic's timestamp index in a source that indexes topics on demand. Each request is applied on this node and then on the other Whence nodes. Both requests are idempotent.
  */
 public final class IndexHandlers {
   public static final PeerMethod<StartIndexRequest, Empty> PEER_START =
@@ -146,7 +145,7 @@ public final class IndexHandlers {
     if (!problems.isEmpty()) {
       throw WhenceException.of(
           ErrorReason.NOT_READY,
-          "the index changed on this node, but other nodes did not confirm it; retry once they are"
+          "the index changed on this node, but other nodes did not acknowledge the change; retry once they are"
               + " reachable and upgraded ("
               + problems
               + ")",

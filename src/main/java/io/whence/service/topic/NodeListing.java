@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Handles ListNodes. */
+/** Handles the ListNodes RPC. A node or replica is "warming" while it is still loading or catching up with Kafka. */
 public final class NodeListing {
   public static final PeerMethod<ListNodesRequest, NodeDescription> PEER_METHOD =
       new PeerMethod<>(
@@ -94,19 +94,20 @@ public final class NodeListing {
         .setState(NodeState.NODE_STATE_UNREACHABLE)
         .setProblem(
             reply == null
-                ? "absent from the group; its partitions move after whence.cluster.reassign-delay"
+                ? "the node has left the Whence cluster; its partitions are reassigned after"
+                    + " whence.cluster.reassign-delay"
                 : reply.problem());
   }
 
   private static NodeDescription.Builder state(LogSource source) {
     SourceHealth health = source.health();
     List<ReplicaProgress> replicas = source.replicas(topic -> true);
-    int warming = (int) replicas.stream().filter(ReplicaProgress::isWarming).count();
+    int warmingCount = (int) replicas.stream().filter(ReplicaProgress::isWarming).count();
     boolean ownsLogs = !source.isFollower() && source.isReady();
     NodeState state =
         switch (health.state()) {
           case LOADING -> NodeState.NODE_STATE_WARMING;
-          case READY -> warming > 0 ? NodeState.NODE_STATE_WARMING : NodeState.NODE_STATE_SERVING;
+          case READY -> warmingCount > 0 ? NodeState.NODE_STATE_WARMING : NodeState.NODE_STATE_SERVING;
           case STALE, NOT_SERVING -> NodeState.NODE_STATE_DEGRADED;
         };
     NodeDescription.Builder node =
@@ -119,7 +120,7 @@ public final class NodeListing {
                 ownsLogs
                     ? source.topics().stream().mapToInt(TopicInfo::partitionCount).sum()
                     : replicas.size())
-            .setWarmingReplicaCount(warming)
+            .setWarmingReplicaCount(warmingCount)
             .setLagOffsetCount(replicas.stream().mapToLong(ReplicaProgress::missingOffsets).sum())
             .setProblem(health.reason());
     health.partitions().oldestStalenessMs().ifPresent(node::setMaxStalenessMs);
@@ -127,8 +128,7 @@ public final class NodeListing {
   }
 
   /**
-   * Removes the totals and error text unless the caller is authorized for all topics, because they
-   * can reveal information about other topics.
+   * Removes the node's totals and error text unless the caller is authorized for all topics. These fields can reveal information about topics that the caller may not access.
    */
   private static NodeDescription.Builder redact(NodeDescription.Builder node, CallScope scope) {
     return scope.access().canSeeAll(Resource.Type.TOPIC, node.getSource())

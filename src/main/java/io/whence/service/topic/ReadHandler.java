@@ -23,7 +23,7 @@ import io.whence.v1.ReadResponse;
 import java.util.List;
 import java.util.Optional;
 
-/** Handles Read. */
+/** Handles the Read RPC, which returns records from one partition, starting at an offset. */
 public final class ReadHandler {
   private static final int DEFAULT_RECORDS = 10;
   private static final int MAX_RECORDS = 10_000;

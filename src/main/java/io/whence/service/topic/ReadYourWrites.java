@@ -28,7 +28,7 @@ final class ReadYourWrites {
     void requireConfirmed(TopicPartition partition);
   }
 
-  /** Blocks until the replicas of a writable Kafka source have caught up. */
+  /** Blocks until the local replicas of the partitions have caught up with their leaders. Returns immediately unless the source is a Kafka cluster that Whence can write to. */
   static Confirmed confirm(
       LogSource source, String topic, List<Integer> partitions, Cancellation cancellation) {
     if (!source.isFollower() || source.writer().isEmpty()) {

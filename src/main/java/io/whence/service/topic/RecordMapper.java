@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts stored records to protobuf messages, and decodes their keys and values if the request
- * sets {@code decode}. Decoding can block on the Schema Registry, so call it on a worker thread.
+ * sets {@code decode}. Decoding can block on the Schema Registry, so this class must be used on a worker thread.
  * Thread-safe.
  */
 final class RecordMapper {
@@ -74,7 +74,7 @@ final class RecordMapper {
   }
 
   /**
-   * Builds a record's message. Its byte arrays are wrapped without copying, because they are never
+   * Builds the protobuf message for a record. The record's byte arrays are wrapped without copying, because they are never
    * modified.
    */
   static ReadRecord message(

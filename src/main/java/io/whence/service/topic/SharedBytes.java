@@ -21,8 +21,7 @@ final class SharedBytes extends ByteOutput {
   }
 
   /**
-   * Returns an array that must not be modified. It is the backing array if that contains exactly
-   * these bytes, and otherwise a copy.
+   * Returns an array that must not be modified. The backing array is returned if it contains exactly the given bytes. Otherwise, a copy is returned.
    */
   static byte[] of(ByteString bytes) {
     SharedBytes output = new SharedBytes(bytes.size());

@@ -45,8 +45,8 @@ final class TimestampReports {
 
   private TimestampReport buildReport(LogSnapshot log) {
     if (log.segmentCount() == 0) {
-      // Fail for a partition that is not indexed, because an empty report would suggest that it has
-      // no problems.
+      // Fail if the partition is not indexed, because an empty report would suggest that its
+      // timestamps have no problems.
       log.requireReadable(
           log.logStartOffset(), log.highWatermark(), IsolationLevel.READ_UNCOMMITTED);
     }
@@ -106,7 +106,7 @@ final class TimestampReports {
       return config.getOrDefault(setting.key(), setting.defaultValue());
     }
 
-    /** Returns the base offset of the first segment whose timestamps block retention. */
+    /** Returns the base offset of the first segment that time-based retention cannot delete because its timestamps are in the future or missing. */
     OptionalLong firstBlockingOffset(List<SegmentInfo> segments, long nowMs) {
       return deletesByAge
           ? segments.stream()

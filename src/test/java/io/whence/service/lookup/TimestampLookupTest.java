@@ -59,7 +59,7 @@ class TimestampLookupTest extends TimestampLookupFixture {
   }
 
   @Test
-  void longCall_yieldsTheEventLoopBetweenSlices() {
+  void longRunningLookup_yieldsTheEventLoopBetweenTimeSlices() {
     resolver.beforeMemory(() -> loop.nanos += 1_000);
     loop.workersAreFull = true;
 
@@ -106,7 +106,7 @@ class TimestampLookupTest extends TimestampLookupFixture {
   }
 
   @Test
-  void largeCallsThatNeedFiles_occupyABoundedNumberOfWorkers() {
+  void largeCallsThatNeedFileIo_useALimitedNumberOfWorkers() {
     logs.put("files", 300, partition -> onDisk);
     List<RecordedResponses> large = new ArrayList<>();
     for (int i = 0; i < 20; i++) {

@@ -28,7 +28,7 @@ class PageTokenTest {
   }
 
   @Test
-  void tokenForAnotherPrefix_isRejected() {
+  void tokenThatDoesNotMatchTheNamePrefixFilter_isRejected() {
     assertRejected(new PageToken("orders-1").text(), "payments-");
     assertThat(PageToken.parse(new PageToken("orders-1").text(), "orders-", FIELD).lastName())
         .isEqualTo("orders-1");

@@ -15,7 +15,7 @@ class PartitionBudgetTest {
   // In int arithmetic, the first product would overflow to a negative number and the second to 4.
   @ParameterizedTest
   @CsvSource({"21474837, 100, 2147483700", "1073741825, 4, 4294967300", "101, 1, 101"})
-  void limitExceeded_reportsTheRequestedCount(int count, int weight, String value) {
+  void limitExceeded_errorIncludesTheRequestedCountAndTheLimit(int count, int weight, String value) {
     PartitionBudget budget = new PartitionBudget(100, "changes of offsets");
 
     WhenceException failure =

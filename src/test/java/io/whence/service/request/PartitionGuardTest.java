@@ -26,14 +26,14 @@ class PartitionGuardTest {
   @EnumSource(
       value = ErrorReason.class,
       names = {"DEADLINE_EXCEEDED", "LIMIT_EXCEEDED", "NOT_READY"})
-  void callWideFailure_isRethrown(ErrorReason reason) {
+  void failureThatAppliesToTheWholeRequest_isRethrown(ErrorReason reason) {
     WhenceException failure = WhenceException.of(reason, "for all");
 
     assertThatThrownBy(() -> group(failure)).isSameAs(failure);
   }
 
   @Test
-  void failureOfOneGroup_isReturnedAsThatGroupsError() {
+  void failureOfOneConsumerGroup_isReturnedAsAnErrorForThatGroup() {
     assertThat(group(WhenceException.of(ErrorReason.DAMAGED_LOG, "damaged")))
         .isEqualTo("ERROR_REASON_DAMAGED_LOG");
     assertThat(group(new IllegalStateException("a fault"))).isEqualTo("ERROR_REASON_INTERNAL");

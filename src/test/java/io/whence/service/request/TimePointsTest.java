@@ -23,7 +23,7 @@ class TimePointsTest {
 
   @ParameterizedTest
   @ValueSource(longs = {100_000_000_000L, 1_717_200_000_000L, 99_999_999_999_999L})
-  void plausibleMilliseconds_areAccepted(long value) {
+  void plausibleEpochMilliseconds_areAccepted(long value) {
     assertThat(ms(epochMs(value), Rounding.UP)).isEqualTo(value);
   }
 
@@ -48,7 +48,7 @@ class TimePointsTest {
           638450000000000000  | looks like ticks of 100 ns since the year 1: as milliseconds it is +
           9223372036854775807 | looks like nanoseconds
           """)
-  void epochValueInOtherUnit_isRejectedWithTheLikelyUnit(long value, String message) {
+  void epochValueNotInMilliseconds_isRejectedWithErrorNamingTheLikelyUnit(long value, String message) {
     WhenceException failure = rejection(epochMs(value));
     assertThat(failure).hasMessageStartingWith("t.epoch_ms: ").hasMessageContaining(message);
     assertThat(failure.reason()).isEqualTo(ErrorReason.INVALID_TIME);
@@ -159,7 +159,7 @@ class TimePointsTest {
     "2024-04-07T01:45:00, Australia/Lord_Howe, happens twice, 2024-04-06T14:45:00Z, 2024-04-06T15:15:00Z",
     "2011-12-30,          Pacific/Apia,        is skipped,    2011-12-29T10:00:00Z, 2011-12-30T10:00:00Z",
   })
-  void skippedOrAmbiguousLocalTime_requiresAChoice(
+  void localTimeInDstGapOrOverlap_isRejectedUnlessEarlierOrLaterIsChosen(
       String text, String zone, String message, Instant earlier, Instant later) {
     WhenceException failure = rejection(local(text, zone, 0));
     assertThat(failure)
@@ -190,7 +190,7 @@ class TimePointsTest {
   }
 
   @Test
-  void skippedLocalTimeWithUnknownChoice_isRejected() {
+  void localTimeInDstGap_unrecognizedDisambiguationOption_isRejected() {
     assertThat(rejection(local("2024-03-10T02:30:00", "America/New_York", 9)))
         .hasMessageContaining("set choice");
   }
@@ -230,7 +230,7 @@ class TimePointsTest {
     "0,          1500000, 1717199999999, 1717199999998",
     "1717200000, 0,       0,             0",
   })
-  void agoDuration_isSubtractedFromServerClock(long seconds, int nanos, long up, long down) {
+  void relativeTime_isSubtractedFromServerClock(long seconds, int nanos, long up, long down) {
     assertThat(ms(ago(seconds, nanos), Rounding.UP)).isEqualTo(up);
     assertThat(ms(ago(seconds, nanos), Rounding.DOWN)).isEqualTo(down);
   }
@@ -244,7 +244,7 @@ class TimePointsTest {
     "9223372036854775807, 999999999, is not a valid duration",
     "-9223372036854775808, 0, is not a valid duration",
   })
-  void invalidAgoDuration_isRejected(long seconds, int nanos, String message) {
+  void relativeTimeWithInvalidDuration_isRejected(long seconds, int nanos, String message) {
     assertThat(rejection(ago(seconds, nanos)))
         .hasMessageStartingWith("t.ago: ")
         .hasMessageContaining(message);
@@ -259,7 +259,7 @@ class TimePointsTest {
   }
 
   @Test
-  void otherLocale_givesTheSameResultsAndMessages() {
+  void nonEnglishDefaultLocale_doesNotChangeResultsOrErrorMessages() {
     Locale before = Locale.getDefault();
     TimePoint good = TimePoint.newBuilder().setRfc3339("2024-03-09T14:00:00.5+08:00").build();
     long expected = ms(good, Rounding.UP);

@@ -39,7 +39,7 @@ class AppendHandlerTest {
   private final Map<String, Integer> countsByResult = new HashMap<>();
 
   @Test
-  void rejectedAndAppendedEntries_areCountedByReason() {
+  void successfulAndFailedAppends_areCountedInMetricsByOutcome() {
     CompletableFuture<OffsetRange> disk = new CompletableFuture<>();
     CompletableFuture<AppendResponse> response =
         append(

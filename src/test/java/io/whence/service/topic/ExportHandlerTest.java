@@ -52,7 +52,7 @@ class ExportHandlerTest {
   }
 
   @Test
-  void exportOfAWindow_sendsResponsesOnlyWhenTheClientRequestsThem() {
+  void timeRangeExport_sendsResponsesOnlyWhenTheClientRequestsThem() {
     request.setFromMs(NOW + 5).setToMs(NOW + RECORDS - 5);
     var stream = start().assertNotTerminated();
     assertThat(stream.getItems()).hasSize(1);
@@ -74,7 +74,7 @@ class ExportHandlerTest {
   }
 
   @Test
-  void recreatedTopic_failsRunningAndResumedExportsWithStaleTopic() {
+  void topicRecreated_runningAndResumedExportsFailWithStaleTopicError() {
     request.getRangesBuilder(0).setTopicId(source.topic("t").id().toString());
     var stream = start();
     source.deleteTopic("t");

@@ -26,14 +26,14 @@ class TimestampReportsTest {
   }
 
   @Test
-  void futureOrMissingTimestamps_blockRetentionFromTheFirstSuchSegment() {
+  void futureOrMissingTimestamps_firstAffectedSegmentIsReportedAsBlockingRetention() {
     assertThat(DEFAULT_RULE.firstBlockingOffset(List.of(OLD, FUTURE, UNTIMED), NOW_MS)).hasValue(5);
     assertThat(DEFAULT_RULE.firstBlockingOffset(List.of(OLD, UNTIMED, FUTURE), NOW_MS))
         .hasValue(10);
   }
 
   @Test
-  void ignoredFutureTimestampsOrUnlimitedRetention_areNotReportedAsBlocking() {
+  void retentionUnlimitedOrIgnoresFutureTimestamps_futureSegmentDoesNotBlockRetention() {
     assertThat(
             new RetentionRule(true, false)
                 .firstBlockingOffset(List.of(OLD, FUTURE, UNTIMED), NOW_MS))

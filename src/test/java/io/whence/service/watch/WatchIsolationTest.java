@@ -57,7 +57,7 @@ class WatchIsolationTest {
   }
 
   @Test
-  void openTransaction_completesOnlyReadUncommittedWatch() {
+  void recordInOpenTransaction_completesReadUncommittedWatchButNotReadCommittedWatch() {
     watchBoth();
 
     assertThat(uncommitted.isCompleted()).isTrue();
@@ -89,7 +89,7 @@ class WatchIsolationTest {
   }
 
   @Test
-  void watchOnCorruptLog_failsPartitionWithDamagedLog() {
+  void watchOnCorruptLog_reportsDamagedLogErrorForThePartition() {
     source.fail(WhenceException.of(ErrorReason.DAMAGED_LOG, "can't be read", "path", "/d/0.log"));
 
     watchBoth();
@@ -100,7 +100,7 @@ class WatchIsolationTest {
   }
 
   @Test
-  void watchOnReadOnlyLog_returnsExistingRecordOrFailsAsUnsupported() throws IOException {
+  void watchOnReadOnlyLog_failsAsUnsupportedUnlessAMatchingRecordIsAlreadyVisible() throws IOException {
     source = new GivenLog(log(OPEN), false);
     watches = watches(source);
 

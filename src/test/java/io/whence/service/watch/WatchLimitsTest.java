@@ -40,7 +40,7 @@ class WatchLimitsTest {
   }
 
   @Test
-  void cancelledWatch_isReleasedOnAWorker() {
+  void cancelledWatch_releasesItsResourcesOnAWorkerThread() {
     harness.begin(query(NOW));
     assertThat(harness.watches.watchCount()).isEqualTo(1);
     assertThat(harness.watches.partitionCount()).isEqualTo(3);
@@ -80,7 +80,7 @@ class WatchLimitsTest {
   }
 
   @Test
-  void slowReader_getsEachPartitionOnceWhenItReads() {
+  void slowClient_receivesExactlyOneResultPerPartition() {
     harness.source.widen("wide", "t", 1_000);
     harness.call.take(1);
     harness.begin(queryOf("wide", NOW));
@@ -103,7 +103,7 @@ class WatchLimitsTest {
   }
 
   @Test
-  void stalledReader_failsWithResourceExhausted() {
+  void clientStopsReading_watchFailsWithResourceExhausted() {
     harness.call.take(1);
     harness.begin(query(NOW));
     harness.watches.tick(0);
@@ -120,7 +120,7 @@ class WatchLimitsTest {
   }
 
   @Test
-  void readerThatMakesProgress_isNotTreatedAsStalled() {
+  void clientThatKeepsReading_isNotTreatedAsStalled() {
     harness.call.take(1);
     harness.begin(query(NOW));
     harness.append(0, NOW);
@@ -174,7 +174,7 @@ class WatchLimitsTest {
   }
 
   @Test
-  void unexpectedPartitionCount_isRejected() {
+  void partitionCountDiffersFromExpectedCount_watchIsRejected() {
     harness.begin(query(NOW, 0).toBuilder().setExpectPartitionCount(4).build());
 
     assertThat(harness.call.failureCode()).contains(Status.Code.FAILED_PRECONDITION);
@@ -202,7 +202,7 @@ class WatchLimitsTest {
   }
 
   @Test
-  void missingQueriesOrTime_isRejected() {
+  void requestWithoutQueriesOrTargetTime_isRejected() {
     harness.begin();
     assertThat(harness.call.failure().orElseThrow())
         .hasMessageContaining("queries: specify at least one");
@@ -250,7 +250,7 @@ class WatchLimitsTest {
   }
 
   @Test
-  void serverWatchLimitExceeded_isRejected() {
+  void serverWatchLimitExceeded_newWatchIsRejected() {
     for (int i = 0; i < 8; i++) {
       harness.begin(query(NOW));
     }
@@ -263,7 +263,7 @@ class WatchLimitsTest {
   }
 
   @Test
-  void serverPartitionLimitExceeded_isRejected() {
+  void serverPartitionLimitExceeded_newWatchIsRejected() {
     harness.source.widen("wide", "t", 10_000);
     for (int i = 0; i < 4; i++) {
       harness.begin(i < 3 ? queryOf("wide", NOW) : query(NOW));

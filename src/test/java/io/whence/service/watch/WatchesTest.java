@@ -29,7 +29,7 @@ class WatchesTest {
   }
 
   @Test
-  void timestampAlreadyReached_reportsTheFullResultImmediately() {
+  void recordAtOrAfterTargetTimeAlreadyExists_watchReportsItImmediately() {
     harness.source.append("t", 1, NOW - 10, NOW + 5, NOW + 7);
 
     harness.begin(query(NOW, 1));
@@ -55,7 +55,7 @@ class WatchesTest {
   }
 
   @Test
-  void timestampReachedByAppends_reportsEachPartitionThenDone() {
+  void appendsReachTargetTime_watchReportsEachPartitionAndThenCompletes() {
     harness.begin(query(NOW));
     assertThat(harness.call.messages()).hasSize(1);
     assertThat(harness.source.watchCount()).isEqualTo(3);
@@ -102,7 +102,7 @@ class WatchesTest {
   }
 
   @Test
-  void manyAppendsBeforeTheWorkerRuns_coalesceIntoOneCheck() {
+  void manyAppendsBeforeTheWorkerRuns_partitionIsCheckedOnlyOnce() {
     harness.begin(query(NOW, 0));
     int[] checks = {0};
     harness.source.probe(partition -> checks[0]++);
@@ -132,7 +132,7 @@ class WatchesTest {
   }
 
   @Test
-  void deletedTopic_failsOnlyItsPartitions() {
+  void topicDeleted_watchFailsOnlyForThatTopicsPartitions() {
     harness.source.createTopic("gone", 2);
     harness.begin(query(NOW, 0), queryOf("gone", NOW));
 
@@ -151,7 +151,7 @@ class WatchesTest {
   }
 
   @Test
-  void recreatedTopicWithMatchingRecord_watchFailsWithStaleTopic() {
+  void recreatedTopicWithMatchingRecord_watchFailsWithStaleTopicError() {
     harness.begin(query(NOW, 0));
 
     harness.source.deleteTopic("t");
@@ -205,7 +205,7 @@ class WatchesTest {
   }
 
   @Test
-  void partitionNotYetIndexed_watchWaitsAndFailsOnlyIfBackfillIsBlocked() {
+  void partitionNotYetIndexed_watchWaitsButFailsIfIndexingCannotProceed() {
     harness.source.dropIndex(false);
     harness.begin(query(NOW, 0));
     assertThat(harness.call.messages()).hasSize(1);
@@ -219,7 +219,7 @@ class WatchesTest {
   }
 
   @Test
-  void unauthorizedReplica_failsItsPartition() {
+  void replicationNotAuthorized_watchReportsNotAuthorizedForThePartition() {
     harness.source.follow();
     failSnapshots(io.whence.model.ErrorReason.NOT_AUTHORIZED);
 

@@ -47,7 +47,7 @@ class ArchiveDamageTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"kill9-corrupt", "kill9-truncated"})
-  void salvageMode_servesRecordsAfterCorruption(String fixture) throws IOException {
+  void salvageMode_servesRecordsThatFollowACorruptRegion(String fixture) throws IOException {
     Path archive = Fixtures.unpack(fixture, directory.resolve("archive"));
 
     ArchiveSource source = Archives.load(ArchiveOptions.of(List.of(archive)).withSalvage(true));
@@ -92,7 +92,7 @@ class ArchiveDamageTest {
   }
 
   @Test
-  void recordCounts_failOnlyForRangesWithCorruption() throws IOException {
+  void countingRecords_failsOnlyForOffsetRangesThatContainCorruption() throws IOException {
     Path archive = Fixtures.unpack("kill9-corrupt", directory.resolve("archive"));
     LogSnapshot log =
         Archives.load(ArchiveOptions.of(List.of(archive)).withSalvage(true))
@@ -202,7 +202,7 @@ class ArchiveDamageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void logTruncatedAfterCleanShutdown_offsetsUpToRecoveryPointAreUnreadable(boolean betweenBatches)
+  void logTruncatedAfterCleanShutdown_lostOffsetsBelowRecoveryPointAreReportedAsCorrupt(boolean betweenBatches)
       throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     Partition partition = Fixtures.load("ordered-plain").partition(ORDERS.toString());
@@ -224,7 +224,7 @@ class ArchiveDamageTest {
 
   @ParameterizedTest
   @CsvSource({"0, 0, 73", "73, 0, 156", "73, 1, 156"})
-  void sealedSegmentTruncatedAtBatchBoundary_offsetsUpToNextSegmentAreUnreadable(
+  void sealedSegmentTruncatedAtBatchBoundary_lostOffsetsAreReportedAsCorrupt(
       long base, int batches, long next) throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     Partition partition = Fixtures.load("ordered-plain").partition(ORDERS.toString());
@@ -244,7 +244,7 @@ class ArchiveDamageTest {
   }
 
   @Test
-  void lastSegmentRenamedToWrongBaseOffset_itsRecordsFailWithDamagedLog() throws IOException {
+  void lastSegmentRenamedToWrongBaseOffset_readingItsRecordsFailsWithDamagedLogError() throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     List<OracleRecord> records = Fixtures.records("ordered-plain", ORDERS.toString());
     Path partition = archive.resolve(ORDERS.toString());
@@ -279,7 +279,7 @@ class ArchiveDamageTest {
   }
 
   @Test
-  void uncleanShutdown_corruptionAboveRecoveryPoint_truncatesLogThere() throws IOException {
+  void uncleanShutdown_corruptionAboveRecoveryPoint_truncatesLogAtTheCorruption() throws IOException {
     Path archive = Fixtures.unpack("kill9-intact", directory.resolve("archive"));
     new OffsetCheckpoint(archive.resolve(OffsetCheckpoint.RECOVERY_POINT))
         .write(Map.of(KILLED, 300L));

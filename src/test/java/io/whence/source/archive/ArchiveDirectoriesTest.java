@@ -173,7 +173,7 @@ class ArchiveDirectoriesTest {
   }
 
   @Test
-  void deletedFutureStrayAndMisnamedDirectories_areIgnoredWithWarning() throws IOException {
+  void directoriesWithDeleteFutureOrStraySuffixOrInvalidName_areIgnoredWithWarning() throws IOException {
     Fixtures.unpack("disordered", firstLogDir);
     String id = "0123456789abcdef0123456789abcdef";
     List<String> names =
@@ -219,7 +219,7 @@ class ArchiveDirectoriesTest {
   }
 
   @Test
-  void missingPartitionDirectory_isCountedButLookupFailsWithUnknownPartition() {
+  void missingPartitionDirectory_keepsPartitionCountButLookupFailsWithUnknownPartition() {
     Fixtures.unpack("disordered", firstLogDir);
     Directories.delete(firstLogDir.resolve("jitter-1"));
 
