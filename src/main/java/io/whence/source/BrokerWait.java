@@ -17,13 +17,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Lets one request wait for broker responses without holding a thread. Thread-safe.
+ * Lets one client call wait for broker responses without blocking a thread. Thread-safe.
  *
- * @param cancellation ends the wait early when the request is cancelled
- * @param executor runs the request's work that may block
- * @param permits limits the number of concurrent waits across requests
- * @param resumer runs the continuation of a wait, so that it does not run on a Kafka client's
- *     network thread
+ * @param cancellation ends the wait early when the call is cancelled
+ * @param executor runs the call's work that may block
+ * @param permits limits the number of concurrent waits across all calls
+ * @param resumer runs the code that follows a wait (the continuation), to keep that code off the Kafka client's network thread
  */
 public record BrokerWait(
     Cancellation cancellation, Executor executor, Semaphore permits, Executor resumer) {
@@ -39,14 +38,13 @@ public record BrokerWait(
   }
 
   /**
-   * Sends requests. The returned {@code Uni} completes on the {@code resumer} executor once all
-   * have completed or the timeout has passed. The caller inspects each response, so that one slow
+   * Sends broker requests. The returned {@code Uni} completes on {@link #resumer} once all requests have completed or the timeout has passed. The caller inspects each response, so that one slow
    * broker fails only its own partitions.
    *
    * @param send sends the requests; not called if no permit is available
-   * @param responses lists the pending responses in the result of {@code send}
+   * @param responses extracts the response futures from the result of {@code send}
    * @return the result of {@code send}; fails with {@code OVERLOADED} if no permit is available, or
-   *     with the cancellation error if the request is cancelled
+   *     with the cancellation error if the call is cancelled
    */
   public <T> Uni<T> await(
       Duration timeout,
@@ -62,10 +60,10 @@ public record BrokerWait(
                     "too many requests are waiting for Kafka brokers; retry later");
               }
               T requests;
-              CompletableFuture<Void> all;
+              CompletableFuture<Void> allResponses;
               try {
                 requests = send.get();
-                all =
+                allResponses =
                     CompletableFuture.allOf(
                         responses.apply(requests).toArray(CompletableFuture<?>[]::new));
               } catch (RuntimeException e) {
@@ -73,12 +71,12 @@ public record BrokerWait(
                 throw e;
               }
               return resumeAfter(
-                      all.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS), permits::release)
+                      allResponses.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS), permits::release)
                   .replaceWith(requests);
             });
   }
 
-  /** Completes on the {@code resumer} executor after a retry backoff. */
+  /** Completes on {@link #resumer} after a retry backoff. */
   public Uni<Void> pause(Duration delay) {
     return after(new CompletableFuture<>().orTimeout(delay.toNanos(), TimeUnit.NANOSECONDS));
   }
@@ -95,7 +93,7 @@ public record BrokerWait(
   }
 
   /**
-   * Completes on the {@code resumer} executor once a future has completed. The future must enforce
+   * Completes on {@link #resumer} once a future has completed. The future must enforce
    * its own timeout.
    */
   public Uni<Void> after(CompletableFuture<?> event) {
@@ -107,15 +105,15 @@ public record BrokerWait(
    * loop.
    */
   public static <T> T block(Cancellation cancellation, Function<BrokerWait, Uni<T>> operation) {
-    BlockingQueue<Runnable> steps = new LinkedBlockingQueue<>();
-    BrokerWait wait = new BrokerWait(cancellation, steps::add, new Semaphore(Integer.MAX_VALUE));
+    BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+    BrokerWait wait = new BrokerWait(cancellation, tasks::add, new Semaphore(Integer.MAX_VALUE));
     CompletableFuture<T> result = operation.apply(wait).subscribeAsCompletionStage();
     try {
       while (!result.isDone()) {
         cancellation.check();
-        Runnable step = steps.poll(POLL_MS, TimeUnit.MILLISECONDS);
-        if (step != null) {
-          step.run();
+        Runnable task = tasks.poll(POLL_MS, TimeUnit.MILLISECONDS);
+        if (task != null) {
+          task.run();
         }
       }
       return result.join();
@@ -134,6 +132,6 @@ public record BrokerWait(
 
   /** Returns whether a wait failed because no permit was available. */
   public static boolean isOverloaded(Throwable failure) {
-    return failure instanceof WhenceException known && known.reason() == ErrorReason.OVERLOADED;
+    return failure instanceof WhenceException whenceError && whenceError.reason() == ErrorReason.OVERLOADED;
   }
 }

@@ -2,8 +2,9 @@ package io.whence.source;
 
 /** Why a Kafka source downloads records. */
 public enum DownloadPurpose {
-  /** The initial catch-up and the new records of indexed partitions. */
+  /** Replicating indexed partitions: the initial catch-up, and then their new records. */
   FOLLOW,
+  /** Extending a replica to older offsets. */
   BACKFILL,
   /** Refetching compacted topics to detect records that the log cleaner removed. */
   COMPACTION,

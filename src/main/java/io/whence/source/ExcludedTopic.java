@@ -4,13 +4,13 @@ import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import java.util.Optional;
 
-/** The {@code UNKNOWN_TOPIC} error for a topic that exists but that its source does not serve. */
+/** The {@code UNKNOWN_TOPIC} error for a topic that exists in Kafka, but that the source's configuration excludes from being followed (replicated). */
 public final class ExcludedTopic {
   private static final String EXCLUDED = "excluded";
 
   private ExcludedTopic() {}
 
-  /** Creates the error; {@code cause} names the responsible setting. */
+  /** Creates the error; {@code cause} names the setting that excludes the topic. */
   public static WhenceException error(String source, String topic, String cause) {
     return WhenceException.of(
         ErrorReason.UNKNOWN_TOPIC,

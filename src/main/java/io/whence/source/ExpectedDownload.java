@@ -3,8 +3,7 @@ package io.whence.source;
 import io.whence.model.OffsetRange;
 
 /**
- * An estimate of the data that replicas must fetch from Kafka to catch up and to backfill older
- * offsets.
+ * An estimate of the data that Whence's replicas must fetch from Kafka to catch up with their leaders and to add older offsets (backfill).
  *
  * @param offsets the number of offsets that are missing from the replicas
  * @param remoteOffsets the number of missing offsets that exist only in tiered storage
@@ -18,26 +17,26 @@ public record ExpectedDownload(
   public static final ExpectedDownload UNKNOWN = new ExpectedDownload(0, 0, 0, 1);
 
   /**
-   * Estimates one partition.
+   * Estimates the download for one partition.
    *
-   * @param fromOffset the offset at which the index should start
-   * @param indexed the offsets that the replica has
-   * @param local the offsets on the leader's disk
+   * @param fromOffset the offset at which the replica should start
+   * @param replicated the offsets that the replica has
+   * @param onLeaderDisk the offsets on the leader's disk
    * @param localBytes the size of the leader's local log, or 0 if it is unknown
    */
   public static ExpectedDownload of(
-      long fromOffset, OffsetRange indexed, OffsetRange local, long localBytes) {
-    long offsets = missing(fromOffset, local.endOffset(), indexed);
-    long remote = missing(fromOffset, local.startOffset(), indexed);
-    long localOffsets = local.endOffset() - local.startOffset();
+      long fromOffset, OffsetRange replicated, OffsetRange onLeaderDisk, long localBytes) {
+    long offsets = missing(fromOffset, onLeaderDisk.endOffset(), replicated);
+    long remoteOffsets = missing(fromOffset, onLeaderDisk.startOffset(), replicated);
+    long localOffsets = onLeaderDisk.endOffset() - onLeaderDisk.startOffset();
     return localBytes == 0 || localOffsets == 0
-        ? new ExpectedDownload(offsets, remote, 0, offsets > 0 ? 1 : 0)
+        ? new ExpectedDownload(offsets, remoteOffsets, 0, offsets > 0 ? 1 : 0)
         : new ExpectedDownload(
-            offsets, remote, Math.round((double) localBytes * offsets / localOffsets), 0);
+            offsets, remoteOffsets, Math.round((double) localBytes * offsets / localOffsets), 0);
   }
 
-  private static long missing(long from, long to, OffsetRange indexed) {
-    long overlap = Math.min(to, indexed.endOffset()) - Math.max(from, indexed.startOffset());
+  private static long missing(long from, long to, OffsetRange replicated) {
+    long overlap = Math.min(to, replicated.endOffset()) - Math.max(from, replicated.startOffset());
     return Math.max(0, to - from) - Math.max(0, overlap);
   }
 

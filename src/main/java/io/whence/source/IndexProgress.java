@@ -7,15 +7,18 @@ import java.util.OptionalLong;
  *
  * @param fetchedOffsets the number of offsets downloaded so far
  * @param remainingOffsets the number of offsets that remain to be downloaded
- * @param remainingMs the remaining time at the average rate so far; empty until a rate is known
+ * @param remainingMs the estimated remaining time, based on the average download rate so far; empty until a rate is known
  */
 public record IndexProgress(
     State state, long fetchedOffsets, long remainingOffsets, OptionalLong remainingMs) {
-  /** What the indexer is doing with a partition. */
+  /** The replication state of a partition. */
   public enum State {
     NOT_INDEXED,
+    /** Downloading records up to the log end for the first time. */
     CATCHING_UP,
+    /** Extending the index to older offsets. */
     BACKFILLING,
+    /** Caught up, and replicating new records as they arrive. */
     FOLLOWING
   }
 

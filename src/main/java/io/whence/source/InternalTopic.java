@@ -19,19 +19,17 @@ public interface InternalTopic {
    * the stage completes with the batch's offsets once the batch is durable.
    *
    * @param expectedBaseOffset the offset after the caller's previous append, whether or not that
-   *     append is durable yet. If the previous append fails on disk, the log end offset moves back,
-   *     so this append fails too.
-   * @return a stage that fails with a {@link io.whence.model.WhenceException} if the batch is not
-   *     in the log; the reason is {@code CONFLICT} if the log ends at another offset
+   *     append is durable yet. If the previous append fails on disk, the log end offset is rolled back and no longer equals this value, so this append fails too.
+   * @return a stage that fails with a {@link io.whence.model.WhenceException} if the batch was not appended; the reason is {@code CONFLICT} if the log ends at another offset
    */
   CompletionStage<OffsetRange> append(int partition, AppendBatch batch, long expectedBaseOffset);
 
   /**
-   * Rewrites the inactive segments without the records that {@code keeper} drops. The remaining
+   * Rewrites the inactive segments without the records that {@code filter} rejects. The remaining
    * records keep their offsets. It blocks on file I/O and may take a long time.
    *
-   * @param keeper called once for each record of those segments, in offset order
+   * @param filter called once for each record of those segments, in offset order
    * @return the number of records removed
    */
-  long compact(int partition, RecordKeeper keeper) throws IOException;
+  long compact(int partition, RecordKeeper filter) throws IOException;
 }

@@ -7,7 +7,7 @@ import io.whence.model.IsolationLevel;
 import java.util.List;
 
 /**
- * Scans ranges of local logs, one after another. Each chunk uses a new snapshot, because the files
+ * Reads offset ranges of local logs, one range after another, and returns the records in chunks. Each chunk is read from a new log snapshot, because the files
  * of an old snapshot may be deleted while a slow client is reading. Not thread-safe.
  */
 final class LocalScan implements RecordScan {
@@ -46,15 +46,15 @@ final class LocalScan implements RecordScan {
     if (end > log.endOffset(isolation)) {
       throw range.missing(Math.max(offset, log.endOffset(isolation)));
     }
-    int count = (int) Math.min(CHUNK_RECORDS, end - offset);
-    List<StoredRecord> read = log.read(offset, count, CHUNK_BYTES, isolation, cancellation);
-    long next =
-        read.isEmpty() ? end : Math.min(end, read.get(read.size() - 1).stamp().offset() + 1);
+    int maxRecords = (int) Math.min(CHUNK_RECORDS, end - offset);
+    List<StoredRecord> records = log.read(offset, maxRecords, CHUNK_BYTES, isolation, cancellation);
+    long nextOffset =
+        records.isEmpty() ? end : Math.min(end, records.get(records.size() - 1).stamp().offset() + 1);
     Chunk chunk =
         new Chunk(
-            index, read.stream().filter(record -> record.stamp().offset() < end).toList(), next);
-    offsetsRead = next - range.startOffset();
-    if (next == end) {
+            index, records.stream().filter(record -> record.stamp().offset() < end).toList(), nextOffset);
+    offsetsRead = nextOffset - range.startOffset();
+    if (nextOffset == end) {
       index++;
       offsetsRead = 0;
     }

@@ -17,7 +17,7 @@ public interface OnDemandIndex {
    *
    * @param fromMs the time from which records are indexed; empty if there is no index, or if it
    *     covers only new records
-   * @param pinned whether {@link #start} exempted the index from idle expiry and the backfill limit
+   * @param pinned whether {@link #start} exempted the index from expiring when idle, and from the limit on how many bytes of older records are downloaded ({@code maxBackfillBytes})
    * @param expiresMs the time at which the index is dropped unless it is queried again
    */
   record State(
@@ -28,9 +28,9 @@ public interface OnDemandIndex {
       long maxBackfillBytes) {}
 
   /**
-   * A message that reports a topic's queries on this node to the other Whence nodes.
+   * A message that notifies the other Whence nodes that a topic was queried on this node.
    *
-   * @param started true if the topic's index is in use, and false if the brokers served a lookup
+   * @param started true if the topic's index is in use; false if the brokers served the query because the index did not cover it
    */
   record Notice(String topic, long fromMs, boolean started) {}
 
@@ -40,7 +40,7 @@ public interface OnDemandIndex {
    * Emits an estimate of the download that {@link #start} would cause, or empty if the brokers did
    * not respond in time.
    *
-   * @param indexed by partition, the offsets that other nodes have indexed
+   * @param indexed the offset range of each partition that is already indexed on other nodes
    */
   Uni<Optional<ExpectedDownload>> estimate(
       String topic, long fromMs, Map<Integer, OffsetRange> indexed, BrokerWait wait);
@@ -54,9 +54,9 @@ public interface OnDemandIndex {
    */
   void drop(String topic);
 
-  /** Removes and returns a bounded number of pending notices. Does not block. */
+  /** Removes and returns the notices that are waiting to be sent to other nodes, up to a fixed limit. Does not block. */
   List<Notice> takeNotices();
 
-  /** Applies another node's notice. Does not block. */
+  /** Handles a notice received from another node. Does not block. */
   void receive(Notice notice);
 }

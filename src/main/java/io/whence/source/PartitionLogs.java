@@ -10,12 +10,11 @@ import org.jspecify.annotations.Nullable;
  */
 public interface PartitionLogs {
   /**
-   * A replica whose staleness exceeds this is unhealthy, and requests prefer a replica on another
-   * Whence node.
+   * The maximum staleness (time since last being in sync with the leader) of a healthy replica. If a replica exceeds this limit, requests are routed to a replica on another Whence node where possible.
    */
   long HEALTHY_STALENESS_MS = 10_000;
 
-  /** Returned by the age methods if the age does not apply to the source or partition. */
+  /** Returned by {@link #partitionListAgeMs} and {@link #compactionCheckAgeMs} if the age does not apply to the source or partition. */
   long NO_AGE = -1;
 
   /**
@@ -26,7 +25,7 @@ public interface PartitionLogs {
   /** Returns the partition count. It never changes: a topic that grows gets a new instance. */
   int count();
 
-  /** Returns the time since Kafka reported {@link #count}, or {@link #NO_AGE} for other sources. */
+  /** Returns the time since Kafka reported {@link #count}, or {@link #NO_AGE} if the source is not a Kafka cluster. */
   default long partitionListAgeMs() {
     return NO_AGE;
   }
@@ -34,21 +33,19 @@ public interface PartitionLogs {
   /**
    * Returns the time since a partition's replica was last checked for records that Kafka's log
    * cleaner removed. Returns {@link #NO_AGE} if there is no replica or the topic is not compacted.
-   * For an instance returned by {@link #asOfNow}, the age is valid for every snapshot taken from
-   * that instance.
+   * On a view returned by {@link #asOfNow}, the returned age applies to every snapshot taken from that view.
    */
   default long compactionCheckAgeMs(int partition) {
     return NO_AGE;
   }
 
-  /** Returns the error to report if the topic is now known to be deleted or recreated. */
+  /** Returns the error to report if the topic is known to have been deleted or recreated, and null otherwise. */
   default @Nullable WhenceException invalidation() {
     return null;
   }
 
   /**
-   * Returns a view of these logs for one request, which measures all staleness at the time of this
-   * call. This avoids reading the clock for each partition, which would cost as much as the lookup
+   * Returns a view of these logs for one request. The view computes every partition's staleness relative to the time of this call. This avoids reading the clock for each partition, which would cost as much as the lookup
    * itself.
    */
   default PartitionLogs asOfNow() {
@@ -65,7 +62,7 @@ public interface PartitionLogs {
   LogSnapshot snapshot(int partition);
 
   /**
-   * Returns a recent snapshot without the checks of {@link #snapshot}. It is used only to predict
+   * Returns a recent snapshot without the validation that {@link #snapshot} performs. The result is used only to predict
    * whether a lookup must wait for the replica to catch up with its leader. Returns null if there
    * is no usable log.
    */
@@ -78,10 +75,10 @@ public interface PartitionLogs {
   }
 
   /**
-   * Returns the time since a partition's log was last known to be complete.
+   * Returns the time since a partition's log was last known to be up to date.
    *
    * @param partition a partition that has a snapshot
-   * @param sourceStalenessMs {@link LogSource#stalenessMs()}, which is the result unless the source
+   * @param sourceStalenessMs the value of {@link LogSource#stalenessMs()}, which this method returns unless the source
    *     tracks staleness per partition
    */
   default long stalenessMs(int partition, long sourceStalenessMs) {

@@ -16,20 +16,20 @@ import java.util.stream.IntStream;
 public final class PartitionsByTopic extends AbstractCollection<TopicPartition> {
   private final Map<String, int[]> topics = new HashMap<>();
 
-  /** Returns the collection itself if it has this type, and otherwise a copy. */
+  /** Returns the argument if it is already a {@code PartitionsByTopic}, and a copy otherwise. */
   public static PartitionsByTopic of(Collection<TopicPartition> partitions) {
     if (partitions instanceof PartitionsByTopic set) {
       return set;
     }
-    Map<String, IntStream.Builder> numbers = new HashMap<>();
+    Map<String, IntStream.Builder> numbersByTopic = new HashMap<>();
     for (TopicPartition partition : partitions) {
-      numbers
+      numbersByTopic
           .computeIfAbsent(partition.topic(), topic -> IntStream.builder())
           .add(partition.partition());
     }
     PartitionsByTopic set = new PartitionsByTopic();
-    numbers.forEach(
-        (topic, listed) -> set.put(topic, listed.build().sorted().distinct().toArray()));
+    numbersByTopic.forEach(
+        (topic, partitionNumbers) -> set.put(topic, partitionNumbers.build().sorted().distinct().toArray()));
     return set;
   }
 

@@ -17,7 +17,7 @@ public interface RecordScan extends AutoCloseable {
     public WhenceException missing(long offset) {
       return WhenceException.of(
           ErrorReason.OFFSET_OUT_OF_RANGE,
-          "offset %s of %s is outside the log, for example after retention or truncation; resolve the window again"
+          "offset %s of %s is outside the log, for example after retention or truncation; look up the offsets of the time range again"
               .formatted(offset, partition),
           "topic",
           partition.topic(),
@@ -29,13 +29,13 @@ public interface RecordScan extends AutoCloseable {
   }
 
   /**
-   * The visible records of a range between the end of its previous chunk and {@code nextOffset}.
+   * A consecutive group of records from one range. A chunk starts where the previous chunk of that range ended, and ends before {@code nextOffset}.
    */
   record Chunk(int rangeIndex, List<StoredRecord> records, long nextOffset) {}
 
   boolean hasNext();
 
-  /** Returns the next chunk of any range, and blocks until one is available. */
+  /** Blocks until the next chunk is available, and returns it. The chunk may belong to any range. */
   Chunk next();
 
   /** Throws if a broker reports that a topic was recreated. Call it after the last chunk. */

@@ -17,7 +17,7 @@ public record SourceHealth(State state, Partitions partitions, String reason) {
     LOADING,
     /** All partitions are served. */
     READY,
-    /** The source is serving, but some partitions are unavailable or soon may be. */
+    /** The source is serving, but some partitions are unavailable or may soon become unavailable. */
     STALE,
     /** No partition is served. */
     NOT_SERVING
@@ -27,15 +27,14 @@ public record SourceHealth(State state, Partitions partitions, String reason) {
    * Statistics of a source's replicas.
    *
    * @param followed the number of replicas
-   * @param caughtUp the replicas that have caught up with their leaders since startup
-   * @param serving the replicas that serve lookups, because they have caught up and are not too
+   * @param caughtUp the number of replicas that have caught up with their leaders since startup
+   * @param serving the number of replicas that serve lookups, because they have caught up and are not too
    *     stale
-   * @param failing the replicas whose fetches currently fail for a known reason
+   * @param failing the number of replicas whose fetches currently fail for a known reason
    * @param oldestMs the longest time since any replica was last known to be in sync with its
    *     leader; negative if none has been in sync yet
    * @param compactionCheckAgeMs the longest time since any replica was checked for records that
-   *     Kafka's log cleaner removed, which bounds how long such records may have remained in a
-   *     replica; negative if no partition has been checked
+   *     Kafka's log cleaner removed; negative if no partition has been checked. This value is an upper bound on how long a removed record may have remained in a replica.
    */
   public record Partitions(
       int followed,

@@ -41,7 +41,8 @@ final class TopicActivities {
         }
         topics.put(topic.name(), total);
       } catch (WhenceException e) {
-        scope.cancellation().check(); // Omit a topic with a missing or corrupt partition.
+        // Unless the call was cancelled, a partition is missing or corrupt, so omit the topic.
+        scope.cancellation().check();
       }
     }
     return topics;
@@ -52,15 +53,15 @@ final class TopicActivities {
     if (log.logStartOffset() >= log.highWatermark()) {
       return TopicActivity.empty(nowMs);
     }
-    Resolution largest = resolve(log, new Position.MaxTimestamp(), scope);
+    Resolution maxTimestamp = resolve(log, new Position.MaxTimestamp(), scope);
     long sinceMs = Math.max(0, nowMs - TopicActivity.RECENT.toMillis());
-    Resolution first = resolve(log, new Position.AtOrAfter(sinceMs), scope);
+    Resolution firstRecent = resolve(log, new Position.AtOrAfter(sinceMs), scope);
     return new TopicActivity(
         nowMs,
-        largest.record() == null
+        maxTimestamp.record() == null
             ? OptionalLong.empty()
-            : OptionalLong.of(largest.record().timestampMs()),
-        first.record() == null ? 0 : log.highWatermark() - first.record().offset(),
+            : OptionalLong.of(maxTimestamp.record().timestampMs()),
+        firstRecent.record() == null ? 0 : log.highWatermark() - firstRecent.record().offset(),
         false);
   }
 

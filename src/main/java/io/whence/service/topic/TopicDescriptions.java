@@ -38,7 +38,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** Handles DescribeTopic. */
+/** Handles the DescribeTopic RPC, which reports each partition's offsets, segments and index state. */
 public final class TopicDescriptions {
 
   public static final PeerMethod<DescribeTopicRequest, DescribeTopicResponse> PEER_METHOD =
@@ -65,9 +65,9 @@ public final class TopicDescriptions {
           .chain(() -> describe(request.toBuilder().clearCheckWritable().build(), scope))
           .map(response -> response.toBuilder().putAllConfig(settings).build());
     }
-    List<Integer> listed = request.getPartitionsList();
-    for (int i = 0; i < listed.size(); i++) {
-      QueryChecks.requirePartition(listed.get(i), FieldPath.of("partitions", i));
+    List<Integer> requestedPartitions = request.getPartitionsList();
+    for (int i = 0; i < requestedPartitions.size(); i++) {
+      QueryChecks.requirePartition(requestedPartitions.get(i), FieldPath.of("partitions", i));
     }
     LogSource source = scope.source(request.getSource());
     return PartitionLookups.checkTopics(
@@ -77,17 +77,17 @@ public final class TopicDescriptions {
 
   private static Uni<DescribeTopicResponse> describe(
       DescribeTopicRequest request, CallScope scope, LogSource source) {
-    List<Integer> listed = request.getPartitionsList();
+    List<Integer> requestedPartitions = request.getPartitionsList();
     TopicInfo topic = source.topic(request.getTopic());
     List<Integer> partitions =
-        listed.isEmpty() ? IntStream.range(0, topic.partitionCount()).boxed().toList() : listed;
+        requestedPartitions.isEmpty() ? IntStream.range(0, topic.partitionCount()).boxed().toList() : requestedPartitions;
     new PartitionBudget(scope.limits().partitions(), "partitions")
         .take(partitions.size(), FieldPath.of("partitions"));
-    Function<List<Integer>, DescribeTopicResponse> local =
+    Function<List<Integer>, DescribeTopicResponse> localDescriber =
         numbers -> describeLocally(request, scope, source, topic, numbers);
     return scope.peers().cluster(source).isPresent()
-        ? new ClusterDescription(scope, source, topic, partitions).describe(request, local)
-        : Uni.createFrom().item(local.apply(partitions));
+        ? new ClusterDescription(scope, source, topic, partitions).describe(request, localDescriber)
+        : Uni.createFrom().item(localDescriber.apply(partitions));
   }
 
   private static DescribeTopicResponse describeLocally(
@@ -106,23 +106,21 @@ public final class TopicDescriptions {
         DescribeTopicResponse.newBuilder()
             .setTopic(TopicHandlers.summary(source, topic))
             .putAllConfig(topic.config());
-    // Ignore replicas that fail to catch up, because DescribeTopic must also work during a broker
-    // outage.
+    // Wait for the replicas to catch up with their leaders. Failures are ignored, because DescribeTopic must also work during a broker outage.
     ReadYourWrites.confirm(source, topic.name(), partitions, scope.cancellation());
     PartitionLogs logs = source.logsOrBounds(topic.name(), partitions, scope.cancellation());
-    Map<Integer, PartitionDescription> described = new HashMap<>();
+    Map<Integer, PartitionDescription> descriptions = new HashMap<>();
     TimestampReports reports = new TimestampReports(scope, source, topic);
     for (int number : partitions) {
       TopicPartition partition = new TopicPartition(topic.name(), number);
-      // Read the progress before the snapshot. Otherwise, a backfill could be reported as finished
-      // together with the offset range from before it finished.
+      // Read the index progress before taking the log snapshot. Otherwise, the response could report a backfill (the download of older offsets) as finished, but omit the offsets that the backfill added.
       Optional<IndexProgress> progress = source.indexProgress(partition);
       PartitionDescription.Builder description =
-          described
+          descriptions
               .computeIfAbsent(
                   number, unused -> partition(request, partition, logs, reports, scope))
               .toBuilder();
-      progress.ifPresent(known -> setProgress(description.getIndexBuilder(), known));
+      progress.ifPresent(indexProgress -> setProgress(description.getIndexBuilder(), indexProgress));
       ReplicaProgress replica = replicas.get(number);
       if (replica != null) {
         addReplica(description, source.cluster().orElseThrow().self().id(), replica);

@@ -16,9 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Adds the topic-level fields to a DescribeTopic response: the state of the on-demand index, the
- * estimated download size to build it, and the topic's time range. Only the node that received the
- * call computes them.
+ * Adds the topic-level fields to a DescribeTopic response: the state of the on-demand index (an index that is built only when the topic is queried), the estimated download size to build that index, and the topic's time range. In a Whence cluster, only the node that received the call computes these fields.
  */
 public final class TopicEstimates {
   private TopicEstimates() {}
@@ -36,7 +34,7 @@ public final class TopicEstimates {
       DescribeTopicRequest request, DescribeTopicResponse.Builder response, CallScope scope) {
     Optional<OnDemandIndex> index = scope.source(request.getSource()).onDemandIndex();
     index.ifPresent(
-        known -> response.setIndex(IndexHandlers.describe(known.state(request.getTopic()))));
+        onDemandIndex -> response.setIndex(IndexHandlers.describe(onDemandIndex.state(request.getTopic()))));
     if (index.isEmpty() || !request.getIncludeIndexEstimate()) {
       return Uni.createFrom().voidItem();
     }
@@ -77,8 +75,7 @@ public final class TopicEstimates {
       DescribeTopicRequest request, DescribeTopicResponse.Builder response, CallScope scope) {
     LogSource source = scope.source(request.getSource());
     Optional<KafkaStatistics> statistics = source.statistics();
-    // ListOffsets returns record timestamps, which are not comparable with the times of a source
-    // that indexes an event-time field instead.
+    // The time range comes from ListOffsets, which returns record timestamps. Omit the range if the source indexes event times (times read from a record's key, value or header), because the two kinds of time are not comparable.
     if (statistics.isEmpty() || !request.getIncludeTimeRange() || source.eventTime().isPresent()) {
       return Uni.createFrom().voidItem();
     }

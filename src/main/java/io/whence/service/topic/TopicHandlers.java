@@ -52,6 +52,7 @@ public final class TopicHandlers {
     try {
       TopicSummary created =
           summary(source, writer.createTopic(request.getTopic(), count, request.getConfigMap()));
+      // Wait until lookups can see the new topic.
       ChangeBarrier.CREATED.await(created, source, scope);
       return CreateTopicResponse.newBuilder().setTopic(created).build();
     } catch (WhenceException e) {
@@ -67,10 +68,10 @@ public final class TopicHandlers {
     if (request.getTopic().isEmpty()) {
       throw BadRequests.missing(FieldPath.of("topic"), "specify a topic name");
     }
-    Optional<TopicId> expected = topicId(request.getTopicId());
+    Optional<TopicId> expectedId = topicId(request.getTopicId());
     SourceWriter writer = scope.writer(request.getSource());
     LogSource source = scope.source(request.getSource());
-    TopicSummary deleted = summary(source, writer.deleteTopic(request.getTopic(), expected));
+    TopicSummary deleted = summary(source, writer.deleteTopic(request.getTopic(), expectedId));
     ChangeBarrier.DELETED.await(deleted, source, scope);
     return DeleteTopicResponse.newBuilder().setTopic(deleted).build();
   }
@@ -81,14 +82,14 @@ public final class TopicHandlers {
             ? scope.catalog().all()
             : List.of(scope.catalog(request.getSource()).source(request.getSource()));
     ListTopicsResponse.Builder response = ListTopicsResponse.newBuilder();
-    Uni<Void> refreshed = Uni.createFrom().voidItem();
+    Uni<Void> pipeline = Uni.createFrom().voidItem();
     for (LogSource source : request.getRefresh() ? sources : List.<LogSource>of()) {
-      refreshed = refreshed.chain(() -> refresh(source, response, scope));
+      pipeline = pipeline.chain(() -> refresh(source, response, scope));
     }
     for (LogSource source : sources) {
-      refreshed = refreshed.chain(() -> add(source, request.getIncludeActivity(), response, scope));
+      pipeline = pipeline.chain(() -> add(source, request.getIncludeActivity(), response, scope));
     }
-    return refreshed.replaceWith(response::build);
+    return pipeline.replaceWith(response::build);
   }
 
   /**
@@ -100,8 +101,7 @@ public final class TopicHandlers {
   }
 
   /**
-   * Refreshes a source's topics. On failure, the response has the cached listing and reports the
-   * problem.
+   * Refreshes a source's topics. If the refresh fails, the response lists the cached topics and reports the failure.
    */
   private static Uni<Void> refresh(
       LogSource source, ListTopicsResponse.Builder response, CallScope scope) {
@@ -128,9 +128,9 @@ public final class TopicHandlers {
       boolean withActivity,
       ListTopicsResponse.Builder response,
       CallScope scope) {
-    boolean ready = canListTopics(source);
+    boolean canList = canListTopics(source);
     response.addSources(info(source, source.health().isServing(), scope));
-    if (!ready) {
+    if (!canList) {
       return Uni.createFrom().voidItem();
     }
     Uni<Map<String, TopicActivity>> activities =
@@ -142,7 +142,7 @@ public final class TopicHandlers {
                 TopicSummary.Builder summary = summary(source, topic).toBuilder();
                 source
                     .statistics()
-                    .ifPresent(known -> summary.setIndexed(known.isIndexed(topic.name())));
+                    .ifPresent(statistics -> summary.setIndexed(statistics.isIndexed(topic.name())));
                 Optional.ofNullable(activity.get(topic.name()))
                     .map(TopicActivities::proto)
                     .ifPresent(summary::setActivity);

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** Handles TrimLog, which advances log start offsets. */
+/** Handles the TrimLog RPC, which advances log start offsets, like Kafka's DeleteRecords. */
 public final class TrimHandler {
   private TrimHandler() {}
 
@@ -40,11 +40,11 @@ public final class TrimHandler {
 
   private static void check(TrimLogRequest request, CallLimits limits) {
     QueryChecks.requireSome(request.getEntriesList(), "entries");
-    PartitionBudget entries = new PartitionBudget(limits.partitions(), "entries");
+    PartitionBudget budget = new PartitionBudget(limits.partitions(), "entries");
     for (int i = 0; i < request.getEntriesCount(); i++) {
       TrimEntry entry = request.getEntries(i);
       FieldPath field = FieldPath.of("entries", i);
-      entries.take(1, field);
+      budget.take(1, field);
       QueryChecks.requireTopic(entry.getTopic(), field);
       QueryChecks.requirePartition(entry.getPartition(), field.child("partition"));
       if (!entry.hasBeforeOffset()) {

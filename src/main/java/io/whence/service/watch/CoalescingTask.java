@@ -6,8 +6,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs a task serially on an executor. Requests during a run coalesce into one more run, and none
- * is lost. Thread-safe.
+ * Runs a task serially on an executor. All requests that arrive while the task is running are combined into one additional run, so no request is lost. Thread-safe.
  */
 final class CoalescingTask implements Runnable {
   private final Executor executor;
@@ -55,9 +54,9 @@ final class CoalescingTask implements Runnable {
 
   @Override
   public void run() {
-    int seen = requests.get();
-    boolean more = task.getAsBoolean();
-    if (more || !requests.compareAndSet(seen, 0)) {
+    int requestsBeforeRun = requests.get();
+    boolean runAgain = task.getAsBoolean();
+    if (runAgain || !requests.compareAndSet(requestsBeforeRun, 0)) {
       submit();
     }
   }

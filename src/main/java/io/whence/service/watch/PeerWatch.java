@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The part of a WatchTimestamp call that is forwarded to one other Whence node. Thread-safe. */
+/** The part of a WatchTimestamp call that is forwarded to a peer (another Whence node). Thread-safe. */
 final class PeerWatch {
   /** A partition's result, as reported by a peer. */
   record Event(PeerWatch origin, WatchTarget target, TimestampAnswer answer) {}
@@ -34,20 +34,20 @@ final class PeerWatch {
   private final Map<Key, List<WatchTarget>> targets = new HashMap<>();
   private final CompletableFuture<?> stream;
 
-  /** Starts the stream. {@code events} is called on a network thread. */
+  /** Starts the streaming call to the peer. {@code listener} is called on a network thread. */
   PeerWatch(
       Peer peer,
-      List<WatchTarget> watched,
-      WatchTimestampRequest original,
-      Consumer<Event> events) {
+      List<WatchTarget> forwardedTargets,
+      WatchTimestampRequest clientRequest,
+      Consumer<Event> listener) {
     this.peer = peer;
     WatchTimestampRequest.Builder request =
         WatchTimestampRequest.newBuilder()
-            .setIsolationLevel(original.getIsolationLevel())
+            .setIsolationLevel(clientRequest.getIsolationLevel())
             .setAllowUnusualTime(true);
     Set<TopicRef> topics = new HashSet<>();
     for (List<WatchTarget> queryTargets :
-        watched.stream().collect(Collectors.groupingBy(WatchTarget::queryIndex)).values()) {
+        forwardedTargets.stream().collect(Collectors.groupingBy(WatchTarget::queryIndex)).values()) {
       WatchTarget first = queryTargets.get(0);
       topics.add(PeerProtos.topic(first.topic().orElseThrow()));
       Map<Integer, List<WatchTarget>> byPartition =
@@ -66,30 +66,30 @@ final class PeerWatch {
         peer.stream(
             PeerMethod.WATCH,
             ForwardedWatch.newBuilder().addAllTopics(topics).setRequest(request).build(),
-            response -> onResponse(response, events));
-    var unused = stream.whenComplete((ignored, failure) -> onStreamClosed(failure, events));
+            response -> onResponse(response, listener));
+    var unused = stream.whenComplete((ignored, failure) -> onStreamClosed(failure, listener));
   }
 
-  private void onStreamClosed(@Nullable Throwable failure, Consumer<Event> events) {
-    if (failure instanceof WhenceException known) {
-      PartitionError error = CallErrors.partitionError(known);
+  private void onStreamClosed(@Nullable Throwable failure, Consumer<Event> listener) {
+    if (failure instanceof WhenceException whenceError) {
+      PartitionError error = CallErrors.partitionError(whenceError);
       targets.forEach(
           (key, partitionTargets) ->
               partitionTargets.forEach(
                   target ->
-                      events.accept(
+                      listener.accept(
                           new Event(
                               this, target, TimestampProtos.failed(key.partition(), error)))));
     }
   }
 
-  private void onResponse(WatchTimestampResponse response, Consumer<Event> events) {
+  private void onResponse(WatchTimestampResponse response, Consumer<Event> listener) {
     if (response.hasPartition()) {
       TimestampAnswer answer = response.getPartition().getAnswer();
       Key key = new Key(response.getPartition().getQueryIndex(), answer.getPartition());
       targets
           .getOrDefault(key, List.of())
-          .forEach(target -> events.accept(new Event(this, target, answer)));
+          .forEach(target -> listener.accept(new Event(this, target, answer)));
     }
   }
 

@@ -27,11 +27,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One WatchTimestamp call. Callbacks only mark partitions for checking and schedule a worker task,
- * which runs the lookups and emits the events.
+ * One WatchTimestamp call (a <i>watch</i>), which streams an event for each watched partition once the partition has a record at or after the requested timestamp. Log listeners and other callbacks only queue partitions for checking and schedule a task on a worker thread. That task runs the lookups and emits the events.
  *
- * <p>A watch that has ended reads no more logs and releases its resources immediately. After a
- * cancellation, it releases them on a worker, to keep that work off the event loop. Thread-safe.
+ * <p>A watch that has ended reads no more logs and releases its resources immediately. If the client cancelled the watch, the resources are released on a worker thread, to keep that work off the event loop. Thread-safe.
  */
 final class TimestampWatch implements WatchRouter.Owner {
   /** The number of partitions to check before yielding the worker to other calls. */
@@ -115,9 +113,9 @@ final class TimestampWatch implements WatchRouter.Owner {
 
   private void release() {
     if (released.compareAndSet(false, true)) {
-      WatchPlan current = plan;
-      if (current != null) {
-        current.targets().forEach(WatchTarget::close);
+      WatchPlan watchPlan = plan;
+      if (watchPlan != null) {
+        watchPlan.targets().forEach(WatchTarget::close);
       }
       router().ifPresent(WatchRouter::close);
       watches.releasePartitions(heldPartitions.getAndSet(0), connection());
@@ -133,7 +131,7 @@ final class TimestampWatch implements WatchRouter.Owner {
     return scope.caller().connection();
   }
 
-  /** Checks the marked partitions and emits events. Returns whether another run is needed. */
+  /** Checks the queued partitions and emits events. Returns whether another run is needed. */
   private boolean process() {
     if (ended.get()) {
       release();
@@ -141,11 +139,11 @@ final class TimestampWatch implements WatchRouter.Owner {
     }
     try {
       scope.cancellation().check();
-      WatchPlan current = Objects.requireNonNullElseGet(plan, this::plan);
+      WatchPlan watchPlan = Objects.requireNonNullElseGet(plan, this::plan);
       router().ifPresent(WatchRouter::run);
-      checkMarked(current);
+      checkMarked(watchPlan);
       if (marked.isEmpty() && healthCheckDue.getAndSet(false)) {
-        failOutOfSyncTargets(current);
+        failOutOfSyncTargets(watchPlan);
       }
       if (events.send()) {
         end();
@@ -173,11 +171,11 @@ final class TimestampWatch implements WatchRouter.Owner {
     if (scope.peers().cluster(created.source()).isEmpty()) {
       created.targets().forEach(this::mark);
     } else {
-      WatchRouter routes = new WatchRouter(request, created, scope.peers(), this);
-      router = routes;
-      routes.requestIndexes();
+      WatchRouter watchRouter = new WatchRouter(request, created, scope.peers(), this);
+      router = watchRouter;
+      watchRouter.requestIndexes();
       if (ended.get()) {
-        routes.close();
+        watchRouter.close();
       }
     }
     return created;
@@ -192,19 +190,19 @@ final class TimestampWatch implements WatchRouter.Owner {
     }
   }
 
-  private void checkMarked(WatchPlan current) {
+  private void checkMarked(WatchPlan watchPlan) {
     for (int i = 0; i < CHECKS_PER_RUN && !ended.get(); i++) {
       WatchTarget target = marked.poll();
       if (target == null) {
         return;
       }
       if (!target.isClosed()) {
-        check(target, current);
+        check(target, watchPlan);
       }
     }
   }
 
-  private void check(WatchTarget target, WatchPlan current) {
+  private void check(WatchTarget target, WatchPlan watchPlan) {
     int partition = target.partition().partition();
     Optional<TimestampAnswer> answer =
         PartitionGuard.isolate(
@@ -213,7 +211,7 @@ final class TimestampWatch implements WatchRouter.Owner {
             partition,
             () ->
                 target.check(
-                    current.source(), () -> mark(target), log -> answer(target, log, current)),
+                    watchPlan.source(), () -> mark(target), log -> answer(target, log, watchPlan)),
             error -> Optional.of(TimestampProtos.failed(partition, error)));
     answer
         .filter(result -> !isRetried(target, result))
@@ -224,21 +222,21 @@ final class TimestampWatch implements WatchRouter.Owner {
    * Fails the partitions whose local replica is out of sync, so that the node that forwarded the
    * watch can try another replica.
    */
-  private void failOutOfSyncTargets(WatchPlan current) {
-    PartitionError stalled =
+  private void failOutOfSyncTargets(WatchPlan watchPlan) {
+    PartitionError outOfSyncError =
         CallErrors.partitionError(
             WhenceException.of(
                 ErrorReason.NOT_READY, "the replica is not in sync with its leader"));
-    for (WatchTarget target : current.targets()) {
-      if (!target.isClosed() && !target.hasHealthyReplica(current.source())) {
-        complete(target, TimestampProtos.failed(target.partition().partition(), stalled));
+    for (WatchTarget target : watchPlan.targets()) {
+      if (!target.isClosed() && !target.hasHealthyReplica(watchPlan.source())) {
+        complete(target, TimestampProtos.failed(target.partition().partition(), outOfSyncError));
       }
     }
   }
 
   private boolean isRetried(WatchTarget target, TimestampAnswer answer) {
-    WatchRouter routes = router;
-    return routes != null && answer.hasError() && routes.retry(target, answer.getError());
+    WatchRouter watchRouter = router;
+    return watchRouter != null && answer.hasError() && watchRouter.retry(target, answer.getError());
   }
 
   @Override
@@ -249,12 +247,12 @@ final class TimestampWatch implements WatchRouter.Owner {
     scope.listener().onResults(scope.rpc(), "at_or_after", found ? "found" : "failed", 1);
   }
 
-  private Optional<TimestampAnswer> answer(WatchTarget target, LogSnapshot log, WatchPlan current) {
+  private Optional<TimestampAnswer> answer(WatchTarget target, LogSnapshot log, WatchPlan watchPlan) {
     boolean resolvedInMemory =
         watches
             .resolver()
             .resolveFromMemory(
-                log, target.target().position(), current.isolation(), inMemoryResult);
+                log, target.target().position(), watchPlan.isolation(), inMemoryResult);
     if (resolvedInMemory && inMemoryResult.outcome() != Outcome.FOUND) {
       return Optional.empty();
     }
@@ -264,16 +262,16 @@ final class TimestampWatch implements WatchRouter.Owner {
             : watches
                 .resolver()
                 .resolveFromLog(
-                    log, target.target().position(), current.isolation(), scope.cancellation());
-    TimestampProtos answers =
+                    log, target.target().position(), watchPlan.isolation(), scope.cancellation());
+    TimestampProtos converter =
         new TimestampProtos(
-            watches.clock().millis(), current.source().stalenessMs(target.partition()));
+            watches.clock().millis(), watchPlan.source().stalenessMs(target.partition()));
     if (resolution.outcome() != Outcome.FOUND) {
       return Optional.empty();
     }
     TimestampAnswer.Builder answer =
-        answers.answer(target.partition().partition(), target.target(), resolution).toBuilder();
-    PartitionLogs logs = current.source().logs(target.partition().topic()).asOfNow();
+        converter.answer(target.partition().partition(), target.target(), resolution).toBuilder();
+    PartitionLogs logs = watchPlan.source().logs(target.partition().topic()).asOfNow();
     Protos.setAge(
         logs.compactionCheckAgeMs(target.partition().partition()), answer::setCompactionCheckAgeMs);
     return Optional.of(answer.build());
@@ -285,10 +283,10 @@ final class TimestampWatch implements WatchRouter.Owner {
     if (scope.caller().isPeer()) {
       tickHealth(nowNanos);
     }
-    router().ifPresent(routes -> routes.tick(nowNanos));
-    WatchPlan current = plan;
-    if (current != null && current.progressNanos() > 0) {
-      tickProgress(nowNanos, current.progressNanos());
+    router().ifPresent(watchRouter -> watchRouter.tick(nowNanos));
+    WatchPlan watchPlan = plan;
+    if (watchPlan != null && watchPlan.progressNanos() > 0) {
+      tickProgress(nowNanos, watchPlan.progressNanos());
     }
     long sent = events.sentUntilBlocked();
     if (sent == WatchEvents.NOT_BLOCKED || sent != sentCountWhenBlocked) {

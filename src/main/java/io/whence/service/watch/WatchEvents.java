@@ -17,8 +17,7 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pending events of a watch. It stores the latest state instead of a queue of events, so a slow
- * client costs at most one stored result per partition. Events are emitted only when the subscriber
+ * The pending events of a WatchTimestamp call. This class stores the latest state instead of a queue of events, so it buffers at most one result per partition even if the client is slow. Events are emitted only when the subscriber
  * has requested them. Thread-safe.
  */
 final class WatchEvents {
@@ -83,13 +82,13 @@ final class WatchEvents {
               .addAllTargetTimestampMs(plan.timesMs())
               .putAllEventTimes(
                   ClockFields.of(
-                      plan.source(), targets.stream().map(each -> each.partition().topic())))
+                      plan.source(), targets.stream().map(target -> target.partition().topic())))
               .setPartitionCount(targets.size())
               .build();
     }
   }
 
-  /** Stores a partition's single result. */
+  /** Stores a partition's result. Each partition has only one result. */
   void add(WatchTarget target, TimestampAnswer answer) {
     synchronized (lock) {
       answers[target.number()] = answer;
@@ -144,9 +143,9 @@ final class WatchEvents {
       started = null;
       return event().setStarted(first).build();
     }
-    int number = unsent.nextSetBit(0);
-    if (number >= 0) {
-      return event().setPartition(partition(number)).build();
+    int targetIndex = unsent.nextSetBit(0);
+    if (targetIndex >= 0) {
+      return event().setPartition(partition(targetIndex)).build();
     }
     if (waitingCount() > 0) {
       progressDue = false;
@@ -157,16 +156,16 @@ final class WatchEvents {
   }
 
   @GuardedBy("lock")
-  private WatchedPartition partition(int number) {
-    unsent.clear(number);
+  private WatchedPartition partition(int targetIndex) {
+    unsent.clear(targetIndex);
     WatchedPartition.Builder partition =
         WatchedPartition.newBuilder()
-            .setQueryIndex(targets.get(number).queryIndex())
-            .setTopic(targets.get(number).partition().topic());
-    TimestampAnswer answer = answers[number];
+            .setQueryIndex(targets.get(targetIndex).queryIndex())
+            .setTopic(targets.get(targetIndex).partition().topic());
+    TimestampAnswer answer = answers[targetIndex];
     if (answer != null) {
       partition.setAnswer(answer);
-      answers[number] = null;
+      answers[targetIndex] = null;
     }
     return partition.build();
   }
@@ -193,7 +192,7 @@ final class WatchEvents {
         .build();
   }
 
-  /** Fails the call, unless it is closed. */
+  /** Fails the call, unless the stream has already completed or failed. */
   void fail(Throwable failure) {
     synchronized (lock) {
       if (!isClosed) {

@@ -3,7 +3,7 @@ package io.whence.service.watch;
 import java.time.Duration;
 
 /**
- * Server-wide limits on concurrent watches and their partitions. Immutable.
+ * Server-wide limits on the number of concurrent WatchTimestamp calls (watches) and on the total number of partitions that they watch. Immutable.
  *
  * @param stall how long a client may leave events unread before its watch fails
  */

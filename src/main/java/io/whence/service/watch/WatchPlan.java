@@ -32,13 +32,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A validated watch request. Immutable.
+ * A validated WatchTimestamp request. Immutable.
  *
  * @param timesMs each query's timestamp, in epoch milliseconds
- * @param targets the partitions, in query order
- * @param wholeTopics the topics of the queries that list no partitions and therefore watch all of
- *     them
- * @param progressNanos the progress interval, or 0 for none
+ * @param targets the watched partitions, in query order
+ * @param wholeTopics the topics for which all partitions are watched, because the query lists no partitions
+ * @param progressNanos the interval between progress events, or 0 to disable them
  */
 record WatchPlan(
     LogSource source,
@@ -65,27 +64,26 @@ record WatchPlan(
     List<Long> timesMs = timesMs(request, scope.serverTimeMs());
     LogSource source = scope.source(request.getSource());
     checkTopics(request, source, scope);
-    PartitionReads logs = new PartitionReads(source);
+    PartitionReads reads = new PartitionReads(source);
     // Read topic IDs before partition counts, so that a topic recreated in between fails with
     // STALE_TOPIC.
-    request.getQueriesList().forEach(query -> topic(query.getTopic(), logs));
-    requireWithinLimit(request.getQueriesList(), logs, scope);
+    request.getQueriesList().forEach(query -> topic(query.getTopic(), reads));
+    requireWithinLimit(request.getQueriesList(), reads, scope);
     List<WatchTarget> targets = new ArrayList<>();
     for (int i = 0; i < timesMs.size(); i++) {
-      addTargets(request.getQueries(i), i, timesMs.get(i), logs, targets);
+      addTargets(request.getQueries(i), i, timesMs.get(i), reads, targets);
     }
     List<TopicInfo> wholeTopics =
         request.getQueriesList().stream()
             .filter(query -> query.getPartitionsCount() == 0)
-            .flatMap(query -> topic(query.getTopic(), logs).stream())
+            .flatMap(query -> topic(query.getTopic(), reads).stream())
             .distinct()
             .toList();
     return new WatchPlan(source, isolation, timesMs, targets, wholeTopics, progressNanos);
   }
 
   /**
-   * Checks the topics' metadata with the brokers. This blocks the worker only for a topic that has
-   * not been queried recently.
+   * Refreshes the topics' cached metadata from the brokers if it is outdated. This blocks the worker thread only for a topic that has not been queried recently.
    */
   private static void checkTopics(
       WatchTimestampRequest request, LogSource source, CallScope scope) {
@@ -105,10 +103,10 @@ record WatchPlan(
    */
   int unwatchedCount() {
     int added = 0;
-    for (TopicInfo initial : wholeTopics) {
+    for (TopicInfo topicAtStart : wholeTopics) {
       try {
         added +=
-            Math.max(0, source.topic(initial.name()).partitionCount() - initial.partitionCount());
+            Math.max(0, source.topic(topicAtStart.name()).partitionCount() - topicAtStart.partitionCount());
       } catch (WhenceException e) {
         // The topic was deleted. Each of its watched partitions reports that error.
       }
@@ -122,11 +120,11 @@ record WatchPlan(
     }
     Duration interval = request.getProgressInterval();
     if (!Durations.isValid(interval) || interval.getSeconds() < 1) {
-      String shown = interval.getSeconds() + " s and " + interval.getNanos() + " ns";
+      String intervalText = interval.getSeconds() + " s and " + interval.getNanos() + " ns";
       throw BadRequests.invalid(
           FieldPath.of("progress_interval"),
-          shown,
-          shown + " is invalid; specify at least 1 s, or omit it");
+          intervalText,
+          intervalText + " is invalid; specify at least 1 s, or omit it");
     }
     long seconds = Math.min(MAX_PROGRESS_SECONDS, interval.getSeconds());
     return TimeUnit.SECONDS.toNanos(seconds) + interval.getNanos();
@@ -150,36 +148,36 @@ record WatchPlan(
    * is cheap.
    */
   private static void requireWithinLimit(
-      List<WatchQuery> queries, PartitionReads logs, CallScope scope) {
+      List<WatchQuery> queries, PartitionReads reads, CallScope scope) {
     PartitionBudget budget = new PartitionBudget(scope.limits().partitions(), "partitions");
     for (int i = 0; i < queries.size(); i++) {
       WatchQuery query = queries.get(i);
       budget.take(
-          logs.topic(query.getTopic()).cost(query.getPartitionsCount()),
+          reads.topic(query.getTopic()).cost(query.getPartitionsCount()),
           FieldPath.of("queries", i));
     }
     scope.listener().onPartitions(scope.rpc(), budget.taken());
   }
 
   private static void addTargets(
-      WatchQuery query, int index, long timeMs, PartitionReads logs, List<WatchTarget> targets) {
-    TopicReads selected = logs.topic(query.getTopic());
-    selected.check(
+      WatchQuery query, int index, long timeMs, PartitionReads reads, List<WatchTarget> targets) {
+    TopicReads topicReads = reads.topic(query.getTopic());
+    topicReads.check(
         query.getPartitionsCount(),
         query.hasExpectPartitionCount(),
         query.getExpectPartitionCount());
-    Optional<TopicInfo> topic = topic(query.getTopic(), logs);
+    Optional<TopicInfo> topic = topic(query.getTopic(), reads);
     Target target =
         new Target(
             PositionKind.POSITION_KIND_AT_OR_AFTER, new Position.AtOrAfter(timeMs), timeMs, true);
-    for (TopicPartition partition : selected.select(query.getPartitionsList())) {
+    for (TopicPartition partition : topicReads.select(query.getPartitionsList())) {
       targets.add(new WatchTarget(targets.size(), index, partition, target, topic));
     }
   }
 
-  private static Optional<TopicInfo> topic(String name, PartitionReads logs) {
+  private static Optional<TopicInfo> topic(String name, PartitionReads reads) {
     try {
-      return Optional.of(logs.info(name));
+      return Optional.of(reads.info(name));
     } catch (WhenceException e) {
       return Optional.empty(); // Each partition reports the error.
     }

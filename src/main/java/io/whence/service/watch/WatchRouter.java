@@ -31,9 +31,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns each partition of a watch to a Whence node that has a replica of it. Once a second, it
- * reassigns the partitions whose node has failed or no longer has the replica. Reassignment cannot
- * change the result, because every replica finds the same first record. Only {@link #tick} and
+ * Assigns each partition of a WatchTimestamp call (a watch) to a Whence node that has a replica of the partition. In a routing round, which runs once a second, the router reassigns the partitions whose node has failed or no longer has the replica. Reassignment cannot change the result, because every replica has the same first record at or after the watched timestamp. Only {@link #tick} and
  * {@link #close} may be called outside the watch's {@link CoalescingTask}.
  */
 final class WatchRouter {
@@ -45,6 +43,7 @@ final class WatchRouter {
    */
   private static final int MAX_FAILURES = 5;
 
+  /** A partition's failure count is reset after this many rounds without a reassignment. */
   private static final int STABLE_ROUNDS = 30;
 
   /** The callbacks of the watch whose partitions are routed. */
@@ -58,6 +57,7 @@ final class WatchRouter {
     void ready();
   }
 
+  /** The node that currently watches a partition, and the retry state of that partition. */
   private static final class Route {
     @Nullable PeerWatch remote;
     boolean local;
@@ -89,7 +89,7 @@ final class WatchRouter {
     plan.targets().forEach(target -> routes.put(target, new Route()));
   }
 
-  /** Requests on-demand indexing on all replicas, so that any replica can take over the watch. */
+  /** Requests that every node with a replica index the watched topics, so that any of these nodes can take over the watch. */
   void requestIndexes() {
     routes.keySet().stream()
         .filter(target -> target.topic().isPresent())
@@ -109,7 +109,7 @@ final class WatchRouter {
     }
   }
 
-  /** Delivers the peers' results, and updates the routes if that is due. */
+  /** Delivers the peers' results, and runs a routing round if one is due. */
   void run() {
     for (PeerWatch.Event event = events.poll(); event != null; event = events.poll()) {
       deliver(event);
@@ -144,10 +144,10 @@ final class WatchRouter {
     detach(target, route);
     route.attempts++;
     return switch (error.getReason()) {
-      // The nodes' topic metadata will converge.
+      // The nodes may briefly have different topic metadata, so retry without a limit.
       case ERROR_REASON_UNKNOWN_TOPIC, ERROR_REASON_UNKNOWN_PARTITION, ERROR_REASON_STALE_TOPIC ->
           true;
-      // A watch continues through an outage, as on a single node.
+      // Keep retrying during an outage, because a watch on a single node also survives outages.
       case ERROR_REASON_LEADER_UNAVAILABLE, ERROR_REASON_NOT_READY, ERROR_REASON_DRAINING -> true;
       default -> ++route.failures < MAX_FAILURES;
     };
@@ -155,29 +155,30 @@ final class WatchRouter {
 
   private void reroute() {
     routes.keySet().removeIf(WatchTarget::isClosed);
-    Map<Peer, List<WatchTarget>> moves = new HashMap<>();
+    Map<Peer, List<WatchTarget>> targetsToForward = new HashMap<>();
     routes.forEach(
         (target, route) -> {
           Optional<TopicId> id = currentId(target);
           if (id.isEmpty()) {
-            owner.mark(target); // The local check reports why the partition does not exist.
+            // The partition no longer exists. Checking it locally produces the matching error.
+            owner.mark(target);
           } else {
             update(
-                target, route, cluster.replicas(id.get(), target.partition().partition()), moves);
+                target, route, cluster.replicas(id.get(), target.partition().partition()), targetsToForward);
           }
         });
-    moves.forEach(this::forward);
-    Set<PeerWatch> unused = new HashSet<>(streams);
-    routes.values().forEach(route -> unused.remove(route.remote));
-    unused.forEach(PeerWatch::cancel);
-    streams.removeAll(unused);
+    targetsToForward.forEach(this::forward);
+    Set<PeerWatch> unusedStreams = new HashSet<>(streams);
+    routes.values().forEach(route -> unusedStreams.remove(route.remote));
+    unusedStreams.forEach(PeerWatch::cancel);
+    streams.removeAll(unusedStreams);
     if (closed) {
       close();
     }
   }
 
   private void update(
-      WatchTarget target, Route route, List<Member> replicas, Map<Peer, List<WatchTarget>> moves) {
+      WatchTarget target, Route route, List<Member> replicas, Map<Peer, List<WatchTarget>> targetsToForward) {
     boolean healthy = target.hasHealthyReplica(source);
     PeerWatch remote = route.remote;
     if (remote == null
@@ -202,7 +203,7 @@ final class WatchRouter {
       route.local = true;
       owner.mark(target);
     } else {
-      moves
+      targetsToForward
           .computeIfAbsent(
               remoteCandidates.get(choice - localCandidates), peer -> new ArrayList<>())
           .add(target);
@@ -236,12 +237,12 @@ final class WatchRouter {
    */
   private Optional<TopicId> currentId(WatchTarget target) {
     try {
-      TopicInfo now = source.topic(target.partition().topic());
+      TopicInfo currentTopic = source.topic(target.partition().topic());
       return target
           .topic()
           .flatMap(TopicInfo::topicId)
           .filter(
-              id -> id.equals(now.id()) && target.partition().partition() < now.partitionCount());
+              id -> id.equals(currentTopic.id()) && target.partition().partition() < currentTopic.partitionCount());
     } catch (WhenceException e) {
       return Optional.empty();
     }

@@ -16,8 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One partition of a WatchTimestamp call. It registers a log listener on the first check and
- * removes it when closed. Thread-safe, but calls to {@link #check} must not overlap.
+ * One partition of a WatchTimestamp call (a watch), which waits for the first record at or after a timestamp. A <i>check</i> searches the partition for that record. The first check registers a log listener, and {@link #close} removes the listener. Thread-safe, but calls to {@link #check} must not overlap.
  */
 final class WatchTarget {
   private static final LogWatch CLOSED = () -> {};
@@ -31,20 +30,19 @@ final class WatchTarget {
   private final AtomicReference<@Nullable LogWatch> watch = new AtomicReference<>();
 
   /**
-   * Creates a target. {@code number} is its position within the watch. {@code topic} is the topic
-   * as it existed when the watch started, if any, and is used to detect that it was recreated.
+   * Creates a target. {@code targetIndex} is its index in the watch's list of targets. {@code topic} is the topic's metadata when the watch started, or empty if the topic did not exist. The metadata is used to detect that the topic was recreated.
    */
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
   WatchTarget(
-      int number,
+      int targetIndex,
       int queryIndex,
       TopicPartition partition,
-      Target target,
+      Target lookup,
       Optional<TopicInfo> topic) {
-    this.number = number;
+    this.number = targetIndex;
     this.queryIndex = queryIndex;
     this.partition = partition;
-    this.target = target;
+    this.target = lookup;
     this.topic = topic;
   }
 
@@ -68,7 +66,7 @@ final class WatchTarget {
     return topic;
   }
 
-  /** Marks the partition for a check. Returns false if it was already marked. */
+  /** Records that a check is pending. Returns false if a check was already pending. */
   boolean mark() {
     return checkPending.compareAndSet(false, true);
   }
@@ -77,16 +75,16 @@ final class WatchTarget {
    * Searches the current snapshot, and registers the log listener if necessary.
    *
    * @param onRecords called when another check is needed
-   * @return the result, or empty if there may be one later
+   * @return the result, or empty if there is no result yet
    * @throws WhenceException if there will never be a result
    */
-  <A> Optional<A> check(LogSource source, Runnable onRecords, Find<A> find) {
-    // Clear the mark first, so that any later append triggers another check.
+  <A> Optional<A> check(LogSource source, Runnable onRecords, Find<A> search) {
+    // Clear the flag first, so that any later append triggers another check.
     checkPending.set(false);
     Optional<WhenceException> failure = watch(source, onRecords);
     Optional<LogSnapshot> log = snapshot(source);
     SameTopic.require(source, partition.topic(), topic.flatMap(TopicInfo::topicId));
-    Optional<A> found = log.filter(snapshot -> isSearchable(source, snapshot)).flatMap(find::in);
+    Optional<A> found = log.filter(snapshot -> isSearchable(source, snapshot)).flatMap(search::in);
     if (found.isEmpty() && failure.isPresent()) {
       throw failure.get();
     }
@@ -113,22 +111,21 @@ final class WatchTarget {
   }
 
   /**
-   * Returns whether the snapshot can be searched now. If older records are not replicated yet, the
-   * search waits until they are backfilled or their maximum timestamp is known. The log listener is
+   * Returns whether the snapshot can be searched now. If the start of the log is not replicated yet, the search is postponed until those older records have been backfilled (downloaded) or an upper bound on their timestamps is known. The log listener is
    * notified in both cases.
    */
   private boolean isSearchable(LogSource source, LogSnapshot log) {
-    UnreplicatedPrefix head = log.unreplicatedPrefix();
-    if (head == null || source.isBackfillBlocked(partition)) {
+    UnreplicatedPrefix prefix = log.unreplicatedPrefix();
+    if (prefix == null || source.isBackfillBlocked(partition)) {
       return true; // The search fails if it needs unreplicated records.
     }
     if (source.indexesOnDemand(target.timestampMs())) {
-      return !head.mayContainAtOrAfter(target.timestampMs());
+      return !prefix.mayContainAtOrAfter(target.timestampMs());
     }
-    return head.timestampBoundMs() < Long.MAX_VALUE;
+    return prefix.timestampBoundMs() < Long.MAX_VALUE;
   }
 
-  /** Registers the listener once, and returns the failure, if any. */
+  /** Registers the log listener unless it is already registered. Returns the error if the registration fails. */
   private Optional<WhenceException> watch(LogSource source, Runnable onRecords) {
     if (watch.get() != null) {
       return Optional.empty();
@@ -136,7 +133,7 @@ final class WatchTarget {
     try {
       LogWatch registration = source.watch(partition, target.timestampMs(), onRecords);
       if (!watch.compareAndSet(null, registration)) {
-        registration.close(); // Closed concurrently.
+        registration.close(); // This target was closed concurrently.
       }
       return Optional.empty();
     } catch (WhenceException e) {

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Admits WatchTimestamp calls, drives their timers and closes them at shutdown. No state is
+ * Manages the open WatchTimestamp calls (watches): enforces their limits, runs their timers and closes them at shutdown. No state is
  * retained for a watch that has ended. Thread-safe.
  */
 public final class Watches {
@@ -51,7 +51,7 @@ public final class Watches {
     this.limits = limits;
   }
 
-  /** Starts a watch on subscription. Events are created only on demand, so none are buffered. */
+  /** Returns a stream that starts a watch when it is subscribed to. Events are created only when the subscriber requests them, so the stream needs no buffer. */
   public Multi<WatchTimestampResponse> watch(WatchTimestampRequest request, CallScope scope) {
     return Multi.createFrom()
         .emitter(emitter -> begin(request, scope, emitter), BackPressureStrategy.ERROR);
@@ -67,7 +67,8 @@ public final class Watches {
     return watch(forwarded.getRequest(), scope)
         .invoke(
             event -> {
-              if (event.hasStarted()) { // Check again, now that the watch has read its topic IDs.
+              if (event.hasStarted()) {
+                // Compare again, in case a topic was recreated before the watch read the topic IDs.
                 PeerProtos.requireSameTopics(source, forwarded.getTopicsList());
               }
             });
@@ -93,7 +94,7 @@ public final class Watches {
     }
   }
 
-  /** Reserves quota, or fails with {@code OVERLOADED}. */
+  /** Counts partitions against the per-connection and server-wide limits, or fails with {@code OVERLOADED} if a limit would be exceeded. */
   void reservePartitions(int count, CallScope scope) {
     Connection connection = scope.caller().connection();
     if (connection.watchedPartitions().addAndGet(count) > limits.partitionsPerConnection()) {
@@ -141,8 +142,7 @@ public final class Watches {
   }
 
   /**
-   * Drives progress events and stall detection. One thread calls it several times a second with a
-   * monotonic time.
+   * Schedules progress events and detects clients that have stopped reading. A single thread calls this method several times a second with the time of a monotonic clock.
    */
   public void tick(long nowNanos) {
     open.forEach(watch -> watch.tick(nowNanos));

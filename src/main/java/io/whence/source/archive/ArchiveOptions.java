@@ -9,16 +9,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directories of an archive and how to read them. Immutable.
+ * The settings of an archive, which is a broker's log directories opened read-only. Immutable.
  *
  * @param logDirectories one broker's {@code log.dirs}; at least one
- * @param salvage whether to keep the data after corruption, instead of ending the log there as
- *     broker recovery would
- * @param topics the topics to serve; must match the whole name
+ * @param salvage whether to serve the records that follow a corrupt part of a log, instead of treating the corruption as the log end, as a broker's log recovery would
+ * @param topics selects the topics to serve; the pattern must match the whole topic name
  * @param cacheDirectory where indexes are cached across restarts, outside all log directories; null
  *     to disable the cache
- * @param memory the caches and budgets shared by all logs of the process
- * @param events notified of corruption that readers find
+ * @param memory the caches and memory limits shared by all logs of the process
+ * @param events the listener that is notified when a read finds corruption
  */
 public record ArchiveOptions(
     List<Path> logDirectories,

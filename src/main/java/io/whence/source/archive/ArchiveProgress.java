@@ -3,7 +3,7 @@ package io.whence.source.archive;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 
-/** A listener for archive loading progress. Implementations must be thread-safe. */
+/** A listener for the progress of loading an archive (a broker's log directories, opened read-only). Implementations must be thread-safe. */
 public interface ArchiveProgress {
   ArchiveProgress NOOP = new ArchiveProgress() {};
 
@@ -20,5 +20,5 @@ public interface ArchiveProgress {
   default void failed(TopicPartition partition, WhenceException failure) {}
 
   /** All partitions are loaded or have failed; the source is ready. */
-  default void finished(String source, int partitionCount, long tookMs) {}
+  default void finished(String source, int partitionCount, long elapsedMs) {}
 }

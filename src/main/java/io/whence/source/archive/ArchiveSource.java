@@ -65,7 +65,7 @@ public final class ArchiveSource implements LogSource, PreloadSource {
    * Loads all partitions in parallel. May be called only once.
    *
    * @param executor runs the tasks that read files
-   * @return completes when the source is ready; fails only if the executor does
+   * @return a stage that completes when the source is ready; fails only if the executor fails to run the tasks
    */
   public CompletionStage<Void> load(Executor executor, ArchiveProgress progress) {
     if (!loading.compareAndSet(false, true)) {

@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of loading one partition: a log or a failure. Immutable.
+ * The result of loading one partition from a broker's log directory: a log or a failure. Immutable.
  *
  * @param topicId null if the directory has no topic ID
  * @param log null if loading failed
@@ -35,11 +35,11 @@ record ArchivedPartition(
    * Loads a partition. An error is stored in the result's {@code failure} instead of being thrown.
    */
   static ArchivedPartition load(
-      TopicPartition partition, Path directory, ArchiveLoadOptions rules) {
+      TopicPartition partition, Path directory, ArchiveLoadOptions options) {
     List<String> warnings = new ArrayList<>();
     TopicId topicId = topicIdIn(directory, warnings);
     try {
-      ArchivedLog.Loaded loaded = ArchivedLog.load(directory, rules);
+      ArchivedLog.Loaded loaded = ArchivedLog.load(directory, options);
       warnings.addAll(loaded.warnings());
       return new ArchivedPartition(partition, topicId, loaded.log(), null, List.copyOf(warnings));
     } catch (WhenceException e) {
@@ -83,7 +83,7 @@ record ArchivedPartition(
           new PartitionMetadataFile(directory.resolve(PartitionMetadataFile.FILE_NAME)).read();
       return id.orElse(null);
     } catch (CorruptFileException | IOException e) {
-      warnings.add(e.getMessage() + "; the topic is served without an id");
+      warnings.add(e.getMessage() + "; the topic is served without a topic ID");
       return null;
     }
   }

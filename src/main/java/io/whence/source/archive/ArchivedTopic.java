@@ -31,28 +31,28 @@ final class ArchivedTopic implements PartitionLogs {
   private final ArchivedPartition[] partitions;
 
   private ArchivedTopic(
-      String source, TopicInfo info, NavigableMap<Integer, ArchivedPartition> byNumber) {
+      String source, TopicInfo info, NavigableMap<Integer, ArchivedPartition> partitionsByNumber) {
     this.source = source;
     this.info = info;
-    partitionNumbers = byNumber.keySet().stream().mapToInt(Integer::intValue).toArray();
-    partitions = byNumber.values().toArray(new ArchivedPartition[0]);
+    partitionNumbers = partitionsByNumber.keySet().stream().mapToInt(Integer::intValue).toArray();
+    partitions = partitionsByNumber.values().toArray(new ArchivedPartition[0]);
   }
 
   /**
    * Assembles a topic from its partitions.
    *
    * @param source the archive's name
-   * @param byNumber the partitions by number; at least one
+   * @param partitionsByNumber the partitions by number; at least one
    * @param warnings receives warnings for the operator
    */
   static ArchivedTopic of(
       String source,
       String topic,
-      NavigableMap<Integer, ArchivedPartition> byNumber,
+      NavigableMap<Integer, ArchivedPartition> partitionsByNumber,
       PartitionCounts counts,
       List<String> warnings) {
     Set<TopicId> ids = new LinkedHashSet<>();
-    for (ArchivedPartition archived : byNumber.values()) {
+    for (ArchivedPartition archived : partitionsByNumber.values()) {
       if (archived.topicId() != null) {
         ids.add(archived.topicId());
       }
@@ -65,24 +65,24 @@ final class ArchivedTopic implements PartitionLogs {
     }
     TopicId id = ids.size() == 1 ? ids.iterator().next() : null;
     int count = counts.of(topic, id);
-    if (byNumber.size() < count) {
-      List<Integer> absent =
+    if (partitionsByNumber.size() < count) {
+      List<Integer> missingPartitions =
           IntStream.range(0, count)
-              .filter(number -> !byNumber.containsKey(number))
+              .filter(number -> !partitionsByNumber.containsKey(number))
               .limit(LISTED_PARTITIONS)
               .boxed()
               .toList();
       warnings.add(
           topic
               + ": the archive has "
-              + byNumber.size()
+              + partitionsByNumber.size()
               + " of "
               + count
               + " known partitions; missing "
-              + absent
-              + (byNumber.size() + absent.size() < count ? " and more" : ""));
+              + missingPartitions
+              + (partitionsByNumber.size() + missingPartitions.size() < count ? " and more" : ""));
     }
-    return new ArchivedTopic(source, new TopicInfo(topic, id, count, Map.of()), byNumber);
+    return new ArchivedTopic(source, new TopicInfo(topic, id, count, Map.of()), partitionsByNumber);
   }
 
   TopicInfo info() {
@@ -135,7 +135,7 @@ final class ArchivedTopic implements PartitionLogs {
                 + info.partitionCount()
                 + " partitions in archive '"
                 + source
-                + "', there is no partition "
+                + "'; there is no partition "
                 + partition;
     return WhenceException.of(
         ErrorReason.UNKNOWN_PARTITION,

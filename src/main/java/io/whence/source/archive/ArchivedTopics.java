@@ -35,7 +35,7 @@ final class ArchivedTopics {
             topics.put(topic, ArchivedTopic.of(source, topic, byNumber, counts, warnings)));
   }
 
-  /** Returns the warnings of all partitions, by topic and partition. */
+  /** Returns the warnings of all partitions, sorted by topic and partition. */
   List<String> warnings() {
     return warnings;
   }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Recognizes Kafka's directories by the files they contain. */
+/** Identifies Kafka log directories and partition directories by the files they contain. */
 final class DirectoryProbe {
   private static final int SEARCH_DEPTH = 3;
   private static final Pattern SEGMENT_FILE = Pattern.compile("[0-9]{20,}[.-].+");
@@ -55,7 +55,7 @@ final class DirectoryProbe {
           .flatMap(child -> findNested(child, fileNames, depth - 1).stream())
           .findFirst();
     } catch (IOException | UncheckedIOException e) {
-      return Optional.empty(); // For example, a volume's lost+found.
+      return Optional.empty(); // Skip unreadable directories, such as lost+found.
     }
   }
 }

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One log directory of an archive, with its partitions and checkpoints. Each of a broker's log
+ * One log directory of an archive (a broker's log directories, opened read-only), with its partitions and checkpoints. Each of a broker's log
  * directories has its own checkpoint files. Immutable.
  */
 final class LogDirectory {
@@ -72,8 +72,7 @@ final class LogDirectory {
         read(OffsetCheckpoint.CLEANER, "compaction may be reported as missing segments");
     embedded = Files.exists(path.resolve(TopicsFile.FILE_NAME));
     // In a directory written by Whence itself (the embedded source), the high watermark checkpoint
-    // is updated only at shutdown, so it may describe
-    // a topic that has since been deleted.
+    // is updated only at shutdown, so it may describe a topic that has since been deleted. The checkpoint is therefore ignored.
     highWatermarks =
         embedded
             ? Map.of()
@@ -126,14 +125,14 @@ final class LogDirectory {
     }
   }
 
-  /** Registers a subdirectory, and returns whether it shows that its parent is a log directory. */
+  /** Registers a subdirectory. Returns true if the subdirectory is of a kind that Kafka creates, which identifies the parent as a log directory. */
   private boolean addDirectory(Path directory, String name, Pattern topics) {
     if (name.equals(REMOTE_INDEX_CACHE)) {
       return true;
     }
-    Optional<String> notServed = NOT_SERVED.stream().filter(name::endsWith).findFirst();
-    if (notServed.isPresent()) {
-      warnings.add(directory + ": ignored because of its suffix " + notServed.get());
+    Optional<String> ignoredSuffix = NOT_SERVED.stream().filter(name::endsWith).findFirst();
+    if (ignoredSuffix.isPresent()) {
+      warnings.add(directory + ": ignored because of its suffix " + ignoredSuffix.get());
       return true;
     }
     Optional<TopicPartition> partition = parsePartition(name);
@@ -153,7 +152,7 @@ final class LogDirectory {
     return true;
   }
 
-  /** Reads a checkpoint file. Ignores a malformed one, as a broker does. */
+  /** Reads a checkpoint file. A malformed file is ignored, as it is by a broker, and {@code consequence} is included in the warning. */
   private Map<TopicPartition, Long> read(String name, String consequence) {
     try {
       return new OffsetCheckpoint(path.resolve(name)).read();
@@ -183,7 +182,7 @@ final class LogDirectory {
     return partitions;
   }
 
-  /** Returns every partition with a directory or a checkpoint entry, served or not. */
+  /** Returns every partition with a directory or a checkpoint entry, including the partitions that Whence does not serve. */
   Stream<TopicPartition> hostedPartitions() {
     return Stream.of(listedPartitions, recoveryPoints.keySet(), highWatermarks.keySet())
         .flatMap(Collection::stream);
@@ -198,9 +197,9 @@ final class LogDirectory {
   }
 
   /**
-   * Returns the rules for loading a partition.
+   * Returns the options for loading a partition.
    *
-   * @param cacheDirectory where its indexes are cached; null to disable the cache
+   * @param cacheDirectory where the partition's indexes are cached; null to disable the cache
    */
   ArchiveLoadOptions rules(
       TopicPartition partition, ArchiveOptions options, @Nullable Path cacheDirectory) {

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * An internal topic of the embedded source.
+ * An internal topic of the embedded source, which holds the topics that this server stores itself.
  *
  * @param topic the underlying topic. Clients cannot delete it, so its logs stay open.
  */
@@ -31,7 +31,7 @@ record EmbeddedInternalTopic(EmbeddedTopic topic) implements InternalTopic {
   }
 
   @Override
-  public long compact(int partition, RecordKeeper keeper) throws IOException {
-    return topic.log(partition).compact(keeper);
+  public long compact(int partition, RecordKeeper filter) throws IOException {
+    return topic.log(partition).compact(filter);
   }
 }

@@ -9,15 +9,15 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * The dependencies of an embedded source. Immutable.
+ * The settings and dependencies of an embedded source, which holds the topics that this server stores itself. Immutable.
  *
  * @param data the data directory
  * @param flusher a small pool that runs fsyncs
  * @param opener a small pool, separate from {@code flusher}, that opens, creates and closes logs
  * @param scheduler runs retention, checkpoints and file deletion
- * @param deleteDelay how long removed segment files remain for readers of older snapshots
+ * @param deleteDelay how long a removed segment's files stay on disk, so that reads from older log snapshots can finish
  * @param events the listener for log events
- * @param memory the caches and budgets shared by all logs of the process
+ * @param memory the caches and memory limits shared by all logs of the process
  */
 public record EmbeddedOptions(
     Path data,

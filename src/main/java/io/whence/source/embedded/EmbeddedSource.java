@@ -35,7 +35,7 @@ import java.util.concurrent.Executor;
  * Thread-safe.
  */
 public final class EmbeddedSource implements WritableLogSource, PreloadSource, AutoCloseable {
-  /** The number of bytes between index checkpoints, which bounds the rescan after a crash. */
+  /** The number of log bytes between index checkpoints. It limits how much of a log must be rescanned after a crash. */
   private static final int CHECKPOINT_BYTES = 16 << 20;
 
   private final String name;

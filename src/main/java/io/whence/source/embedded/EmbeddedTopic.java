@@ -13,8 +13,8 @@ import java.util.List;
 /**
  * A topic and its open logs. Immutable; the logs are thread-safe.
  *
- * @param entry its entry in the topics file
- * @param logs indexed by partition
+ * @param entry the topic's entry in the file that lists all topics of the data directory
+ * @param logs the logs, indexed by partition number
  */
 record EmbeddedTopic(TopicsFile.Entry entry, LogConfig config, List<PartitionLog> logs)
     implements PartitionLogs {

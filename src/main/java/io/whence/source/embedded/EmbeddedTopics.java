@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The topics of an embedded source. The topics file is the source of truth: a topic exists once the
+ * The topics that this server stores itself (the embedded source). The data directory's {@link TopicsFile} is authoritative: a topic exists once the
  * file lists it, and is deleted once the file marks it as deleted. Only existing topics accept
  * writes. Thread-safe.
  */
@@ -89,7 +89,7 @@ final class EmbeddedTopics {
   EmbeddedTopic create(String name, int partitionCount, Map<String, String> config)
       throws IOException {
     TopicName.requireValid(name);
-    LogConfig.of(config);
+    LogConfig.of(config); // Throws if the configuration is invalid.
     requirePartitionCount(partitionCount);
     synchronized (lock) {
       requireOpen();

@@ -28,7 +28,7 @@ class ArchiveFixturesTest {
 
   @ParameterizedTest
   @MethodSource("fixtures")
-  void everyLookupOnBrokerFixtures_matchesBruteForceScan(String fixture) {
+  void lookupsInLogsWrittenByRealBroker_matchBruteForceScan(String fixture) {
     Path archive = Fixtures.unpack(fixture, directory.resolve("archive"));
     ArchiveSource source = Archives.load(archive);
     long seed = System.nanoTime();
@@ -50,7 +50,7 @@ class ArchiveFixturesTest {
 
   @ParameterizedTest
   @MethodSource("fixtures")
-  void everyTopicInBrokerFixtures_hasTopicIdAndPartitionCount(String fixture) {
+  void topicsWrittenByRealBroker_haveTopicIdAndPartitionCount(String fixture) {
     ArchiveSource source = Archives.load(Fixtures.unpack(fixture, directory.resolve("archive")));
 
     Fixture expected = Fixtures.load(fixture);

@@ -65,7 +65,7 @@ class ArchiveLeftoversTest {
   }
 
   @Test
-  void swapFileBelowFirstCleanedFile_replacesItsSegments() throws IOException {
+  void swapFileWithLowerOffsetThanAnyCleanedFile_replacesOriginalSegments() throws IOException {
     Path partition = unpackDisorderedFixture();
     mergeFirstTwo(partition, ".log.swap");
     Files.writeString(partition.resolve(FIRST + ".log"), "noise");

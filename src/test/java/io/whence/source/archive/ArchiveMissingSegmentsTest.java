@@ -52,7 +52,7 @@ class ArchiveMissingSegmentsTest {
     "556, 598, false",
     "0, 598, false"
   })
-  void missingSegmentFiles_theirOffsetsAreReportedAsUnreadable(long start, long end, boolean clean)
+  void segmentFilesMissing_affectedOffsetsAreReportedAsUnreadable(long start, long end, boolean clean)
       throws IOException {
     if (!clean) {
       simulateCrash();

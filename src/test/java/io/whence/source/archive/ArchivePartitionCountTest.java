@@ -54,7 +54,7 @@ class ArchivePartitionCountTest {
   }
 
   @Test
-  void partitionCountInMetadataLog_isMatchedByTopicIdOrByNameIfIdIsAbsent() throws IOException {
+  void partitionCountFromMetadataLog_isLookedUpByTopicIdWithFallbackToName() throws IOException {
     Path logs = brokerWithOneOfTwoPartitions();
     Path idFile = logs.resolve("orders-0").resolve(PartitionMetadataFile.FILE_NAME);
 

@@ -61,7 +61,7 @@ class ArchiveTransactionsTest {
   }
 
   @Test
-  void transactionOpenBeforeFirstSegmentAndAbortedLater_doesNotHoldBackLastStableOffset()
+  void abortedTransactionStartedBeforeFirstSegment_doesNotHoldBackLastStableOffset()
       throws IOException {
     write(
         5,
@@ -139,7 +139,7 @@ class ArchiveTransactionsTest {
   }
 
   @Test
-  void transactionOutcome_withCorruptMarker_failsOnlyForThatTransaction() throws IOException {
+  void corruptTransactionMarker_outcomeLookupFailsOnlyForThatTransaction() throws IOException {
     byte[] marker = abort(2, PRODUCER, 0, 900);
     marker[marker.length - 1] ^= 1;
     write(

@@ -84,7 +84,7 @@ class ArchiveUnusualFilesTest {
 
   @ParameterizedTest
   @CsvSource({"0, false", "1, false", "1, true"})
-  void v0OrV1MessagesBeforeFormatUpgrade_failOnlyLookupsThatNeedThem(int magic, boolean sameSegment)
+  void logStartingWithV0OrV1Messages_onlyLookupsThatReadThoseMessagesFail(int magic, boolean sameSegment)
       throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     Path partition = archive.resolve(ORDERS.toString());

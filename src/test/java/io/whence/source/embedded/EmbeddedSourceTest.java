@@ -162,7 +162,7 @@ class EmbeddedSourceTest {
   }
 
   @Test
-  void trimInsideBatch_logStartOffsetSurvivesCrash() throws IOException {
+  void trimLogToMiddleOfBatch_newLogStartOffsetSurvivesCrash() throws IOException {
     EmbeddedSource source = dir.open(tempDirectory);
     source.createTopic("t", 1, Map.of());
     DataDir.append(source, "t", 0, 1, 2, 3);
@@ -260,7 +260,7 @@ class EmbeddedSourceTest {
   }
 
   @Test
-  void open_unknownPartitionDirectoryWithRecords_keepsItAndRejectsTopicOfThatName()
+  void unknownNonEmptyPartitionDirectory_isKeptAndBlocksCreatingTopicWithSameName()
       throws IOException {
     Path foreign = Files.createDirectories(tempDirectory.resolve("x-0"));
     Path log = Files.write(foreign.resolve("0".repeat(20) + ".log"), new byte[100]);

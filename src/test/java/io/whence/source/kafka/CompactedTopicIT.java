@@ -87,7 +87,7 @@ class CompactedTopicIT {
   }
 
   @Test
-  void compactedAfterReplication_resultsEqualBruteForce() throws Exception {
+  void topicCompactedAfterReplication_lookupsMatchBruteForceScan() throws Exception {
     create("compact");
     try (KafkaTraffic traffic = traffic()) {
       for (int round = 0; round < 3; round++) {
@@ -105,7 +105,7 @@ class CompactedTopicIT {
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void compactedWhileStopped_resultsEqualBruteForce() throws Exception {
+  void topicCompactedWhileWhenceIsStopped_lookupsMatchBruteForceScan() throws Exception {
     create("compact");
     try (KafkaTraffic traffic = traffic()) {
       burst(traffic, 6);
@@ -120,7 +120,7 @@ class CompactedTopicIT {
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void compactionEnabledAndThenDisabled_resultsEqualBruteForce() throws Exception {
+  void compactionEnabledAndThenDisabled_lookupsMatchBruteForceScan() throws Exception {
     create("delete");
     try (KafkaTraffic traffic = traffic()) {
       burst(traffic, 6);

@@ -137,7 +137,7 @@ class CompactionChecksIT {
   }
 
   @Test
-  void compactionRanAndWasDisabledDuringDowntime_replicaDropsCompactedRecords() throws Exception {
+  void compactionRunsAndIsDisabledWhileWhenceIsDown_replicaStillDropsCompactedRecords() throws Exception {
     create("compact", 1);
     send(0, 1_000);
     open();
@@ -176,7 +176,7 @@ class CompactionChecksIT {
   }
 
   @Test
-  void describeConfigsDenied_warnsAndReportsCompactionCheckAgeWithoutRefetching() throws Exception {
+  void describeConfigsDenied_warnsAboutUnknownCleanupPolicyAndDoesNotRefetchRecords() throws Exception {
     create("compact", 1);
     deny(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic);
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);

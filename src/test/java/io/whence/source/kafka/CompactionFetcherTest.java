@@ -14,7 +14,7 @@ class CompactionFetcherTest {
   }
 
   @Test
-  void backfillsUsingAllBandwidth_compactionChecksGetHalfAndBackfillsWaitLonger() {
+  void bandwidthSaturatedByBackfills_compactionChecksStillGetHalfOfTheBandwidth() {
     assertThat(bandwidth.charge(30_000)).isEqualTo(30_000);
 
     assertThat(CompactionFetcher.charge(bandwidth, 100)).isEqualTo(200);

@@ -49,7 +49,7 @@ class DeletedTopicCleanerTest {
   }
 
   @Test
-  void topicReportedAsUnknownTwice_hasOnlyItsOwnFilesDeleted() throws Exception {
+  void brokerReportsTopicUnknownTwice_deletesOnlyThatTopicsFiles() throws Exception {
     Files.createDirectories(directory.resolve("photos/of-the-year"));
     Files.writeString(directory.resolve("notes.txt"), "mine");
     Path fileNamedLikeATopicId = directory.resolve(new TopicId(new UUID(5, 6)).toString());
@@ -102,7 +102,7 @@ class DeletedTopicCleanerTest {
   }
 
   @Test
-  void clusterWithNoneOfThePreviousTopics_keepsAllTheirFiles() throws Exception {
+  void allStoredTopicsUnknownToCluster_noLocalFilesAreDeleted() throws Exception {
     TopicId foreign = new TopicId(new UUID(5, 6));
     cleaner.begin();
     leaders.failIds("orders", new UnknownTopicOrPartitionException("none"));

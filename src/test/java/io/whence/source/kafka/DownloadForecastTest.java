@@ -19,7 +19,7 @@ class DownloadForecastTest {
   }
 
   @Test
-  void downloadAboveTenGigabytes_warnsWithItsSizeAndAnAlternative() {
+  void downloadAboveTenGigabytes_warningStatesSizeAndSuggestsAlternative() {
     assertThat(warning(5, 10_000_000_001L, 0, false).orElseThrow())
         .contains("about 10.0 GB", "-Dwhence.kafka.prod.start=on-demand", "--bootstrap-server");
     assertThat(warning(5, 999_990_000_000L, 1, true).orElseThrow())

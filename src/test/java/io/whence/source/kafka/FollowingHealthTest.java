@@ -146,7 +146,7 @@ class FollowingHealthTest {
   }
 
   @Test
-  void maxStalenessExceeded_healthIsStaleIfOnePartitionAndNotServingIfAllPartitions() {
+  void partitionsExceedMaxStaleness_healthIsNotServingIfAllDoAndStaleIfOnlyOneDoes() {
     confirm(0, MAX.toMillis() + 9_000);
     confirm(1, MAX.toMillis() + 5_000);
     assertThat(currentHealth().state()).isEqualTo(State.NOT_SERVING);
@@ -174,7 +174,7 @@ class FollowingHealthTest {
   }
 
   @Test
-  void firstTopicInEmptyCluster_healthIsStaleUntilCaughtUpAndNotServingIfAllPartitionsFail() {
+  void firstTopicCreated_healthIsStaleWhileCatchingUpOrNotServingIfAllPartitionsFail() {
     assertThat(health.evaluate(true, true, null, List.of()).state()).isEqualTo(State.READY);
     assertThat(currentHealth().state()).isEqualTo(State.STALE);
     assertThat(currentHealth().partitions().serving()).isZero();
@@ -190,7 +190,7 @@ class FollowingHealthTest {
   }
 
   @Test
-  void allPartitionsFailAtStartup_healthIsNotServingThenLoadingUntilCaughtUp() {
+  void allPartitionsFailAtStartupThenRecover_healthGoesFromNotServingToLoadingToReady() {
     partitions.get(0).failed(UNREACHABLE);
     partitions.get(1).failed(UNREACHABLE);
     assertThat(currentHealth().state()).isEqualTo(State.NOT_SERVING);
