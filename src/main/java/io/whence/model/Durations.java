@@ -11,7 +11,7 @@ public final class Durations {
 
   /**
    * Formats a duration in the largest unit that represents it exactly (7d, 90s, 1500ms). Falls back
-   * to ISO 8601 for sub-millisecond precision and for very large durations with a fraction.
+   * to ISO 8601 for sub-millisecond precision and for very large durations that are not a whole number of seconds.
    */
   public static String format(Duration duration) {
     long seconds = duration.getSeconds();
@@ -20,7 +20,7 @@ public final class Durations {
         return seconds / UNIT_SECONDS[i] + UNITS[i];
       }
     }
-    boolean fits = duration.getNano() % 1_000_000 == 0 && seconds == (int) seconds;
-    return fits ? duration.toMillis() + "ms" : duration.toString();
+    boolean useMillis = duration.getNano() % 1_000_000 == 0 && seconds == (int) seconds;
+    return useMillis ? duration.toMillis() + "ms" : duration.toString();
   }
 }

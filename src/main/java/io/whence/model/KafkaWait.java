@@ -3,10 +3,9 @@ package io.whence.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Marks a blocking Kafka call, so that the worker pool can run another task in the meantime and an
- * unresponsive Kafka cluster does not delay requests to other sources. It is needed only for calls
- * that must block, such as consumer reads; elsewhere use the non-blocking {@code BrokerWait}. Use
- * it in try-with-resources; it may be nested. An instance must stay on the thread that created it.
+ * Marks a blocking Kafka call, so that the worker pool can run another task in the meantime. This prevents an unresponsive Kafka cluster from delaying unrelated requests.
+ *
+ * <p>Use this class only for calls that must block, such as consumer reads. Elsewhere, use the non-blocking {@code BrokerWait}. Create instances in try-with-resources statements, which may be nested. An instance must stay on the thread that created it.
  */
 public final class KafkaWait implements AutoCloseable {
   /**
@@ -17,7 +16,7 @@ public final class KafkaWait implements AutoCloseable {
 
   /** A listener for the start and end of each wait. It is called on the thread that blocks. */
   public interface Waiter {
-    /** Throws {@code OVERLOADED} to prevent the wait if too many threads are blocked. */
+    /** Called before the thread blocks. Throws an {@code OVERLOADED} error to prevent the wait if too many threads are already blocked. */
     void waitBegins();
 
     void waitEnds();
@@ -25,13 +24,13 @@ public final class KafkaWait implements AutoCloseable {
 
   private final @Nullable Waiter waiter;
 
-  private KafkaWait(@Nullable Waiter waiter) {
-    this.waiter = waiter;
+  private KafkaWait(@Nullable Waiter listener) {
+    this.waiter = listener;
   }
 
-  /** Runs a task and reports its waits to {@code waiter}. */
-  public static void run(Runnable task, Waiter waiter) {
-    WAITER.set(waiter);
+  /** Runs a task and reports its blocking Kafka calls to {@code listener}. */
+  public static void run(Runnable task, Waiter listener) {
+    WAITER.set(listener);
     try {
       task.run();
     } finally {
@@ -45,12 +44,12 @@ public final class KafkaWait implements AutoCloseable {
    * @throws WhenceException {@code OVERLOADED} if too many of the pool's threads are blocked
    */
   public static KafkaWait begin() {
-    Waiter waiter = WAITER.get();
-    if (waiter != null) {
-      waiter.waitBegins();
+    Waiter listener = WAITER.get();
+    if (listener != null) {
+      listener.waitBegins();
       WAITER.remove();
     }
-    return new KafkaWait(waiter);
+    return new KafkaWait(listener);
   }
 
   @Override

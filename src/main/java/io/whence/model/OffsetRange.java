@@ -4,7 +4,7 @@ package io.whence.model;
  * A range of offsets.
  *
  * @param startOffset the lowest offset, inclusive
- * @param endOffset the end, exclusive; not below the start
+ * @param endOffset the end of the range, exclusive; must not be less than {@code startOffset}
  */
 public record OffsetRange(long startOffset, long endOffset) {
   public OffsetRange {

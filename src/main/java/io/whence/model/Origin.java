@@ -7,8 +7,7 @@ public enum Origin {
   /** Index data in memory and records read from the log. */
   LOG_SCAN,
   /**
-   * A broker of the source's Kafka cluster. Unlike indexed results, these are not guaranteed to be
-   * exact.
+   * A Kafka broker. Unlike results from the index, results from a broker are not guaranteed to be exact.
    */
   BROKER,
   /** The replica on another Whence node. */

@@ -11,7 +11,7 @@ import java.util.OptionalInt;
 public record RecordStamp(
     long offset, long timestampMs, TimestampType timestampType, int partitionLeaderEpoch) {
 
-  /** Kafka writes -1 for a record without a timestamp. */
+  /** Returns whether the record has a timestamp. Kafka writes -1 for a record without one. */
   public boolean hasTimestamp() {
     return timestampMs >= 0;
   }

@@ -1,7 +1,7 @@
 package io.whence.model;
 
 /**
- * A timestamp summary of a set of records. Immutable.
+ * Summarizes the timestamps of a set of records. Immutable.
  *
  * @param timedCount the number of records that have a timestamp
  * @param minTimestampMs the smallest timestamp, in epoch milliseconds; negative if no record has
@@ -11,7 +11,7 @@ public record RecordTimes(long recordCount, long timedCount, long minTimestampMs
   public RecordTimes {
     if (timedCount < 0 || recordCount < timedCount || (timedCount == 0) != (minTimestampMs < 0)) {
       throw new IllegalArgumentException(
-          timedCount + " of " + recordCount + " records have times, from " + minTimestampMs);
+          "inconsistent summary: " + timedCount + " of " + recordCount + " records have timestamps, and the minimum timestamp is " + minTimestampMs);
     }
   }
 

@@ -4,7 +4,7 @@ package io.whence.model;
  * A span of time.
  *
  * @param fromMs the start in epoch milliseconds, inclusive
- * @param toMs the end in epoch milliseconds, exclusive; not before the start
+ * @param toMs the end in epoch milliseconds, exclusive; must not be less than {@code fromMs}
  */
 public record TimeWindow(long fromMs, long toMs) {
   public TimeWindow {

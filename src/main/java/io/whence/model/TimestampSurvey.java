@@ -7,7 +7,7 @@ package io.whence.model;
  * @param future records with a timestamp after the current time
  * @param missing records without a timestamp
  * @param disordered records with a timestamp lower than that of an earlier record
- * @param maxDisorderMs the largest such difference; 0 if all records are in order
+ * @param maxDisorderMs the largest amount by which a record's timestamp is lower than that of an earlier record; 0 if all records are in order
  */
 public record TimestampSurvey(
     long recordCount,

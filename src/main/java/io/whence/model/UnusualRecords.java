@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records with one kind of timestamp anomaly. Immutable.
+ * Summarizes the records that have one kind of timestamp anomaly, such as a missing or future timestamp. Immutable.
  *
  * @param firstOrNull the record with the lowest offset; null if there is none
  * @param lastOrNull the record with the highest offset; null if there is none
@@ -17,7 +17,7 @@ public record UnusualRecords(
     if (count < 0
         || (count == 0) != (firstOrNull == null)
         || (count == 0) != (lastOrNull == null)) {
-      throw new IllegalArgumentException(count + " from " + firstOrNull + " to " + lastOrNull);
+      throw new IllegalArgumentException("count " + count + " is inconsistent with first record " + firstOrNull + " and last record " + lastOrNull);
     }
   }
 

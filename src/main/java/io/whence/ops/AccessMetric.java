@@ -7,7 +7,7 @@ enum AccessMetric implements Metric {
   POLICY_RELOAD_FAILING(
       "whence.policy.reload.failing",
       Kind.GAUGE,
-      "1 while the policy file is invalid or unreadable, so that an earlier version is in force."),
+      "1 while the policy file is invalid or unreadable and the last valid policy stays in use."),
   FAILING_ISSUERS(
       "whence.oidc.failing.issuers",
       Kind.GAUGE,
@@ -17,11 +17,11 @@ enum AccessMetric implements Metric {
       Kind.COUNTER,
       "Audit events that went to the server log because the audit file could not be written.");
 
-  @SuppressWarnings("ImmutableEnumChecker") // A record of strings whose list never changes.
+  @SuppressWarnings("ImmutableEnumChecker") // Spec's label list is immutable.
   private final Spec spec;
 
-  AccessMetric(String name, Kind kind, String meaning) {
-    spec = new Spec(name, kind, meaning, List.of());
+  AccessMetric(String name, Kind kind, String description) {
+    spec = new Spec(name, kind, description, List.of());
   }
 
   @Override

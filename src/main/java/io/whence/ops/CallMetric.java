@@ -2,7 +2,7 @@ package io.whence.ops;
 
 import java.util.List;
 
-/** The metrics of gRPC calls. Immutable. */
+/** The metrics of gRPC calls. The {@code lane} label names the worker pool. Immutable. */
 enum CallMetric implements Metric {
   CALLS(
       "whence.calls",
@@ -14,7 +14,7 @@ enum CallMetric implements Metric {
   ANSWERS(
       "whence.answers",
       Kind.COUNTER,
-      "Results per partition or offset. `failed` includes failed queries and groups.",
+      "Results returned, one per partition or offset. The outcome `failed` also counts whole queries and groups that failed.",
       "rpc",
       "position",
       "outcome"),
@@ -66,13 +66,12 @@ enum CallMetric implements Metric {
   CALLS_IN_FLIGHT(
       "whence.calls.in.flight",
       Kind.GAUGE,
-      "Queued or running calls; per pool at most 75% of `whence.limits.calls-in-flight`.",
+      "Queued or running calls per worker pool. A pool may use at most 75% of `whence.limits.calls-in-flight`.",
       "lane"),
   STREAMS(
       "whence.streams",
       Kind.GAUGE,
-      "Open `StreamResolveTimestamp` calls. Each counts toward its connection's limit;"
-          + " `whence_calls_in_flight` counts only its requests."),
+      "Open `StreamResolveTimestamp` calls. Each stream counts toward its connection's call limit. `whence_calls_in_flight` counts the requests on a stream, not the stream itself."),
   WATCHES(
       "whence.watches",
       Kind.GAUGE,
@@ -80,13 +79,13 @@ enum CallMetric implements Metric {
   WATCHED_PARTITIONS(
       "whence.watched.partitions",
       Kind.GAUGE,
-      "Partitions held by watches, limited by `whence.limits.watched-partitions`.");
+      "Partitions being watched, limited by `whence.limits.watched-partitions`.");
 
-  @SuppressWarnings("ImmutableEnumChecker") // A record of strings whose list never changes.
+  @SuppressWarnings("ImmutableEnumChecker") // Spec's label list is immutable.
   private final Spec spec;
 
-  CallMetric(String name, Kind kind, String meaning, String... labels) {
-    spec = new Spec(name, kind, meaning, List.of(labels));
+  CallMetric(String name, Kind kind, String description, String... labels) {
+    spec = new Spec(name, kind, description, List.of(labels));
   }
 
   @Override

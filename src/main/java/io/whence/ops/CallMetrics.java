@@ -17,8 +17,7 @@ import java.util.function.IntSupplier;
 @Singleton
 public class CallMetrics implements CallListener {
   /**
-   * The {@code rpc} label of every method that is not in {@link #RPCS}. Clients can send arbitrary
-   * method names, which must not create series.
+   * The {@code rpc} label of every method that is not in {@link #RPCS}. Clients can send arbitrary method names, so using those names as labels would create an unbounded number of time series.
    */
   static final String OTHER = "other";
 
@@ -95,7 +94,8 @@ public class CallMetrics implements CallListener {
 
   CallMetrics(MeterRegistry registry) {
     this.registry = registry;
-    // Register eagerly, or alerts on increase() would miss the first event.
+    // Register the meters now. Otherwise, Prometheus alerts that use increase() would miss the
+    // first event.
     byRpc =
         RPCS.stream().collect(toUnmodifiableMap(rpc -> rpc, rpc -> new RpcMeters(registry, rpc)));
     otherRpcs = new RpcMeters(registry, OTHER);

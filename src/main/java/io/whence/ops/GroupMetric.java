@@ -15,7 +15,7 @@ enum GroupMetric implements Metric {
   REQUESTS(
       "whence.groups.requests",
       Kind.GAUGE,
-      "Stored request IDs, limited by `whence.groups.max-requests`."),
+      "Request IDs stored to detect duplicate requests, limited by `whence.groups.max-requests`."),
   EXPIRED_OFFSETS(
       "whence.groups.expired.offsets", Kind.COUNTER, "Committed offsets deleted on expiry."),
   COMPACTED_RECORDS(
@@ -23,13 +23,13 @@ enum GroupMetric implements Metric {
   WARNINGS(
       "whence.groups.warnings",
       Kind.COUNTER,
-      "Offset load failures at startup and maintenance failures. Logged at WARN.");
+      "Failures to load offsets at startup, and failures of background maintenance. Logged at WARN.");
 
-  @SuppressWarnings("ImmutableEnumChecker") // A record of strings whose list never changes.
+  @SuppressWarnings("ImmutableEnumChecker") // Spec's label list is immutable.
   private final Spec spec;
 
-  GroupMetric(String name, Kind kind, String meaning, String... labels) {
-    spec = new Spec(name, kind, meaning, List.of(labels));
+  GroupMetric(String name, Kind kind, String description, String... labels) {
+    spec = new Spec(name, kind, description, List.of(labels));
   }
 
   @Override

@@ -3,14 +3,13 @@ package io.whence.ops;
 import java.util.List;
 
 /**
- * The metrics of Kafka sources. A followed partition is one that Whence replicates locally, and the
- * {@code lane} label names the fetcher.
+ * The metrics of Kafka sources. A followed partition is one that Whence replicates locally, and the {@code lane} label names the fetcher. In metric names, "answers" are Fetch responses, a "removals look" is a check for records that compaction removed, and "feed" means storing fetched records.
  */
 enum KafkaMetric implements Metric {
   LISTED(
       "whence.kafka.listed",
       Kind.GAUGE,
-      "1 once the cluster's topics have been listed, before replicas open; otherwise 0.",
+      "1 once the cluster's topics have been listed, even if replicas are not open yet; otherwise 0.",
       "source"),
   PARTITIONS("whence.kafka.partitions", Kind.GAUGE, "Followed partitions.", "source"),
   CAUGHT_UP_PARTITIONS(
@@ -21,7 +20,7 @@ enum KafkaMetric implements Metric {
   ANSWERING_PARTITIONS(
       "whence.kafka.answering.partitions",
       Kind.GAUGE,
-      "Partitions serving lookups: caught up, and in sync within `max-staleness`.",
+      "Partitions that serve lookups because they have caught up and were last in sync within `max-staleness`.",
       "source"),
   FAILING_PARTITIONS(
       "whence.kafka.failing.partitions",
@@ -31,7 +30,7 @@ enum KafkaMetric implements Metric {
   OLDEST_STALENESS_MS(
       "whence.kafka.oldest.staleness.ms",
       Kind.GAUGE,
-      "Longest time since a partition was last in sync; `NaN` until one has been.",
+      "Longest time since a partition was last in sync; `NaN` if no partition has been in sync yet.",
       "source"),
   OLDEST_STALENESS_SECONDS(
       "whence.kafka.oldest.staleness.seconds",
@@ -73,7 +72,7 @@ enum KafkaMetric implements Metric {
   DOWNLOAD_LAST_DAY(
       "whence.kafka.download.last.day.bytes",
       Kind.GAUGE,
-      "Bytes downloaded in the last 24 hours or since startup, for `follow`, `backfill`,"
+      "Bytes downloaded in the last 24 hours (or since startup), by purpose: `follow`, `backfill`,"
           + " `compaction`, `lookup` or `read`.",
       "source",
       "purpose"),
@@ -105,7 +104,7 @@ enum KafkaMetric implements Metric {
   FEED_FAILURES(
       "whence.kafka.feed.failures",
       Kind.COUNTER,
-      "Failures to store fetched records. The first in a row is logged at WARN.",
+      "Failures to store fetched records. The first of consecutive failures is logged at WARN.",
       "source",
       "lane"),
   FETCHER_FAILURES(
@@ -117,7 +116,7 @@ enum KafkaMetric implements Metric {
   REFRESH_FAILURES(
       "whence.kafka.refresh.failures",
       Kind.COUNTER,
-      "Refreshes that failed to list topics or to follow some of them.",
+      "Metadata refreshes that failed to list topics or to start following a topic.",
       "source"),
   CLUSTER_JOINED(
       "whence.cluster.joined",
@@ -132,7 +131,7 @@ enum KafkaMetric implements Metric {
   CLUSTER_ABSENT(
       "whence.cluster.absent.members",
       Kind.GAUGE,
-      "Nodes that left and keep their partitions until `reassign-delay` ends.",
+      "Nodes that left the cluster but whose partitions are not reassigned until `reassign-delay` has passed.",
       "source"),
   CLUSTER_WARMING(
       "whence.cluster.warming.members",
@@ -165,11 +164,11 @@ enum KafkaMetric implements Metric {
       "Unexpected background task failures. Retried and logged at WARN.",
       "source");
 
-  @SuppressWarnings("ImmutableEnumChecker") // A record of strings whose list never changes.
+  @SuppressWarnings("ImmutableEnumChecker") // Spec's label list is immutable.
   private final Spec spec;
 
-  KafkaMetric(String name, Kind kind, String meaning, String... labels) {
-    spec = new Spec(name, kind, meaning, List.of(labels));
+  KafkaMetric(String name, Kind kind, String description, String... labels) {
+    spec = new Spec(name, kind, description, List.of(labels));
   }
 
   @Override

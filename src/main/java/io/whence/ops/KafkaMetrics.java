@@ -37,12 +37,12 @@ public class KafkaMetrics {
   /**
    * Registers a source's partition gauges, and returns a task that removes them.
    *
-   * @param listed whether the topics have been listed since startup
+   * @param topicsListed whether the topics have been listed since startup
    */
-  public Runnable watch(String source, BooleanSupplier listed, Supplier<SourceHealth> health) {
+  public Runnable watch(String source, BooleanSupplier topicsListed, Supplier<SourceHealth> health) {
     List<Meter> gauges =
         List.of(
-            KafkaMetric.LISTED.gauge(registry, () -> listed.getAsBoolean() ? 1 : 0, source),
+            KafkaMetric.LISTED.gauge(registry, () -> topicsListed.getAsBoolean() ? 1 : 0, source),
             gauge(KafkaMetric.PARTITIONS, source, health, Partitions::followed),
             gauge(KafkaMetric.CAUGHT_UP_PARTITIONS, source, health, Partitions::caughtUp),
             gauge(KafkaMetric.ANSWERING_PARTITIONS, source, health, Partitions::serving),
@@ -117,7 +117,7 @@ public class KafkaMetrics {
   }
 
   /** Registers a source's lag metrics, with at most {@code maxSeries} group-topic pairs. */
-  public LagGauges lags(String source, int maxSeries, LagGauges.Selection gauges) {
-    return new LagGauges(source, maxSeries, gauges, registry);
+  public LagGauges lags(String source, int maxSeries, LagGauges.Selection selection) {
+    return new LagGauges(source, maxSeries, selection, registry);
   }
 }

@@ -32,7 +32,7 @@ public final class LagGauges implements AutoCloseable {
   private static final Series OVERFLOW = new Series(OTHER, OTHER);
   private static final double MS_PER_SECOND = 1_000;
 
-  /** The value of each gauge that has a series per group and topic. NaN removes the series. */
+  /** For each gauge with group and topic labels, the function that computes its value. A series is removed if its value is NaN. */
   private static final Map<LagMetric, ToDoubleFunction<TopicLag>> VALUES =
       Map.of(
           LagMetric.OFFSETS, lag -> valueOrNaN(lag.offsets()),
@@ -66,11 +66,12 @@ public final class LagGauges implements AutoCloseable {
 
   /** Selects which of the gauges with group and topic labels a source publishes. */
   public enum Selection {
+    /** Publishes all gauges, with the time lag based on record timestamps. */
     RECORD_TIME,
+    /** Publishes all gauges, with the time lag based on event time (a time inside the record). */
     EVENT_TIME,
     /**
-     * For an event-time source on a Kafka cluster whose other lag gauges are already published by
-     * another source.
+     * Publishes only the event time lag. This is used if another source already publishes the other lag gauges for the same Kafka cluster.
      */
     ONLY_EVENT_TIME;
 
@@ -107,7 +108,7 @@ public final class LagGauges implements AutoCloseable {
 
   LagGauges(String source, int maxSeries, Selection selected, MeterRegistry registry) {
     if (maxSeries < 1) {
-      throw new IllegalArgumentException("maxSeries: " + maxSeries);
+      throw new IllegalArgumentException("maxSeries must be at least 1, but was " + maxSeries);
     }
     this.maxSeries = maxSeries;
     this.registry = registry;
@@ -158,7 +159,7 @@ public final class LagGauges implements AutoCloseable {
 
   private synchronized void update(List<TopicLag> lags) {
     if (closed) {
-      return; // A poll outlasted the shutdown timeout.
+      return; // A slow poll finished after shutdown had closed the gauges.
     }
     Map<Series, TopicLag> current = new LinkedHashMap<>();
     lags.forEach(lag -> current.put(new Series(lag.group(), lag.topic()), lag));
@@ -183,8 +184,8 @@ public final class LagGauges implements AutoCloseable {
    * limit.
    */
   private List<Series> individualSeries(Map<Series, TopicLag> current) {
-    boolean fits = current.size() <= maxSeries && !current.containsKey(OVERFLOW);
-    int capacity = fits ? maxSeries : maxSeries - 1;
+    boolean allPairsFit = current.size() <= maxSeries && !current.containsKey(OVERFLOW);
+    int capacity = allPairsFit ? maxSeries : maxSeries - 1;
     List<Series> individualSeries = new ArrayList<>();
     for (Series series : published.keySet()) {
       if (individualSeries.size() < capacity
@@ -234,8 +235,7 @@ public final class LagGauges implements AutoCloseable {
 
   /**
    * Aggregates two group-topic pairs. A pair without any committed offset contributes only its
-   * partition assignment. If such a pair has a backlog, it also counts as having an unknown
-   * forecast.
+   * partition assignment. If such a pair has unread records, its forecast is treated as unknown when the forecasts are combined.
    */
   private static TopicLag sum(TopicLag a, TopicLag b) {
     TopicLag.Assignment assignment =

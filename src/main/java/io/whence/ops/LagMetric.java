@@ -10,7 +10,7 @@ enum LagMetric implements Metric {
   MESSAGES(
       "whence.group.lag.messages",
       Kind.GAUGE,
-      "Unread records, summed over partitions with a committed offset and known lag. Absent if unindexed records would have to be scanned.",
+      "Unread records, summed over partitions with a committed offset and known lag. Absent if counting them would require scanning unindexed records.",
       "source",
       "group",
       "topic"),
@@ -24,8 +24,7 @@ enum LagMetric implements Metric {
   SECONDS(
       "whence.group.lag.seconds",
       Kind.GAUGE,
-      "Age of the next unread record, maximum over partitions; 0 without lag, absent if"
-          + " one has no timestamp or could not be fetched.",
+      "Age of the next unread record, maximum over partitions; 0 if there is no lag. Absent if such a record has no timestamp or could not be fetched.",
       "source",
       "group",
       "topic"),
@@ -46,14 +45,14 @@ enum LagMetric implements Metric {
   CATCH_UP(
       "whence.group.lag.catch.up.seconds",
       Kind.GAUGE,
-      "Estimated time until the slowest partition has caught up; 0 if all keep up. Absent if one neither keeps up nor catches up, or has a backlog and no commit.",
+      "Estimated time until the slowest partition has caught up; 0 if the group is keeping up on all partitions. Absent if a lagging partition is not catching up, or if a partition has unread records but no committed offset.",
       "source",
       "group",
       "topic"),
   RETENTION_MARGIN(
       "whence.group.lag.retention.margin.seconds",
       Kind.GAUGE,
-      "Estimated time until retention can delete a next unread record, minimum over partitions.",
+      "Estimated time until retention can delete the group's next unread record, minimum over partitions.",
       "source",
       "group",
       "topic"),
@@ -74,14 +73,14 @@ enum LagMetric implements Metric {
   UNCOMMITTED_OFFSETS(
       "whence.group.lag.uncommitted.offsets",
       Kind.GAUGE,
-      "Offsets from the log start to the log end of those partitions.",
+      "Offsets between log start and log end, summed over assigned partitions without a committed offset.",
       "source",
       "group",
       "topic"),
   FOLDED(
       "whence.group.lag.folded",
       Kind.GAUGE,
-      "Group-topic pairs aggregated under `_other`.",
+      "Group-topic pairs beyond the series limit, which are aggregated under the label `_other`.",
       "source"),
   UNKNOWN_PARTITIONS(
       "whence.group.lag.unknown.partitions",
@@ -91,7 +90,7 @@ enum LagMetric implements Metric {
   UNREADABLE_PARTITIONS(
       "whence.group.lag.unreadable.partitions",
       Kind.GAUGE,
-      "Partitions with only an offset lag in the last poll, for lack of the Read ACL.",
+      "Partitions for which the last poll measured only offset lag, because the Read ACL is missing.",
       "source"),
   FAILED_GROUPS(
       "whence.group.lag.failed.groups",
@@ -105,11 +104,11 @@ enum LagMetric implements Metric {
       "Failed lag polls. Logged at WARN when the cause changes.",
       "source");
 
-  @SuppressWarnings("ImmutableEnumChecker") // A record of strings whose list never changes.
+  @SuppressWarnings("ImmutableEnumChecker") // Spec's label list is immutable.
   private final Spec spec;
 
-  LagMetric(String name, Kind kind, String meaning, String... labels) {
-    spec = new Spec(name, kind, meaning, List.of(labels));
+  LagMetric(String name, Kind kind, String description, String... labels) {
+    spec = new Spec(name, kind, description, List.of(labels));
   }
 
   @Override

@@ -10,7 +10,7 @@ enum LogMetric implements Metric {
   TRIMS(
       "whence.log.trims",
       Kind.COUNTER,
-      "Log start offset increases, by `trim` or `retention`.",
+      "Times that a log start offset advanced, by reason: `trim` or `retention`.",
       "reason"),
   RETENTION_BLOCKED(
       "whence.log.retention.blocked",
@@ -23,14 +23,13 @@ enum LogMetric implements Metric {
   DAMAGES(
       "whence.log.damages",
       Kind.GAUGE,
-      "Corrupt regions in all sources, found on open or on read, until trimmed, deleted"
-          + " or refetched.");
+      "Known corrupt regions in all sources. A region is counted from when opening or reading a log detects it until it is trimmed, deleted or refetched.");
 
-  @SuppressWarnings("ImmutableEnumChecker") // A record of strings whose list never changes.
+  @SuppressWarnings("ImmutableEnumChecker") // Spec's label list is immutable.
   private final Spec spec;
 
-  LogMetric(String name, Kind kind, String meaning, String... labels) {
-    spec = new Spec(name, kind, meaning, List.of(labels));
+  LogMetric(String name, Kind kind, String description, String... labels) {
+    spec = new Spec(name, kind, description, List.of(labels));
   }
 
   @Override

@@ -18,12 +18,12 @@ import java.util.stream.Stream;
  * generated. Implementations are immutable.
  */
 interface Metric {
-  /** Latency buckets, from an in-memory lookup to the default deadline. */
+  /** Histogram buckets for latencies, in seconds. They range from the duration of an in-memory lookup to the default request deadline. */
   double[] SECONDS = {
     0.000_25, 0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30
   };
 
-  /** Size buckets, up to the default limit of partitions per call. */
+  /** Histogram buckets for counts, up to the default limit of partitions per call. */
   double[] COUNTS = {1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000};
 
   Spec spec();
@@ -57,21 +57,21 @@ interface Metric {
    * @param meaning a one-line description
    */
   record Spec(String name, Kind kind, String meaning, List<String> labels) {
-    /** Returns the Prometheus name, without a histogram's series suffixes. */
+    /** Returns the Prometheus name, without the suffixes of a histogram's series, such as {@code _bucket}. */
     String exposedName() {
       return name.replace('.', '_') + kind.suffix;
     }
 
-    /** Pairs the labels with {@code values}, in order. */
-    Tags tags(String... values) {
-      if (values.length != labels.size()) {
+    /** Pairs the labels with {@code labelValues}, in order. */
+    Tags tags(String... labelValues) {
+      if (labelValues.length != labels.size()) {
         throw new IllegalArgumentException(
-            name + ": expected values of " + labels + ", found " + values.length);
+            name + ": expected one value for each of the labels " + labels + ", but got " + labelValues.length);
       }
-      List<String> pairs = new ArrayList<>(2 * values.length);
-      for (int i = 0; i < values.length; i++) {
+      List<String> pairs = new ArrayList<>(2 * labelValues.length);
+      for (int i = 0; i < labelValues.length; i++) {
         pairs.add(labels.get(i));
-        pairs.add(values[i]);
+        pairs.add(labelValues[i]);
       }
       return Tags.of(pairs.toArray(String[]::new));
     }
@@ -84,16 +84,16 @@ interface Metric {
   }
 
   /** Returns the counter with these label values, registering it if needed. */
-  default Counter counter(MeterRegistry registry, String... values) {
+  default Counter counter(MeterRegistry registry, String... labelValues) {
     spec().require(Kind.COUNTER);
     return Counter.builder(spec().name())
         .description(spec().meaning())
-        .tags(spec().tags(values))
+        .tags(spec().tags(labelValues))
         .register(registry);
   }
 
   /** Returns the timer with these label values, registering it if needed. */
-  default Timer timer(MeterRegistry registry, String... values) {
+  default Timer timer(MeterRegistry registry, String... labelValues) {
     spec().require(Kind.TIMER);
     return Timer.builder(spec().name())
         .description(spec().meaning())
@@ -101,26 +101,26 @@ interface Metric {
             DoubleStream.of(SECONDS)
                 .mapToObj(seconds -> Duration.ofNanos(Math.round(seconds * 1e9)))
                 .toArray(Duration[]::new))
-        .tags(spec().tags(values))
+        .tags(spec().tags(labelValues))
         .register(registry);
   }
 
   /** Returns the summary with these label values, registering it if needed. */
-  default DistributionSummary summary(MeterRegistry registry, String... values) {
+  default DistributionSummary summary(MeterRegistry registry, String... labelValues) {
     spec().require(Kind.SUMMARY);
     return DistributionSummary.builder(spec().name())
         .description(spec().meaning())
         .serviceLevelObjectives(COUNTS)
-        .tags(spec().tags(values))
+        .tags(spec().tags(labelValues))
         .register(registry);
   }
 
   /** Registers a gauge that reads {@code value} at each scrape. */
-  default Gauge gauge(MeterRegistry registry, DoubleSupplier value, String... values) {
+  default Gauge gauge(MeterRegistry registry, DoubleSupplier value, String... labelValues) {
     spec().require(Kind.GAUGE);
     return Gauge.builder(spec().name(), value::getAsDouble)
         .description(spec().meaning())
-        .tags(spec().tags(values))
+        .tags(spec().tags(labelValues))
         .strongReference(true)
         .register(registry);
   }

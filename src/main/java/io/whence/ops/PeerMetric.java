@@ -7,7 +7,7 @@ enum PeerMetric implements Metric {
   REQUESTS(
       "whence.peer.requests",
       Kind.TIMER,
-      "Requests to other nodes, excluding pings and watches: `ok`, `rejected` or `unreachable`.",
+      "Requests to other nodes, excluding pings and watches, by result: `ok`, `rejected` or `unreachable`.",
       "source",
       "result"),
   HEDGES(
@@ -26,11 +26,11 @@ enum PeerMetric implements Metric {
       "Cluster members whose last ping from this node failed.",
       "source");
 
-  @SuppressWarnings("ImmutableEnumChecker") // A record of strings whose list never changes.
+  @SuppressWarnings("ImmutableEnumChecker") // Spec's label list is immutable.
   private final Spec spec;
 
-  PeerMetric(String name, Kind kind, String meaning, String... labels) {
-    spec = new Spec(name, kind, meaning, List.of(labels));
+  PeerMetric(String name, Kind kind, String description, String... labels) {
+    spec = new Spec(name, kind, description, List.of(labels));
   }
 
   @Override

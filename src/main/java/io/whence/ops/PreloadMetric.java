@@ -20,10 +20,10 @@ enum PreloadMetric implements Metric {
   READY(
       "whence.preload.ready",
       Kind.GAUGE,
-      "1 once startup preloading has finished or filled the budget."),
+      "1 once startup preloading has finished or reached the memory limit."),
   LOADS(
       "whence.preload.loads", Kind.COUNTER, "Time indexes loaded after their segment was opened."),
-  DROPS("whence.preload.drops", Kind.COUNTER, "Time indexes evicted for newer ones."),
+  DROPS("whence.preload.drops", Kind.COUNTER, "Time indexes evicted from memory to make room for newer ones."),
   FAILURES(
       "whence.preload.failures", Kind.COUNTER, "Time indexes that failed to load. Logged at WARN."),
   REBUILDS(
@@ -31,11 +31,11 @@ enum PreloadMetric implements Metric {
       Kind.COUNTER,
       "Segments whose missing or corrupt index files were rebuilt. Logged at WARN.");
 
-  @SuppressWarnings("ImmutableEnumChecker") // A record of strings whose list never changes.
+  @SuppressWarnings("ImmutableEnumChecker") // Spec's label list is immutable.
   private final Spec spec;
 
-  PreloadMetric(String name, Kind kind, String meaning, String... labels) {
-    spec = new Spec(name, kind, meaning, List.of(labels));
+  PreloadMetric(String name, Kind kind, String description, String... labels) {
+    spec = new Spec(name, kind, description, List.of(labels));
   }
 
   @Override

@@ -19,7 +19,7 @@ import org.jboss.logging.Logger;
 
 /**
  * Updates metrics and writes log messages for the replication events of one Kafka source. Log
- * messages and metric labels call a fetcher a "lane". Thread-safe.
+ * messages and metric labels call a fetcher a "lane", and use "following" to mean replicating. Thread-safe.
  */
 final class ReplicationMetrics implements KafkaEvents {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
@@ -39,7 +39,8 @@ final class ReplicationMetrics implements KafkaEvents {
   ReplicationMetrics(String source, MeterRegistry registry) {
     this.source = source;
     this.registry = registry;
-    // Register eagerly, or alerts on increase() would miss the first event.
+    // Register the meters now. Otherwise, Prometheus alerts that use increase() would miss the
+    // first event.
     this.refreshFailures = KafkaMetric.REFRESH_FAILURES.counter(registry, source);
     this.repairs = KafkaMetric.REPAIRS.counter(registry, source);
     this.removedRecords = KafkaMetric.REMOVED_RECORDS.counter(registry, source);
@@ -61,24 +62,24 @@ final class ReplicationMetrics implements KafkaEvents {
       Counter feedFailures,
       Counter fetcherFailures) {}
 
-  private FetcherMeters meters(String name) {
-    FetcherMeters cached = fetchers.get(name);
-    return cached == null ? fetchers.computeIfAbsent(name, this::register) : cached;
+  private FetcherMeters meters(String fetcher) {
+    FetcherMeters cached = fetchers.get(fetcher);
+    return cached == null ? fetchers.computeIfAbsent(fetcher, this::register) : cached;
   }
 
-  /** Registers all meters together, or alerts on increase() would miss the first event. */
-  private FetcherMeters register(String name) {
+  /** Registers all of a fetcher's meters at the same time. If each were registered on first use, Prometheus alerts that use increase() would miss the first event. */
+  private FetcherMeters register(String fetcher) {
     return new FetcherMeters(
-        KafkaMetric.REQUESTS.counter(registry, source, name),
-        KafkaMetric.METADATA_REQUESTS.counter(registry, source, name),
-        KafkaMetric.ANSWERS.timer(registry, source, name),
-        KafkaMetric.RECORDS.counter(registry, source, name),
-        KafkaMetric.BYTES.counter(registry, source, name),
-        KafkaMetric.THROTTLED_MS.counter(registry, source, name),
-        KafkaMetric.THROTTLED_SECONDS.counter(registry, source, name),
-        KafkaMetric.BROKER_FAILURES.counter(registry, source, name),
-        KafkaMetric.FEED_FAILURES.counter(registry, source, name),
-        KafkaMetric.FETCHER_FAILURES.counter(registry, source, name));
+        KafkaMetric.REQUESTS.counter(registry, source, fetcher),
+        KafkaMetric.METADATA_REQUESTS.counter(registry, source, fetcher),
+        KafkaMetric.ANSWERS.timer(registry, source, fetcher),
+        KafkaMetric.RECORDS.counter(registry, source, fetcher),
+        KafkaMetric.BYTES.counter(registry, source, fetcher),
+        KafkaMetric.THROTTLED_MS.counter(registry, source, fetcher),
+        KafkaMetric.THROTTLED_SECONDS.counter(registry, source, fetcher),
+        KafkaMetric.BROKER_FAILURES.counter(registry, source, fetcher),
+        KafkaMetric.FEED_FAILURES.counter(registry, source, fetcher),
+        KafkaMetric.FETCHER_FAILURES.counter(registry, source, fetcher));
   }
 
   @Override
@@ -142,62 +143,62 @@ final class ReplicationMetrics implements KafkaEvents {
   }
 
   @Override
-  public void refreshFailed(String name, String problem) {
-    LOG.warnf("topic refresh failed, retrying: source=%s: %s", name, problem);
+  public void refreshFailed(String sourceName, String problem) {
+    LOG.warnf("topic refresh failed, retrying: source=%s: %s", sourceName, problem);
   }
 
-  /** Counts every failed refresh; {@link #refreshFailed} logs each cause once. */
+  /** Counts every failed topic refresh. In contrast, {@link #refreshFailed} is called only once per cause, to log it. */
   @Override
-  public void refreshed(String name, boolean succeeded) {
+  public void refreshed(String sourceName, boolean succeeded) {
     if (!succeeded) {
       refreshFailures.increment();
     }
   }
 
   @Override
-  public void taskFailed(String name, RuntimeException failure) {
+  public void taskFailed(String sourceName, RuntimeException failure) {
     taskFailures.increment();
-    LOG.warnf("background task failed, retrying: source=%s: %s", name, failure);
+    LOG.warnf("background task failed, retrying: source=%s: %s", sourceName, failure);
     LOG.debug("task failed", failure);
   }
 
   @Override
-  public void removed(String name, TopicPartition partition, long recordCount) {
+  public void removed(String sourceName, TopicPartition partition, long recordCount) {
     removedRecords.increment((double) recordCount);
     LOG.infof(
         "removed records compacted by Kafka: source=%s partition=%s records=%d",
-        name, partition, recordCount);
+        sourceName, partition, recordCount);
   }
 
   @Override
-  public void repaired(String name, TopicPartition partition, long fromOffset) {
+  public void repaired(String sourceName, TopicPartition partition, long fromOffset) {
     repairs.increment();
     LOG.warnf(
         "local replica is corrupt, refetching: source=%s partition=%s fromOffset=%d",
-        name, partition, fromOffset);
+        sourceName, partition, fromOffset);
   }
 
   @Override
   public void progressed(
-      String name, int partitionCount, int caughtUpCount, String failureSummary) {
+      String sourceName, int partitionCount, int caughtUpCount, String failureSummary) {
     if (failureSummary.isEmpty()) {
       LOG.infof(
-          "following: source=%s partitions=%d caught_up=%d", name, partitionCount, caughtUpCount);
+          "following: source=%s partitions=%d caught_up=%d", sourceName, partitionCount, caughtUpCount);
     } else {
       LOG.warnf(
           "following with errors: source=%s partitions=%d caught_up=%d: %s",
-          name, partitionCount, caughtUpCount, failureSummary);
+          sourceName, partitionCount, caughtUpCount, failureSummary);
     }
   }
 
   @Override
-  public void expectsDownload(String name, ExpectedDownload download) {
+  public void expectsDownload(String sourceName, ExpectedDownload download) {
     StringBuilder notes = new StringBuilder();
     if (download.unsizedPartitions() > 0) {
       notes
           .append("; the size omits ")
           .append(download.unsizedPartitions())
-          .append(" partitions whose leaders did not report one");
+          .append(" partitions whose leaders did not report a size");
     }
     if (download.remoteOffsets() > 0) {
       notes
@@ -207,13 +208,13 @@ final class ReplicationMetrics implements KafkaEvents {
     }
     if (download.remoteOffsets() > 0 || download.bytes() > LARGE_DOWNLOAD_BYTES) {
       notes
-          .append("; to limit this, set whence.kafka.")
-          .append(name)
+          .append("; to limit the download, set whence.kafka.")
+          .append(sourceName)
           .append(".start, .index-retention or .bandwidth");
     }
     LOG.infof(
         "expected download: source=%s offsets=%d megabytes=%d%s",
-        name, download.offsets(), Math.round(download.bytes() / 1e6), notes);
+        sourceName, download.offsets(), Math.round(download.bytes() / 1e6), notes);
   }
 
   @Override
@@ -222,7 +223,7 @@ final class ReplicationMetrics implements KafkaEvents {
   }
 
   @Override
-  public void reread(String name, long bytes) {
+  public void reread(String sourceName, long bytes) {
     KafkaMetric.BYTES.counter(registry, source, source + "-compaction").increment((double) bytes);
   }
 

@@ -25,7 +25,7 @@ final class RpcMeters {
   /** Result counters, keyed by position kind (such as {@code at_or_after}) and then by outcome. */
   private final Map<String, Map<String, Counter>> results = new ConcurrentHashMap<>();
 
-  /** Registers meters with fixed labels eagerly, or alerts would miss their first event. */
+  /** Registers the meters whose labels are known in advance. If they were registered on first use, Prometheus alerts would miss the first event. */
   RpcMeters(MeterRegistry registry, String rpc) {
     this.registry = registry;
     this.rpc = rpc;

@@ -9,14 +9,13 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Decides readiness for both HTTP and gRPC health. The server first becomes ready when no source is
- * loading and at least one is serving. After that, one serving source is enough. Thread-safe.
+ * Decides readiness for both HTTP and gRPC health. A source is a Kafka cluster or other set of topics that the server indexes. The server first becomes ready when no source is loading and at least one is serving. After that, the server stays ready as long as at least one source is serving. Thread-safe.
  */
 @Singleton
 public class ServerReadiness {
   private final SourceStates states;
 
-  /** Once set, a source that is catching up after an outage no longer fails readiness. */
+  /** Whether the server has ever been ready. If so, a source that is catching up after an outage does not make the server unready. */
   private volatile boolean wasReady;
 
   private volatile BooleanSupplier warmUp = () -> true;
@@ -26,7 +25,7 @@ public class ServerReadiness {
   }
 
   /**
-   * Keeps the server from first becoming ready until {@code isDone} returns true. The supplier is
+   * Delays the initial readiness of the server until {@code isDone} returns true. The supplier is
    * polled only after the sources are ready.
    */
   public void awaitWarmUp(BooleanSupplier isDone) {

@@ -9,19 +9,17 @@ import org.jspecify.annotations.Nullable;
  * at its byte budget.
  *
  * @param value the result for the records that were scanned
- * @param remainder what is left to scan; null if the result is exact
+ * @param remainder the work that the scan did not complete; null if the result is exact
  */
 public record Bounded<T>(T value, @Nullable ScanRemainder remainder) {
   /**
    * Describes the work that remained when a scan stopped early.
    *
-   * @param unsearched the offsets that were not searched for out-of-order records, which could
-   *     change the result; null if only the counts are unknown
-   * @param countsUnknown whether a window's record counts could not be determined
+   * @param unsearched the offsets that were not searched for out-of-order records. Such records could change the result. Null if the search completed and only the record counts are unknown.
+   * @param countsUnknown whether the record counts of a time window could not be determined
    * @param remainingOffsets how many offsets must still be scanned for an exact result
    * @param remainingBytes the estimated size of the remaining offsets, or 0 if nothing was fetched
-   * @param maxLatenessReached whether the search covered all records that are out of order by no
-   *     more than the request's maximum lateness
+   * @param maxLatenessReached whether the search went far enough to find every record whose timestamp is out of order by at most the maximum lateness that the request specified
    * @param resumeToken lets a repeated request continue the scan where it stopped
    */
   public record ScanRemainder(

@@ -9,7 +9,7 @@ import java.util.concurrent.Semaphore;
 
 /**
  * Non-blocking reads from partition leaders. Futures fail with a {@link WhenceException};
- * cancelling one withdraws its request. Thread-safe.
+ * cancelling a future cancels its request. Thread-safe.
  */
 public interface Brokers {
   /** The ListOffsets timestamp for the log end. */
@@ -24,15 +24,15 @@ public interface Brokers {
    */
   long MAX_TIMESTAMP = -3;
 
-  // The ListOffsets timestamps for the boundaries of tiered storage.
+  // The ListOffsets timestamps for tiered storage offsets.
   long EARLIEST_LOCAL = -4;
   long LATEST_TIERED = -5;
   long EARLIEST_PENDING_UPLOAD = -6;
 
-  /** Queues a ListOffsets request until {@link #flush}. */
+  /** Queues a ListOffsets request, which is sent by the next {@link #flush}. */
   CompletableFuture<Listed> listOffset(Target target, long timestampMs, Duration timeout);
 
-  /** Queues a Fetch request until {@link #flush}. */
+  /** Queues a Fetch request, which is sent by the next {@link #flush}. */
   CompletableFuture<FetchedBatches> fetch(
       Target target, long offset, int maxBytes, Duration timeout);
 
@@ -48,7 +48,7 @@ public interface Brokers {
    * A ListOffsets result.
    *
    * @param offset negative if the broker found nothing
-   * @param leaderEpoch the current epoch for {@link #LATEST}; negative if unknown
+   * @param leaderEpoch the current leader epoch, if the request was for {@link #LATEST}; negative if unknown
    */
   record Listed(long offset, long timestampMs, int leaderEpoch) {
     public static final Listed NONE = new Listed(-1, -1);

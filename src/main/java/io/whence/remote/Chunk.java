@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The complete, validated batches of one fetch. A batch is <i>visible</i> unless it is a control
+ * The complete, validated record batches that one Fetch response returned for a partition. A batch is <i>visible</i> unless it is a control
  * batch or belongs to an aborted transaction. Not thread-safe.
  */
 final class Chunk {
@@ -97,7 +97,7 @@ final class Chunk {
     return visiblePositions.size();
   }
 
-  /** Passes this chunk's records to a scan, if the scan's position is within the chunk. */
+  /** Passes the visible records to a scan, if the next offset that the scan needs is within this chunk. */
   void feed(Scan scan, RecordCursor records, Cancellation cancellation) {
     if (!scan.isPending() || !covers(scan.position())) {
       return;
@@ -142,7 +142,7 @@ final class Chunk {
     }
   }
 
-  /** Passes the records of one visible batch to a visitor, until it returns false. */
+  /** Passes the records of one visible batch to a visitor, until the visitor returns false. */
   void decode(
       int index, RecordCursor records, Cancellation cancellation, Predicate<RecordStamp> visitor) {
     try {

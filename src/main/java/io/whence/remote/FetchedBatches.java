@@ -4,13 +4,12 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * One partition of a Fetch response. Immutable.
+ * The data that a Fetch response returned for one partition. Immutable.
  *
  * @param fetchOffset the requested offset
  * @param bytes record batches; the first may start before the offset and the last may be truncated
- * @param aborted the aborted transactions that overlap them; empty for read uncommitted
- * @param batchBytesHint the largest size among the first batches of all partitions in the response;
- *     0 if the response had no records
+ * @param aborted the aborted transactions that overlap the batches; empty for {@code read_uncommitted}
+ * @param batchBytesHint a hint for sizing the next fetch: the size of the largest batch that comes first in any partition of the response; 0 if the response had no records
  */
 public record FetchedBatches(
     long fetchOffset,
@@ -18,6 +17,6 @@ public record FetchedBatches(
     ByteBuffer bytes,
     List<Aborted> aborted,
     int batchBytesHint) {
-  /** An aborted transaction, which ends at its producer's next marker. */
+  /** An aborted transaction, which ends at its producer's next transaction marker. */
   public record Aborted(long producerId, long firstOffset) {}
 }

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * Looks up ascending offsets among the data records of one fetch, decoding one batch at a time. Not
+ * Looks up records by offset in the result of one fetch. Offsets must be requested in ascending order, because the batches are decoded one at a time. Not
  * thread-safe.
  */
 public final class FetchedRecords {
@@ -27,8 +27,7 @@ public final class FetchedRecords {
   }
 
   /**
-   * Returns the record at an offset, if there is one. The offset must be covered, and must not be
-   * below that of the previous call.
+   * Returns the record at an offset, if there is one. The offset must be within the fetched batches, and must not be less than the offset passed to the previous call.
    */
   public Optional<RecordStamp> at(long offset, RecordCursor cursor, Cancellation cancellation) {
     while (true) {

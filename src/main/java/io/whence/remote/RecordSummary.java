@@ -61,7 +61,12 @@ public final class RecordSummary {
     return Optional.ofNullable(lastMatch);
   }
 
-  /** Counts the records, optionally without those before the first match or after the last. */
+  /**
+   * Returns the number of records.
+   *
+   * @param fromFirstMatch whether to exclude the records before the first match
+   * @param throughLastMatch whether to exclude the records after the last match
+   */
   long count(boolean fromFirstMatch, boolean throughLastMatch) {
     if (matchCount == 0) {
       return fromFirstMatch || throughLastMatch ? 0 : count;

@@ -18,10 +18,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the ListOffsets results and scans that one request has obtained from a partition's leader.
- * A method that needs data that is not here yet queues a broker request for the next <i>round</i>
- * (a set of broker requests that are sent together) and throws {@link ResponsePending}. The log
- * bounds do not change once they are known (invariant I4 in docs/ARCHITECTURE.md). Not thread-safe.
+ * Holds the data that one client request has read from a partition's leader: ListOffsets results and <i>scans</i> (sequential reads of an offset range). Not thread-safe.
+ *
+ * <p>If a method needs data that has not been read yet, it queues a broker request for the next <i>round</i> (a set of broker requests that are sent together) and throws {@link ResponsePending}. The log start and end offsets do not change once they are known, so all lookups of the client request see the same offset range.
  */
 public final class RemoteLog {
   /**
@@ -35,7 +34,7 @@ public final class RemoteLog {
    */
   static final int MAX_PROBES = 1024;
 
-  /** The error metadata key that names the topic ACL that a fetch lacked. */
+  /** The error metadata key whose value is the topic ACL that a denied fetch requires. */
   static final String MISSING_ACL = "missing_acl";
 
   /** Large enough for one batch of the Java producer's default size. */
@@ -131,7 +130,7 @@ public final class RemoteLog {
   }
 
   /**
-   * Like the method above, but stops at the first record whose timestamp exceeds {@code horizon}.
+   * Returns a scan once it has completed or stopped. The scan stops early at the first record whose timestamp exceeds the maximum timestamp in {@code horizon}.
    */
   Scan scan(Scan.Purpose purpose, long from, long to, TimeFilter filter, Scan.Horizon horizon) {
     Scan scan = scans.computeIfAbsent(spec(purpose, from, to, filter, horizon), this::start);
@@ -175,10 +174,10 @@ public final class RemoteLog {
   }
 
   private Scan start(Scan.Spec spec) {
-    ResumeTokens resumed = limits().resumed();
-    return resumed == null
+    ResumeTokens resumeTokens = limits().resumed();
+    return resumeTokens == null
         ? new Scan(spec, spec.from(), new RecordSummary())
-        : resumed.start(target, spec);
+        : resumeTokens.start(target, spec);
   }
 
   private RuntimeException pending(BooleanSupplier ready) {
@@ -194,8 +193,7 @@ public final class RemoteLog {
   }
 
   /**
-   * Releases the previous round's batches, and adds this partition's ListOffsets requests and its
-   * fetch for the log bounds to a new round.
+   * Releases the previous round's batches and adds this partition's pending ListOffsets requests to a new round. If the log end offset is known but the log start offset is not, this method also adds a request for the log start offset.
    */
   void planLookups(Round round) {
     chunk = null;
@@ -255,7 +253,7 @@ public final class RemoteLog {
     return readDenied != null;
   }
 
-  /** Copies the timestamps around an offset, if the last fetch covers it. */
+  /** Copies the timestamps of the records around an offset, if the last fetch included that offset. */
   Optional<TimestampBlock> copyFetched(long offset) {
     return chunk == null || !chunk.covers(offset)
         ? Optional.empty()
@@ -286,9 +284,9 @@ public final class RemoteLog {
     return minFetchBytes;
   }
 
-  /** Estimates the bytes needed to fetch that many offsets, based on the batches fetched so far. */
-  double estimateBytes(long offsets) {
-    return (double) offsets * (double) sampledBytes / (double) Math.max(1, sampledOffsets);
+  /** Estimates the bytes needed to fetch the given number of offsets, based on the batches fetched so far. */
+  double estimateBytes(long offsetCount) {
+    return (double) offsetCount * (double) sampledBytes / (double) Math.max(1, sampledOffsets);
   }
 
   /**
@@ -325,8 +323,7 @@ public final class RemoteLog {
   }
 
   /**
-   * ListOffsets skips deleted records. If records were deleted after the bounds were read, its
-   * result may not be the first match within those bounds.
+   * Fails if the log start offset has advanced since a ListOffsets request by timestamp. ListOffsets skips deleted records, so if records were deleted after the log bounds were read, the returned offset may not be the first match within those bounds.
    */
   private void requireUnchangedLogStart(FetchedBatches fetched) {
     if (searchedByTime && fetched.logStartOffset() > bounds().logStartOffset()) {

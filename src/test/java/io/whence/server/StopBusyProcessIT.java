@@ -83,7 +83,7 @@ class StopBusyProcessIT {
   }
 
   @Test
-  void sigterm_withBusyStreamsWatchesAndKafkaDown_exitsCleanlyInTime() throws Exception {
+  void sigtermWithOpenStreamsAndWatchesWhileKafkaIsDown_exitsCleanlyWithinShutdownTimeout() throws Exception {
     try (ServerProcess server = start();
         Client client = server.clientWithoutHealthWait()) {
       client.log.createTopic(

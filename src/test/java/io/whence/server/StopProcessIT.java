@@ -87,7 +87,7 @@ class StopProcessIT {
   }
 
   @Test
-  void sigterm_endsOpenStreamsEarly() throws Exception {
+  void sigterm_failsOpenStreamsWithUnavailableWithoutWaitingForGracePeriod() throws Exception {
     try (ServerProcess server = ServerProcess.start(data, "whence.shutdown.grace=60s");
         Client client = server.client()) {
       CompletableFuture<Throwable> end = new CompletableFuture<>();

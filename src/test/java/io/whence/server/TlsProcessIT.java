@@ -94,7 +94,7 @@ class TlsProcessIT {
   }
 
   @Test
-  void mutualTls_acceptsOnlyCertificatesOfTheClientCa() throws Exception {
+  void mutualTls_acceptsOnlyCertificatesSignedByTheClientCa() throws Exception {
     try (ServerProcess server = startMutual()) {
       assertThat(server.log()).contains("security=mutual-tls");
       assertServed(server, presenting(primaryCa, client));
@@ -176,7 +176,7 @@ class TlsProcessIT {
         "server.pem | server.key | old-ca.pem | client-ca: {old-ca.pem}: all its certificates have",
         "server.pem | server.key | next-ca.pem | client-ca: {next-ca.pem}: none of its certificates",
       })
-  void invalidFile_stopsStartupWithTheSettingPathAndCause(
+  void invalidTlsFile_failsStartupWithErrorNamingSettingFileAndCause(
       String certificate, String key, String clientCa, String problem) throws Exception {
     replace(otherServerCert.key(), "second.key");
     replace(expired.certificate(), "expired.pem");

@@ -71,7 +71,7 @@ class TopicChangesIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"earliest", "ondemand", "never"})
-  void recreatedTopic_isServedWithoutPeriodicRefreshAndOldLogIsNeverUsed(String source)
+  void lookupAfterTopicIsRecreated_returnsOnlyNewOffsetsWithoutWaitingForMetadataRefresh(String source)
       throws Exception {
     String topic = "recreated-" + source;
     KafkaTopics.create(admin, topic, 1);
@@ -107,7 +107,7 @@ class TopicChangesIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"earliest", "ondemand", "never"})
-  void addedPartitions_areSeenImmediatelyByRequestsThatCheckMetadata(String source) {
+  void addedPartitions_areImmediatelyVisibleToRequestsThatRequireFreshMetadata(String source) {
     String topic = "grown-" + source;
     String group = "source: '%s' group: 'g-%s' ".formatted(source, source);
     KafkaTopics.create(admin, topic, 1);
@@ -172,7 +172,7 @@ class TopicChangesIT {
   }
 
   @Test
-  void localOnlyLookupWithStalePartitionList_failsUnlessPartitionsAreListed() {
+  void localOnlyLookupWithStaleMetadata_failsUnlessRequestSpecifiesPartitions() {
     KafkaTopics.create(admin, "idle", 1);
     String query =
         "source: 'earliest' local_only: true max_staleness_ms: 1500 queries {topic: 'idle' position {earliest {}} %s}";
@@ -192,7 +192,7 @@ class TopicChangesIT {
   }
 
   @Test
-  void watchOfAWholeTopic_reportsPartitionsAddedMeanwhile() {
+  void watchOnWholeTopic_reportsPartitionsAddedDuringTheWatch() {
     KafkaTopics.create(admin, "watched", 1);
     calls.ok("DescribeTopic", "source: 'earliest' topic: 'watched'");
     String request =
@@ -213,7 +213,7 @@ class TopicChangesIT {
   }
 
   @Test
-  void lookupResults_includeCompactionCheckAgeOnlyForCompactedTopics() {
+  void lookupResults_includeTimeSinceLastCompactionCheckOnlyForCompactedTopics() {
     KafkaTopics.create(
         admin,
         new NewTopic("compacted", 1, (short) 1).configs(Map.of("cleanup.policy", "compact")),

@@ -83,7 +83,7 @@ class TracesProcessIT {
   }
 
   @Test
-  void unsampledParentOrZeroRatio_exportsNoSpans() throws Exception {
+  void unsampledParentSpanOrZeroSamplingRatio_exportsNoSpans() throws Exception {
     try (OtlpReceiver receiver = new OtlpReceiver();
         ServerProcess server =
             ServerProcess.start(
@@ -102,7 +102,7 @@ class TracesProcessIT {
   }
 
   @Test
-  void otelEnvironmentVariables_configureTracingAndQuarkusGrpcSettingsLogWarnings()
+  void startupWithOtelAndQuarkusGrpcSettings_configuresTracingAndWarnsAboutGrpcSettings()
       throws Exception {
     try (OtlpReceiver receiver = new OtlpReceiver();
         ServerProcess server =
@@ -151,7 +151,7 @@ class TracesProcessIT {
   }
 
   @Test
-  void invalidEndpointAndRatio_failStartup() {
+  void invalidCollectorEndpointAndSamplingRatio_failStartup() {
     assertThat(
             ServerProcess.startupFailure(
                 home.resolve("data"),

@@ -63,7 +63,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void watch_reportsExistingMatchesThenNewOnesThenDone() {
+  void watchTimestamp_reportsExistingMatchesThenNewMatchesThenCompletion() {
     Iterator<WatchTimestampResponse> events =
         client.resolver.withDeadlineAfter(30, TimeUnit.SECONDS).watchTimestamp(request(T));
 
@@ -80,7 +80,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void topicDeletedDuringTheWatch_failsItsPartitions() {
+  void topicDeletedDuringWatch_reportsErrorForItsPartitions() {
     Iterator<WatchTimestampResponse> events =
         client.resolver.withDeadlineAfter(30, TimeUnit.SECONDS).watchTimestamp(request(T + 60));
     events.next();
@@ -96,7 +96,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void progress_isReportedWhileWaiting() {
+  void watchWaitingForRecords_sendsProgressEvents() {
     Iterator<WatchTimestampResponse> events =
         client
             .resolver
@@ -153,7 +153,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void closedConnection_releasesItsWatch() throws Exception {
+  void connectionClosedByClient_unregistersItsWatch() throws Exception {
     Client other = new Client(server.port());
     Reader reader = new Reader(1);
     ResolverServiceGrpc.newStub(other.channel).watchTimestamp(request(T + 60), reader);
@@ -165,7 +165,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void slowReaderOfTenThousandPartitions_receivesEachPartitionOnce() throws Exception {
+  void slowClientWatchingTenThousandPartitions_receivesOneResultPerPartition() throws Exception {
     String wide = topic + "-wide";
     client.topic(wide, 100);
     WatchTimestampRequest.Builder request = WatchTimestampRequest.newBuilder();
@@ -200,7 +200,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void unexpectedException_failsTheWatchWithoutDetails() {
+  void unexpectedException_failsWatchWithInternalErrorAndHidesExceptionMessage() {
     WatchTimestampRequest exploding =
         WatchTimestampRequest.newBuilder()
             .addQueries(
@@ -223,7 +223,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void callCancelledBeforeItsRequest_registersNoWatch() {
+  void callCancelledBeforeRequestMessageArrives_registersNoWatch() {
     ClientCall<WatchTimestampRequest, WatchTimestampResponse> call =
         client.channel.newCall(ResolverServiceGrpc.getWatchTimestampMethod(), CallOptions.DEFAULT);
     call.start(new ClientCall.Listener<>() {}, new Metadata());

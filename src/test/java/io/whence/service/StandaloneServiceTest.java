@@ -93,7 +93,7 @@ class StandaloneServiceTest {
   }
 
   @Test
-  void everyRpc_hasAnOperation() throws IllegalAccessException {
+  void everyRpcInProtoFiles_hasAnImplementation() throws IllegalAccessException {
     List<String> names = new ArrayList<>();
     for (var field : Operations.class.getFields()) {
       Object value = field.get(operations);
@@ -155,7 +155,7 @@ class StandaloneServiceTest {
   }
 
   @Test
-  void fullWorkerQueueAfterBrokerResponse_failsResolveWindowButNotResolveTimestamp() {
+  void workerQueueFullWhenBrokerResponds_windowLookupFailsButLatestOffsetLookupCompletes() {
     var window = window();
     var latest = latest();
     loop.workersAreFull = true;
@@ -168,7 +168,7 @@ class StandaloneServiceTest {
   }
 
   @Test
-  void tooManyCallsWaitingForBroker_failWithOverloadedUntilItResponds() {
+  void tooManyCallsWaitingForBroker_newCallsFailAsOverloadedUntilBrokerResponds() {
     for (int i = 0; i < MAX_BROKER_WAITS; i++) {
       assertThat(window()).isNotDone();
     }

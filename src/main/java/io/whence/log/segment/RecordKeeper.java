@@ -3,9 +3,9 @@ package io.whence.log.segment;
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
 
-/** Decides which records a compaction keeps. */
+/** Decides which records are retained when a log is compacted. */
 @FunctionalInterface
 public interface RecordKeeper {
-  /** Returns whether to keep a record. Both arguments are views, valid only during the call. */
+  /** Returns whether to retain a record. Both arguments point into reused buffers, so they are valid only during the call. */
   boolean keeps(RecordBatch batch, RecordCursor record);
 }

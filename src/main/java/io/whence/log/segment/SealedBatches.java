@@ -11,7 +11,7 @@ import io.whence.record.BatchFault;
 import io.whence.record.RecordBatch;
 import java.util.Optional;
 
-/** Iterates over the batches of a sealed segment, validating each. Not thread-safe. */
+/** Iterates over the batches of a sealed segment (a segment that has been rolled and no longer accepts appends), and validates each batch. Not thread-safe. */
 final class SealedBatches {
   private final SegmentView view;
   private final BatchWindow window;

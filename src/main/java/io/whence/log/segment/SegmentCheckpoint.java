@@ -24,12 +24,11 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the index files of a segment when its log is opened. A file is used only if it matches the
- * current contents of the .log file. This class writes a file only to replace an incomplete
- * timeline from an older release. Not thread-safe.
+ * Loads the index files of a segment when its log is opened. An index file is used only if it matches the current contents of the .log file. Not thread-safe.
  *
- * <p>Each segment has two Whence indexes: the <i>block index</i>, with the position and timestamp
- * range of each run of batches, and the <i>timeline</i>, an exact timestamp-to-offset index.
+ * <p>Each segment has two Whence indexes: the <i>block index</i>, which stores the file position and timestamp range of each block (a run of consecutive batches), and the <i>timeline</i>, an exact timestamp-to-offset index. A segment is <i>sealed</i> once it has been rolled.
+ *
+ * <p>This class writes to disk in only one case: it replaces an incomplete timeline file that an older release wrote.
  */
 final class SegmentCheckpoint {
   private final SegmentFile log;
@@ -98,7 +97,7 @@ final class SegmentCheckpoint {
                     coversLogStart(summary)
                         && coversWholeFile(summary.index(), endOffset)
                         && matchesLogFile(summary.index(), summary.blocks())
-                        // Check the budget last, because a reservation cannot be released.
+                        // Reserve memory last, because the reservation cannot be undone.
                         && memory.timelines().tryReserveAtStartup(summary.memoryBytes()))
             .filter(contents -> coversWholeFile(contents.summary().index(), endOffset))
             .filter(
@@ -135,7 +134,7 @@ final class SegmentCheckpoint {
 
   /**
    * Loads a sealed segment from its block index. The timeline file may be missing, because earlier
-   * releases did not write it and a crash can interrupt the checkpoint.
+   * releases did not write it and because a crash can occur between the writes of the two index files.
    */
   private LogSegment sealed(
       BlockIndexFile.Contents contents,
@@ -215,8 +214,7 @@ final class SegmentCheckpoint {
   }
 
   /**
-   * Resumes after a block index. The timeline file is written after the block index, so it may be
-   * missing or older, and this method reads the missing records from the log. Returns empty if
+   * Returns the state for a scan that starts where the block index ends. The timeline file is written after the block index, so it may be missing or cover fewer records. This method reads the records that the timeline lacks from the log. Returns empty if
    * those records do not match the block index. The caller must then scan the whole segment and
    * report any corruption.
    */
@@ -224,7 +222,8 @@ final class SegmentCheckpoint {
     SegmentIndex index = blockContents.index();
     Optional<TimelineFile.Contents> timelineContents =
         timelineFile.read(this::coversLogStart).filter(contents -> isPrefixOf(contents, index));
-    // Preloading never replaces the active segment's timeline, so rebuild it here if incomplete.
+    // Rebuild an incomplete timeline here, because the background index loader never replaces
+    // the timeline of the active segment.
     Optional<TimelineFile.Contents> completeContents =
         timelineContents.filter(contents -> contents.timeline().orElseThrow().isComplete());
     SegmentIndexBuilder timelineBuilder =
@@ -242,12 +241,12 @@ final class SegmentCheckpoint {
     Checkpoint checkpoint =
         new Checkpoint(
             index.sizeBytes(), Optional.of(summaryOf(blockContents)), false, timelineStart);
-    Optional<SegmentTimeline> complete =
+    Optional<SegmentTimeline> completeTimeline =
         result.timeline().filter(timeline -> result.index().hasSameSummary(index));
     if (timelineContents.isPresent() && completeContents.isEmpty()) {
-      complete.ifPresent(timeline -> storeUpgrade(blockContents, timeline));
+      completeTimeline.ifPresent(timeline -> storeUpgrade(blockContents, timeline));
     }
-    return complete
+    return completeTimeline
         .map(
             timeline ->
                 SegmentIndexBuilder.resume(

@@ -9,8 +9,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Rewrites groups of segments during compaction. Invariant: a retained record is always present in
- * the directory, even after a crash. Not thread-safe; only one compaction may run at a time.
+ * Rewrites groups of consecutive segments during compaction. As in Kafka's log cleaner, the retained records of a group are written to a new segment, which is then swapped in for the group. Every retained record is present in the log directory at all times, even after a crash. Not thread-safe; only one compaction may run at a time.
  */
 public final class SegmentCleaner {
   private final LogContext context;
@@ -21,7 +20,7 @@ public final class SegmentCleaner {
    */
   private boolean hasUnfinishedSwap;
 
-  /** Replaces a group with its retained records. */
+  /** Replaces a group of segments with one segment that contains their retained records. */
   @FunctionalInterface
   public interface Rewriter {
     /** Returns the number of removed records. */
@@ -33,18 +32,17 @@ public final class SegmentCleaner {
   }
 
   /**
-   * Rewrites segments that have removable records or can be merged. Skips segments that are trimmed
-   * concurrently.
+   * Rewrites segments that have removable records or can be merged. Skips segments that are deleted concurrently because the log start offset advances.
    *
    * @param sealed consecutive segments, oldest first
-   * @param config limits the size of the replacements
+   * @param config limits the size of the rewritten segments
    * @param isInLog whether a segment is still in the log
    * @return the number of removed records
    */
   public static long compact(
       List<LogSegment> sealed,
       LogConfig config,
-      RecordKeeper keeper,
+      RecordKeeper filter,
       Cancellation cancellation,
       Predicate<LogSegment> isInLog,
       Rewriter rewriter)
@@ -52,34 +50,34 @@ public final class SegmentCleaner {
     long removed = 0;
     CompactionGroup group = new CompactionGroup(config);
     for (LogSegment segment : sealed) {
-      Optional<SegmentSurvey> survey = survey(segment, keeper, cancellation, isInLog);
-      if (survey.isEmpty()) {
-        group = new CompactionGroup(config); // Earlier segments were trimmed too.
-      } else if (!group.tryAdd(survey.get())) {
+      Optional<SegmentSurvey> plan = survey(segment, filter, cancellation, isInLog);
+      if (plan.isEmpty()) {
+        group = new CompactionGroup(config); // Earlier segments were deleted too.
+      } else if (!group.tryAdd(plan.get())) {
         removed += rewrite(group, rewriter);
         group = new CompactionGroup(config);
-        group.tryAdd(survey.get());
+        group.tryAdd(plan.get());
       }
     }
     return removed + rewrite(group, rewriter);
   }
 
-  /** Finds the removable records of a segment; empty if it is no longer in the log. */
+  /** Finds the removable records of a segment. Returns empty if the segment is no longer in the log. */
   private static Optional<SegmentSurvey> survey(
       LogSegment segment,
-      RecordKeeper keeper,
+      RecordKeeper filter,
       Cancellation cancellation,
       Predicate<LogSegment> isInLog) {
     if (!isInLog.test(segment)) {
       return Optional.empty();
     }
     try {
-      return Optional.of(SegmentSurvey.of(segment, keeper, cancellation));
+      return Optional.of(SegmentSurvey.of(segment, filter, cancellation));
     } catch (WhenceException e) {
       if (e.reason() != ErrorReason.STORAGE_ERROR || isInLog.test(segment)) {
         throw e;
       }
-      return Optional.empty(); // Its file was closed meanwhile.
+      return Optional.empty(); // The segment was deleted and closed during the read.
     }
   }
 

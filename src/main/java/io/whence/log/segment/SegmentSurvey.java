@@ -9,7 +9,7 @@ import io.whence.record.RecordCursor;
 import java.util.BitSet;
 
 /**
- * The records of a segment that compaction will remove. Not modified after {@link #of} returns.
+ * Describes which records of a segment compaction will remove. Not modified after {@link #of} returns.
  *
  * @param dropped the records to remove, by zero-based index among the segment's data records
  * @param keptBytes the estimated size after compaction
@@ -17,25 +17,25 @@ import java.util.BitSet;
 public record SegmentSurvey(LogSegment segment, BitSet dropped, long keptBytes) {
 
   /**
-   * Passes each data record of a segment to the keeper, and records which ones to remove.
+   * Tests each data record of a segment with the filter, and marks the rejected records for removal.
    *
-   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if any part is unreadable
+   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if any batch of the segment is corrupt
    */
-  static SegmentSurvey of(LogSegment segment, RecordKeeper keeper, Cancellation cancellation) {
+  static SegmentSurvey of(LogSegment segment, RecordKeeper filter, Cancellation cancellation) {
     SealedBatches batches = new SealedBatches(segment.view(), cancellation);
     RecordCursor records = new RecordCursor(RecordCursor.MAX_DECOMPRESSED_BYTES);
-    BitSet dropped = new BitSet();
+    BitSet removedRecords = new BitSet();
     int firstRecordIndex = 0;
-    long keptBytes = 0;
+    long retainedBytes = 0;
     while (batches.next()) {
       RecordBatch batch = batches.batch();
       if (isTransactionMetadata(batch)) {
-        keptBytes += batch.sizeInBytes();
+        retainedBytes += batch.sizeInBytes();
         continue;
       }
       try {
         records.reset(batch, cancellation);
-        keptBytes += markDropped(batch, records, keeper, firstRecordIndex, dropped);
+        retainedBytes += markDropped(batch, records, filter, firstRecordIndex, removedRecords);
       } catch (InvalidBatchException e) {
         throw batches.reportCorruption(
             "records matching the header", String.valueOf(e.getMessage()));
@@ -44,7 +44,7 @@ public record SegmentSurvey(LogSegment segment, BitSet dropped, long keptBytes) 
       }
       firstRecordIndex += batch.recordCount();
     }
-    return new SegmentSurvey(segment, dropped, keptBytes);
+    return new SegmentSurvey(segment, removedRecords, retainedBytes);
   }
 
   /** Returns whether a batch carries only transaction state, which compaction never changes. */
@@ -52,25 +52,25 @@ public record SegmentSurvey(LogSegment segment, BitSet dropped, long keptBytes) 
     return batch.isControl() || (batch.isTransactional() && batch.recordCount() == 0);
   }
 
-  /** Marks the records of a batch to drop and returns its estimated size after compaction. */
+  /** Marks the records to remove from a batch, and returns the batch's estimated size after compaction. */
   private static long markDropped(
       RecordBatch batch,
       RecordCursor records,
-      RecordKeeper keeper,
+      RecordKeeper filter,
       int firstRecordIndex,
-      BitSet dropped) {
-    long keptBytes = 0;
+      BitSet removedRecords) {
+    long retainedBytes = 0;
     for (int i = firstRecordIndex; records.next(); i++) {
-      if (keeper.keeps(batch, records)) {
-        keptBytes += records.sizeInBytes();
+      if (filter.keeps(batch, records)) {
+        retainedBytes += records.sizeInBytes();
       } else {
-        dropped.set(i);
+        removedRecords.set(i);
       }
     }
-    if (keptBytes == 0 || batch.codec() != CompressionCodec.NONE) {
-      return keptBytes == 0 ? 0 : batch.sizeInBytes();
+    if (retainedBytes == 0 || batch.codec() != CompressionCodec.NONE) {
+      return retainedBytes == 0 ? 0 : batch.sizeInBytes();
     }
-    return BatchFormat.RECORDS + keptBytes;
+    return BatchFormat.RECORDS + retainedBytes;
   }
 
   boolean keepsAll(int firstRecordIndex, int count) {

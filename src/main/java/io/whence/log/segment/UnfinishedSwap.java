@@ -16,8 +16,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A compacted {@code .swap} segment whose installation was interrupted by a crash. Any of the
- * segments that it replaces may still exist, with any of their indexes. Not thread-safe.
+ * A compacted {@code .swap} segment whose installation was interrupted by a crash. Some or all of the original segments and their index files may still exist. Not thread-safe.
  */
 final class UnfinishedSwap {
   private final Path directory;
@@ -40,14 +39,15 @@ final class UnfinishedSwap {
     SegmentScanner.Result scanned = scan();
     boolean intact = scanned.tail().isEmpty() && scanned.damages().isEmpty();
     if (!intact && logs.containsKey(baseOffset)) {
-      // The originals are deleted oldest first, so they all still exist and the swap is not needed.
+      // The original segments are deleted oldest first. The oldest one still exists, so all of them
+      // do, and the corrupt swap file can be discarded.
       Files.delete(swap);
       AtomicFile.forceDirectory(directory);
       return Optional.of("deleted a corrupt swap file and kept the original segments: " + swap);
     }
     long endOffset = scanned.index().nextOffset();
     for (long old : List.copyOf(logs.subMap(baseOffset, endOffset).keySet())) {
-      Files.delete(Objects.requireNonNull(logs.remove(old), "a listed file"));
+      Files.delete(Objects.requireNonNull(logs.remove(old), "the segment file to replace"));
       LogSegment.deleteIndexes(directory, old);
     }
     LogSegment.deleteIndexes(directory, baseOffset);

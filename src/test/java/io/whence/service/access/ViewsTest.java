@@ -80,7 +80,7 @@ class ViewsTest {
   }
 
   @Test
-  void statisticsForACallerWithHiddenTopics_omitThoseTopicsAndTheDownloadTotals() {
+  void statisticsForRestrictedCaller_omitUnauthorizedTopicsAndTotalBytesDownloaded() {
     KafkaStatistics restricted = new StatisticsView("a", new TwoTopicStatistics(), access);
     KafkaStatistics unrestricted = new StatisticsView("b", new TwoTopicStatistics(), access);
 
@@ -116,7 +116,7 @@ class ViewsTest {
   }
 
   @Test
-  void shareGroupOffsets_omitHiddenTopicsAndGroups() {
+  void shareGroupOffsets_omitUnauthorizedTopicsAndGroups() {
     ShareOffset orders = new ShareOffset(new TopicPartition("orders", 0), 1, OptionalLong.of(2));
     KnownGroups groups = new KnownGroups();
     groups.share(
@@ -147,7 +147,7 @@ class ViewsTest {
   }
 
   @Test
-  void partialOffsetDeletion_isAuditedAndStillReportedInRedactedError() {
+  void partiallyFailedOffsetDeletion_isAuditedAndRedactedErrorIncludesDeletedCount() {
     WhenceException active =
         WhenceException.of(ErrorReason.GROUP_ACTIVE, "reads payroll", "group", "g");
     WhenceException partial =
@@ -172,7 +172,7 @@ class ViewsTest {
   }
 
   @Test
-  void fullAuditQueue_dropsDenialsAndReportsSuppressedCount() {
+  void fullAuditQueue_dropsAccessDeniedEventsAndLogsHowManyWereDropped() {
     Queue<Runnable> queue = new ArrayBlockingQueue<>(1);
     AuditLog log =
         new AuditLog(
@@ -192,7 +192,7 @@ class ViewsTest {
   }
 
   @Test
-  void failedReset_isAuditedOnlyIfItMayHaveBeenApplied() {
+  void failedOffsetReset_isAuditedOnlyIfItMayHaveBeenApplied() {
     CommitEntry entry =
         new CommitEntry(
             new TopicPartition("orders", 0),

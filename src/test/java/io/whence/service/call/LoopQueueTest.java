@@ -192,7 +192,7 @@ class LoopQueueTest extends TimestampLookupFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"mixed", "files"})
-  void estimatedQueueTimeExceedsDeadline_rejectsSmallAndLargeCalls(String topic) {
+  void estimatedQueueTimeExceedsDeadline_callIsRejectedRegardlessOfSize(String topic) {
     loop.expectedWaitNanos = TimeUnit.SECONDS.toNanos(50);
     List<RecordedResponses> admitted = send(quietConnection, topic, 1);
     loop.runLoop();

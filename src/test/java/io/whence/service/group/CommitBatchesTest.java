@@ -84,7 +84,7 @@ class CommitBatchesTest {
   }
 
   @Test
-  void interleavedGroups_batchesKeepEntryOrder() {
+  void entriesOfInterleavedGroups_areBatchedPerGroupInRequestOrder() {
     CommitBatches batches =
         CommitBatches.of(
             CommitOffsetRequest.newBuilder()
@@ -132,7 +132,7 @@ class CommitBatchesTest {
   }
 
   @Test
-  void entriesWithDifferentTopicIds_eachKeepsItsOwn() {
+  void entriesWithDifferentTopicIds_topicIdIsPreservedPerEntry() {
     String one = new TopicId(new UUID(0, 1)).toString();
     String two = new TopicId(new UUID(0, 2)).toString();
     List<io.whence.commit.CommitEntry> entries =

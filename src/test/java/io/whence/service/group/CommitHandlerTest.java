@@ -170,7 +170,7 @@ class CommitHandlerTest {
   }
 
   @Test
-  void replayedCommit_isFlaggedAndCountedAsReplayed() {
+  void duplicateCommitRequest_isReportedAsReplayedInResponseAndMetrics() {
     CompletableFuture<CommitOffsetResponse> response =
         commit(
             request ->
@@ -184,7 +184,7 @@ class CommitHandlerTest {
   }
 
   @Test
-  void requestIdAndWriter_arePassedToEveryGroupsCommit() {
+  void commitToSeveralGroups_passesRequestIdAndWriterNameForEachGroup() {
     ScriptedGroups groups = new ScriptedGroups(Map.of(), this::accept);
     var unused =
         CommitHandler.commit(

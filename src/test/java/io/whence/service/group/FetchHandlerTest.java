@@ -28,7 +28,7 @@ class FetchHandlerTest {
           });
 
   @Test
-  void groupNameBeyondKafkasLimit_isRejected() {
+  void groupNameLongerThanKafkaLimit_isRejected() {
     FetchOffsetRequest request = request("é".repeat(16_384)).build();
 
     WhenceException failure =
@@ -63,7 +63,7 @@ class FetchHandlerTest {
   }
 
   @Test
-  void tooManyHistoryEntries_failsWithLimitExceeded() {
+  void requestForTooManyCommitHistoryEntries_failsWithLimitExceeded() {
     FetchOffsetRequest request = request("c", "b").setHistory(51).build();
 
     WhenceException failure =

@@ -69,7 +69,7 @@ class GroupListingTest {
   }
 
   @Test
-  void streamsGroupWithoutIncludeMembers_isListedAsConsumerGroup() {
+  void listGroupsWithoutMemberDetails_reportsStreamsGroupAsConsumerGroup() {
     Group group = Group.of("app", new GroupState(GroupKind.STREAMS, 0, -1), new TreeMap<>());
     ScriptedGroups groups = new ScriptedGroups(Map.of("app", group), request -> null);
     var request = ListGroupsRequest.newBuilder();

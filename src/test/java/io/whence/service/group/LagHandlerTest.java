@@ -66,7 +66,7 @@ class LagHandlerTest {
   }
 
   @Test
-  void queryWithoutTopics_returnsAllPartitionsOfCommittedTopicsSorted() {
+  void queryWithoutTopics_returnsSortedPartitionsOfAllTopicsWithCommittedOffsets() {
     source.append("orders", 0, 100, 200, 300);
     source.append("events", 0, 100);
     groups.commit("g", "orders", 2, Commits.offset(0));
@@ -129,7 +129,7 @@ class LagHandlerTest {
   }
 
   @Test
-  void partitionRequestedTwice_isCountedOnceInTheSum() {
+  void partitionRequestedTwice_isCountedOnceInTotalLag() {
     source.append("orders", 0, 100, 200);
     groups.commit("g", "orders", 0, Commits.offset(0));
 
@@ -151,7 +151,7 @@ class LagHandlerTest {
   }
 
   @Test
-  void committedOffsetsOutsideLog_lagReportsDistanceBeforeStartOrPastEnd() {
+  void committedOffsetOutOfRange_reportsDistanceFromLogStartOrLogEnd() {
     source.append("orders", 0, 100, 200, 300);
     source.trim("orders", 0, 2);
     groups.commit("g", "orders", 0, Commits.offset(1));
@@ -249,7 +249,7 @@ class LagHandlerTest {
   }
 
   @Test
-  void severalGroups_allOffsetsAreReadBeforeAnyLog() {
+  void lagOfSeveralGroups_readsAllCommittedOffsetsBeforeReadingAnyLog() {
     groups.commit("a", "orders", 0, Commits.offset(0));
     groups.commit("b", "orders", 0, Commits.offset(0));
     Queue<String> reads = new ConcurrentLinkedQueue<>();
@@ -266,7 +266,7 @@ class LagHandlerTest {
   }
 
   @Test
-  void concurrentAppendsAndCommits_lagIsNeverNegativeOrAheadOfEnd() {
+  void concurrentAppendsAndCommits_lagIsNeverNegative() {
     AtomicBoolean stop = new AtomicBoolean();
     groups.commit("g", "orders", 0, Commits.offset(0));
     CompletableFuture<Long> writer =
