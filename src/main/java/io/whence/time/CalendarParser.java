@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Combines a date, an optional time of day and a time zone. Immutable. */
+/** Parses text that consists of a date, an optional time of day and an optional time zone. Immutable. */
 record CalendarParser(Optional<ZoneId> defaultZone, Instant now) {
   private static final List<String> DAYS = List.of("yesterday", "today", "tomorrow");
   private static final Pattern NAMED_DAY =
@@ -36,15 +36,15 @@ record CalendarParser(Optional<ZoneId> defaultZone, Instant now) {
   private static final Pattern REGION = Pattern.compile("(?i)[\\[(]?([a-z]+/[\\w/+-]+)");
 
   ParsedTime parse(String text) {
-    Matcher named = NAMED_DAY.matcher(text);
-    if (!named.matches()) {
+    Matcher namedDay = NAMED_DAY.matcher(text);
+    if (!namedDay.matches()) {
       DateText date = DateText.parse(text);
       return combine(date.date(), ClockText.parse(date.rest()));
     }
-    String time = Objects.requireNonNullElse(named.group(1), "") + named.group(3);
+    String time = Objects.requireNonNullElse(namedDay.group(1), "") + namedDay.group(3);
     ClockText clock = ClockText.parse(time.replaceFirst("(?i)\\bnoon\\b", "12:00"));
-    int days = DAYS.indexOf(named.group(2).toLowerCase(Locale.ROOT)) - 1;
-    return combine(LocalDate.ofInstant(now, zone(clock.zone())).plusDays(days), clock);
+    int dayOffset = DAYS.indexOf(namedDay.group(2).toLowerCase(Locale.ROOT)) - 1;
+    return combine(LocalDate.ofInstant(now, zone(clock.zone())).plusDays(dayOffset), clock);
   }
 
   private ParsedTime combine(LocalDate date, ClockText clock) {

@@ -8,13 +8,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The optional time of day that follows a date. Immutable.
+ * The result of parsing the text after a date: an optional time of day and a time zone. Immutable.
  *
  * @param zone the remaining text, which is empty or must name a time zone
  */
 record ClockText(Optional<LocalTime> time, String zone) {
   private static final String FRACTION = "(?:[.,](?<fraction>\\d{1,9}))?";
-  private static final String SUFFIX = "(?!\\d)(?: ?(?<half>[ap])\\.?m\\b\\.?)? ?(?<zone>.*)";
+  private static final String SUFFIX = "(?!\\d)(?: ?(?<amPm>[ap])\\.?m\\b\\.?)? ?(?<zone>.*)";
   private static final List<Pattern> LAYOUTS =
       List.of(
           Pattern.compile(
@@ -59,7 +59,7 @@ record ClockText(Optional<LocalTime> time, String zone) {
 
   private static int hour(Matcher fields) {
     int hour = number(fields, "hour");
-    String amPm = fields.group("half");
+    String amPm = fields.group("amPm");
     if (amPm == null) {
       return hour;
     }

@@ -53,9 +53,9 @@ record DateText(LocalDate date, String rest) {
   }
 
   private static DateText withoutWeekday(String text) {
-    String ordered = YEAR_AFTER_TIME.matcher(text).replaceFirst("$1 $3 $2");
+    String yearBeforeTime = YEAR_AFTER_TIME.matcher(text).replaceFirst("$1 $3 $2");
     for (Pattern layout : LAYOUTS) {
-      Matcher fields = layout.matcher(ordered);
+      Matcher fields = layout.matcher(yearBeforeTime);
       if (fields.matches()) {
         return of(fields, month(fields.group("month")), Integer.parseInt(fields.group("day")));
       }

@@ -32,11 +32,11 @@ public final class DurationParser {
    * @throws TimeFormatException if the text is too long or its unit is ambiguous
    */
   public static Optional<Duration> parse(String text) {
-    String plain = PastedText.clean(text);
+    String cleaned = PastedText.clean(text);
     try {
-      return plain.matches("[Pp].*")
-          ? Optional.of(Duration.parse(plain)).filter(duration -> !duration.isNegative())
-          : sum(plain);
+      return cleaned.matches("[Pp].*")
+          ? Optional.of(Duration.parse(cleaned)).filter(duration -> !duration.isNegative())
+          : sum(cleaned);
     } catch (DateTimeException | ArithmeticException e) {
       return Optional.empty();
     }
@@ -50,16 +50,16 @@ public final class DurationParser {
 
   private static Optional<Duration> sum(String text) {
     BigDecimal millis = BigDecimal.ZERO;
-    Matcher part = PART.matcher(text);
+    Matcher component = PART.matcher(text);
     do {
-      OptionalLong unit = part.find() ? unitMillis(part.group(2)) : OptionalLong.empty();
+      OptionalLong unit = component.find() ? unitMillis(component.group(2)) : OptionalLong.empty();
       if (unit.isEmpty()) {
         return Optional.empty();
       }
       BigDecimal count =
-          new BigDecimal(part.group(1).replaceFirst("(?i)an?", "1").replace(',', '.'));
+          new BigDecimal(component.group(1).replaceFirst("(?i)an?", "1").replace(',', '.'));
       millis = millis.add(count.multiply(BigDecimal.valueOf(unit.getAsLong())));
-    } while (part.end() < text.length());
+    } while (component.end() < text.length());
     if (AMBIGUOUS_M.matcher(text).matches()) {
       throw new TimeFormatException(
           "is ambiguous: M can mean minutes or months; use m for minutes, or days such as 30d");

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses numeric times, and rejects numbers that are probably something else. Immutable. */
+/** Parses epoch times, and rejects numbers that are probably not exact epoch times, such as the date 20240309. If {@code allowUnusual} is true, digits that look like a date are accepted as epoch milliseconds. Immutable. */
 record EpochParser(Optional<EpochUnit> unit, boolean allowUnusual) {
   private static final Pattern NUMBER =
       Pattern.compile(

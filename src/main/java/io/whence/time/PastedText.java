@@ -5,8 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Cleans up a pasted time by removing surrounding quotes and brackets, typographic characters and
- * URL encoding.
+ * Cleans up a pasted time by removing surrounding quotes and brackets, normalizing typographic dashes and spaces, and decoding common URL escapes.
  */
 final class PastedText {
   private static final int MAX_CHARACTERS = 200;
@@ -15,8 +14,7 @@ final class PastedText {
       Pattern.compile("(?:" + QUOTES + "|[ \\[(<])*(.*?)(?:" + QUOTES + "|[ \\])>,;.])*");
 
   /**
-   * Matches a time range such as {@code 14:00-15:00}. Timestamps in logs do not match, because they
-   * have seconds or a space before the UTC offset.
+   * Matches a time range such as {@code 14:00-15:00}. Log timestamps with a negative UTC offset, such as {@code 14:00:00-05:00} or {@code 14:00 -0500}, do not match, because the offset follows seconds or a space.
    */
   private static final Pattern RANGE =
       Pattern.compile(
@@ -37,7 +35,7 @@ final class PastedText {
     if (text.length() > MAX_CHARACTERS) {
       throw new TimeFormatException("exceeds the limit of " + MAX_CHARACTERS + " characters");
     }
-    String plain =
+    String normalized =
         Normalizer.normalize(text, Normalizer.Form.NFKC)
             .replaceAll("\\p{Cf}", "")
             .replaceAll("[\\p{Pd}−]", "-")
@@ -45,15 +43,15 @@ final class PastedText {
             .replaceAll("%2[Bb]", "+")
             .replace("%20", " ")
             .replaceAll("[\\h\\v]+", " ");
-    Matcher wrapped = WRAPPED.matcher(plain);
-    return wrapped.matches() ? wrapped.group(1) : plain;
+    Matcher wrapped = WRAPPED.matcher(normalized);
+    return wrapped.matches() ? wrapped.group(1) : normalized;
   }
 
   /** Rejects a range such as {@code 14:00-15:00}, whose end would be read as a UTC offset. */
   static void rejectRange(String original, String cleaned) {
-    boolean iso =
+    boolean isIsoTimestamp =
         ISO_WITH_OFFSET.matcher(cleaned).matches() && !RANGE_DASH.matcher(original).find();
-    if (!iso && RANGE.matcher(cleaned).find()) {
+    if (!isIsoTimestamp && RANGE.matcher(cleaned).find()) {
       throw new TimeFormatException(
           "looks like a time range; specify its start and end separately, or write a UTC offset"
               + " as UTC-05:00");

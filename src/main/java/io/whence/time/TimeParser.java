@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * @param unit the unit of epoch times
  * @param allowUnusual whether to read digits as epoch milliseconds even if they look like a
  *     calendar date
- * @param now the reference for {@code yesterday}, {@code today} and future times
+ * @param now the current time, against which {@code yesterday}, {@code today} and times such as {@code in 1h} are resolved
  */
 public record TimeParser(
     Optional<ZoneId> zone, Optional<EpochUnit> unit, boolean allowUnusual, Instant now) {
@@ -31,13 +31,13 @@ public record TimeParser(
    * @throws TimeFormatException if the text is invalid or ambiguous
    */
   public ParsedTime parse(String text) {
-    String plain = PastedText.clean(text);
-    PastedText.rejectRange(text, plain);
+    String cleaned = PastedText.clean(text);
+    PastedText.rejectRange(text, cleaned);
     try {
       return new EpochParser(unit, allowUnusual)
-          .parse(plain)
-          .or(() -> relative(plain))
-          .orElseGet(() -> new CalendarParser(zone, now).parse(plain));
+          .parse(cleaned)
+          .or(() -> relative(cleaned))
+          .orElseGet(() -> new CalendarParser(zone, now).parse(cleaned));
     } catch (DateTimeException | ArithmeticException e) {
       throw new TimeFormatException("does not exist: " + e.getMessage());
     }

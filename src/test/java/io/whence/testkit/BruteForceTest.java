@@ -56,7 +56,7 @@ class BruteForceTest {
         // Compaction gaps.
         "7:50 8:60; 0; 7",
       })
-  void atOrAfterWithMatchingRecord_returnsFirstMatchingOffset(
+  void atOrAfterLookup_returnsFirstOffsetWithTimestampAtOrAfterTarget(
       String log, long target, long offset) {
     Resolution result = log(log).resolve(new AtOrAfter(target), READ_UNCOMMITTED);
 
@@ -68,7 +68,7 @@ class BruteForceTest {
   }
 
   @Test
-  void atOrAfterBeyondAllRecords_returnsAfterEndWithoutRecord() {
+  void atOrAfterLookup_timeLaterThanAllRecords_returnsAfterEndOutcomeAndNoRecord() {
     Resolution result = log("0:2 1:4 2:6 3:8").resolve(new AtOrAfter(9), READ_UNCOMMITTED);
 
     assertThat(result.outcome()).isEqualTo(Outcome.AFTER_END);
@@ -77,7 +77,7 @@ class BruteForceTest {
   }
 
   @Test
-  void atOrAfterLookup_timeInTrimmedRange_returnsLogStartAndFlagsDeletedRecords() {
+  void atOrAfterLookup_timeOfDeletedRecord_returnsLogStartAndReportsDeletedRecords() {
     BruteForce log = log("0:100 1:101 2:102 3:103 4:104 5:105 6:106 7:107 8:108 9:109", 5, 10, 10);
 
     Resolution result = log.resolve(new AtOrAfter(102), READ_UNCOMMITTED);
@@ -89,7 +89,7 @@ class BruteForceTest {
   }
 
   @Test
-  void atOrAfterInOpenTransaction_findsRecordOnlyUnderReadUncommitted() {
+  void atOrAfterLookup_recordInOpenTransaction_isFoundOnlyUnderReadUncommitted() {
     BruteForce log =
         new BruteForce(
             List.of(
@@ -108,7 +108,7 @@ class BruteForceTest {
   }
 
   @Test
-  void lookups_alwaysSkipMarkersAndSkipAbortedRecordsUnderReadCommitted() {
+  void lookups_skipControlRecordsAndUnderReadCommittedAlsoAbortedRecords() {
     BruteForce log =
         new BruteForce(
             List.of(
@@ -134,7 +134,7 @@ class BruteForceTest {
   }
 
   @Test
-  void atOrBeforeLookup_timeBeforeTrimmedLog_returnsBeforeStartAndFlagsDeletedRecords() {
+  void atOrBeforeLookup_timeBeforeFirstRetainedRecord_returnsBeforeStartOutcome() {
     BruteForce log = log("4:10 5:20", 4, 6, 6);
 
     Resolution result = log.resolve(new AtOrBefore(9), READ_UNCOMMITTED);
@@ -154,7 +154,7 @@ class BruteForceTest {
   }
 
   @Test
-  void allAfterLookup_offsetGapAtBoundary_returnsBoundaryOffsetAndFirstRecordAfterGap() {
+  void allAfterLookup_offsetGapAfterLastOlderRecord_returnsGapStartAndNextExistingRecord() {
     Resolution result = log("0:1 1:2 9:-1 10:7").resolve(new AllAfter(3), READ_UNCOMMITTED);
 
     assertThat(result.offset()).isEqualTo(2);
@@ -162,7 +162,7 @@ class BruteForceTest {
   }
 
   @Test
-  void allAfterLookup_remainingRecordsLackTimestamps_returnsAfterEndWithBoundaryOffset() {
+  void allAfterLookup_allRecordsOlderThanTargetOrWithoutTimestamp_returnsAfterEndOutcome() {
     Resolution result = log("0:1 1:2 2:-1").resolve(new AllAfter(3), READ_UNCOMMITTED);
 
     assertThat(result.outcome()).isEqualTo(Outcome.AFTER_END);
@@ -171,7 +171,7 @@ class BruteForceTest {
   }
 
   @Test
-  void allAfterLookup_noEarlierRecord_returnsLogStartAndFlagsDeletedRecords() {
+  void allAfterLookup_noRetainedRecordOlderThanTarget_returnsLogStartOffset() {
     Resolution result = log("6:10 7:20", 5, 8, 8).resolve(new AllAfter(10), READ_UNCOMMITTED);
 
     assertThat(result.offset()).isEqualTo(5);
@@ -180,7 +180,7 @@ class BruteForceTest {
   }
 
   @Test
-  void earliestLatestAndMaxTimestampInCompactedLog_returnLogBoundsAndSurvivingRecords() {
+  void compactedLog_earliestAndLatestReturnLogBoundsAndMaxTimestampReturnsNewestRecord() {
     BruteForce log = log("7:60 8:60 9:50", 0, 12, 12);
 
     assertThat(log.resolve(new Earliest(), READ_UNCOMMITTED).offset()).isZero();
@@ -218,7 +218,7 @@ class BruteForceTest {
   }
 
   @Test
-  void windowWithOutOfOrderTimestamps_countsRecordsOutsideTheTimeRange() {
+  void timeWindowLookup_outOfOrderTimestamps_countsRecordsInOffsetRangeButOutsideWindow() {
     WindowResolution result =
         log("0:5 1:10 2:99 3:-1 4:11 5:30").resolveWindow(new TimeWindow(10, 12), READ_UNCOMMITTED);
 
@@ -241,7 +241,7 @@ class BruteForceTest {
     "0, 11, FOUND, true",
     "15, 21, FOUND, false",
   })
-  void timeWindowBeforeBetweenOrAfterRecords_returnsCorrespondingOutcome(
+  void timeWindowLookup_reportsWhetherWindowIsBeforeBetweenOrAfterTheRecords(
       long from, long to, Outcome outcome, boolean startCut) {
     WindowResolution result =
         log("3:10 4:20", 3, 5, 5).resolveWindow(new TimeWindow(from, to), READ_UNCOMMITTED);
@@ -258,7 +258,7 @@ class BruteForceTest {
     "8, NO_TIMESTAMP, 8, true, false",
     "9, AFTER_END, -1, false, false",
   })
-  void resolveOffset_returnsRecordAtOrAfterOffsetWithMatchingOutcome(
+  void resolveOffset_returnsFirstRecordAtOrAfterOffsetAndReportsWhetherMatchIsExact(
       long offset, Outcome outcome, long record, boolean exact, boolean startCut) {
     OffsetResolution result = log("7:50 8:-1", 5, 9, 9).resolveOffset(offset, READ_UNCOMMITTED);
 

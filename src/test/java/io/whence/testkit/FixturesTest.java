@@ -44,7 +44,7 @@ class FixturesTest {
 
   @ParameterizedTest
   @MethodSource("names")
-  void oracleTimestampLookups_matchRecordedFixtureResults(String name) {
+  void bruteForceTimestampLookups_matchExpectedResultsStoredInFixtures(String name) {
     int compared = 0;
     for (Partition partition : Fixtures.load(name).partitions()) {
       BruteForce oracle = Fixtures.oracle(name, partition);
@@ -60,7 +60,7 @@ class FixturesTest {
 
   @ParameterizedTest
   @MethodSource("names")
-  void oracleEarliestLatestAndMaxTimestamp_matchRecordedFixtureResults(String name) {
+  void bruteForceEarliestLatestAndMaxTimestampLookups_matchResultsStoredInFixtures(String name) {
     for (Partition partition : Fixtures.load(name).partitions()) {
       BruteForce oracle = Fixtures.oracle(name, partition);
       for (IsolationLevel isolation : IsolationLevel.values()) {
@@ -85,7 +85,7 @@ class FixturesTest {
 
   @ParameterizedTest
   @MethodSource("names")
-  void brokerResultWithoutRecordedDifference_equalsBruteForceResult(String name) {
+  void storedBrokerResults_equalExpectedResultsUnlessMarkedAsKnownDifferences(String name) {
     for (Partition partition : Fixtures.load(name).partitions()) {
       for (Query query : partition.queries()) {
         for (IsolationLevel isolation : IsolationLevel.values()) {

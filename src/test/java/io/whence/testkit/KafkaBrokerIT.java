@@ -26,7 +26,7 @@ class KafkaBrokerIT {
   private static final TopicPartition T0 = new TopicPartition("t", 0);
 
   @Test
-  void brokerKilledStoppedAndRestarted_keepsItsRecords(@TempDir Path directory)
+  void brokerRestartedAfterKillOrCleanShutdown_keepsItsRecords(@TempDir Path directory)
       throws InterruptedException, ExecutionException, TimeoutException {
     Path data = directory.resolve("data");
     Path metadata = directory.resolve("metadata");
@@ -51,7 +51,7 @@ class KafkaBrokerIT {
   }
 
   @Test
-  void startWithInvalidSetting_throwsWithBrokerLog() {
+  void startWithInvalidSetting_throwsExceptionThatIncludesBrokerOutput() {
     assertThatThrownBy(() -> KafkaBroker.start(Map.of("num.io.threads", "none")))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("instead of starting")
@@ -59,7 +59,7 @@ class KafkaBrokerIT {
   }
 
   @Test
-  void brokerStartedOnLogsWithoutMetadata_servesTheirEndOffsets(@TempDir Path directory)
+  void brokerStartedOnCopiedLogDirectory_returnsEndOffsetsOfCopiedPartitions(@TempDir Path directory)
       throws InterruptedException, ExecutionException, TimeoutException {
     Path logDir = Fixtures.unpack("disordered", directory);
     Fixture fixture = Fixtures.load("disordered");
@@ -77,7 +77,7 @@ class KafkaBrokerIT {
   }
 
   @Test
-  void dumpLogOfSegments_printsRecordsAndTransactionMarkers(@TempDir Path directory)
+  void dumpLogTool_printsRecordsAndTransactionMarkers(@TempDir Path directory)
       throws IOException {
     Path partition = Fixtures.unpack("transactions", directory).resolve("tx-1");
 
@@ -93,7 +93,7 @@ class KafkaBrokerIT {
   }
 
   @Test
-  void recordsReadWithKafkaClasses_equalRecordedFixtureRecords(@TempDir Path directory) {
+  void segmentsReadWithKafkaLibrary_containTheFixturesExpectedRecords(@TempDir Path directory) {
     Path logDir = Fixtures.unpack("transactions", directory);
 
     for (String dir : List.of("tx-0", "tx-1", "tx-2", "tx-old-0")) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KillHarnessTest {
 
   @Test
-  void childKilledAtRandomTime_hasWrittenEveryLineItReported(@TempDir Path directory)
+  void childProcessKilledAtRandomTime_everyLineItPrintedIsAlsoInItsOutputFile(@TempDir Path directory)
       throws IOException {
     long seed = System.nanoTime();
     System.out.println("seed " + seed);
@@ -46,7 +46,7 @@ class KillHarnessTest {
   }
 
   @Test
-  void childThatFails_throwsWithItsStandardError(@TempDir Path directory) {
+  void childProcessFails_harnessThrowsExceptionContainingItsStderr(@TempDir Path directory) {
     KillHarness harness = harness(Printer.class, directory);
 
     assertThatThrownBy(() -> harness.killAfterFirstLine(Duration.ZERO))

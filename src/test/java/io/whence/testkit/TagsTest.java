@@ -15,7 +15,7 @@ class TagsTest {
   private static final String CLASS_OUTSIDE_CI = "(?m)^@Tag\\(Tags\\.(ENDURANCE|CAMPAIGN)\\)";
 
   @Test
-  void everyDocumentedInvariant_namesATestClassThatCiRuns() throws IOException {
+  void everyInvariantInArchitectureDoc_refersToATestClassThatRunsInCi() throws IOException {
     String architecture = Files.readString(Build.directory().resolve("docs/ARCHITECTURE.md"));
     List<String> tests =
         INVARIANT.matcher(architecture).results().map(row -> row.group(1)).toList();

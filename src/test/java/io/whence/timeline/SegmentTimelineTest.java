@@ -289,7 +289,7 @@ class SegmentTimelineTest {
   }
 
   @Test
-  void repeatedTrimsDuringAppends_keepPartCountBounded() {
+  void repeatedlyTrimmingOldRecordsWhileAppending_keepsIndexFragmentationBounded() {
     Random random = new Random(SEED);
     SegmentTimelineBuilder builder = new SegmentTimelineBuilder();
     long[] ms = new long[400_000];
@@ -335,7 +335,7 @@ class SegmentTimelineTest {
   }
 
   @Test
-  void orderedOrLookupOnlyTimeline_staysWithinBytesPerRecordLimit() {
+  void indexOfOrderedTimestampsOrIndexReducedForLookups_usesUnderTwoBytesPerRecord() {
     Random random = new Random(SEED);
     assertThat(bytesPerRecord(i -> i)).isLessThan(1.1);
     long[] ms = new long[1];
@@ -384,7 +384,7 @@ class SegmentTimelineTest {
   }
 
   @Test
-  void timeWindowQuery_isCheapWithSmallJitterButNotWithShuffledTimestamps() {
+  void timeWindowCostEstimate_isLowForNearlySortedTimestampsAndHighForShuffledOnes() {
     Random random = new Random(SEED);
     long fromMs = START_MS + 400_000;
     assertThat(timeline(i -> i + random.nextInt(1000), i -> i).isCheapWindow(fromMs, fromMs + 9999))

@@ -55,7 +55,7 @@ class StepsTest {
   }
 
   @Test
-  void everyRowCountUpToTwoFrames_searchMatchesBinarySearch() {
+  void smallTablesOfEverySize_searchMatchesBinarySearch() {
     for (int rows = 0; rows <= 2 * Steps.FRAME_ROWS + 1; rows++) {
       check(Arrays.copyOf(ascending(step -> 1 + random.nextInt(3)), rows));
     }

@@ -14,8 +14,7 @@ import java.util.function.Supplier;
 /**
  * Runs the blocking admin requests that compute reports (download estimates and statistics), with
  * one thread per report. Reports are optional parts of a response, so a report that fails or finds
- * no free thread returns an empty result instead of an error. Closing the admin client ends the
- * threads. Thread-safe.
+ * no free thread returns an empty result instead of an error. {@link #close} does not stop running reports; they end when the admin client is closed. Thread-safe.
  */
 final class ReportThreads implements AutoCloseable {
   private static final int MAX_RUNNING = 8;
@@ -26,13 +25,13 @@ final class ReportThreads implements AutoCloseable {
   private final Consumer<RuntimeException> onFailure;
   private volatile boolean closed;
 
-  ReportThreads(ThreadFactory threads, Duration maxWait, Consumer<RuntimeException> onFailure) {
-    this.threads = threads;
+  ReportThreads(ThreadFactory threadFactory, Duration maxWait, Consumer<RuntimeException> onFailure) {
+    this.threads = threadFactory;
     this.maxWait = maxWait;
     this.onFailure = onFailure;
   }
 
-  /** A sequence of admin requests. */
+  /** Computes a report by sending blocking admin requests. */
   @FunctionalInterface
   interface Report<T> {
     T get() throws InterruptedException;
@@ -60,9 +59,9 @@ final class ReportThreads implements AutoCloseable {
   }
 
   /** Waits for a report, for at most half of the caller's remaining time. */
-  <T> Uni<Optional<T>> await(BrokerWait wait, Supplier<CompletableFuture<Optional<T>>> start) {
+  <T> Uni<Optional<T>> await(BrokerWait wait, Supplier<CompletableFuture<Optional<T>>> startReport) {
     long nanos = Math.min(maxWait.toNanos(), wait.cancellation().remainingNanos() / 2);
-    return wait.await(Duration.ofNanos(Math.max(0, nanos)), start, List::of)
+    return wait.await(Duration.ofNanos(Math.max(0, nanos)), startReport, List::of)
         .map(report -> report.getNow(Optional.empty()));
   }
 

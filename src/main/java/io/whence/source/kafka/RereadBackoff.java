@@ -2,19 +2,17 @@ package io.whence.source.kafka;
 
 /**
  * Computes the delay between rereads of a compacted partition. A reread fetches the partition again
- * to find the records that compaction removed, and the delay grows while rereads find none. Delays
- * are multiples of the compaction check interval. Not thread-safe.
+ * to find the records that compaction removed, and the delay grows for as long as rereads find no removed records. All delays are expressed as a number of compaction check intervals. Not thread-safe.
  */
 final class RereadBackoff {
   /**
-   * With the default interval, this allows nine rereads on the first day and five per day
+   * The maximum delay. With the default check interval, this limit allows nine rereads on the first day and five per day
    * afterwards.
    */
   static final int MAX_INTERVALS = 64;
 
   /**
-   * The initial delay for a busy partition (one that is being written to) whose size suggests that
-   * nothing was removed.
+   * The initial delay for a busy partition, which is a partition that is being written to. It applies when the partition's size on the leader suggests that compaction removed nothing.
    */
   private static final int BUSY_INTERVALS = 12;
 
@@ -22,8 +20,7 @@ final class RereadBackoff {
   private int failureFactor;
 
   /**
-   * Records a failed reread and returns the delay until the next attempt. Failures back off too,
-   * because each may have downloaded most of the partition.
+   * Records a failed reread and returns the delay until the next attempt. The delay also grows after failures, because a failed reread may have downloaded most of the partition.
    */
   int recordFailure() {
     failureFactor = Math.min(Math.max(1, 2 * failureFactor), MAX_INTERVALS);

@@ -6,30 +6,27 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition's size on its leader and the bytes fetched from it. Two measurements show whether the
- * leader removed anything between them. Immutable.
+ * The size of a partition on its leader, together with the number of bytes that the local replica has fetched. Comparing two measurements shows whether the leader removed records in the meantime, for example by compaction. Immutable.
  *
- * @param size empty if the leader did not report it
+ * @param size the size of the leader's log, or empty if the leader did not report it
  * @param fetched the replica's fetch progress before the size was requested
  * @param endOffset the leader's high watermark after the size was reported; negative if unknown
  */
 record SizeMeasurement(Optional<LeaderSize> size, Fetched fetched, long endOffset) {
   /**
    * Returns whether the leader's log grew by exactly the bytes fetched since an earlier
-   * measurement. Unfetched records could hide a removal of the same size, so the replica must be at
-   * the leader's high watermark. Records above the high watermark can also hide a removal, but only
-   * until the next check.
+   * measurement. The replica must have reached the leader's high watermark, because new records that it has not fetched could make up for the size of removed records. Records above the high watermark can conceal a removal in the same way, but only until the next measurement.
    *
-   * @param before null if there is no earlier measurement
+   * @param before the earlier measurement, or null if there is none
    */
   boolean provesNothingRemovedSince(@Nullable SizeMeasurement before) {
     if (before == null || size.isEmpty() || before.size.isEmpty()) {
       return false;
     }
-    long grownBytes = size.get().sizeBytes() - before.size.get().sizeBytes();
+    long growthBytes = size.get().sizeBytes() - before.size.get().sizeBytes();
     return size.get().leaderId() == before.size.get().leaderId()
         && fetched.endOffset() == endOffset
-        && grownBytes == fetched.bytes() - before.fetched.bytes();
+        && growthBytes == fetched.bytes() - before.fetched.bytes();
   }
 
   /** Returns whether records were written during the measurement, which makes it imprecise. */
@@ -38,8 +35,7 @@ record SizeMeasurement(Optional<LeaderSize> size, Fetched fetched, long endOffse
   }
 
   /**
-   * Returns whether concurrent writes can explain the size without any removal. Such writes can
-   * also hide a removal of up to their own size, so this is not a proof.
+   * Returns whether the partition is being written to and its log grew by at least the bytes fetched since an earlier measurement, allowing for {@code inFlightBytes}. This suggests that no records were removed. It is not a proof, because the concurrent writes could make up for the size of removed records.
    *
    * @param inFlightBytes the bytes that may be included in the size of {@code before} but had not
    *     been fetched at that time
@@ -48,9 +44,9 @@ record SizeMeasurement(Optional<LeaderSize> size, Fetched fetched, long endOffse
     if (before == null || size.isEmpty() || before.size.isEmpty()) {
       return false;
     }
-    long grownBytes = size.get().sizeBytes() - before.size.get().sizeBytes();
+    long growthBytes = size.get().sizeBytes() - before.size.get().sizeBytes();
     return isBusy()
         && size.get().leaderId() == before.size.get().leaderId()
-        && grownBytes + inFlightBytes >= fetched.bytes() - before.fetched.bytes();
+        && growthBytes + inFlightBytes >= fetched.bytes() - before.fetched.bytes();
   }
 }

@@ -89,6 +89,7 @@ final class SourceStatistics implements KafkaStatistics {
     return lastSurvey;
   }
 
+  /** Returns the measured activity, omitting topics that have since been deleted or recreated. */
   private Map<String, TopicActivity> withoutRecreated(SurveyResult result) {
     Map<String, TopicActivity> current = new HashMap<>(result.activity());
     for (FollowedTopic topic : result.topics()) {

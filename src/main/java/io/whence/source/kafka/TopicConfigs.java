@@ -18,10 +18,11 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 /** Implements {@link io.whence.source.LogSource#topicConfigs} with DescribeConfigs. */
 final class TopicConfigs {
   /**
-   * Callers can proceed without the topic configs, so the wait for an unresponsive broker is short.
+   * The maximum time to wait for a broker. It is short, because callers can proceed without the topic configs.
    */
   private static final long MAX_WAIT_MS = 2_000;
 
+  /** Limits the wait to a quarter of the caller's timeout. */
   private static final int TIMEOUT_DIVISOR = 4;
 
   private TopicConfigs() {}

@@ -16,7 +16,7 @@ import org.apache.kafka.common.Uuid;
 
 /** Selects the topics to replicate and records why the others are excluded. Thread-safe. */
 final class TopicFilter {
-  /** Tiered storage metadata, which brokers do not flag as internal. */
+  /** The metadata topic of tiered storage, which brokers do not flag as internal. */
   private static final String REMOTE_LOG_METADATA = "__remote_log_metadata";
 
   private final String source;
@@ -44,7 +44,7 @@ final class TopicFilter {
   }
 
   /**
-   * Returns whether a topic of this name would be replicated, unless Kafka marks it as internal.
+   * Returns whether a topic with this name would be replicated. The name alone does not show whether Kafka marks a topic as internal, so a topic that has not been listed yet is assumed not to be internal.
    */
   boolean accepts(String name) {
     try {
@@ -73,7 +73,7 @@ final class TopicFilter {
         : Optional.of("it does not match whence.kafka." + source + ".topics");
   }
 
-  /** Returns the error for a topic that the last selection excluded. */
+  /** Returns the error for a topic that the last call to {@link #select} excluded, or empty for any other topic. */
   Optional<WhenceException> exclusion(String topic) {
     return Optional.ofNullable(exclusions.get(topic))
         .map(cause -> ExcludedTopic.error(source, topic, cause));

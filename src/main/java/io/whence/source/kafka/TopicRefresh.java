@@ -23,8 +23,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the cluster's topics periodically and applies them to the topic cache. Each distinct
- * failure is reported once, and retried with the next listing. Thread-safe.
+ * Lists the cluster's topics periodically and updates the topic cache, which opens the local replicas of new topics. Each distinct failure is reported once, and the failed operation is retried in the next refresh. To follow a topic means to replicate it. Thread-safe.
  */
 final class TopicRefresh implements AutoCloseable {
 
@@ -42,7 +41,7 @@ final class TopicRefresh implements AutoCloseable {
   /** Whether the topics were listed since startup. Their replicas may not be open yet. */
   private volatile boolean hasMetadata;
 
-  /** Whether the topics of the first listing can be queried. */
+  /** Whether the first refresh has finished opening the replicas, so that topics can be queried. */
   private volatile boolean listed;
 
   /**
@@ -75,7 +74,7 @@ final class TopicRefresh implements AutoCloseable {
     this.task = new BackgroundTask(options.resources().threads(), this::run);
   }
 
-  /** Lists the topics to follow. */
+  /** Lists the topics to replicate. */
   @FunctionalInterface
   interface Lister {
     Map<String, KafkaMetadataClient.Topic> list()
@@ -94,14 +93,13 @@ final class TopicRefresh implements AutoCloseable {
   }
 
   /**
-   * Returns whether the source belongs to a CLI command that runs without a server, which lists the
-   * topics only once. Its errors must not mention server settings.
+   * Returns whether the topics are listed only once, which is the case for a CLI command that runs without a server. Error messages must then not mention server settings.
    */
   private boolean listsOnce() {
     return options.timing().refresh().isZero();
   }
 
-  /** Retries sooner until the first listing succeeds, unless access was denied. */
+  /** Returns the delay until the next refresh. A shorter delay applies until the first refresh succeeds, except when access was denied. */
   private Duration nextDelay() {
     Duration refresh = options.timing().refresh();
     return listed || denied || refresh.compareTo(INITIAL_RETRY_DELAY) < 0
@@ -114,11 +112,11 @@ final class TopicRefresh implements AutoCloseable {
       Map<String, KafkaMetadataClient.Topic> listing = lister.list();
       reachable = true;
       if (!hasMetadata) {
-        problem = null; // Any earlier problem was the failure to list.
+        problem = null; // Any earlier problem was a failure to list the topics, which has now succeeded.
         hasMetadata = true;
       }
-      boolean hasFiles = !(options.start() instanceof StartPoint.Never);
-      if (hasFiles && !scannedDirectory) {
+      boolean storesReplicas = !(options.start() instanceof StartPoint.Never);
+      if (storesReplicas && !scannedDirectory) {
         deletedTopics.begin();
         scannedDirectory = true;
       }
@@ -127,7 +125,7 @@ final class TopicRefresh implements AutoCloseable {
         return;
       }
       startResolver.lookUpOffsets();
-      String deletionFailure = hasFiles && listed ? removeDeletedTopics(listing) : null;
+      String deletionFailure = storesReplicas && listed ? removeDeletedTopics(listing) : null;
       listed = true;
       firstListing.complete(null);
       report(
@@ -148,14 +146,14 @@ final class TopicRefresh implements AutoCloseable {
     }
   }
 
-  /** Returns why a deletion failed, or null. */
+  /** Removes the local replicas of deleted topics. Returns an error message, or null on success. */
   private @Nullable String removeDeletedTopics(Map<String, KafkaMetadataClient.Topic> listing)
       throws InterruptedException {
-    Set<TopicId> followed = new HashSet<>();
-    listing.values().forEach(topic -> followed.add(topic.id()));
-    topics.all().values().forEach(topic -> followed.add(topic.id()));
+    Set<TopicId> liveTopicIds = new HashSet<>();
+    listing.values().forEach(topic -> liveTopicIds.add(topic.id()));
+    topics.all().values().forEach(topic -> liveTopicIds.add(topic.id()));
     try {
-      deletedTopics.check(followed);
+      deletedTopics.check(liveTopicIds);
       return null;
     } catch (IOException e) {
       return "cannot remove the local replicas of deleted topics: " + e;
@@ -192,17 +190,17 @@ final class TopicRefresh implements AutoCloseable {
     return firstListing;
   }
 
-  /** Returns whether the replicas of the first listing were opened, which can take minutes. */
+  /** Returns whether the first refresh has finished opening the replicas, which can take minutes. */
   boolean isListed() {
     return listed;
   }
 
-  /** Returns why a topic is not being replicated, or null. */
+  /** Returns the error message of the last refresh, or null if it had no errors. */
   @Nullable String problem() {
     return problem;
   }
 
-  /** Returns every {@link #problem}, or a warning if no topic is followed. */
+  /** Returns the current refresh error and the errors of individual topics. If there are none and no topic is replicated, returns a warning about that instead. */
   List<String> warnings() {
     List<String> all = new ArrayList<>();
     topics.failures().values().forEach(failure -> all.add(failure.getMessage()));
@@ -269,17 +267,17 @@ final class TopicRefresh implements AutoCloseable {
     }
   }
 
-  /** Begins to stop without waiting. */
+  /** Signals the refresh thread to stop, and returns without waiting for it. */
   void stop() {
     task.interrupt();
   }
 
-  /** Returns whether the thread has ended, so that it opens no more logs. */
+  /** Returns whether the refresh thread has ended, in which case it will not open any more logs. */
   boolean hasEnded() {
     return task.hasEnded();
   }
 
-  /** Stops, and waits briefly for a log that is being opened. */
+  /** Stops the refresh thread, and waits briefly in case it is still opening a log. */
   @Override
   public void close() {
     stop();

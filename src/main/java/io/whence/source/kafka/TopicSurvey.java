@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * methods block. Thread-safe.
  */
 record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
-  /** The ListOffsets responses for the partitions whose bounds are known. */
+  /** The ListOffsets results for the partitions whose start and end offsets could be listed: the empty partitions, the end offsets, the records with the largest timestamp, and the first records at or after the requested time. */
   private record Listing(
       Set<TopicPartition> empty,
       Map<TopicPartition, LeaderOffset> ends,
@@ -46,8 +46,8 @@ record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
           .map(
               first -> {
                 long end = Objects.requireNonNull(ends.get(partition)).offset();
-                long recent = first.isFound() ? Math.max(0, end - first.offset()) : 0;
-                return new TopicActivity(nowMs, maxMs(partition), recent, false);
+                long recentOffsets = first.isFound() ? Math.max(0, end - first.offset()) : 0;
+                return new TopicActivity(nowMs, maxMs(partition), recentOffsets, false);
               });
     }
   }
@@ -55,14 +55,14 @@ record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
   /** Returns the activity by topic name, omitting a topic if any of its partitions failed. */
   Map<String, TopicActivity> activity(List<FollowedTopic> topics, long nowMs)
       throws InterruptedException {
-    Listing listing = list(topics, Math.max(0, nowMs - TopicActivity.RECENT.toMillis()));
+    Listing results = list(topics, Math.max(0, nowMs - TopicActivity.RECENT.toMillis()));
     Map<String, TopicActivity> result = new HashMap<>();
     for (FollowedTopic topic : topics) {
-      List<TopicActivity> known =
-          partitions(topic).flatMap(each -> listing.activity(each, nowMs).stream()).toList();
-      if (known.size() == topic.count()) {
+      List<TopicActivity> partitionActivity =
+          partitions(topic).flatMap(each -> results.activity(each, nowMs).stream()).toList();
+      if (partitionActivity.size() == topic.count()) {
         result.put(
-            topic.name(), known.stream().reduce(TopicActivity.empty(nowMs), TopicActivity::plus));
+            topic.name(), partitionActivity.stream().reduce(TopicActivity.empty(nowMs), TopicActivity::plus));
       }
     }
     return result;
@@ -73,17 +73,17 @@ record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
    * returned it for every nonempty partition.
    */
   TimeRange timeRange(FollowedTopic topic) throws InterruptedException {
-    Listing listing = list(List.of(topic), 0);
+    Listing results = list(List.of(topic), 0);
     List<TopicPartition> nonEmpty =
-        partitions(topic).filter(each -> !listing.empty().contains(each)).toList();
+        partitions(topic).filter(each -> !results.empty().contains(each)).toList();
     return new TimeRange(
-        listing.firstSince().keySet().containsAll(nonEmpty)
+        results.firstSince().keySet().containsAll(nonEmpty)
             ? nonEmpty.stream()
-                .flatMapToLong(each -> timestamp(listing.firstSince(), each).stream())
+                .flatMapToLong(each -> timestamp(results.firstSince(), each).stream())
                 .min()
             : OptionalLong.empty(),
-        listing.largest().keySet().containsAll(nonEmpty)
-            ? nonEmpty.stream().flatMapToLong(each -> listing.maxMs(each).stream()).max()
+        results.largest().keySet().containsAll(nonEmpty)
+            ? nonEmpty.stream().flatMapToLong(each -> results.maxMs(each).stream()).max()
             : OptionalLong.empty());
   }
 
@@ -100,7 +100,7 @@ record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
   }
 
   private Listing list(List<FollowedTopic> topics, long sinceMs) throws InterruptedException {
-    // A partition without a leader would hold up the requests for all others.
+    // Skip partitions without a leader, which would delay the requests for all other partitions.
     Set<TopicPartition> partitionsWithLeader =
         admin
             .partitionQueries()
@@ -124,7 +124,7 @@ record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
   }
 
   /**
-   * Lists the offset of one position in each partition. Failed partitions are omitted; for example,
+   * Sends ListOffsets for the same position, such as the earliest offset, to each partition. Failed partitions are omitted; for example,
    * MAX_TIMESTAMP fails before Kafka 3.0.
    */
   private Map<TopicPartition, LeaderOffset> offsets(

@@ -20,8 +20,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches one chunk of the records that precede a replica's first offset into a {@link
- * BackfillLog}. Only the fetcher writes; any thread may read the state.
+ * Downloads one chunk of a backfill, which extends a replica to older offsets. The chunk is a range of records that ends at the replica's first offset. It is staged in a {@link BackfillLog} until it is complete. Only the fetcher thread modifies the state; any thread may read it.
  */
 final class Backfill implements PartitionFeed {
   private final FollowedPartition replica;
@@ -33,11 +32,11 @@ final class Backfill implements PartitionFeed {
   private final long fetchedSinceNanos;
 
   /**
-   * Set only after a Fetch response. This ensures that the leader has checked the chunk for
-   * divergence, even if it was fully downloaded before a restart.
+   * Whether the chunk is fully downloaded. This flag is set only after a Fetch response, so that the leader checks the chunk for divergence even if the download had finished before a restart.
    */
   private volatile boolean complete;
 
+  /** Whether the leader reported a diverging epoch or an out-of-range offset. */
   private volatile boolean rejected;
   private volatile boolean capped;
   private volatile @Nullable String problem;
@@ -47,12 +46,12 @@ final class Backfill implements PartitionFeed {
       BackfillLog log,
       Bandwidth bandwidth,
       IndexDemand demand,
-      Runnable onEnd) {
+      Runnable onFinished) {
     this.demand = demand;
     this.replica = replica;
     this.log = log;
     this.bandwidth = bandwidth;
-    this.onEnd = onEnd;
+    this.onEnd = onFinished;
     this.truncations = replica.truncations();
     this.fetchedSinceNanos =
         log.nextOffset() > log.startOffset() ? CompactionStatus.BEFORE_STARTUP : System.nanoTime();
@@ -74,13 +73,13 @@ final class Backfill implements PartitionFeed {
     return complete;
   }
 
-  /** Returns whether the backfill stopped at its topic's backfill limit. */
+  /** Returns whether the backfill stopped because its topic reached the {@code max-backfill} byte limit. */
   boolean isCapped() {
     return capped;
   }
 
   /**
-   * Returns whether a truncation or deletion has made the chunk's downloaded (staged) records
+   * Returns whether a truncation or deletion has made the staged records
    * unusable.
    */
   boolean isObsolete() {

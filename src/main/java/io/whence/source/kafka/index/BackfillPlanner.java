@@ -25,18 +25,17 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the offsets from which replicas need a backfill, which extends a replica to older offsets.
+ * Determines the offset at which each replica's backfill must start. A backfill extends a replica to older offsets.
  * A partition is checked again when queries request an earlier time, its log is truncated or its
  * first offset moves. Thread safety: the indexer thread writes; any thread may read.
  *
- * <p>The head of a partition is the range of leader offsets before the replica's first offset.
+ * <p>The unreplicated prefix of a partition is the range of offsets that the leader has before the replica's first offset.
  */
 public final class BackfillPlanner {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
   /**
-   * The initial and the maximum number of offsets that are backfilled from the end of an idle
-   * partition.
+   * The initial and the maximum number of offsets that are backfilled from the end (the tail) of an idle partition, which has no record at or after the requested time.
    */
   private static final long MIN_TAIL = 64;
 
@@ -48,11 +47,15 @@ public final class BackfillPlanner {
   private final Map<FollowedPartition, Check> checks = new ConcurrentHashMap<>();
   private final Map<FollowedPartition, Retry> retries = new ConcurrentHashMap<>();
 
+  /** The inputs of a partition's check. The partition is checked again when any of them changes. */
   private record Goal(long requestedMs, int truncations, boolean capped) {}
 
   private enum Result {
+    /** A backfill is needed, and its start offset is known. */
     PLANNED,
+    /** No further backfill is needed. */
     REACHED,
+    /** Older records are missing but cannot be added, for example because of retention or the backfill limit. */
     BLOCKED
   }
 
@@ -106,10 +109,10 @@ public final class BackfillPlanner {
     checks.remove(partition);
   }
 
-  private static boolean mayLackRecords(@Nullable UnreplicatedPrefix head, long fromMs) {
-    return head != null
+  private static boolean mayLackRecords(@Nullable UnreplicatedPrefix prefix, long fromMs) {
+    return prefix != null
         && fromMs != IndexDemand.LOG_END
-        && (fromMs == 0 || head.mayContainAtOrAfter(fromMs));
+        && (fromMs == 0 || prefix.mayContainAtOrAfter(fromMs));
   }
 
   boolean isDue(FollowedPartition partition) {
@@ -121,44 +124,43 @@ public final class BackfillPlanner {
   }
 
   /**
-   * Returns each partition's backfill offset, or empty if it needs none. Failed partitions are
-   * omitted.
+   * Returns the offset at which each partition's backfill starts, or empty if the partition will not be backfilled. Partitions whose ListOffsets request failed are omitted.
    */
-  Map<FollowedPartition, OptionalLong> plan(List<FollowedPartition> due) {
+  Map<FollowedPartition, OptionalLong> plan(List<FollowedPartition> duePartitions) {
     Map<FollowedPartition, OptionalLong> plan = new HashMap<>();
     List<Lookup> lookups = new ArrayList<>();
 
-    for (FollowedPartition partition : due) {
+    for (FollowedPartition partition : duePartitions) {
       retries.remove(partition);
-      Goal goal = goal(partition);
+      Goal inputs = goal(partition);
       long fromMs = demand.fromMs(partition.topicId());
-      UnreplicatedPrefix head = partition.log().snapshot().unreplicatedPrefix();
-      if (head == null || !mayLackRecords(head, fromMs)) {
-        plan.put(partition, markFinished(partition, goal, Result.REACHED));
+      UnreplicatedPrefix prefix = partition.log().snapshot().unreplicatedPrefix();
+      if (prefix == null || !mayLackRecords(prefix, fromMs)) {
+        plan.put(partition, markFinished(partition, inputs, Result.REACHED));
       } else if (!partition.log().canPrepend()) {
-        plan.put(partition, markFinished(partition, goal, Result.BLOCKED));
+        plan.put(partition, markFinished(partition, inputs, Result.BLOCKED));
       } else if (fromMs == 0) {
-        plan.put(partition, markPlanned(new Lookup(partition, goal, head, 0), 0));
+        plan.put(partition, markPlanned(new Lookup(partition, inputs, prefix, 0), 0));
       } else {
-        lookups.add(new Lookup(partition, goal, head, fromMs));
+        lookups.add(new Lookup(partition, inputs, prefix, fromMs));
       }
     }
-    List<Lookup> idle = new ArrayList<>();
+    List<Lookup> idleLookups = new ArrayList<>();
     listOffsets(
         lookups,
         (lookup, found) -> {
           if (found.isFound()) {
             plan.put(lookup.partition(), planFromOffset(lookup, found.offset()));
           } else {
-            idle.add(lookup);
+            idleLookups.add(lookup);
           }
         });
-    planTails(idle, plan);
+    planTails(idleLookups, plan);
     return plan;
   }
 
-  private OptionalLong planFromOffset(Lookup lookup, long found) {
-    if (found >= lookup.head().endOffset()) {
+  private OptionalLong planFromOffset(Lookup lookup, long foundOffset) {
+    if (foundOffset >= lookup.head().endOffset()) {
       return storeTimestampBound(lookup);
     }
     FollowedPartition partition = lookup.partition();
@@ -169,21 +171,19 @@ public final class BackfillPlanner {
             .isPresent();
     return expired
         ? markFinished(partition, lookup.goal(), Result.BLOCKED)
-        : markPlanned(lookup, found);
+        : markPlanned(lookup, foundOffset);
   }
 
   /**
    * Plans the backfill of partitions for which ListOffsets found no record at or after the
-   * requested time. That result does not bound the timestamps of the unindexed records. The planner
-   * therefore backfills the last records of such a partition, back to the first record that has the
-   * largest timestamp among them.
+   * requested time. An empty result does not prove an upper bound for the timestamps in the unreplicated prefix. The planner therefore backfills the last few records of such a partition. It then looks up their largest timestamp with ListOffsets, and extends the backfill to the offset that is returned.
    */
-  private void planTails(List<Lookup> idle, Map<FollowedPartition, OptionalLong> plan) {
+  private void planTails(List<Lookup> idleLookups, Map<FollowedPartition, OptionalLong> plan) {
     List<Lookup> lookups = new ArrayList<>();
-    for (Lookup lookup : idle) {
+    for (Lookup lookup : idleLookups) {
       LogSnapshot log = lookup.partition().log().snapshot();
-      long first = lookup.head().endOffset();
-      long largestMs = log.largestTimestampMs(first);
+      long firstOffset = lookup.head().endOffset();
+      long largestMs = log.largestTimestampMs(firstOffset);
       if (largestMs >= 0) {
         lookups.add(
             new Lookup(
@@ -194,7 +194,7 @@ public final class BackfillPlanner {
       } else {
         plan.put(
             lookup.partition(),
-            planTail(lookup, first - Math.max(MIN_TAIL, log.highWatermark() - first)));
+            planTail(lookup, firstOffset - Math.max(MIN_TAIL, log.highWatermark() - firstOffset)));
       }
     }
     listOffsets(
@@ -251,8 +251,8 @@ public final class BackfillPlanner {
     return markFinished(lookup.partition(), lookup.goal(), Result.REACHED);
   }
 
-  private OptionalLong markFinished(FollowedPartition partition, Goal goal, Result result) {
-    checks.put(partition, new Check(goal, result));
+  private OptionalLong markFinished(FollowedPartition partition, Goal inputs, Result result) {
+    checks.put(partition, new Check(inputs, result));
     partition.log().notifyWatchers();
     return OptionalLong.empty();
   }

@@ -3,8 +3,7 @@ package io.whence.source.kafka.index;
 import io.whence.source.IndexProgress;
 
 /**
- * The range of older offsets to add to a partition's replica. It is fetched in chunks, newest
- * first. The meter counts fetched offsets.
+ * The range of older offsets to add to a partition's replica. The range is fetched in chunks, starting with the newest chunk. The {@code meter} estimates the remaining time from the number of offsets fetched so far.
  */
 record BackfillRange(long startOffset, long endOffset, DownloadMeter meter) {
   private static final long MIN_CHUNK = 1 << 12;
@@ -19,26 +18,24 @@ record BackfillRange(long startOffset, long endOffset, DownloadMeter meter) {
   }
 
   /**
-   * Restarts the rate measurement, so that it excludes the offsets that were downloaded (staged)
-   * before a restart.
+   * Restarts the rate measurement, so that it excludes the {@code stagedOffsetCount} offsets that an earlier run had already downloaded to the staging log.
    */
-  BackfillRange resumed(long staged) {
-    return new BackfillRange(startOffset, endOffset, new DownloadMeter(staged, System.nanoTime()));
+  BackfillRange resumed(long stagedOffsetCount) {
+    return new BackfillRange(startOffset, endOffset, new DownloadMeter(stagedOffsetCount, System.nanoTime()));
   }
 
   /**
-   * Returns the size of the next chunk. Chunks grow, because each one adds a segment and fetches
-   * some records beyond its end.
+   * Returns the number of offsets in the next chunk. Chunks get larger as the backfill proceeds, because every chunk has a fixed cost: it adds a log segment, and its last Fetch response includes records beyond the end of the chunk.
    */
   long chunkOffsets(long firstOffset) {
     return Math.max(MIN_CHUNK, Math.min(MAX_CHUNK, endOffset - firstOffset));
   }
 
-  IndexProgress progress(long firstOffset, long staged) {
+  IndexProgress progress(long firstOffset, long stagedOffsetCount) {
     return meter.progress(
         IndexProgress.State.BACKFILLING,
         0,
-        Math.max(0, endOffset - firstOffset) + staged,
+        Math.max(0, endOffset - firstOffset) + stagedOffsetCount,
         endOffset - startOffset);
   }
 }

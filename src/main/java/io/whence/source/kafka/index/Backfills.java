@@ -23,9 +23,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs backfills, which extend replicas to older offsets. They use a dedicated fetcher, so that
- * they never delay new records. Each chunk is downloaded into a staging log and then prepended to
- * its replica. Thread safety: the indexer thread writes; progress and warnings are thread-safe.
+ * Runs backfills, which extend replicas to older offsets. Backfills use a dedicated fetcher, so that they never delay the replication of new records. A backfill proceeds in chunks of offsets. Each chunk is downloaded into a staging log and then prepended to its replica. Thread safety: only the indexer thread modifies the state; any thread may read the progress and the warnings.
  */
 public final class Backfills {
   /** Limits the number of open staging logs. */
@@ -40,16 +38,18 @@ public final class Backfills {
   private @Nullable ReplicaFetcher fetcher;
 
   /**
-   * {@code fetchers} starts the backfill fetcher on first use; {@code replicaFetchers} fetch new
-   * records.
+   * Creates the backfill runner.
+   *
+   * @param fetcherFactory starts the dedicated backfill fetcher when it is first needed
+   * @param replicaFetchers the regular fetchers, which replicate new records
    */
   public Backfills(
       BackfillPlanner planner,
-      Supplier<ReplicaFetcher> fetchers,
+      Supplier<ReplicaFetcher> fetcherFactory,
       ReplicaFetchers replicaFetchers,
       Bandwidth bandwidth) {
     this.planner = planner;
-    this.fetchers = fetchers;
+    this.fetchers = fetcherFactory;
     this.replicaFetchers = replicaFetchers;
     this.bandwidth = bandwidth;
   }
@@ -98,7 +98,7 @@ public final class Backfills {
       ranges.merge(
           partition,
           new BackfillRange(offset.getAsLong(), partition.log().firstOffset()),
-          (known, next) -> known.startingAt(next.startOffset()));
+          (existing, next) -> existing.startingAt(next.startOffset()));
       return;
     }
     ranges.remove(partition);
@@ -111,21 +111,20 @@ public final class Backfills {
   }
 
   /**
-   * Selects the partitions to backfill. Running chunks come first, followed by the partitions that
-   * have backfilled the least.
+   * Selects the partitions to backfill. Partitions with a chunk in progress come first, followed by the partitions with the fewest backfilled offsets.
    */
   private Set<FollowedPartition> select() {
-    Map<FollowedPartition, Long> order = new HashMap<>();
+    Map<FollowedPartition, Long> priorities = new HashMap<>();
     ranges.forEach(
         (partition, range) -> {
           if (running.containsKey(partition)) {
-            order.put(partition, Long.MIN_VALUE);
+            priorities.put(partition, Long.MIN_VALUE);
           } else if (planner.isPlanned(partition)) {
-            order.put(partition, range.endOffset() - partition.log().firstOffset());
+            priorities.put(partition, range.endOffset() - partition.log().firstOffset());
           }
         });
     return FairSlots.select(
-        order.entrySet().stream()
+        priorities.entrySet().stream()
             .sorted(Map.Entry.comparingByValue())
             .map(Map.Entry::getKey)
             .toList(),
@@ -135,8 +134,8 @@ public final class Backfills {
 
   private void start(FollowedPartition partition, Runnable onComplete) {
     BackfillRange range = Objects.requireNonNull(ranges.get(partition));
-    UnreplicatedPrefix head = partition.log().snapshot().unreplicatedPrefix();
-    if (head == null) {
+    UnreplicatedPrefix prefix = partition.log().snapshot().unreplicatedPrefix();
+    if (prefix == null) {
       planner.replan(partition); // The leader deleted the range while it was queued.
       return;
     }
@@ -144,8 +143,8 @@ public final class Backfills {
       BackfillLog log =
           BackfillLog.open(
               partition.log(),
-              Math.max(range.startOffset(), head.startOffset()),
-              range.chunkOffsets(head.endOffset()));
+              Math.max(range.startOffset(), prefix.startOffset()),
+              range.chunkOffsets(prefix.endOffset()));
       Backfill backfill = new Backfill(partition, log, bandwidth, planner.demand(), onComplete);
       if (log.endOffset() == range.endOffset()) {
         ranges.put(partition, range.resumed(backfill.stagedOffsets()));
@@ -159,7 +158,7 @@ public final class Backfills {
   }
 
   /**
-   * Stops a partition's backfill and keeps its staged records, so that another partition can run.
+   * Stops a partition's backfill and keeps its staged records, so that another partition can be backfilled.
    */
   private void suspend(FollowedPartition partition) {
     Backfill backfill = running.remove(partition);
@@ -178,10 +177,10 @@ public final class Backfills {
     try {
       backfill.log().close();
       if (backfill.isComplete() && !backfill.isObsolete() && backfill.prepend()) {
-        replicaFetchers.reposition(
-            partition); // A previously empty replica now has a leader epoch for divergence checks.
+        // If the replica was empty, it now has a leader epoch, which its fetcher must send for divergence checks.
+        replicaFetchers.reposition(partition);
       } else {
-        // Restart with small chunks, which complete before Kafka's retention deletes their records.
+        // Start again with a small chunk, which is more likely to finish before Kafka's retention deletes its records.
         ranges.remove(partition);
         planner.retryLater(partition, "the leader's log changed");
       }
@@ -225,13 +224,13 @@ public final class Backfills {
 
   List<String> warnings() {
     List<String> warnings = new ArrayList<>();
-    BiConsumer<FollowedPartition, String> add =
+    BiConsumer<FollowedPartition, String> addWarning =
         (partition, problem) ->
             warnings.add(partition.partition() + ": retrying the backfill: " + problem);
-    planner.forEachProblem(add);
+    planner.forEachProblem(addWarning);
     running.forEach(
         (partition, backfill) ->
-            backfill.problem().ifPresent(problem -> add.accept(partition, problem)));
+            backfill.problem().ifPresent(problem -> addWarning.accept(partition, problem)));
     return warnings;
   }
 

@@ -15,11 +15,13 @@ import java.util.Optional;
 
 /**
  * Stores the state of on-demand indexing as {@link CheckpointLines}. An unreadable file is treated
- * as empty, which costs at most a repeated download. Callers serialize their writes.
+ * as empty, which costs at most a repeated download. Callers must not write concurrently.
+ *
+ * <p>An index is pinned if an operator started it. A topic is primed if the brokers served a lookup for it and the queried time was recorded as the start time of a future index. The files and their fields are:
  *
  * <pre>
  * TOPIC_ID/index-from    fromMs
- * TOPIC_ID/index-usage   pinned(0|1) usedMs backfilledBytes; absent in directories of older releases
+ * TOPIC_ID/index-usage   pinned(0|1) lastUsedMs backfilledBytes; absent in directories of older releases
  * index-primed           topicId fromMs, for each topic that had a lookup of unindexed offsets
  * index-pinned           topicName fromMs, for each index that an operator started
  * </pre>

@@ -13,12 +13,12 @@ import java.util.stream.Collectors;
 final class FairSlots {
   private FairSlots() {}
 
-  /** Selects up to {@code slots} partitions, round-robin by topic and otherwise in list order. */
-  static <P> Set<P> select(List<P> partitions, Function<P, ?> topic, int slots) {
+  /** Selects up to {@code slots} partitions, in rounds that take one partition from each topic. Within a round, the order of the list is kept. */
+  static <P> Set<P> select(List<P> partitions, Function<P, ?> topicOf, int slots) {
     Map<Object, Integer> counts = new HashMap<>();
     Map<Integer, List<P>> rounds = new TreeMap<>();
     for (P partition : partitions) {
-      int round = counts.merge(topic.apply(partition), 1, Integer::sum);
+      int round = counts.merge(topicOf.apply(partition), 1, Integer::sum);
       rounds.computeIfAbsent(round, unused -> new ArrayList<>()).add(partition);
     }
     return rounds.values().stream().flatMap(List::stream).limit(slots).collect(Collectors.toSet());

@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topics and times that should be indexed, according to the settings and past queries.
+ * Tracks which topics should be indexed and from which time, according to the settings and past queries.
  * Thread-safe; only {@link #partitionCount} does I/O.
  *
  * <p>A topic's demand is the time from which it should be indexed. An index is pinned if an
@@ -41,7 +41,7 @@ public final class IndexDemand {
   private final InstantSource clock;
   private final Map<TopicId, TopicDemand> topics = new ConcurrentHashMap<>();
 
-  /** The dropped topics whose files still exist, and must not be restored. */
+  /** The topics whose index was dropped but whose files have not been deleted yet. Their demand must not be restored from those files. */
   private final Map<TopicId, Dropped> dropped = new ConcurrentHashMap<>();
 
   record Dropped(String name, long atNanos) {}
@@ -62,13 +62,13 @@ public final class IndexDemand {
     return start.isEager() || topics.containsKey(topic);
   }
 
-  /** Returns whether a topic's demand already reaches back to a queried time. */
+  /** Returns whether a topic's demand already starts at or before a queried time. */
   boolean covers(TopicId topic, long fromMs) {
-    TopicDemand known = topics.get(topic);
-    return known != null && known.fromMs.get() <= Math.max(0, fromMs);
+    TopicDemand demand = topics.get(topic);
+    return demand != null && demand.fromMs.get() <= Math.max(0, fromMs);
   }
 
-  /** Starts, extends or renews a topic's demand for a queried time. */
+  /** Creates or extends a topic's demand so that it covers a queried time, and updates the topic's time of last use. */
   TopicDemand request(FollowedTopic topic, long fromMs) {
     TopicDemand demand = findOrAdd(topic);
     demand.usedMs = clock.millis();
@@ -110,12 +110,12 @@ public final class IndexDemand {
   }
 
   /**
-   * Returns the index start time of each given topic that has demand, for the other nodes. A pinned
+   * Returns the index start time of each given topic that has a demand. The result is sent to the other Whence nodes. A pinned
    * topic has a second entry under {@link #pinKey}.
    */
-  public Map<TopicId, Long> export(Collection<FollowedTopic> known) {
+  public Map<TopicId, Long> export(Collection<FollowedTopic> followedTopics) {
     Map<TopicId, Long> exported = new HashMap<>();
-    for (FollowedTopic topic : known) {
+    for (FollowedTopic topic : followedTopics) {
       TopicDemand demand = topics.get(topic.id());
       if (demand != null) {
         exported.put(topic.id(), demand.fromMs.get());
@@ -137,8 +137,8 @@ public final class IndexDemand {
   }
 
   /** Adds the demand that other nodes {@link #export exported}. */
-  public void merge(Collection<FollowedTopic> known, Map<TopicId, Long> exported) {
-    for (FollowedTopic topic : known) {
+  public void merge(Collection<FollowedTopic> followedTopics, Map<TopicId, Long> exported) {
+    for (FollowedTopic topic : followedTopics) {
       Long fromMs = exported.get(topic.id());
       if (fromMs != null) {
         TopicDemand demand = findOrAdd(topic);
@@ -146,8 +146,8 @@ public final class IndexDemand {
         if (exported.containsKey(pinKey(topic.id()))) {
           demand.pinned = true;
         }
-        demand.admitted =
-            ALL_PARTITIONS; // A node that takes over partitions needs all their replicas.
+        // This node may be taking over partitions from another node, so it opens all replicas without rate limiting.
+        demand.admitted = ALL_PARTITIONS;
       }
     }
   }
@@ -221,7 +221,7 @@ public final class IndexDemand {
     return Math.max(cutoffMs(), start instanceof StartPoint.Earliest ? 0 : requestedMs(topic));
   }
 
-  /** Returns whether a query for this time would extend the index back to that time. */
+  /** Returns whether an on-demand index can be extended back to {@code fromMs}, which must be within the retention period. */
   public boolean extendsTo(long fromMs) {
     return isOnDemand() && Math.max(0, fromMs) >= cutoffMs();
   }
@@ -230,7 +230,7 @@ public final class IndexDemand {
     return limits.retention();
   }
 
-  /** Returns the time before which records have expired; 0 without retention. */
+  /** Returns the time before which records have expired, or 0 if no retention is configured. */
   public long cutoffMs() {
     return retention().map(age -> Math.max(0, clock.millis() - age.toMillis())).orElse(0L);
   }

@@ -6,12 +6,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Bounds what a Kafka source stores and downloads.
+ * The limits on how much a Kafka source stores and downloads.
  *
  * @param retention the age beyond which records are not indexed
- * @param bytesPerSecond the rate shared by catch-up, backfill and compaction checks
+ * @param bytesPerSecond the download rate shared by replicas that are catching up, backfills (downloads of older records) and compaction checks
  * @param scanBytes the default number of bytes that one request may fetch to scan unindexed offsets
- * @param onDemand applies only to {@code start=on-demand}
+ * @param onDemand the limits that apply only with {@code start=on-demand}
  */
 public record IndexLimits(
     Optional<Duration> retention,
@@ -21,22 +21,21 @@ public record IndexLimits(
   /**
    * The limits for indexes that are created on demand by queries.
    *
-   * @param afterLookups the number of lookups per hour, served by the brokers, at which a topic
-   *     gets indexed
-   * @param maxBackfillBytes the maximum number of bytes that queries may cause to be backfilled per
-   *     topic
+   * @param afterLookups a topic is indexed once the brokers have served this many lookups for it within an hour
+   * @param maxBackfillBytes the maximum number of bytes per topic that are backfilled as a result of queries
    * @param idle how long an index is kept after its last query; zero for no limit
    */
   public record OnDemand(int afterLookups, long maxBackfillBytes, Duration idle) {
     public static final OnDemand DEFAULT = new OnDemand(20, 4L << 30, Duration.ofDays(1));
   }
 
-  /** No retention, unlimited catch-up and the default rate for background downloads. */
+  /** The defaults: indexed records do not expire, replicas catch up at an unlimited rate, and background downloads use the default rate. */
   public static final IndexLimits DEFAULT = new IndexLimits(Optional.empty(), Optional.empty());
 
+  /** The default background rate, in bytes per second, if topics are indexed at startup (eagerly). */
   private static final long EAGER_RATE = 32L << 20;
 
-  /** Lower than {@link #EAGER_RATE}, because any client can trigger a backfill. */
+  /** The default background rate if topics are indexed on demand. It is lower than {@link #EAGER_RATE}, because any client can trigger a backfill. */
   private static final long ON_DEMAND_RATE = 8L << 20;
 
   /** Uses the default scan budget and on-demand limits. */
@@ -49,7 +48,7 @@ public record IndexLimits(
     return bytesPerSecond.orElse(start.isEager() ? EAGER_RATE : ON_DEMAND_RATE);
   }
 
-  /** Moves a start point forward to the retention limit. */
+  /** Returns the given start point, or the start of the retention period if that is later. */
   public StartPoint clamp(StartPoint start) {
     return retention
         .filter(

@@ -32,6 +32,8 @@ import java.util.function.Consumer;
  */
 public final class Indexer {
   private static final Duration INTERVAL = Duration.ofMillis(500);
+
+  /** How many times per retention period a replica is checked for expired records. */
   private static final int CHECKS_PER_RETENTION = 8;
 
   /** How long running requests can still read a dropped index. */
@@ -64,14 +66,14 @@ public final class Indexer {
     /** Returns whether a partition is assigned to this Whence node. */
     boolean owns(TopicId topic, int partition);
 
-    /** Opens and releases a topic's replicas to match the demand. */
+    /** Opens the replicas that the {@link IndexDemand} requires for a topic, and releases those that it no longer requires. */
     void index(String name, BooleanSupplier closed) throws IOException;
 
     /** Closes the released replicas of a topic and deletes its directory. */
     void deleteIndex(String name, TopicId topic) throws IOException;
   }
 
-  /** {@code onOpened} runs after new replicas were opened. */
+  /** Creates an indexer that runs {@code onOpened} whenever it has opened new replicas. */
   public Indexer(
       String source,
       IndexDemand demand,
@@ -105,7 +107,7 @@ public final class Indexer {
     return onDemand;
   }
 
-  /** Registers a watch, and requests that the topic be indexed from the watch's target time. */
+  /** Registers a watch, which notifies the listener when the partition has a record at or after the target time. Also requests that the topic be indexed from the watch's target time. */
   public LogWatch watch(FollowedTopic topic, int partition, long targetMs, Runnable listener) {
     topic.identify(partition);
     onDemand.queries().request(topic, targetMs);
@@ -173,9 +175,9 @@ public final class Indexer {
     void run() throws IOException;
   }
 
-  private void runAndReportFailure(Step step) {
+  private void runAndReportFailure(Step action) {
     try {
-      step.run();
+      action.run();
     } catch (IOException e) {
       onFailure.accept(new UncheckedIOException(e));
     } catch (RuntimeException e) {
@@ -186,9 +188,9 @@ public final class Indexer {
   }
 
   /** Returns the state of a partition's index without blocking. */
-  public IndexProgress progress(FollowedTopic topic, int number) {
-    return topic.hosts(number)
-        ? progress(topic.partition(number))
+  public IndexProgress progress(FollowedTopic topic, int partitionNumber) {
+    return topic.hosts(partitionNumber)
+        ? progress(topic.partition(partitionNumber))
         : IndexProgress.of(IndexProgress.State.NOT_INDEXED);
   }
 
@@ -250,12 +252,12 @@ public final class Indexer {
     return warnings;
   }
 
-  /** Begins to shut down without waiting. */
+  /** Signals the indexer thread to stop, and returns without waiting for it. */
   public void stop() {
     task.stop();
   }
 
-  /** Waits briefly after {@link #stop}; returns whether all file access has ended. */
+  /** Waits briefly for the indexer thread to end after {@link #stop}. Returns whether it has ended, in which case it no longer accesses any files. */
   public boolean awaitStop() {
     return task.awaitStop();
   }

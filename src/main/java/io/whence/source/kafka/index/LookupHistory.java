@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the lookups that the brokers served, by topic. A topic is indexed once its count within
- * {@link #PERIOD} reaches the threshold. A single lookup <i>primes</i> its topic: the queried time
- * is recorded, so that a later {@code local_only} lookup starts the index from that time.
+ * {@link #PERIOD} reaches the threshold. Each lookup also <i>primes</i> its topic, which means that the earliest queried time is recorded. If a {@code local_only} lookup (one that must not query the brokers) arrives later, the topic is indexed from that time.
  * Thread-safe.
  */
 final class LookupHistory {
@@ -21,7 +20,7 @@ final class LookupHistory {
   private final Map<TopicId, LookupCount> counts = new ConcurrentHashMap<>();
   private final Map<TopicId, Long> primed = new ConcurrentHashMap<>();
 
-  /** The lookups since {@code startMs}, and the earliest time that they queried. */
+  /** The number of lookups since {@code startMs}, and the earliest time that they queried. */
   private record LookupCount(long startMs, int count, long fromMs) {
     LookupCount plus(LookupCount next) {
       return next.startMs - startMs >= PERIOD.toMillis()
@@ -34,7 +33,7 @@ final class LookupHistory {
     this.threshold = threshold;
   }
 
-  /** Counts a request. At the threshold, returns the earliest queried time and resets the count. */
+  /** Counts a lookup. If the count reaches the threshold, resets it and returns the earliest queried time. Otherwise returns empty. */
   OptionalLong count(TopicId topic, long fromMs, long nowMs) {
     LookupCount lookups = counts.merge(topic, new LookupCount(nowMs, 1, fromMs), LookupCount::plus);
     if (lookups.count() < threshold) {
@@ -46,9 +45,9 @@ final class LookupHistory {
 
   /** Records a queried time, and returns whether it is the earliest recorded for the topic. */
   boolean prime(TopicId topic, long fromMs) {
-    Long known = primed.get(topic);
+    Long previousMs = primed.get(topic);
     primed.merge(topic, Math.max(0, fromMs), Math::min);
-    return known == null || Math.max(0, fromMs) < known;
+    return previousMs == null || Math.max(0, fromMs) < previousMs;
   }
 
   @Nullable Long primedMs(TopicId topic) {

@@ -24,15 +24,13 @@ import org.jboss.logging.Logger;
  * limited rate, stores each index's start time and usage, and drops indexes when they are idle or
  * an operator requests it. Thread-safe; methods that change an index block on file I/O.
  *
- * <p>An index is pinned if an operator started it. A topic is primed if a queried time has been
- * recorded for it, from which a later {@code local_only} lookup starts the index.
+ * <p>An index is pinned if an operator started it. A topic is primed if an earlier queried time has been recorded for it. If a {@code local_only} lookup (one that must not query the brokers) arrives for a primed topic, the topic is indexed from the recorded time.
  */
 public final class OnDemandTopics {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
 
   /**
-   * How often a topic's time of last use and its backfilled byte count are saved. A crash loses at
-   * most one interval.
+   * How often a topic's time of last use and its backfilled byte count are saved. A crash loses at most the updates of one interval.
    */
   private static final long SAVE_INTERVAL_MS = 300_000;
 
@@ -60,7 +58,7 @@ public final class OnDemandTopics {
   @GuardedBy("this")
   private Map<String, Long> savedPins = Map.of();
 
-  /** {@code drainTime} lets running requests finish with the replicas of a dropped index. */
+  /** Creates the manager. The files of a dropped index are kept for {@code drainTime}, so that running requests can finish reading them. */
   OnDemandTopics(
       String source,
       IndexDemand demand,
@@ -88,21 +86,21 @@ public final class OnDemandTopics {
 
   /** See {@link OnDemandIndex#state}. */
   public OnDemandIndex.State state(TopicId topic) {
-    TopicDemand known = demand.find(topic);
+    TopicDemand topicDemand = demand.find(topic);
     long fromMs = demand.requestedMs(topic);
     return new OnDemandIndex.State(
-        known != null,
+        topicDemand != null,
         fromMs == IndexDemand.LOG_END ? OptionalLong.empty() : OptionalLong.of(fromMs),
-        known != null && known.pinned,
-        known == null ? OptionalLong.empty() : demand.expiresMs(known),
+        topicDemand != null && topicDemand.pinned,
+        topicDemand == null ? OptionalLong.empty() : demand.expiresMs(topicDemand),
         demand.limits().maxBackfillBytes());
   }
 
   /** See {@link OnDemandIndex#start}. */
   public synchronized void start(FollowedTopic topic, long fromMs) throws IOException {
-    TopicDemand started = demand.request(topic, fromMs);
-    started.pinned = true;
-    save(started);
+    TopicDemand topicDemand = demand.request(topic, fromMs);
+    topicDemand.pinned = true;
+    save(topicDemand);
     savePins(currentPins());
     onChange.run();
   }
@@ -129,30 +127,29 @@ public final class OnDemandTopics {
   }
 
   /**
-   * Runs one round on the indexer's thread, and returns whether it opened replicas.
+   * Opens requested indexes, drops idle indexes and saves their state. The indexer thread calls this method periodically. Returns whether any replicas were opened.
    *
-   * @param attempt runs a step and reports its failure
+   * @param runner runs an action and reports any exception that it throws
    */
-  boolean update(Consumer<Indexer.Step> attempt, BooleanSupplier closed) {
+  boolean update(Consumer<Indexer.Step> runner, BooleanSupplier closed) {
     queries.update();
-    attempt.accept(this::pinRecreatedTopics);
-    demand.all().forEach(topic -> attempt.accept(() -> expireIfIdle(topic)));
+    runner.accept(this::pinRecreatedTopics);
+    demand.all().forEach(topic -> runner.accept(() -> expireIfIdle(topic)));
     boolean opened = false;
-    // Newest first, so that a request for one topic does not wait for an earlier request for
-    // thousands of partitions.
+    // Open the most recently requested topics first, so that a new request does not have to wait behind an earlier request for thousands of partitions.
     for (TopicDemand topic : newestFirst()) {
       if (admit(topic)) {
         opened = true;
-        attempt.accept(() -> open(topic, closed));
+        runner.accept(() -> open(topic, closed));
       }
     }
-    demand.all().forEach(topic -> attempt.accept(() -> saveIfOutdated(topic)));
-    attempt.accept(this::savePrimedTimes);
-    demand.dropped().keySet().forEach(id -> attempt.accept(() -> deleteIfDrained(id)));
+    demand.all().forEach(topic -> runner.accept(() -> saveIfOutdated(topic)));
+    runner.accept(this::savePrimedTimes);
+    demand.dropped().keySet().forEach(id -> runner.accept(() -> deleteIfDrained(id)));
     return opened;
   }
 
-  /** Starts the index of each topic that has replaced a pinned topic of the same name. */
+  /** Starts and pins the index of each pinned topic that was deleted and recreated under the same name. */
   private synchronized void pinRecreatedTopics() throws IOException {
     savedPins.forEach(
         (name, fromMs) ->
@@ -163,7 +160,7 @@ public final class OnDemandTopics {
     savePins(currentPins());
   }
 
-  /** Returns the saved pins, updated with those of the existing topics. */
+  /** Returns the start times of the pinned indexes by topic name. For topics that exist, the current values replace the saved values. */
   private synchronized Map<String, Long> currentPins() {
     Map<String, Long> pins = new HashMap<>(savedPins);
     for (TopicDemand topic : demand.all()) {
@@ -193,11 +190,12 @@ public final class OnDemandTopics {
     return topics.find(topic.name).filter(found -> found.id().equals(topic.id));
   }
 
+  /** Allows as many more of a topic's replicas to be opened as the rate limit permits. Returns whether any were allowed. */
   private boolean admit(TopicDemand topic) {
-    int wanted = find(topic).map(FollowedTopic::count).orElse(0) - topic.admitted;
-    int granted = wanted > 0 ? pacer.take(wanted, System.nanoTime()) : 0;
+    int requested = find(topic).map(FollowedTopic::count).orElse(0) - topic.admitted;
+    int granted = requested > 0 ? pacer.take(requested, System.nanoTime()) : 0;
     if (granted > 0) {
-      topic.admitted = granted == wanted ? IndexDemand.ALL_PARTITIONS : topic.admitted + granted;
+      topic.admitted = granted == requested ? IndexDemand.ALL_PARTITIONS : topic.admitted + granted;
     }
     return granted > 0;
   }
@@ -220,16 +218,16 @@ public final class OnDemandTopics {
   }
 
   private synchronized void saveIfOutdated(TopicDemand topic) throws IOException {
-    Stored last = saved.get(topic.id);
-    Stored now = topic.stored();
+    Stored lastSaved = saved.get(topic.id);
+    Stored current = topic.stored();
     long intervalMs = Math.min(SAVE_INTERVAL_MS, demand.limits().idle().toMillis() / 4);
     boolean outdated =
-        last == null
-            || last.fromMs() != now.fromMs()
-            || last.pinned() != now.pinned()
-            || now.usedMs() - last.usedMs() > (intervalMs == 0 ? SAVE_INTERVAL_MS : intervalMs)
-            || now.backfilledBytes() - last.backfilledBytes() >= SAVE_INTERVAL_BYTES
-            || (now.backfilledBytes() > last.backfilledBytes() && demand.isCapped(topic.id));
+        lastSaved == null
+            || lastSaved.fromMs() != current.fromMs()
+            || lastSaved.pinned() != current.pinned()
+            || current.usedMs() - lastSaved.usedMs() > (intervalMs == 0 ? SAVE_INTERVAL_MS : intervalMs)
+            || current.backfilledBytes() - lastSaved.backfilledBytes() >= SAVE_INTERVAL_BYTES
+            || (current.backfilledBytes() > lastSaved.backfilledBytes() && demand.isCapped(topic.id));
     if (outdated
         && topic.equals(demand.find(topic.id))
         && find(topic).filter(FollowedTopic::isIndexed).isPresent()) {
@@ -238,15 +236,15 @@ public final class OnDemandTopics {
   }
 
   private synchronized void save(TopicDemand topic) throws IOException {
-    Stored now = topic.stored();
-    demand.files().write(topic.id, now);
-    saved.put(topic.id, now);
+    Stored current = topic.stored();
+    demand.files().write(topic.id, current);
+    saved.put(topic.id, current);
   }
 
   private synchronized void savePrimedTimes() throws IOException {
     if (!history.primed().equals(savedPrimedTimes)) {
-      Collection<FollowedTopic> known = topics.all().values();
-      history.retain(known.stream().map(FollowedTopic::id).collect(Collectors.toSet()));
+      Collection<FollowedTopic> allTopics = topics.all().values();
+      history.retain(allTopics.stream().map(FollowedTopic::id).collect(Collectors.toSet()));
       Map<TopicId, Long> primed = history.primed();
       demand.files().writePrimed(primed);
       savedPrimedTimes = primed;

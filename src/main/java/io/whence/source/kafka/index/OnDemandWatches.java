@@ -36,15 +36,14 @@ final class OnDemandWatches {
     }
 
     /**
-     * Registers the watch with the partition's current replica, and returns whether that replica is
-     * new.
+     * Registers the watch with the partition's current replica, and returns whether it differs from the replica that the watch was registered with before.
      */
     boolean attach(FollowedTopic topic) {
-      int number = id.partition().partition();
-      if (!topic.hosts(number) || topic.partition(number).equals(replica)) {
+      int partitionNumber = id.partition().partition();
+      if (!topic.hosts(partitionNumber) || topic.partition(partitionNumber).equals(replica)) {
         return false;
       }
-      replica = topic.partition(number);
+      replica = topic.partition(partitionNumber);
       LogWatch added = replica.log().watch(targetMs, listener);
       LogWatch replaced = registration.getAndUpdate(old -> old == CLOSED ? CLOSED : added);
       (replaced == CLOSED ? added : replaced).close();
@@ -68,18 +67,18 @@ final class OnDemandWatches {
    */
   void update(Indexer.Topics topics, IndexDemand demand, QueryTracker queries) {
     for (Watch watch : open) {
-      TopicPartition name = watch.id.partition();
+      TopicPartition topicPartition = watch.id.partition();
       Optional<FollowedTopic> found =
-          topics.find(name.topic()).filter(topic -> topic.id().equals(watch.id.topicId()));
+          topics.find(topicPartition.topic()).filter(topic -> topic.id().equals(watch.id.topicId()));
       if (found.isEmpty()
-          || !(found.get().hosts(name.partition())
-              || topics.owns(watch.id.topicId(), name.partition()))) {
+          || !(found.get().hosts(topicPartition.partition())
+              || topics.owns(watch.id.topicId(), topicPartition.partition()))) {
         open.remove(watch);
         watch.listener.run();
         continue;
       }
       if (!demand.covers(watch.id.topicId(), watch.targetMs)) {
-        queries.request(found.get(), watch.targetMs); // The index was dropped.
+        queries.request(found.get(), watch.targetMs); // The index was dropped, so request it again.
       }
       queries.recordQuery(found.get(), false);
       if (watch.attach(found.get())) {

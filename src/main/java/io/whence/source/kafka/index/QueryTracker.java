@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Tracks the queries of a source that indexes topics on demand. It updates the {@link IndexDemand},
- * and queues notices that inform the other Whence nodes of those queries. Thread-safe; no method
+ * and queues notices that inform the other Whence nodes of those queries. A usage notice reports that a topic's index is in use. A prime notice reports the time queried by a lookup that the brokers served, so that an index can later start from that time. Thread-safe; no method
  * does I/O, and only the indexer calls {@link #update}.
  */
 public final class QueryTracker {
@@ -22,19 +22,19 @@ public final class QueryTracker {
   private final LookupHistory history;
   private final Runnable onDemandGrown;
 
-  // The unsent notices, by topic name. There is at most one of each kind per topic, so the maps
-  // stay bounded on a standalone server, which never drains them.
+  // The unsent notices, by topic name. Each map has at most one notice per topic, so the maps stay bounded even on a standalone server, which never sends notices.
   private final Map<String, Notice> usageNotices = new ConcurrentHashMap<>();
   private final Map<String, Notice> primeNotices = new ConcurrentHashMap<>();
 
   private final Map<TopicDemand, Announcement> lastAnnouncements = new HashMap<>();
 
+  /** When a topic's last usage notice was queued, and the queried time that it reported. */
   private record Announcement(long atMs, long fromMs) {}
 
-  QueryTracker(IndexDemand demand, LookupHistory history, Runnable onDemandGrown) {
+  QueryTracker(IndexDemand demand, LookupHistory history, Runnable onDemandExtended) {
     this.demand = demand;
     this.history = history;
-    this.onDemandGrown = onDemandGrown;
+    this.onDemandGrown = onDemandExtended;
   }
 
   /** See {@link io.whence.source.LogSource#requestIndex}. */
@@ -54,13 +54,13 @@ public final class QueryTracker {
     if (primedMs != null && !demand.covers(topic.id(), primedMs)) {
       request(topic, primedMs);
     }
-    TopicDemand known = demand.find(topic.id());
-    if (known != null && !known.queried) {
-      known.queried = true;
+    TopicDemand topicDemand = demand.find(topic.id());
+    if (topicDemand != null && !topicDemand.queried) {
+      topicDemand.queried = true;
     }
   }
 
-  /** See {@link io.whence.source.LogSource#countMiss}. */
+  /** Counts a lookup that the index could not serve. See {@link io.whence.source.LogSource#countMiss}. */
   public boolean countMiss(FollowedTopic topic, long fromMs) {
     if (demand.covers(topic.id(), fromMs)) {
       return true; // The index is still loading, or another node did not receive the index request.
@@ -79,7 +79,7 @@ public final class QueryTracker {
   /** See {@link io.whence.source.OnDemandIndex#receive}. */
   public void receive(FollowedTopic topic, Notice notice) {
     if (demand.dropped().containsKey(topic.id()) && demand.find(topic.id()) == null) {
-      return; // The notice may predate the drop.
+      return; // The notice may have been sent before the index was dropped.
     }
     if (notice.started()) {
       request(topic, notice.fromMs());
@@ -90,7 +90,7 @@ public final class QueryTracker {
 
   /**
    * Updates the time of last use of the topics queried since the last call. It also queues notices,
-   * so that peers do not expire their replicas of those topics.
+   * so that the other nodes do not expire their replicas of those topics.
    */
   void update() {
     long nowMs = demand.nowMs();
@@ -113,15 +113,15 @@ public final class QueryTracker {
 
   /** See {@link io.whence.source.OnDemandIndex#takeNotices}. */
   public List<Notice> takeNotices() {
-    List<Notice> taken = new ArrayList<>();
+    List<Notice> notices = new ArrayList<>();
     for (Map<String, Notice> pending : List.of(usageNotices, primeNotices)) {
       for (Notice notice : pending.values()) {
-        if (taken.size() < MAX_NOTICES && pending.remove(notice.topic(), notice)) {
-          taken.add(notice);
+        if (notices.size() < MAX_NOTICES && pending.remove(notice.topic(), notice)) {
+          notices.add(notice);
         }
       }
     }
-    return taken;
+    return notices;
   }
 
   /** Discards the past queries of a topic, so that they do not restart its index. */

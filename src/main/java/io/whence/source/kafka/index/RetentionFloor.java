@@ -9,9 +9,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Stores the offset below which index retention deleted a replica's records. Without this offset, a
- * single future-dated record would make the deleted range appear to be within retention, so
- * backfill would fetch it again.
+ * Stores a replica's retention floor, which is the offset below which Whence's own retention has deleted the replica's records. Without this offset, a single deleted record with a future timestamp would make the deleted range appear to be within the retention period, and the range would be downloaded again.
  */
 final class RetentionFloor {
   private RetentionFloor() {}
@@ -20,7 +18,7 @@ final class RetentionFloor {
     CheckpointLines.write(file(log), List.of(log.firstOffset() + " " + retention.toMillis()));
   }
 
-  /** Returns whether the log's first offset was set by this retention period or a longer one. */
+  /** Returns whether the log starts at the stored floor, and that floor was saved with a retention period at least as long as {@code retention}. */
   static boolean isReached(FollowedLog log, Duration retention) {
     try {
       return CheckpointLines.read(file(log), 2).stream()

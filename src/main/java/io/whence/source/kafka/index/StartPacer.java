@@ -2,7 +2,7 @@ package io.whence.source.kafka.index;
 
 /**
  * A token bucket that limits the rate at which partitions start being indexed. Each partition needs
- * files and fetcher time, so opening thousands together would make the existing replicas stale. Not
+ * files and fetcher time, so opening thousands of partitions at the same time would make the existing replicas fall behind their leaders. Not
  * thread-safe.
  */
 final class StartPacer {

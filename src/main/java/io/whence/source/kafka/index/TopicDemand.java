@@ -26,7 +26,7 @@ final class TopicDemand {
   /** The number of partitions, counted from partition 0, whose replicas may be opened. */
   volatile int admitted;
 
-  /** The fields that are stored on disk. A {@code usedMs} of 0 marks a dropped index. */
+  /** The fields that are stored on disk. A {@code lastUsedMs} of 0 marks a dropped index. */
   record Stored(long fromMs, boolean pinned, long usedMs, long backfilledBytes) {
     static final Stored DROPPED = new Stored(IndexDemand.LOG_END, false, 0, 0);
   }

@@ -13,9 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Selects the candidates that are admitted to the Whence cluster. It runs on the leader of the
- * membership consumer group. In a conflict, a current member takes precedence over a new node, and
- * otherwise the node that started earlier takes precedence. Not thread-safe.
+ * Decides which of the joining nodes (candidates) are admitted to the Whence cluster, and builds the list of admitted nodes (the roster). It runs on the leader of the consumer group that tracks the cluster's membership. Two nodes conflict if they have the same ID or address, or different settings. The more senior node is then admitted: a current member is senior to a new node, and otherwise the node that started earlier is senior. Not thread-safe.
  */
 final class Admission {
   private static final Comparator<Candidate> SENIORITY =
@@ -25,6 +23,8 @@ final class Admission {
 
   private final Map<String, Node> admitted = new TreeMap<>();
   private final Map<Member, String> rejections = new HashMap<>();
+
+  /** For each topic that is indexed on demand, the earliest start time on any admitted node. */
   private final Map<TopicId, Long> demand = new HashMap<>();
 
   Admission(Collection<Candidate> candidates) {

@@ -18,9 +18,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The Whence cluster's membership, maintained through a Kafka consumer group. The last assignment
- * stays in effect while the group coordinator is unreachable. A node that is rejected because of a
- * conflict stays in the group, and is admitted once the conflict is resolved. Thread-safe.
+ * The Whence cluster's membership, maintained through a Kafka consumer group. The last group assignment, which lists the admitted nodes (the roster), stays in effect while the group coordinator is unreachable. A node that is rejected because its ID, address or settings conflict with another node stays in the group, and is admitted once the conflict is resolved. Thread-safe.
  *
  * <p>The placement is the assignment of partitions to Whence nodes. A node is warm once all its
  * replicas have caught up.
@@ -44,6 +42,8 @@ public final class ClusterMembership implements Cluster {
   private volatile Placement placement;
   private volatile Roster roster = Roster.rejected("");
   private volatile String problem = "";
+
+  /** Whether this node is admitted, and every node restored from disk has rejoined or expired. */
   private volatile boolean confirmed;
   private volatile boolean warm;
 
@@ -54,7 +54,7 @@ public final class ClusterMembership implements Cluster {
   public ClusterMembership(
       String source,
       ClusterOptions options,
-      Supplier<Map<String, Object>> client,
+      Supplier<Map<String, Object>> clientSettings,
       InstantSource clock,
       Supplier<Map<TopicId, Long>> localDemand,
       MembershipEvents events) {
@@ -68,7 +68,7 @@ public final class ClusterMembership implements Cluster {
     this.knownNodes = new KnownNodes(options.reassignDelay());
     this.placement = new Placement(self.id(), List.of(), options.replicationFactor());
 
-    this.session = new GroupSession(group, options.sessionTimeout(), client, new Participant());
+    this.session = new GroupSession(group, options.sessionTimeout(), clientSettings, new Participant());
   }
 
   static String hash(String text) {
@@ -81,7 +81,7 @@ public final class ClusterMembership implements Cluster {
     }
   }
 
-  /** Starts from the members known before the restart. Call it before {@link #run}. */
+  /** Restores the members that were known before the restart. Call this method before {@link #run}. */
   public void restore(List<Member> members) {
     members.forEach(knownNodes::restore);
     placement = new Placement(self.id(), knownNodes.list(), options.replicationFactor());
@@ -105,7 +105,7 @@ public final class ClusterMembership implements Cluster {
     return roster.demand();
   }
 
-  /** Returns whether the last assignment accepted this node. */
+  /** Returns whether the last rebalance admitted this node to the cluster. */
   public boolean isAdmitted() {
     return !roster.nodes().isEmpty();
   }
@@ -115,13 +115,10 @@ public final class ClusterMembership implements Cluster {
   }
 
   /**
-   * Announces that this node has caught up with a placement, so that previous owners release their
-   * replicas. It has no effect if the placement is outdated, or still includes nodes that were
-   * restored from disk and have not rejoined, because the other members may then expect this node
-   * to host additional partitions.
+   * Announces that this node has caught up with a placement, so that the previous owners of its partitions can release their replicas. The call has no effect if the placement is outdated, or if it still includes nodes that were restored from disk and have not rejoined. In those cases, the other members may expect this node to host additional partitions.
    */
-  public void markWarm(Placement applied) {
-    if (confirmed && applied.equals(placement)) {
+  public void markWarm(Placement appliedPlacement) {
+    if (confirmed && appliedPlacement.equals(placement)) {
       warm = true;
       session.rejoin();
     }
@@ -205,14 +202,14 @@ public final class ClusterMembership implements Cluster {
     }
 
     @Override
-    public void assigned(Roster assigned) {
-      roster = assigned;
+    public void assigned(Roster newRoster) {
+      roster = newRoster;
       if (isAdmitted()) {
-        knownNodes.update(assigned.nodes(), System.nanoTime());
+        knownNodes.update(newRoster.nodes(), System.nanoTime());
       } else {
         knownNodes.suspend();
       }
-      if (warm && assigned.nodes().contains(new Node(self, Node.State.WARMING))) {
+      if (warm && newRoster.nodes().contains(new Node(self, Node.State.WARMING))) {
         session.rejoin(); // The consumer ignores a rejoin request made during a rebalance.
       }
       heartbeat();

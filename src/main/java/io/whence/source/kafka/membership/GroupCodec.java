@@ -23,10 +23,7 @@ import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the user data of the membership consumer group, that is, each node's JoinGroup metadata
- * (candidate) and the SyncGroup assignment (roster), as a zlib stream of {@link DataOutputStream}
- * fields. Readers ignore trailing bytes, so a release can append fields without changing the
- * version.
+ * Encodes and decodes the user data of the consumer group that tracks the nodes of a Whence cluster. A {@link Candidate} is a node's JoinGroup metadata, and a {@link Roster} is the SyncGroup assignment. Both are written as a zlib stream of {@link DataOutputStream} fields. Readers ignore trailing bytes, so a release can append fields without changing the version. In the layout below, {@code demand} lists the start times of the on-demand indexes, and {@code warm} means that all of a node's replicas have caught up.
  *
  * <pre>
  * candidate: version:i8 nodes demand admitted:bool startedMs:i64 count:i32 (key:utf value:utf)*
@@ -66,7 +63,7 @@ final class GroupCodec {
     return write(roster.nodes(), roster.demand(), out -> out.writeUTF(roster.rejection()));
   }
 
-  private static byte[] write(List<Node> nodes, Map<TopicId, Long> demand, Fields rest) {
+  private static byte[] write(List<Node> nodes, Map<TopicId, Long> demand, Fields trailingFields) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream out = new DataOutputStream(new DeflaterOutputStream(bytes, true))) {
       out.writeByte(VERSION);
@@ -88,7 +85,7 @@ final class GroupCodec {
         out.writeLong(topic.getKey().uuid().getLeastSignificantBits());
         out.writeLong(topic.getValue());
       }
-      rest.write(out);
+      trailingFields.write(out);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -53,7 +53,7 @@ final class GroupSession {
 
     void assigned(Roster roster);
 
-    /** The coordinator responded to a heartbeat. */
+    /** Called when the group coordinator has responded to a heartbeat. */
     void heartbeat();
 
     void failed(String problem);
@@ -115,7 +115,7 @@ final class GroupSession {
   }
 
   private void poll(KafkaConsumer<byte[], byte[]> consumer, BackgroundTask task) {
-    // poll() does not report an unreachable coordinator, but this metric counts its responses.
+    // poll() does not report an unreachable coordinator, so detect that case with the metric that counts the coordinator's heartbeat responses.
     var heartbeats =
         consumer.metrics().values().stream()
             .filter(metric -> metric.metricName().name().equals("heartbeat-total"))
@@ -161,7 +161,7 @@ final class GroupSession {
     return "cannot join group '" + group + "': " + KafkaFailureText.of(failure);
   }
 
-  /** Starts a rebalance, which publishes the node's current state. */
+  /** Requests a rebalance, which publishes the node's current state, for example that it is warm (all its replicas have caught up). */
   void rejoin() {
     rejoin.set(true);
   }

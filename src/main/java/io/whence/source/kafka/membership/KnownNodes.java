@@ -21,8 +21,7 @@ final class KnownNodes {
   private final Map<String, Long> absentSince = new HashMap<>();
 
   /**
-   * The IDs of nodes that were restored but have not appeared in a roster since. The other members
-   * may already have expired them.
+   * The IDs of nodes that were added by {@link #restore} and have not appeared in a roster since. The other members may already have removed these nodes from the cluster.
    */
   private final Set<String> unconfirmed = new HashSet<>();
 
@@ -68,6 +67,7 @@ final class KnownNodes {
     unconfirmed.retainAll(nodes.keySet());
   }
 
+  /** Returns whether every restored node has since appeared in a roster or expired. */
   boolean isConfirmed() {
     return unconfirmed.isEmpty();
   }

@@ -17,10 +17,9 @@ import org.jose4j.lang.JoseException;
 
 /**
  * The key pair that authenticates one process to the other nodes of a Whence cluster. The key's
- * fingerprint is published through the membership group.
+ * fingerprint is published through the consumer group that tracks the cluster's membership.
  *
- * <p>A token is a JWS that contains the sender's public key and signs the recipient's fingerprint.
- * It is valid only for that recipient, so a process that takes over a dead node's address cannot
+ * <p>A token is a JSON Web Signature (JWS) whose header contains the sender's public key and whose payload is the recipient's fingerprint. A token is valid only for that recipient, so a process that takes over a dead node's address cannot
  * reuse the tokens that it receives. Thread-safe.
  */
 public final class NodeKey {
@@ -42,7 +41,7 @@ public final class NodeKey {
       throw new IllegalStateException("this JVM cannot generate P-256 keys", e);
     }
     fingerprint = fingerprintOf(key);
-    var unused = sign(fingerprint); // Loads the algorithms before an event loop needs them.
+    var unused = sign(fingerprint); // Load the signature algorithm now, so that loading it does not block an event loop later.
   }
 
   public String fingerprint() {
@@ -65,7 +64,7 @@ public final class NodeKey {
     }
     Optional<Member> member =
         token.length() > MAX_TOKEN_CHARS ? Optional.empty() : verify(token, members);
-    member.ifPresent(known -> signersByToken.put(token, known.tokenHash()));
+    member.ifPresent(verifiedMember -> signersByToken.put(token, verifiedMember.tokenHash()));
     return member;
   }
 
@@ -87,12 +86,12 @@ public final class NodeKey {
     signature.setAlgorithmConstraints(new AlgorithmConstraints(ConstraintType.PERMIT, ALGORITHM));
     try {
       signature.setCompactSerialization(token);
-      PublicJsonWebKey presented = signature.getJwkHeader();
-      if (presented == null) {
+      PublicJsonWebKey senderKey = signature.getJwkHeader();
+      if (senderKey == null) {
         return Optional.empty();
       }
-      signature.setKey(presented.getPublicKey());
-      Optional<Member> signer = find(fingerprintOf(presented), members);
+      signature.setKey(senderKey.getPublicKey());
+      Optional<Member> signer = find(fingerprintOf(senderKey), members);
       return signer.isPresent()
               && signature.verifySignature()
               && signature.getPayload().equals(fingerprint)

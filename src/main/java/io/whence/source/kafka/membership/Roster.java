@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  */
 record Roster(String rejection, List<Node> nodes, Map<TopicId, Long> demand) {
   /**
-   * Limits the demand entries of all members together, because Kafka stores a group's subscriptions
+   * The maximum total number of {@code demand} entries across all members. The limit is needed because Kafka stores a group's subscriptions
    * and assignments in one record of at most 1 MiB.
    */
   private static final int DEMAND_ENTRIES_PER_GROUP = 5_000;
@@ -29,7 +29,7 @@ record Roster(String rejection, List<Node> nodes, Map<TopicId, Long> demand) {
   }
 
   /**
-   * Truncates the demand to one node's share of {@link #DEMAND_ENTRIES_PER_GROUP}, keeping the
+   * Truncates a {@code demand} map to one node's share of {@link #DEMAND_ENTRIES_PER_GROUP}, keeping the
    * topics with the earliest timestamps.
    */
   static Map<TopicId, Long> limit(Map<TopicId, Long> demand, int nodeCount) {

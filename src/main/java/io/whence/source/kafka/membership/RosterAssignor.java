@@ -15,8 +15,7 @@ import org.apache.kafka.common.Configurable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition assignor that assigns no partitions and instead sends every member the {@link Roster}
- * as user data. KafkaConsumer instantiates it by reflection.
+ * A partition assignor that assigns no partitions and instead sends every member the {@link Roster}, which lists the nodes of the Whence cluster, as user data. KafkaConsumer instantiates it by reflection.
  */
 public final class RosterAssignor implements ConsumerPartitionAssignor, Configurable {
   /** The consumer setting that holds the {@link GroupSession.Listener}. */

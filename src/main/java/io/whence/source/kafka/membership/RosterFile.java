@@ -27,7 +27,7 @@ public final class RosterFile {
           .map(Node::member)
           .toList();
     } catch (IOException e) {
-      // Losing the file only causes extra downloads, and the next roster replaces it.
+      // Losing the file only causes extra downloads, and the file is rewritten after the next rebalance.
       return List.of();
     }
   }

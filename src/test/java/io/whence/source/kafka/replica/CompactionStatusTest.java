@@ -46,21 +46,21 @@ class CompactionStatusTest {
   }
 
   @Test
-  void newReplicaOfACompactedTopic_measuresTheCheckAgeFromItsCreation() throws IOException {
+  void newCompactedReplica_timeSinceCompactionCheckIsMeasuredFromReplicaCreation() throws IOException {
     assertThat(status.ageMs(at(0))).isEqualTo(NOT_COMPACTED);
     status.markPolicyCompacted();
     assertThat(status.ageMs(at(3_600))).isBetween(3_000_000L, 3_600_000L);
   }
 
   @Test
-  void compactionEnabledLater_checkAgeStartsWhenTopicWasLastSeenUncompacted() throws IOException {
+  void compactionEnabledLater_timeSinceCheckIsMeasuredFromWhenTopicWasLastUncompacted() throws IOException {
     status.markPolicyNotCompacted(at(10));
     status.markPolicyCompacted();
     assertThat(status.ageMs(at(40))).isEqualTo(30_000);
   }
 
   @Test
-  void formerlyCompactedReplicaAfterRestart_isUncheckedUntilFinalCompactionCheck()
+  void compactionDisabledAfterRestart_statusStaysUncheckedUntilOneMoreCheckCompletes()
       throws IOException {
     status.markPolicyCompacted();
     status.recordCheck(at(10), 1);
@@ -76,7 +76,7 @@ class CompactionStatusTest {
   }
 
   @Test
-  void backfill_rewindsCompactionCheckTimeAndInvalidatesCheckThatMissedAddedRecords()
+  void olderRecordsPrepended_compactionCheckCountsOnlyIfItCoversThem()
       throws IOException {
     status.markPolicyCompacted();
     status.recordCheck(at(20), 1);
@@ -90,7 +90,7 @@ class CompactionStatusTest {
   }
 
   @Test
-  void backfillDownloadedBeforeRestart_requiresAnotherCompactionCheck() throws IOException {
+  void prependRecordsDownloadedBeforeRestart_requiresAnotherCompactionCheck() throws IOException {
     status.markPolicyCompacted();
     status.recordFinalCheck(at(20), 1);
     backfill(BEFORE_STARTUP);

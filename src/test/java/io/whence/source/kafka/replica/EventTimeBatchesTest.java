@@ -27,7 +27,7 @@ class EventTimeBatchesTest {
           new EventTimeExtractor(EventTimeSpec.parse("value:/t,unit=ms"), Optional.empty()));
 
   @Test
-  void dataBatches_becomeValidKafkaBatchesWithEventTimesAndNoPayload() {
+  void convertDataBatches_replacesTimestampsWithEventTimesAndDropsKeysAndValues() {
     byte[] converted =
         convert(
             BatchBuilder.batch(10)
@@ -50,7 +50,7 @@ class EventTimeBatchesTest {
   }
 
   @Test
-  void markersCorruptBatchesAndATrailingHeader_areCopiedUnchanged() {
+  void convert_copiesControlBatchCorruptBatchAndHeaderOfPartialBatchUnchanged() {
     byte[] marker = BatchBuilder.commit(0, 1, 0, APPEND_MS);
     byte[] corrupt = BatchBuilder.batch(1).record(record("{\"t\":9}")).build();
     corrupt[corrupt.length - 3]++;

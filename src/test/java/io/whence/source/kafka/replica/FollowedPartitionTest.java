@@ -79,7 +79,7 @@ class FollowedPartitionTest {
 
   /** A Fetch response was in flight when the truncation was scheduled. */
   @Test
-  void truncatedReplica_failsWithNotReadyUntilRefetchedEvenIfPreviouslyInSync() {
+  void snapshotAfterTruncation_failsWithNotReadyUntilReplicaCatchesUpAgain() {
     int before = partition.truncations();
     assertThat(partition.refetchFrom(0)).isTrue();
     assertThat(partition.refetchFrom(0)).as("a truncation is pending").isFalse();
@@ -98,7 +98,7 @@ class FollowedPartitionTest {
   }
 
   @Test
-  void unchangedFetchResponses_resetStalenessAndStillApplyNewBoundsAndClearFaults() {
+  void emptyFetchResponses_updateLastSyncTimeAndLeaderEpochAndClearFetchErrors() {
     long old = System.nanoTime() - TimeUnit.SECONDS.toNanos(10);
     FollowedPartition idleReplica = replicas.make(new TopicPartition("quiet", 0));
     idleReplica.unchanged(new FetchedBounds(0, 0, 0, 0, old));
@@ -121,7 +121,7 @@ class FollowedPartitionTest {
   }
 
   @Test
-  void unchangedFetchResponses_areAppliedToTheLogAtMostEvery250Ms() {
+  void identicalEmptyFetchResponses_updateTheLogAtMostEvery250Ms() {
     long start = System.nanoTime();
     FollowedPartition idleReplica = replicas.make(new TopicPartition("quiet", 0));
     List<Long> appliedMs = new ArrayList<>();
@@ -172,7 +172,7 @@ class FollowedPartitionTest {
   }
 
   @Test
-  void periodicFaultNotification_notifiesWatchersOnlyOfPermanentFaults() {
+  void notifyOfPermanentFault_notifiesWatchersOfAuthorizationErrorButNotOfUnavailableLeader() {
     List<Boolean> notifications = new ArrayList<>();
     partition.log().watch(40, () -> notifications.add(true));
     partition.notifyOfPermanentFault();
@@ -188,7 +188,7 @@ class FollowedPartitionTest {
   }
 
   @Test
-  void snapshotBeforeCatchUp_failsWithNotReadyUnlessTheFaultIsPermanent() {
+  void snapshotBeforeCatchUp_failsWithNotReadyOrWithThePermanentFetchError() {
     FollowedPartition newReplica = replicas.make(new TopicPartition("new", 0));
     assertReason(newReplica, ErrorReason.NOT_READY);
     newReplica.failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "is unreachable"));
@@ -198,7 +198,7 @@ class FollowedPartitionTest {
   }
 
   @Test
-  void leaderWithoutFetchV12_marksTheReplicaAsUnsupportedAndFailsWithNotFollowed() {
+  void leaderWithoutFetchV12_replicaIsUnsupportedAndSnapshotThrowsNotFollowedError() {
     FollowedPartition replica = replicas.make(new TopicPartition("new", 0));
 
     replica.failed(new KafkaFault(ErrorReason.UNSUPPORTED, "Whence requires Fetch v12"));
@@ -208,7 +208,7 @@ class FollowedPartitionTest {
   }
 
   @Test
-  void slowWriteHoldingTheLogLock_doesNotBlockRegisteringAnOffsetWaiter() throws Exception {
+  void slowWriteHoldingTheLogLock_doesNotBlockRegisteringAWaitForAnOffset() throws Exception {
     FetchedBounds bounds = new FetchedBounds(1, 3, 3, 0, System.nanoTime());
     Thread fetcher = new Thread(() -> partition.unchanged(bounds));
     fetcher.start();
@@ -237,7 +237,7 @@ class FollowedPartitionTest {
   }
 
   @Test
-  void catchUpBandwidthLimit_isLiftedAtTheHighWatermarkSeenAtStartup() {
+  void replicaReachesHighWatermarkSeenAtStartup_fetchesAreNoLongerThrottled() {
     Bandwidth limit = new Bandwidth(1, System::nanoTime);
     StartOffsets rule =
         new StartOffsets(

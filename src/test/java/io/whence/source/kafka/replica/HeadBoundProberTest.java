@@ -60,7 +60,7 @@ class HeadBoundProberTest {
   }
 
   @Test
-  void severalPartialReplicas_getApproximateTimestampBoundInOneRequestAndExactBoundLater() {
+  void severalReplicas_oneListOffsetsRequestGivesRoughTimestampBoundsAndLaterOnesRefineThem() {
     List<FollowedPartition> all =
         IntStream.range(0, 5)
             .mapToObj(
@@ -91,7 +91,7 @@ class HeadBoundProberTest {
   }
 
   @Test
-  void emptyReplica_isNotProbedUntilItHasARecord() {
+  void emptyReplica_sendsNoListOffsetsRequestUntilFirstRecordArrives() {
     FakeLeaders.Log log = leaders.log(A).add(10, 20);
     FollowedPartition partition = replicas.following(A, log, 2);
     HeadBoundProber headProber = headProber(List.of(partition));
@@ -106,7 +106,7 @@ class HeadBoundProberTest {
   }
 
   @Test
-  void failingLeader_isRetriedInTheNextCheckWhileOtherLeadersAreStillProbed() {
+  void listOffsetsFailsForOnePartition_otherPartitionProceedsAndFailedOneIsRetriedLater() {
     FakeLeaders.Log log = leaders.log(A).add(10, 20, 30);
     FollowedPartition a = replicas.following(A, log, 2);
     leaders.log(B).add(10, 20, 30);
@@ -143,7 +143,7 @@ class HeadBoundProberTest {
   }
 
   @Test
-  void emptyListOffsetsResultsOnAGrowingLog_reduceTheProbeRate() {
+  void listOffsetsRepeatedlyFindsNoRecord_requestsAreSentLessOften() {
     FakeLeaders.Log log = leaders.log(A).add(1_000_000, 1_001_000, 1_002_000, 1_003_000);
     FollowedPartition partition = replicas.following(A, log, 2);
     leaders.returnNoTimestampResults(A);
@@ -182,7 +182,7 @@ class HeadBoundProberTest {
   }
 
   @Test
-  void unindexedRecordsWithLaterTimestampsThanReplica_areProbedAtMostOncePerCheck() {
+  void unreplicatedRecordsNewerThanReplicatedOnes_sendsAtMostOneListOffsetsRequestPerRun() {
     FakeLeaders.Log log = leaders.log(A);
     for (long i = 0; i < 500; i++) {
       log.add(1_000_000 + i * 1_000);

@@ -27,7 +27,7 @@ class HeadSearchTest {
   }
 
   @Test
-  void unindexedRecordNewerThanReplica_findsNoTimestampBoundUntilNewerRecordArrives() {
+  void unreplicatedRecordHasMaxTimestamp_noUpperBoundIsFoundUntilNewerRecordIsAppended() {
     FakeLeaders.Log log = new FakeLeaders.Log().add(1_000, 9_000, 2_000, 3_000);
     SearchRun run = new SearchRun(log, 2);
     run.runToCompletion();
@@ -46,7 +46,7 @@ class HeadSearchTest {
   }
 
   @Test
-  void unindexedRecordsWithoutTimestamps_haveTimestampUpperBoundOfZero() {
+  void unreplicatedRecordsWithoutTimestamps_timestampUpperBoundIsZero() {
     FakeLeaders.Log log = new FakeLeaders.Log().add(-1, -1, 5_000, 6_000);
     SearchRun run = new SearchRun(log, 2);
     run.runToCompletion();
@@ -64,7 +64,7 @@ class HeadSearchTest {
   }
 
   @Test
-  void emptyListOffsetsResult_continuesWithLowerTimestamps() {
+  void listOffsetsFindsNoRecord_searchRetriesWithEarlierTimestamps() {
     // The replica's records end at 5,000, but a deleted record inflates its largest timestamp.
     FakeLeaders.Log log = new FakeLeaders.Log().add(1_000, 2_000, 3_000, 5_000);
     SearchRun run = new SearchRun(log, 2);
@@ -74,7 +74,7 @@ class HeadSearchTest {
   }
 
   @Test
-  void randomLogs_timestampBoundIsNeverTooLowAndIsExactIfListOffsetsFindsEveryRecord() {
+  void randomLogs_timestampUpperBoundIsNeverBelowAnUnreplicatedRecordsTimestamp() {
     long seed = System.nanoTime();
     System.out.println("HeadSearchTest seed " + seed);
     Random random = new Random(seed);

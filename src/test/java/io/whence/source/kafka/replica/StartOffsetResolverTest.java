@@ -92,7 +92,7 @@ class StartOffsetResolverTest {
   }
 
   @Test
-  void startAtRelativeTime_beginsAtFirstRecentRecordAndStoresBoundOfSkippedTimestamps() {
+  void startTenSecondsAgo_beginsFetchingAtFirstRecordAtOrAfterThatTime() {
     StartPoint point = new StartPoint.Ago(Duration.ofSeconds(10));
     leaders.log(A).add(80_000, 85_000, 90_000, 70_000);
     leaders.log(C).add(89_999);
@@ -130,7 +130,7 @@ class StartOffsetResolverTest {
   }
 
   @Test
-  void failedLookup_isReportedAndRetriedWithoutDelayingOthers() {
+  void failedOffsetLookup_isReportedAndRetriedWithoutDelayingOtherPartitions() {
     StartPoint point = new StartPoint.Latest();
     TopicPartition d = new TopicPartition("t", 3);
     leaders.log(A).add(1, 2);
