@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * Recognizes partition directories that never held a record, such as those left by an interrupted
- * topic creation. It never modifies them.
+ * topic creation. This class never modifies the directories.
  */
 final class EmptyPartition {
   private static final Pattern DIRECTORY = Pattern.compile("([a-zA-Z0-9._-]+)-([0-9]{1,9})");
@@ -38,8 +38,8 @@ final class EmptyPartition {
       return false;
     }
     List<Path> files;
-    try (Stream<Path> listed = Files.list(directory)) {
-      files = listed.toList();
+    try (Stream<Path> entries = Files.list(directory)) {
+      files = entries.toList();
     }
     for (Path file : files) {
       boolean emptyLog = nameOf(file).equals(FIRST_LOG) && Files.size(file) == 0;

@@ -21,8 +21,7 @@ final class InParallel {
   /**
    * Runs the task on every item, even if some fail, and waits for all of them.
    *
-   * @throws IOException the first failure, with the other failures attached as suppressed
-   *     exceptions. An unchecked first failure is rethrown as is.
+   * @throws IOException if any task failed. The first failure is thrown, with the others attached as suppressed exceptions. If the first failure is a RuntimeException, it is rethrown unwrapped.
    */
   static <T> void forEach(List<T> items, Executor executor, Task<T> task) throws IOException {
     List<CompletableFuture<Void>> futures = new ArrayList<>(items.size());
@@ -44,8 +43,8 @@ final class InParallel {
     try {
       return CompletableFuture.runAsync(() -> run(item, task), executor);
     } catch (RejectedExecutionException e) {
-      return CompletableFuture.failedFuture(
-          e); // Do not throw yet: the caller must still wait for the tasks that have started.
+      // Do not throw yet: the caller must still wait for the tasks that have started.
+      return CompletableFuture.failedFuture(e);
     }
   }
 
@@ -61,7 +60,7 @@ final class InParallel {
     if (e.getCause() instanceof UncheckedIOException failure && failure.getCause() != null) {
       return failure.getCause();
     }
-    return e.getCause() instanceof RuntimeException fault ? fault : e;
+    return e.getCause() instanceof RuntimeException unchecked ? unchecked : e;
   }
 
   private static void throwFirst(List<Exception> failures) throws IOException {
@@ -73,6 +72,6 @@ final class InParallel {
     if (first instanceof IOException failure) {
       throw failure;
     }
-    throw first instanceof RuntimeException fault ? fault : new IllegalStateException(first);
+    throw first instanceof RuntimeException unchecked ? unchecked : new IllegalStateException(first);
   }
 }

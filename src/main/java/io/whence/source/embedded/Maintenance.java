@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Periodically applies retention and checkpoints recovery points. Thread-safe. */
+/** Periodically applies retention to the embedded source's logs, and writes their recovery points to the checkpoint file. Thread-safe. */
 final class Maintenance {
   static final Comparator<TopicPartition> BY_TOPIC_AND_PARTITION =
       Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
@@ -73,7 +73,7 @@ final class Maintenance {
     try {
       data.storeRecoveryPoints(this::highWatermarks);
     } catch (IOException | RuntimeException e) {
-      // The previous checkpoint remains valid, and throwing would cancel the schedule.
+      // Only warn: the previous checkpoint remains valid, and an exception would cancel all future runs of this task.
       logs.get().stream()
           .findFirst()
           .ifPresent(

@@ -165,8 +165,8 @@ final class TopicDirectories {
       return;
     }
     List<Path> files;
-    try (Stream<Path> listed = Files.list(directory)) {
-      files = listed.toList();
+    try (Stream<Path> entries = Files.list(directory)) {
+      files = entries.toList();
     }
     Path metadataFile = directory.resolve(PartitionMetadataFile.FILE_NAME);
     for (Path file : files) {
@@ -181,12 +181,12 @@ final class TopicDirectories {
   /**
    * Deletes partition directories left by interrupted topic creations.
    *
-   * @param known the partitions of existing topics
-   * @return the other unknown directories, which may hold records and are kept
+   * @param existingPartitions the partitions of existing topics
+   * @return the directories that belong to no existing topic but were not deleted, because they may contain records
    */
-  List<Path> cleanUnknown(Set<TopicPartition> known) throws IOException {
+  List<Path> cleanUnknown(Set<TopicPartition> existingPartitions) throws IOException {
     Set<String> names =
-        known.stream().map(TopicPartition::toString).collect(Collectors.toUnmodifiableSet());
+        existingPartitions.stream().map(TopicPartition::toString).collect(Collectors.toUnmodifiableSet());
     List<Path> keptDirectories = new ArrayList<>();
     for (Path directory : partitionDirectories()) {
       if (names.contains(fileName(directory))) {

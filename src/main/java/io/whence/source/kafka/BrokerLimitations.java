@@ -17,6 +17,8 @@ final class BrokerLimitations {
   private final KafkaTopicCache topics;
   private final BooleanSupplier fetchesByName;
   private final Compactions compactions;
+
+  /** The kinds of warning that have already been logged. */
   private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
   BrokerLimitations(

@@ -25,7 +25,7 @@ final class CleanupPolicies {
   private final Set<FollowedPartition> polled = new HashSet<>();
   private final Map<TopicId, Boolean> compactedByTopic = new ConcurrentHashMap<>();
 
-  /** Why the policy of a topic could not be read. */
+  /** The error message for each topic whose policy could not be read, by topic name. */
   private final Map<String, String> failures = new ConcurrentSkipListMap<>();
 
   private long fullPollNanos = System.nanoTime();
@@ -35,7 +35,7 @@ final class CleanupPolicies {
     this.interval = interval;
   }
 
-  /** Reads the policies of new replicas, and those of all replicas once per interval. */
+  /** Reads the cleanup policy for each replica that has not been polled yet. Once per interval, the policy is read again for all replicas. */
   void poll(List<FollowedPartition> replicas) throws InterruptedException {
     long nowNanos = System.nanoTime();
     if (nowNanos - fullPollNanos >= interval.toNanos()) {
@@ -66,27 +66,26 @@ final class CleanupPolicies {
   private void apply(Policies policies, FollowedPartition replica, long requestNanos)
       throws IOException {
     String topic = replica.partition().topic();
-    Boolean current = policies.compacts().get(topic);
-    if (current != null) {
-      compactedByTopic.put(replica.topicId(), current);
+    Boolean reportedCompacted = policies.compacts().get(topic);
+    if (reportedCompacted != null) {
+      compactedByTopic.put(replica.topicId(), reportedCompacted);
     } else if (!policies.failures().containsKey(topic)) {
-      // The topic was deleted, or the responding broker does not have its metadata yet. The next
-      // poll
-      // retries.
+      // The topic was deleted, or the responding broker does not have its metadata yet.
+      // The next poll requests the policy again.
       return;
     }
     polled.add(replica);
-    Boolean known = compactedByTopic.get(replica.topicId());
-    if (known == null) {
+    Boolean lastKnownCompacted = compactedByTopic.get(replica.topicId());
+    if (lastKnownCompacted == null) {
       replica.compaction().markPolicyUnknown();
-    } else if (known) {
+    } else if (lastKnownCompacted) {
       replica.compaction().markPolicyCompacted();
-    } else if (current != null) {
+    } else if (reportedCompacted != null) {
       replica.compaction().markPolicyNotCompacted(requestNanos);
     }
   }
 
-  /** Returns whether the last known policy of a replica's topic excludes compaction. */
+  /** Returns whether compaction is disabled for a replica's topic, according to the last known policy. */
   boolean excludesCompaction(FollowedPartition replica) {
     return !compactedByTopic.getOrDefault(replica.topicId(), true);
   }

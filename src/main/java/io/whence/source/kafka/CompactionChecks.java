@@ -30,8 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Periodically checks the replicas of compacted topics for records that Kafka's log cleaner has
- * removed. Each round requests the leaders' log sizes for all partitions that are due. It then
- * rereads a partition from its leader unless the size shows that no records were removed.
+ * removed. The checks run in rounds, normally one per interval. A round first requests the leader's log size for every partition that is due for a check. If the size does not rule out that records were removed, the partition is reread: it is fetched from the leader again and compared with the replica.
  *
  * <p>Only one thread may run the rounds; any thread may read the warnings.
  */
@@ -55,13 +54,18 @@ final class CompactionChecks {
   private final long originNanos = System.nanoTime();
   private final Map<FollowedPartition, State> states = new ConcurrentHashMap<>();
 
-  /** Why DescribeLogDirs failed in the last round. */
+  /** The error message if DescribeLogDirs failed in the last round, otherwise null. */
   private volatile @Nullable String sizeFailure;
 
+  /** The schedule and the previous results of the checks of one replica. */
   private static final class State {
     private long dueNanos = System.nanoTime();
     private long firstOffset;
+
+    /** The bytes that {@link #previousSize} may include but that the replica had not fetched at that time. */
     private long inFlightBytes;
+
+    /** The number of consecutive rounds in which the reread was postponed. */
     private int deferrals;
     private final RereadBackoff backoff = new RereadBackoff();
     private boolean retrying;
@@ -112,7 +116,7 @@ final class CompactionChecks {
                 replica, replica.log().snapshot().highWatermark() - check.state().firstOffset);
           }
         });
-    // Smallest first, so that one large partition does not delay all others.
+    // Reread the smallest partitions first, so that a large partition does not delay the others.
     Queue<FollowedPartition> queue =
         new ArrayDeque<>(
             offsetCounts.entrySet().stream()
@@ -154,32 +158,32 @@ final class CompactionChecks {
       throws InterruptedException {
     long roundNanos = System.nanoTime();
     Map<FollowedPartition, Fetched> fetched = new HashMap<>();
-    Map<TopicPartition, Position> ends = new HashMap<>();
+    Map<TopicPartition, Position> latestPositions = new HashMap<>();
     for (FollowedPartition replica : due) {
       requireValue(states, replica).dueNanos = nextRound(roundNanos);
       fetched.put(replica, replica.fetchedSoFar());
-      ends.put(replica.partition(), new Position.Latest());
+      latestPositions.put(replica.partition(), new Position.Latest());
     }
-    PartitionAdminQueries.Sizes sizes = queries.describeSizes(ends.keySet());
+    PartitionAdminQueries.Sizes sizes = queries.describeSizes(latestPositions.keySet());
     sizeFailure = sizes.failure();
-    var responses = leaders.listOffsets(ends, IsolationLevel.READ_UNCOMMITTED, fetcher.timeout());
-    Map<FollowedPartition, SizeMeasurement> measures = new HashMap<>();
+    var responses = leaders.listOffsets(latestPositions, IsolationLevel.READ_UNCOMMITTED, fetcher.timeout());
+    Map<FollowedPartition, SizeMeasurement> measurements = new HashMap<>();
     for (FollowedPartition replica : due) {
-      measures.put(
+      measurements.put(
           replica,
           new SizeMeasurement(
               Optional.ofNullable(sizes.known().get(replica.partition())),
               requireValue(fetched, replica),
               await(Objects.requireNonNull(responses.get(replica.partition())))));
     }
-    boolean busy = measures.values().stream().anyMatch(SizeMeasurement::isBusy);
+    boolean busy = measurements.values().stream().anyMatch(SizeMeasurement::isBusy);
     fetcher.sleep(busy ? IN_FLIGHT_MS : 0);
     Map<FollowedPartition, Check> checks = new HashMap<>();
-    measures.forEach(
-        (replica, measure) -> {
-          long inFlight = busy ? replica.fetchedSoFar().bytes() - measure.fetched().bytes() : 0;
+    measurements.forEach(
+        (replica, measurement) -> {
+          long inFlight = busy ? replica.fetchedSoFar().bytes() - measurement.fetched().bytes() : 0;
           checks.put(
-              replica, new Check(requireValue(states, replica), measure, inFlight, roundNanos));
+              replica, new Check(requireValue(states, replica), measurement, inFlight, roundNanos));
         });
     return checks;
   }
@@ -189,8 +193,8 @@ final class CompactionChecks {
    * all partitions are due together and can be batched.
    */
   private long nextRound(long afterNanos) {
-    long step = interval.toNanos();
-    return originNanos + ((afterNanos - originNanos) / step + 1) * step;
+    long intervalNanos = interval.toNanos();
+    return originNanos + ((afterNanos - originNanos) / intervalNanos + 1) * intervalNanos;
   }
 
   private long await(CompletableFuture<LeaderOffset> end) throws InterruptedException {
@@ -213,7 +217,7 @@ final class CompactionChecks {
     state.firstOffset = firstOffset;
     if (state.deferrals + 1 < state.backoff.busyIntervals()
         && check.measure().suggestsNothingRemovedSince(state.previousSize, state.inFlightBytes)) {
-      // A removal is unlikely but possible, so the time of the last check is not advanced.
+      // The size suggests, but does not prove, that no records were removed. Postpone the reread without recording a successful check.
       state.deferrals++;
       return true;
     }
@@ -254,13 +258,12 @@ final class CompactionChecks {
   }
 
   /**
-   * Schedules a retry. Only the first retry runs before the next regular round, because a reread
-   * that fails near its end wastes the whole download.
+   * Schedules a retry of a failed check. The first retry runs after a short delay. Later retries wait for a regular round, because each failed reread may have downloaded most of the partition.
    */
   private static void retry(State state) {
-    long earlyNanos = System.nanoTime() + FIRST_RETRY.toNanos();
-    if (!state.retrying && earlyNanos - state.dueNanos < 0) {
-      state.dueNanos = earlyNanos;
+    long retryNanos = System.nanoTime() + FIRST_RETRY.toNanos();
+    if (!state.retrying && retryNanos - state.dueNanos < 0) {
+      state.dueNanos = retryNanos;
     }
     state.retrying = true;
     state.previousSize = null;
@@ -288,7 +291,7 @@ final class CompactionChecks {
     }
   }
 
-  /** Returns why DescribeLogDirs failed, if there are compacted partitions. */
+  /** Returns the error message of the last DescribeLogDirs request. Returns empty if the request succeeded or there are no compacted partitions. */
   Optional<String> sizeFailure() {
     return states.isEmpty() ? Optional.empty() : Optional.ofNullable(sizeFailure);
   }

@@ -34,14 +34,12 @@ final class CompactionFetcher {
   private static final int BATCH_FETCH_BYTES = 16 << 20;
 
   /**
-   * Limits the partitions that are prefetched together, because they are then processed one at a
-   * time, and the wait increases the reported age of each partition's check.
+   * The maximum number of partitions that are prefetched together. Prefetched partitions are processed one at a time, so in a larger batch the last responses would be old by the time they are used.
    */
   private static final int BATCH_PARTITIONS = 256;
 
   /**
-   * Compaction checks get at least half of the bandwidth limit, even while backfills of older
-   * records compete for it.
+   * The bandwidth limit divided by this number is the rate that compaction checks are guaranteed, even while other downloads compete for bandwidth.
    */
   private static final int BANDWIDTH_DIVISOR = 2;
 
@@ -62,8 +60,7 @@ final class CompactionFetcher {
   }
 
   /**
-   * Removes partitions from a queue and fetches the beginning of each, in one request per leader.
-   * For a small partition, that is the only fetch.
+   * Starts rereading the next batch of partitions, and removes them from the queue. The first records of all partitions in the batch are fetched with one request per leader. A small partition needs no further fetch.
    */
   List<CompactionPass> begin(
       Queue<FollowedPartition> queue, ToLongFunction<FollowedPartition> expectedBytes) {
@@ -84,7 +81,7 @@ final class CompactionFetcher {
       try {
         bytes += await(response).bytes().remaining();
       } catch (WhenceException e) {
-        // The CompactionPass then fails without waiting again.
+        // Fail the future, so that the CompactionPass that uses it does not wait for a second timeout.
         response.completeExceptionally(e);
       }
     }
@@ -117,7 +114,7 @@ final class CompactionFetcher {
     try {
       return response.get(2 * timeout().toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
-      throw e.getCause() instanceof WhenceException known ? known : new IllegalStateException(e);
+      throw e.getCause() instanceof WhenceException failure ? failure : new IllegalStateException(e);
     } catch (TimeoutException e) {
       throw WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "the fetch timed out");
     } catch (InterruptedException e) {
@@ -132,12 +129,11 @@ final class CompactionFetcher {
 
   /**
    * Counts a download against the shared bandwidth, and returns the milliseconds to pause. The
-   * pause is capped at the time that the download would take at half of the bandwidth limit. Other
-   * downloads absorb any remaining delay, so the total rate stays within the limit.
+   * pause is capped at the time that the download would take at half of the bandwidth limit. If the limit requires a longer pause, the other downloads wait longer instead, so the total rate stays within the limit.
    */
   static long charge(Bandwidth bandwidth, long bytes) {
-    long ownShareMs = TimeUnit.SECONDS.toMillis(BANDWIDTH_DIVISOR * bytes);
-    return Math.min(bandwidth.charge(bytes), ownShareMs / bandwidth.bytesPerSecond());
+    long maxPauseMs = TimeUnit.SECONDS.toMillis(BANDWIDTH_DIVISOR * bytes) / bandwidth.bytesPerSecond();
+    return Math.min(bandwidth.charge(bytes), maxPauseMs);
   }
 
   private void awaitBandwidth() {
@@ -145,8 +141,7 @@ final class CompactionFetcher {
   }
 
   /**
-   * Returns whether all fetches so far came from the replica's topic. Before Kafka 3.1, Fetch
-   * addresses topics by name.
+   * Returns whether the topic still has the replica's topic ID. Before Kafka 3.1, Fetch identifies topics only by name, so the fetched records could otherwise belong to a recreated topic.
    */
   boolean isSameTopic(FollowedPartition replica) throws IOException {
     try {
@@ -164,7 +159,7 @@ final class CompactionFetcher {
     return leaders.limits().requestTimeout();
   }
 
-  /** Throws {@link CancellationException} after {@link #stop}. */
+  /** Returns a cancellation whose check throws {@link CancellationException} once {@link #stop} has been called. */
   Cancellation cancellation() {
     return () -> sleep(0);
   }

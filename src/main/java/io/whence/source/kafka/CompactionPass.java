@@ -26,6 +26,8 @@ final class CompactionPass implements LeaderRecords {
   private final RecordCursor cursor = new RecordCursor(RecordCursor.MAX_DECOMPRESSED_BYTES);
   private final long startNanos = System.nanoTime();
   private final long firstOffset;
+
+  /** The number of times that the replica had been truncated when this pass started. */
   private final int truncations;
 
   private @Nullable CompletableFuture<FetchedBatches> prefetched;
@@ -43,8 +45,7 @@ final class CompactionPass implements LeaderRecords {
   }
 
   /**
-   * Returns a time before the first fetch. The pass detects every record that was removed before
-   * that time.
+   * Returns the time at which this pass was created, which precedes its first fetch. The pass detects every record that compaction removed before that time.
    */
   long startNanos() {
     return startNanos;
@@ -54,7 +55,7 @@ final class CompactionPass implements LeaderRecords {
     return firstOffset;
   }
 
-  /** Queues the first fetch, so that it shares a request with those of other partitions. */
+  /** Queues the first fetch without sending it, so that several partitions can share one Fetch request. */
   CompletableFuture<FetchedBatches> prefetch(int maxBytes) {
     CompletableFuture<FetchedBatches> response = fetcher.queue(replica, firstOffset, maxBytes);
     prefetched = response;
@@ -85,8 +86,7 @@ final class CompactionPass implements LeaderRecords {
   }
 
   /**
-   * Retries empty responses, which come from a throttling broker or a new leader whose high
-   * watermark lags.
+   * Fetches from an offset, and retries while the response is empty. A response can be empty if the broker is throttling the client, or if the high watermark of a new leader has not caught up yet.
    */
   private FetchedRecords fetch(long offset) {
     long sinceNanos = System.nanoTime();

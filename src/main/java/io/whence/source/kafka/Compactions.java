@@ -16,9 +16,7 @@ import java.util.function.Supplier;
 
 /**
  * Removes records from the local replicas after Kafka's log cleaner has removed them from the
- * leader. Kafka does not notify clients of compaction, so one thread polls the topics' policies and
- * another checks the partitions. The threads are separate because a check can take minutes to
- * reread a partition, and a change of {@code cleanup.policy} must still be detected meanwhile.
+ * leader. Kafka does not notify clients of compaction, so one thread polls each topic's {@code cleanup.policy}, and another thread checks the compacted partitions for removed records. A check may have to fetch a whole partition again, which can take minutes, so a single thread would be slow to detect policy changes.
  * Thread-safe.
  */
 final class Compactions implements AutoCloseable {
@@ -54,7 +52,7 @@ final class Compactions implements AutoCloseable {
     this.interval = options.timing().compactionCheck();
     Duration refresh = options.timing().refresh();
     PartitionAdminQueries queries = admin.partitionQueries();
-    // A separate client, so that rereads never delay lookups.
+    // Use a separate client, so that compaction checks never delay lookups.
     this.leaders =
         new LeaderClient(
             "compaction",
@@ -114,7 +112,7 @@ final class Compactions implements AutoCloseable {
   }
 
   /**
-   * Returns a warning about the download cost if DescribeLogDirs failed for compacted partitions.
+   * Returns a warning if DescribeLogDirs failed. Without the log sizes, every check has to download the compacted partitions again.
    */
   Optional<String> sizeWarning() {
     return checks

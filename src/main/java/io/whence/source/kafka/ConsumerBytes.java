@@ -12,7 +12,7 @@ final class ConsumerBytes {
     this.onBytes = onBytes;
   }
 
-  /** Reports the bytes since the last call. Call it before the consumer closes. */
+  /** Reports the bytes received since the previous call. Must be called before the consumer is closed. */
   void report(Consumer<?, ?> consumer) {
     consumer
         .metrics()

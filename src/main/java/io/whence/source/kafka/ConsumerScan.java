@@ -39,12 +39,11 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class ConsumerScan implements RecordScan {
-  /** Bounds the fetch buffers, however many partitions and brokers there are. */
+  /** The maximum number of partitions that are assigned to the consumer at a time. This limits the memory used for fetch buffers. */
   private static final int MAX_ASSIGNED = 8;
 
   /**
-   * A poll decompresses all records that it returns. This many records of 1 MiB take at most a
-   * quarter of the heap.
+   * The value of {@code max.poll.records}. A poll decompresses all records that it returns, so the value is chosen such that records of 1 MiB each fill at most a quarter of the heap.
    */
   private static final int MAX_POLL_RECORDS =
       (int) Math.min(250, Runtime.getRuntime().maxMemory() >> 22);
@@ -70,7 +69,7 @@ final class ConsumerScan implements RecordScan {
   private record Cursor(int rangeIndex, long offset) {}
 
   ConsumerScan(
-      Map<String, Object> client,
+      Map<String, Object> clientSettings,
       Duration requestTimeout,
       List<Range> ranges,
       IsolationLevel isolation,
@@ -82,11 +81,11 @@ final class ConsumerScan implements RecordScan {
     this.topicCheck = topicCheck;
     this.cancellation = cancellation;
     timeout = Collections.max(List.of(MIN_TIMEOUT, requestTimeout));
-    settings = GrouplessConsumer.settings(client, isolation, MAX_POLL_RECORDS, timeout);
-    // A prefetch at the end of one log must not delay the next partition.
+    settings = GrouplessConsumer.settings(clientSettings, isolation, MAX_POLL_RECORDS, timeout);
+    // Keep the wait short. The consumer fetches ahead, and a fetch that waits at the end of one log would delay the first fetch of the next partition.
     settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 10);
     settings.putIfAbsent(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, 4 << 20);
-    // Lets the operating system size the socket buffer. Kafka's 64 KiB limits throughput.
+    // Lets the operating system size the socket buffer. Kafka's default of 64 KiB limits throughput.
     settings.putIfAbsent(ConsumerConfig.RECEIVE_BUFFER_CONFIG, -1);
   }
 
@@ -124,46 +123,45 @@ final class ConsumerScan implements RecordScan {
 
   private KafkaConsumer<byte[], byte[]> open() {
     verifyTopics();
-    var opened =
+    var newConsumer =
         new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
-    consumer = opened;
-    Map<TopicPartition, Long> ends =
-        opened.endOffsets(ranges.stream().map(ConsumerScan::partition).toList());
+    consumer = newConsumer;
+    Map<TopicPartition, Long> endOffsets =
+        newConsumer.endOffsets(ranges.stream().map(ConsumerScan::partition).toList());
     for (Range range : ranges) {
-      long end = Objects.requireNonNull(ends.get(partition(range)));
+      long end = Objects.requireNonNull(endOffsets.get(partition(range)));
       if (end < range.endOffset()) {
         throw range.missing(Math.max(end, range.startOffset()));
       }
     }
-    assign(opened);
-    return opened;
+    assign(newConsumer);
+    return newConsumer;
   }
 
-  private void assign(KafkaConsumer<byte[], byte[]> open) {
+  private void assign(KafkaConsumer<byte[], byte[]> activeConsumer) {
     int first = startedRanges;
     for (; startedRanges < ranges.size() && assigned.size() < MAX_ASSIGNED; startedRanges++) {
       Range range = ranges.get(startedRanges);
       assigned.put(partition(range), new Cursor(startedRanges, range.startOffset()));
     }
-    open.assign(assigned.keySet());
+    activeConsumer.assign(assigned.keySet());
     ranges
         .subList(first, startedRanges)
-        .forEach(range -> open.seek(partition(range), range.startOffset()));
+        .forEach(range -> activeConsumer.seek(partition(range), range.startOffset()));
   }
 
-  private void poll(KafkaConsumer<byte[], byte[]> open) {
-    ConsumerRecords<byte[], byte[]> polled = open.poll(POLL);
-    int before = assigned.size();
-    // The next offsets also advance past transaction markers, aborted transactions and compacted
-    // batches.
+  private void poll(KafkaConsumer<byte[], byte[]> activeConsumer) {
+    ConsumerRecords<byte[], byte[]> polled = activeConsumer.poll(POLL);
+    int assignedBefore = assigned.size();
+    // Use nextOffsets() to track progress, because it also advances past transaction markers, aborted transactions and compacted batches, for which no records are returned.
     polled
         .nextOffsets()
         .forEach((partition, next) -> advance(partition, polled.records(partition), next.offset()));
-    if (assigned.size() < before) {
-      assign(open);
+    if (assigned.size() < assignedBefore) {
+      assign(activeConsumer);
     }
     if (System.nanoTime() - checkedNanos > TOPIC_CHECK_INTERVAL.toNanos()) {
-      receivedBytes.report(open);
+      receivedBytes.report(activeConsumer);
       verifyTopics();
     }
   }

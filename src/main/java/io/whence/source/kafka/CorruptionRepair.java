@@ -9,8 +9,7 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
- * Refetches a replica from the first offset at which a reader found corruption. The replica serves
- * nothing until it has caught up again, so the repair waits while the leader is unreachable. Not
+ * Refetches a replica from the first offset at which a reader found corruption. A replica under repair cannot serve lookups until it has caught up again, so the repair is postponed while the leader is unreachable. Not
  * thread-safe.
  */
 final class CorruptionRepair {

@@ -27,9 +27,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * Deletes the replicas of topics that no longer exist. Not thread-safe.
  *
  * <p>Invariant: files are deleted only after Kafka has reported several times in a row that their
- * topic does not exist. A topic that is only excluded or unauthorized keeps its files. If the Kafka
- * cluster has none of the topics from earlier runs, their files are also kept, because the source
- * may be connected to a different cluster.
+ * topic does not exist. The files are kept if a topic is merely excluded by the topic filter or hidden by ACLs. If the Kafka cluster has none of the topics that were on disk at startup, the files of those topics are also kept, because the source may be connected to a different cluster.
  */
 final class DeletedTopicCleaner {
   /**
@@ -45,7 +43,7 @@ final class DeletedTopicCleaner {
   private Set<TopicId> fromEarlierRuns = Set.of();
   private boolean isSameCluster;
 
-  /** {@code ids} looks up the current IDs of topic names. */
+  /** @param ids requests the current topic ID for each of the given topic names */
   DeletedTopicCleaner(
       Path directory,
       Function<Collection<String>, Map<String, CompletableFuture<TopicId>>> ids,
@@ -55,7 +53,7 @@ final class DeletedTopicCleaner {
     this.timeout = timeout;
   }
 
-  /** Records the topics of earlier runs. Call it before opening any replica. */
+  /** Records which topics are on disk at startup. Must be called before any replica is opened. */
   void begin() throws IOException {
     fromEarlierRuns = Set.copyOf(onDisk());
   }
@@ -77,13 +75,13 @@ final class DeletedTopicCleaner {
     }
     Set<TopicId> deleted = deleted(names);
     absences.keySet().retainAll(deleted);
-    FirstFailure failed = new FirstFailure();
+    FirstFailure failures = new FirstFailure();
     for (TopicId id : deleted) {
       if (absences.merge(id, 1, Integer::sum) >= ABSENCES_UNTIL_DELETED) {
-        failed.run(() -> ReplicaDirectories.delete(directory, id));
+        failures.run(() -> ReplicaDirectories.delete(directory, id));
       }
     }
-    failed.throwIfAny();
+    failures.throwIfAny();
   }
 
   /** Returns the topics whose name is unknown to Kafka or now has another ID. */

@@ -20,14 +20,14 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.jboss.logging.Logger;
 
-/** Estimates what indexing will download, from ListOffsets and DescribeLogDirs. Thread-safe. */
+/** Uses ListOffsets and DescribeLogDirs to estimate how much data must be downloaded from Kafka to index topics. Thread-safe. */
 final class DownloadForecast {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
   private static final String SEPARATOR_LINE = "*".repeat(100);
   private static final long LARGE_BYTES = 10_000_000_000L;
 
   /**
-   * The warning threshold if sizes are unknown. At 1 kB per record, it equals {@link #LARGE_BYTES}.
+   * The number of offsets above which a warning is logged if the size in bytes is unknown. At 1 kB per record, this corresponds to {@link #LARGE_BYTES}.
    */
   private static final long LARGE_OFFSETS = 10_000_000;
 
@@ -45,6 +45,7 @@ final class DownloadForecast {
     this.options = options;
   }
 
+  /** A partition's already indexed offsets, and the timestamp from which the partition should be indexed. */
   private record Replica(OffsetRange indexed, long fromMs) {
     OffsetSpec start() {
       if (fromMs == IndexDemand.LOG_END) {
@@ -54,9 +55,9 @@ final class DownloadForecast {
     }
   }
 
-  /** Estimates and logs the startup download on a new thread, once {@code listing} completes. */
-  void announceAfter(CompletionStage<Void> listing, Supplier<List<FollowedPartition>> partitions) {
-    listing.thenRunAsync(
+  /** Estimates and logs the startup download on a new thread, once {@code replicasOpened} completes. */
+  void announceAfter(CompletionStage<Void> replicasOpened, Supplier<List<FollowedPartition>> partitions) {
+    replicasOpened.thenRunAsync(
         () -> announce(partitions.get()),
         task -> options.resources().threads().newThread(task).start());
   }
@@ -83,15 +84,15 @@ final class DownloadForecast {
     }
   }
 
-  /** Returns a warning with the alternatives if a download exceeds 10 GB, or probably does. */
+  /** Returns a warning if the download is expected to exceed 10 GB. The warning explains how to avoid the download. */
   static Optional<String> warning(String source, ExpectedDownload download, boolean onDemand) {
-    boolean unsized = download.unsizedPartitions() > 0;
-    if (download.bytes() <= LARGE_BYTES && !(unsized && download.offsets() > LARGE_OFFSETS)) {
+    boolean hasUnknownSizes = download.unsizedPartitions() > 0;
+    if (download.bytes() <= LARGE_BYTES && !(hasUnknownSizes && download.offsets() > LARGE_OFFSETS)) {
       return Optional.empty();
     }
     String size =
         download.bytes() > LARGE_BYTES
-            ? (unsized ? "at least " : "about ") + ByteSizes.format(download.bytes())
+            ? (hasUnknownSizes ? "at least " : "about ") + ByteSizes.format(download.bytes())
             : download.offsets() + " records of unknown size";
     String alternative =
         onDemand
@@ -102,7 +103,7 @@ final class DownloadForecast {
     return Optional.of("needs to download " + size + " from Kafka for its index. " + alternative);
   }
 
-  /** Returns the warning about the startup download until {@code finished} first returns true. */
+  /** Returns the warning about a large startup download, if there is one. The warning is cleared permanently once {@code finished} returns true. */
   Optional<String> startupWarning(BooleanSupplier finished) {
     if (startupWarning.isPresent() && finished.getAsBoolean()) {
       startupWarning = Optional.empty();
@@ -113,7 +114,7 @@ final class DownloadForecast {
   /**
    * Estimates the download for indexing a topic from the given time. It blocks on admin requests.
    *
-   * @param indexed by partition, the offsets that other nodes have indexed
+   * @param indexed the offset range that other Whence nodes have already indexed, keyed by partition number
    */
   ExpectedDownload estimate(FollowedTopic topic, long fromMs, Map<Integer, OffsetRange> indexed)
       throws InterruptedException {

@@ -22,7 +22,7 @@ final class DownloadLedger {
   private final LongSupplier nanoTime;
   private final long originNanos;
 
-  /** A ring of buckets, each indexed by purpose. */
+  /** A ring buffer of 15-minute buckets. Each bucket holds one byte count per download purpose. */
   @GuardedBy("this")
   private final long[][] buckets = new long[BUCKETS][DownloadPurpose.values().length];
 

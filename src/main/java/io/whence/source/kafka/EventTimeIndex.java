@@ -23,8 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Holds the extraction rules of a Kafka source that indexes event time. A rule is a topic's
- * event-time spec, plus whether a Schema Registry is used. Immutable.
+ * Holds the extraction rules of a Kafka source that indexes event time, which is a time stored in a record's key, value or header. A topic's rule consists of the location of that time in the record and whether a Schema Registry is used to decode it. Immutable.
  *
  * <p>Invariant: all timestamps in a replica were extracted by the same rule. The file {@code
  * event-time.properties} holds each topic's rule, and is updated only after the replicas built with
@@ -33,7 +32,7 @@ import java.util.stream.Stream;
 public final class EventTimeIndex {
   private static final String RULES_FILE = "event-time.properties";
 
-  /** The key of the default rule. It is not a valid topic name. */
+  /** The property key of the default rule. No topic can have this name. */
   private static final String OTHER_TOPICS = "*";
 
   private static final Pattern REPLICA = Pattern.compile("([\\w-]{22})/([\\w.-]+)-(\\d{1,9})");
@@ -47,8 +46,7 @@ public final class EventTimeIndex {
   }
 
   /**
-   * Returns where an event-time source keeps its replicas. A source that indexes record timestamps
-   * never reads that directory, whichever release it runs.
+   * Returns the subdirectory in which an event-time source stores its replicas. No version of Whence reads this subdirectory when it indexes record timestamps, so the two kinds of replica are never mixed up.
    */
   public static Path directory(Path configured) {
     return configured.resolve("event-time");
@@ -63,7 +61,7 @@ public final class EventTimeIndex {
   }
 
   /**
-   * Warns of overrides that match no topic, because a misspelled topic name would otherwise go
+   * Returns a warning for each per-topic override whose topic does not exist, because a misspelled topic name would otherwise go
    * unnoticed.
    */
   List<String> warnings(Set<String> topics) {
@@ -74,7 +72,7 @@ public final class EventTimeIndex {
         .toList();
   }
 
-  /** Deletes the replicas whose rule has changed. Call it before opening any replica. */
+  /** Deletes the replicas whose rule has changed. Must be called before any replica is opened. */
   void deleteOutdated(Path directory) throws IOException {
     AtomicFile file = new AtomicFile(directory.resolve(RULES_FILE));
     Properties stored = read(file);
@@ -104,8 +102,7 @@ public final class EventTimeIndex {
   }
 
   /**
-   * Adding a registry makes more keys and values readable, so the rule for a key or value includes
-   * whether a registry is configured.
+   * Returns the rule in the form in which it is stored. If the event time is in the key or value, the rule also states whether a Schema Registry is configured, because a registry allows more records to be decoded.
    */
   private String rule(EventTimeSpec spec) {
     boolean decodes = decoder.isPresent() && spec.part() != EventTimeSpec.Part.HEADER;
@@ -116,7 +113,7 @@ public final class EventTimeIndex {
     return rules.getProperty(topic, rules.getProperty(OTHER_TOPICS, ""));
   }
 
-  /** Returns no rules if the file is missing or malformed, so that every replica is rebuilt. */
+  /** Reads the stored rules. Returns empty properties if the file is missing or malformed, which causes every replica to be rebuilt. */
   private static Properties read(AtomicFile file) throws IOException {
     try {
       Properties rules = new Properties();

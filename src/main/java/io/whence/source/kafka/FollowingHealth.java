@@ -14,8 +14,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives a source's health from its replicas. After its initial catch-up, a source is never {@code
- * LOADING} again. It is {@code STALE} while some replicas cannot serve lookups. Thread-safe.
+ * Derives the health of a Kafka source from the state of the partitions that it follows (replicates). The source is {@code LOADING} only until its initial catch-up completes. After that, the source is {@code STALE} whenever some of its replicas cannot serve lookups. Thread-safe.
  */
 final class FollowingHealth {
   private final long maxStalenessMs;
@@ -24,7 +23,7 @@ final class FollowingHealth {
   /** Whether every partition has caught up once or failed persistently. */
   private volatile boolean startupComplete;
 
-  /** {@code maxStaleness} is also how long startup waits for a partition with a retriable fault. */
+  /** @param maxStaleness how long a replica may serve lookups after it was last in sync with its leader. Startup also waits this long for a partition with a retriable fault. */
   FollowingHealth(Duration maxStaleness, LongSupplier nanoTime) {
     this.maxStalenessMs = maxStaleness.toMillis();
     this.nanoTime = nanoTime;
@@ -34,28 +33,28 @@ final class FollowingHealth {
    * Returns the current health.
    *
    * @param hasMetadata whether the topics were listed since startup
-   * @param listed whether the replicas of those topics have been opened
+   * @param replicasOpened whether the replicas of those topics have been opened
    * @param problem why a topic is not being replicated, or null
    */
   SourceHealth evaluate(
       boolean hasMetadata,
-      boolean listed,
+      boolean replicasOpened,
       @Nullable String problem,
       List<FollowedPartition> partitions) {
-    if (!listed && problem != null) {
+    if (!replicasOpened && problem != null) {
       return SourceHealth.of(State.NOT_SERVING, problem);
     }
     if (!hasMetadata) {
       return SourceHealth.of(State.LOADING, "waiting for topic metadata from the cluster");
     }
-    ReplicaCounts count = new ReplicaCounts();
-    partitions.forEach(count::add);
-    if (!listed) {
-      return new SourceHealth(State.LOADING, count.partitions(), "opening local replicas");
+    ReplicaCounts counts = new ReplicaCounts();
+    partitions.forEach(counts::add);
+    if (!replicasOpened) {
+      return new SourceHealth(State.LOADING, counts.partitions(), "opening local replicas");
     }
-    State state = state(count, problem);
-    String reason = count.reason.isEmpty() && problem != null ? problem : count.reason;
-    return new SourceHealth(state, count.partitions(), reason);
+    State state = state(counts, problem);
+    String reason = counts.reason.isEmpty() && problem != null ? problem : counts.reason;
+    return new SourceHealth(state, counts.partitions(), reason);
   }
 
   /**
@@ -65,35 +64,34 @@ final class FollowingHealth {
   SourceHealth withOptionalIndex(
       boolean reachable, @Nullable String problem, List<FollowedPartition> partitions) {
     ReplicaCounts all = new ReplicaCounts();
-    ReplicaCounts relevant = new ReplicaCounts();
+    ReplicaCounts caughtUpOrFailing = new ReplicaCounts();
     partitions.forEach(all::add);
-    partitions.stream().filter(p -> p.isCaughtUp() || p.fault().isPresent()).forEach(relevant::add);
-    String reason = problem == null ? relevant.reason : problem;
-    State degraded = reachable || all.serving > 0 ? State.STALE : State.NOT_SERVING;
-    return new SourceHealth(reason.isEmpty() ? State.READY : degraded, all.partitions(), reason);
+    partitions.stream().filter(p -> p.isCaughtUp() || p.fault().isPresent()).forEach(caughtUpOrFailing::add);
+    String reason = problem == null ? caughtUpOrFailing.reason : problem;
+    State degradedState = reachable || all.serving > 0 ? State.STALE : State.NOT_SERVING;
+    return new SourceHealth(reason.isEmpty() ? State.READY : degradedState, all.partitions(), reason);
   }
 
-  private State state(ReplicaCounts count, @Nullable String problem) {
-    if (count.followed > 0 && count.failing == count.followed && count.serving == 0) {
+  private State state(ReplicaCounts counts, @Nullable String problem) {
+    if (counts.followed > 0 && counts.failing == counts.followed && counts.serving == 0) {
       return State.NOT_SERVING;
     }
-    startupComplete = startupComplete || isStartupComplete(count);
+    startupComplete = startupComplete || isStartupComplete(counts);
     if (!startupComplete) {
       return State.LOADING;
     }
-    // Every caught-up replica is stale. If none has caught up yet, the first topic was just created
-    // and will be served soon.
-    if (count.serving == 0 && count.caughtUp > 0) {
+    // The source is not serving if all replicas that once caught up are now stale. The case in which no replica has caught up yet is excluded: it means that the source's first topic was just created and will be served soon.
+    if (counts.serving == 0 && counts.caughtUp > 0) {
       return State.NOT_SERVING;
     }
-    boolean healthy = count.serving == count.followed && count.failing == 0 && problem == null;
+    boolean healthy = counts.serving == counts.followed && counts.failing == 0 && problem == null;
     return healthy ? State.READY : State.STALE;
   }
 
-  /** Startup waits for a briefly unreachable leader, but not beyond the maximum staleness. */
-  private boolean isStartupComplete(ReplicaCounts count) {
-    boolean isCatchingUp = count.followed > 0 && (count.pending > 0 || count.caughtUp == 0);
-    return !isCatchingUp && count.newestFaultAgeMs >= maxStalenessMs;
+  /** Returns whether the initial catch-up is over. A partition with a retriable fault, such as an unreachable leader, delays startup by at most the maximum staleness. */
+  private boolean isStartupComplete(ReplicaCounts counts) {
+    boolean isCatchingUp = counts.followed > 0 && (counts.pending > 0 || counts.caughtUp == 0);
+    return !isCatchingUp && counts.newestFaultAgeMs >= maxStalenessMs;
   }
 
   private final class ReplicaCounts {
@@ -102,12 +100,11 @@ final class FollowingHealth {
     private int serving;
     private int failing;
 
-    /** The partitions that are catching up without a fault. */
+    /** The number of partitions that are still catching up and have no fault. */
     private int pending;
 
     /**
-     * The age of the newest retriable fault among the partitions that have not caught up, or {@link
-     * Long#MAX_VALUE}.
+     * The age of the newest retriable fault among the partitions that have not caught up, or {@link Long#MAX_VALUE} if there is no such fault.
      */
     private long newestFaultAgeMs = Long.MAX_VALUE;
 
@@ -126,8 +123,8 @@ final class FollowingHealth {
       failing += fault.isPresent() ? 1 : 0;
       pending += stalenessMs < 0 && fault.isEmpty() ? 1 : 0;
       if (stalenessMs < 0 && fault.filter(f -> f.reason().isRetriable()).isPresent()) {
-        long forNanos = nowNanos - partition.failingSinceNanos();
-        newestFaultAgeMs = Math.min(newestFaultAgeMs, TimeUnit.NANOSECONDS.toMillis(forNanos));
+        long faultAgeNanos = nowNanos - partition.failingSinceNanos();
+        newestFaultAgeMs = Math.min(newestFaultAgeMs, TimeUnit.NANOSECONDS.toMillis(faultAgeNanos));
       }
       oldestMs = Math.max(oldestMs, stalenessMs);
       long checkAgeMs = partition.compaction().ageMs(System.nanoTime());

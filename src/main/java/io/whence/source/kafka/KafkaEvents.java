@@ -5,7 +5,7 @@ import io.whence.model.TopicPartition;
 import io.whence.source.ExpectedDownload;
 import io.whence.source.kafka.membership.MembershipEvents;
 
-/** Receives the events of a Kafka source on its threads, and must not block. */
+/** A listener for the events of a Kafka source. The methods are called on the source's own threads and must not block. */
 public interface KafkaEvents extends FetchEvents, MembershipEvents {
   KafkaEvents NOOP = new KafkaEvents() {};
 
@@ -16,10 +16,9 @@ public interface KafkaEvents extends FetchEvents, MembershipEvents {
   default void refreshed(String source, boolean complete) {}
 
   /**
-   * The progress of replication has changed. {@code failing} describes the fault of one partition,
-   * or is empty.
+   * The progress of replication has changed. {@code faultDescription} describes the error of one failing partition, and is empty if no partition is failing.
    */
-  default void progressed(String source, int partitionCount, int caughtUpCount, String failing) {}
+  default void progressed(String source, int partitionCount, int caughtUpCount, String faultDescription) {}
 
   /** A background task threw an exception. The task will run again. */
   default void taskFailed(String source, RuntimeException failure) {}
@@ -31,11 +30,11 @@ public interface KafkaEvents extends FetchEvents, MembershipEvents {
   default void removed(String source, TopicPartition partition, long recordCount) {}
 
   /**
-   * A corrupt replica is being refetched from an offset. It serves no lookups until it catches up.
+   * A corrupt replica is being refetched from an offset. The replica serves no lookups until it has caught up.
    */
   default void repaired(String source, TopicPartition partition, long fromOffset) {}
 
-  /** Reports the estimated download of catch-up and backfill, once after startup. */
+  /** Reports how much data the source expects to download from Kafka to complete its index. Called once after startup. */
   default void expectsDownload(String source, ExpectedDownload download) {}
 
   /** A compaction check downloaded {@code bytes} while rereading a partition. */

@@ -34,9 +34,9 @@ record KafkaIndexControl(
   @Override
   public Uni<Optional<ExpectedDownload>> estimate(
       String topic, long fromMs, Map<Integer, OffsetRange> indexed, BrokerWait wait) {
-    FollowedTopic found = served.require(topic);
+    FollowedTopic servedTopic = served.require(topic);
     return threads.await(
-        wait, () -> threads.submit(() -> forecast.estimate(found, fromMs, indexed)));
+        wait, () -> threads.submit(() -> forecast.estimate(servedTopic, fromMs, indexed)));
   }
 
   @Override
@@ -65,6 +65,6 @@ record KafkaIndexControl(
 
   @Override
   public void receive(Notice notice) {
-    topics.find(notice.topic()).ifPresent(found -> onDemand.queries().receive(found, notice));
+    topics.find(notice.topic()).ifPresent(servedTopic -> onDemand.queries().receive(servedTopic, notice));
   }
 }

@@ -63,7 +63,7 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
   static Map<String, Object> settings(Map<String, Object> configured, Duration requestTimeout) {
     Map<String, Object> settings = new HashMap<>();
     ClientTimeouts.put(settings, configured, requestTimeout);
-    // Kafka rejects an API timeout below the request timeout.
+    // Kafka rejects a default.api.timeout.ms below request.timeout.ms, so set the API timeout only if the operator has not configured a request timeout.
     if (!configured.containsKey(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG)) {
       settings.put(
           AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG,
@@ -116,7 +116,7 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
                             : CompletableFuture.failedFuture(failure))));
   }
 
-  /** Lists the topics that the filter selects, omitting those without the DESCRIBE ACL. */
+  /** Lists the topics that match the filter. Topics that this client is not authorized to describe are omitted. */
   Map<String, Topic> topics(TopicFilter filter)
       throws InterruptedException, ExecutionException, TimeoutException {
     ListTopicsOptions options = new ListTopicsOptions().listInternal(true).timeoutMs(timeoutMs);
@@ -182,7 +182,8 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
     } else if (position instanceof Position.MaxTimestamp) {
       return OffsetSpec.maxTimestamp();
     } else if (position instanceof Position.AtOrAfter p && p.targetTimestampMs() >= 0) {
-      return OffsetSpec.forTimestamp(p.targetTimestampMs()); // Negative values have other meanings.
+      // ListOffsets reserves negative timestamps for special values such as earliest and latest.
+      return OffsetSpec.forTimestamp(p.targetTimestampMs());
     }
     throw new IllegalArgumentException("ListOffsets does not support " + position);
   }
@@ -226,14 +227,14 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
   }
 
   private static Map<Integer, Integer> nodes(TopicDescription topic) {
-    Map<Integer, Integer> nodes = new HashMap<>();
+    Map<Integer, Integer> leaderByPartition = new HashMap<>();
     for (TopicPartitionInfo partition : topic.partitions()) {
       Node leader = partition.leader();
       if (leader != null && !leader.isEmpty()) {
-        nodes.put(partition.partition(), leader.id());
+        leaderByPartition.put(partition.partition(), leader.id());
       }
     }
-    return nodes;
+    return leaderByPartition;
   }
 
   private static org.apache.kafka.common.TopicPartition toKafka(TopicPartition partition) {
@@ -242,7 +243,8 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
 
   private <T> T get(KafkaFuture<T> future)
       throws InterruptedException, ExecutionException, TimeoutException {
-    return future.get(2L * timeoutMs, TimeUnit.MILLISECONDS); // The client times out first.
+    // Wait longer than the admin client's own timeout, so that the client's error is reported.
+    return future.get(2L * timeoutMs, TimeUnit.MILLISECONDS);
   }
 
   private static boolean isUnknownOrUnauthorized(@Nullable Throwable failure) {

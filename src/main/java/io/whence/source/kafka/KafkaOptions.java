@@ -16,10 +16,10 @@ import java.util.regex.Pattern;
 /**
  * The configuration of a Kafka source.
  *
- * @param directory holds the replicas; it may be deleted between runs
+ * @param directory the directory for the local replicas, which can safely be deleted while the server is stopped
  * @param client Kafka client settings, including {@code bootstrap.servers}
- * @param lanes the number of fetchers, each with its own connection to every broker
- * @param limits index retention and download rate
+ * @param lanes the number of replica fetchers, which the configuration calls lanes. Each fetcher has its own connection to every broker.
+ * @param limits the limits on index retention and download rate
  * @param writable whether clients may change topics
  */
 public record KafkaOptions(
@@ -32,7 +32,7 @@ public record KafkaOptions(
     Resources resources,
     IndexLimits limits,
     boolean writable) {
-  /** Uses the default limits, and is read-only. */
+  /** Creates the options for a read-only source with the default limits. */
   public KafkaOptions(
       Path directory,
       Map<String, Object> client,
@@ -65,16 +65,16 @@ public record KafkaOptions(
    */
   public record Timing(
       Duration refresh, Duration request, Duration maxStaleness, Duration compactionCheck) {
-    /** One fifth of a caller's remaining time is reserved for sending the response. */
+    /** The time until a client's deadline is divided by this number to obtain the time that is reserved for sending the response. */
     private static final int RESPONSE_SHARE = 5;
 
     /**
-     * Returns a timeout that expires before the caller's, so that only the slow partitions fail.
+     * Returns the timeout for a broker request that is sent on behalf of a client. The timeout expires before the client's deadline, so that a slow broker fails only its own partitions and not the client's whole request.
      */
     Duration brokerTimeout(Cancellation cancellation) {
       Duration remaining = Duration.ofNanos(Math.max(0, cancellation.remainingNanos()));
-      Duration share = remaining.minus(remaining.dividedBy(RESPONSE_SHARE));
-      return share.compareTo(request) < 0 ? share : request;
+      Duration available = remaining.minus(remaining.dividedBy(RESPONSE_SHARE));
+      return available.compareTo(request) < 0 ? available : request;
     }
   }
 

@@ -35,7 +35,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * Each read uses a new consumer without a group. Thread-safe.
  */
 final class KafkaRecordReader {
-  /** Bounds memory: a consumer decompresses a whole batch, whose size only the producer limits. */
+  /** The maximum number of concurrent reads. This limits memory use, because each consumer decompresses a whole batch, and the uncompressed size of a batch depends only on the producer. */
   private static final int MAX_READERS =
       (int) Math.max(1, Math.min(4, Runtime.getRuntime().maxMemory() >> 28));
 
@@ -116,7 +116,7 @@ final class KafkaRecordReader {
     consumer.seek(partition, range.offset());
     List<StoredRecord> records = new ArrayList<>();
     long bytes = 0;
-    long endNanos = System.nanoTime() + timeout.toNanos();
+    long deadlineNanos = System.nanoTime() + timeout.toNanos();
     while (isPositionBelow(consumer, partition, endOffset)) {
       for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL).records(partition)) {
         long size = sizeOf(record);
@@ -134,7 +134,7 @@ final class KafkaRecordReader {
         records.add(toStoredRecord(record));
       }
       cancellation.check();
-      if (System.nanoTime() - endNanos > 0) {
+      if (System.nanoTime() - deadlineNanos > 0) {
         throw failure(
             ErrorReason.LEADER_UNAVAILABLE,
             range,
@@ -145,7 +145,7 @@ final class KafkaRecordReader {
   }
 
   /**
-   * Returns whether the consumer's position is below the end offset, or is still being validated.
+   * Returns whether the consumer's position is below the end offset. Also returns true if the position is not available yet because the consumer is still validating it with the leader.
    */
   private static boolean isPositionBelow(
       KafkaConsumer<byte[], byte[]> consumer, TopicPartition partition, long endOffset) {

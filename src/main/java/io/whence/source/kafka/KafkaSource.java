@@ -75,12 +75,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the topics of a Kafka cluster from local replicas, which store offsets and timestamps but
- * no keys or values. Invariant: the source never holds the only copy of any data. Thread-safe.
+ * no keys or values. All local data can be rebuilt from Kafka. In class and method names, to "follow" a partition means to replicate it. Thread-safe.
  */
 public final class KafkaSource implements LogSource, PreloadSource, AutoCloseable {
   private static final int CHECKPOINT_BYTES = 16 << 20;
 
-  /** Caps the warnings, because an unreachable cluster causes one per partition. */
+  /** The maximum number of warnings to report. An unreachable cluster causes one warning per partition. */
   private static final int MAX_WARNINGS = 20;
 
   private static final Duration DELETE_DELAY = Duration.ofMinutes(1);
@@ -325,7 +325,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         options.resources().memory());
   }
 
-  /** A partition created after the first topic listing is always replicated from its start. */
+  /** Creates the replica for an opened log. If the source indexes all topics from startup, a partition that was created after the first topic listing is replicated from its earliest offset, regardless of the configured start point. */
   private FollowedPartition partition(TopicId id, FollowedLog log) {
     boolean usesConfiguredStart =
         !options.start().isEager() || topics.wasInFirstListing(id, log.partition().partition());
@@ -397,7 +397,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   private void start() {
     KafkaEvents events = options.resources().events();
-    HeadBoundProber headProber =
+    HeadBoundProber prefixProber =
         new HeadBoundProber(admin, topics::partitions, tasks, options.timing().request());
     ReplicationProgressReporter progress =
         new ReplicationProgressReporter(name, topics::supportedPartitions, events);
@@ -408,8 +408,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     checks.start();
     tasks.every(REPORT_INTERVAL, REPORT_INTERVAL, progress::report);
     tasks.every(START_LOOKUP_INTERVAL, START_LOOKUP_INTERVAL, resolver::lookUpOffsets);
-    if (eventTime.isEmpty()) { // ListOffsets cannot bound event times.
-      tasks.every(HEAD_PROBE_INTERVAL, HEAD_PROBE_INTERVAL, headProber::check);
+    // The prober uses ListOffsets, which searches record timestamps and not event times.
+    if (eventTime.isEmpty()) {
+      tasks.every(HEAD_PROBE_INTERVAL, HEAD_PROBE_INTERVAL, prefixProber::check);
     }
     tasks.every(REPAIR_INTERVAL, REPAIR_INTERVAL, repair::check);
     tasks.every(REPORT_INTERVAL, REPORT_INTERVAL, this::notifyOfPermanentFaults);
@@ -430,8 +431,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   /**
-   * Returns the factory for other clients of this Kafka cluster, which shares the known broker
-   * addresses with them.
+   * Returns the factory for creating further clients of this Kafka cluster. All clients from this factory share the broker addresses that have been discovered so far.
    */
   public ClientFactory clients() {
     return clients;
@@ -580,15 +580,15 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public PartitionLogs logsOrBounds(
       String topic, List<Integer> partitions, Cancellation cancellation) {
-    FollowedTopic found = requireTopic(topic);
-    // Skip failing replicas, each of which reports its fault instead.
+    FollowedTopic replicatedTopic = requireTopic(topic);
+    // Do not request offsets for partitions whose replica is failing. Queries of those partitions fail with the error of the replica.
     List<Integer> healthy =
         partitions.stream()
-            .filter(n -> !found.isFailing(n) || found.partition(n).isUnsupported())
+            .filter(n -> !replicatedTopic.isFailing(n) || replicatedTopic.partition(n).isUnsupported())
             .toList();
     return LeaderBounds.list(
         admin,
-        found,
+        replicatedTopic,
         healthy,
         Deadline.in(options.timing().brokerTimeout(cancellation)),
         cancellation);
@@ -596,7 +596,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   @Override
   public void requestIndex(String topic, long fromMs) {
-    topics.find(topic).ifPresent(found -> indexer.onDemand().queries().request(found, fromMs));
+    topics.find(topic).ifPresent(replicatedTopic -> indexer.onDemand().queries().request(replicatedTopic, fromMs));
   }
 
   @Override
@@ -604,7 +604,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     if (onDemand.isPresent()) {
       topics
           .find(topic)
-          .ifPresent(found -> indexer.onDemand().queries().recordQuery(found, localOnly));
+          .ifPresent(replicatedTopic -> indexer.onDemand().queries().recordQuery(replicatedTopic, localOnly));
     }
   }
 
@@ -613,7 +613,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     return onDemand.isPresent()
         && topics
             .find(topic)
-            .filter(found -> indexer.onDemand().queries().countMiss(found, fromMs))
+            .filter(replicatedTopic -> indexer.onDemand().queries().countMiss(replicatedTopic, fromMs))
             .isPresent();
   }
 
@@ -691,18 +691,17 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   private void add(CatchUp catchUp, String topic, int[] partitions) {
-    // Read the topic first: a replica that moves to another node is marked as released before it is
-    // removed from its topic.
-    Optional<FollowedTopic> found = topics.find(topic);
-    IntStream.Builder hosted = topics.hasReleased() ? IntStream.builder() : null;
-    for (int i = 0; hosted != null && i < partitions.length; i++) {
+    // A replica that moves to another node is first added to the released replicas and then removed from its topic. Reading the topic before the released replicas therefore ensures that the replica is found in at least one of them.
+    Optional<FollowedTopic> replicatedTopic = topics.find(topic);
+    IntStream.Builder unreleased = topics.hasReleased() ? IntStream.builder() : null;
+    for (int i = 0; unreleased != null && i < partitions.length; i++) {
       int partition = partitions[i];
       topics
           .released(new TopicPartition(topic, partition))
-          .ifPresentOrElse(catchUp::add, () -> hosted.add(partition));
+          .ifPresentOrElse(catchUp::add, () -> unreleased.add(partition));
     }
-    found.ifPresent(
-        replicas -> catchUp.add(replicas, hosted == null ? partitions : hosted.build().toArray()));
+    replicatedTopic.ifPresent(
+        replicas -> catchUp.add(replicas, unreleased == null ? partitions : unreleased.build().toArray()));
   }
 
   @Override
@@ -737,7 +736,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
    */
   @Override
   public void close() throws IOException {
-    refresh.stop(); // Stop it first, so that it does not report the failures caused by closing.
+    // Stop the topic refresh first, so that it does not report failures caused by the shutdown.
+    refresh.stop();
     checks.stop();
     indexer.stop();
     reports.close();
@@ -762,8 +762,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
       isClosed &= refresh.hasEnded() && checks.hasEnded();
       deleter.deletePending();
     } finally {
+      // If a thread may still be using the files, keep the directory locked until the process exits.
       if (isClosed && processLock != null) {
-        processLock.close(); // Otherwise files are still in use until the process exits.
+        processLock.close();
       }
     }
     if (!isClosed) {

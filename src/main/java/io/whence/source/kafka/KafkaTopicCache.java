@@ -45,12 +45,10 @@ import org.jspecify.annotations.Nullable;
  * Directories are named by topic ID, so a recreated topic never mixes with its predecessor. Changes
  * are synchronized, and readers take no lock.
  *
- * <p>A listing is the periodic result of listing all of Kafka's topics. A replica is released when
- * it moves to another Whence node or its index is dropped; it stays open briefly for running
- * requests.
+ * <p>A <em>listing</em> is the list of all topics, which is requested from Kafka periodically. A replica is <em>released</em> when its partition moves to another Whence node or its index is dropped. A released replica stays open briefly, so that running requests can finish. To <em>follow</em> a partition means to replicate it.
  */
 final class KafkaTopicCache implements Indexer.Topics {
-  /** A single listing may come from a broker with stale metadata. */
+  /** The number of consecutive listings that must omit a topic before the topic is closed. A single listing may come from a broker with stale metadata. */
   private static final int ABSENCES_UNTIL_CLOSED = 2;
 
   private static final String OPEN = "open the local replica";
@@ -58,8 +56,7 @@ final class KafkaTopicCache implements Indexer.Topics {
   private static final int CLOSING_THREADS = 8;
 
   /**
-   * How long the ID of a deleted or recreated topic is ignored. The period is longer than stale
-   * metadata lasts, but is finite in case a topic was wrongly considered deleted.
+   * How long the old ID of a deleted or recreated topic is ignored in metadata responses. Brokers have updated their metadata well within this time. The ID is not ignored forever, in case the topic was wrongly considered deleted.
    */
   private static final Duration RETIRED_ID_TTL = Duration.ofMinutes(2);
 
@@ -86,7 +83,7 @@ final class KafkaTopicCache implements Indexer.Topics {
   private final Map<String, FollowedTopic> topics = new ConcurrentSkipListMap<>();
   private volatile Map<String, WhenceException> failures = Map.of();
 
-  /** The partition counts in the first listing, or null before it. */
+  /** The partition count of each topic in the first listing, or null until that listing arrives. */
   private volatile @Nullable Map<TopicId, Integer> initialCounts;
 
   /** Decides which partitions this node hosts. */
@@ -102,8 +99,7 @@ final class KafkaTopicCache implements Indexer.Topics {
   }
 
   /**
-   * {@code indexedPartitionCount} returns the number of a topic's partitions, counted from
-   * partition 0, that need replicas.
+   * @param indexedPartitionCount returns how many of a topic's partitions are indexed. A result of n means that partitions 0 to n - 1 need replicas.
    */
   KafkaTopicCache(
       String source,
@@ -132,10 +128,10 @@ final class KafkaTopicCache implements Indexer.Topics {
   }
 
   @Override
-  public synchronized void index(String name, BooleanSupplier closed) throws IOException {
-    FollowedTopic known = topics.get(name);
-    if (known != null) {
-      reconcile(name, new KafkaMetadataClient.Topic(known.id(), known.count()), closed);
+  public synchronized void index(String name, BooleanSupplier isShuttingDown) throws IOException {
+    FollowedTopic cached = topics.get(name);
+    if (cached != null) {
+      reconcile(name, new KafkaMetadataClient.Topic(cached.id(), cached.count()), isShuttingDown);
     }
   }
 
@@ -160,14 +156,14 @@ final class KafkaTopicCache implements Indexer.Topics {
    * Opens and releases replicas for a new assignment of partitions to nodes. The next {@link
    * #update} retries failures.
    */
-  synchronized void assign(Roles assigned, BooleanSupplier closed) {
+  synchronized void assign(Roles assigned, BooleanSupplier isShuttingDown) {
     roles = assigned;
-    Map<String, WhenceException> failed = new TreeMap<>(failures);
+    Map<String, WhenceException> topicFailures = new TreeMap<>(failures);
     for (FollowedTopic topic : topics.values()) {
       runAndRecordFailure(
-          failed, topic.name(), topic.id(), OPEN, () -> index(topic.name(), closed));
+          topicFailures, topic.name(), topic.id(), OPEN, () -> index(topic.name(), isShuttingDown));
     }
-    failures = Collections.unmodifiableMap(failed);
+    failures = Collections.unmodifiableMap(topicFailures);
   }
 
   /** Returns a replica that was released, but is still open for running requests. */
@@ -188,18 +184,18 @@ final class KafkaTopicCache implements Indexer.Topics {
    * Deletes the files of closed replicas that this node no longer needs because their new owners
    * have caught up. This includes files from earlier runs.
    */
-  synchronized void deleteUnassigned(BooleanSupplier closed) throws IOException {
-    FirstFailure failed = new FirstFailure();
+  synchronized void deleteUnassigned(BooleanSupplier isShuttingDown) throws IOException {
+    FirstFailure deleteFailures = new FirstFailure();
     for (FollowedTopic topic : topics.values()) {
       for (int number : ReplicaDirectories.stored(directory, topic.id(), topic.name())) {
         TopicPartition partition = new TopicPartition(topic.name(), number);
         boolean isOpen = topic.hosts(number) || released.find(partition).isPresent();
-        if (!isOpen && roles.of(topic.id(), number) == Role.NONE && !closed.getAsBoolean()) {
-          failed.run(() -> ReplicaDirectories.delete(directory, topic.id(), partition));
+        if (!isOpen && roles.of(topic.id(), number) == Role.NONE && !isShuttingDown.getAsBoolean()) {
+          deleteFailures.run(() -> ReplicaDirectories.delete(directory, topic.id(), partition));
         }
       }
     }
-    failed.throwIfAny();
+    deleteFailures.throwIfAny();
   }
 
   @Override
@@ -207,7 +203,7 @@ final class KafkaTopicCache implements Indexer.Topics {
     return topics.values().stream().flatMap(topic -> topic.partitions().stream()).toList();
   }
 
-  /** Omits the partitions that the brokers serve because they cannot be replicated. */
+  /** Returns all replicas except those of partitions that Whence is unable to replicate. Queries of such partitions are served from the brokers. */
   List<FollowedPartition> supportedPartitions() {
     return partitions().stream().filter(replica -> !replica.isUnsupported()).toList();
   }
@@ -222,9 +218,9 @@ final class KafkaTopicCache implements Indexer.Topics {
    * Applies a listing of all topics. A topic that fails does not affect the others; it appears in
    * {@link #failures} and is retried with the next listing.
    *
-   * @param closed checked before each log is opened, to abort at shutdown
+   * @param isShuttingDown checked before each log is opened, to abort at shutdown
    */
-  synchronized void update(Map<String, KafkaMetadataClient.Topic> listing, BooleanSupplier closed) {
+  synchronized void update(Map<String, KafkaMetadataClient.Topic> listing, BooleanSupplier isShuttingDown) {
     if (initialCounts == null) {
       Map<TopicId, Integer> counts = new HashMap<>();
       listing.values().forEach(topic -> counts.put(topic.id(), topic.partitionCount()));
@@ -238,7 +234,7 @@ final class KafkaTopicCache implements Indexer.Topics {
             newFailures, topic.name(), topic.id(), DELETE, () -> stopReplication(topic));
       }
     }
-    listing.forEach((name, metadata) -> update(newFailures, name, metadata, closed));
+    listing.forEach((name, metadata) -> update(newFailures, name, metadata, isShuttingDown));
     failures = Collections.unmodifiableMap(newFailures);
   }
 
@@ -256,11 +252,11 @@ final class KafkaTopicCache implements Indexer.Topics {
    * Starts replicating a new, recreated or repartitioned topic without waiting for the next
    * listing.
    */
-  synchronized void update(String name, KafkaMetadataClient.Topic topic, BooleanSupplier closed) {
-    Map<String, WhenceException> failed = new TreeMap<>(failures);
-    failed.remove(name);
-    update(failed, name, topic, closed);
-    failures = Collections.unmodifiableMap(failed);
+  synchronized void update(String name, KafkaMetadataClient.Topic topic, BooleanSupplier isShuttingDown) {
+    Map<String, WhenceException> topicFailures = new TreeMap<>(failures);
+    topicFailures.remove(name);
+    update(topicFailures, name, topic, isShuttingDown);
+    failures = Collections.unmodifiableMap(topicFailures);
   }
 
   /**
@@ -273,41 +269,41 @@ final class KafkaTopicCache implements Indexer.Topics {
     if (topic != null && topic.id().equals(id)) {
       topic.status().invalidate(topic.deleted(), System.nanoTime());
       publish(name, null);
-      Map<String, WhenceException> failed = new TreeMap<>(failures);
-      runAndRecordFailure(failed, name, id, DELETE, () -> delete(topic));
-      failures = Collections.unmodifiableMap(failed);
+      Map<String, WhenceException> topicFailures = new TreeMap<>(failures);
+      runAndRecordFailure(topicFailures, name, id, DELETE, () -> delete(topic));
+      failures = Collections.unmodifiableMap(topicFailures);
     }
   }
 
-  /** Replaces a recreated topic atomically, so that watchers of the old topic find the new one. */
+  /** Applies the metadata of one topic. A recreated topic replaces the old topic atomically, so that watchers of the old topic find the new topic when they are notified. */
   private void update(
-      Map<String, WhenceException> failed,
+      Map<String, WhenceException> topicFailures,
       String name,
       KafkaMetadataClient.Topic metadata,
-      BooleanSupplier closed) {
+      BooleanSupplier isShuttingDown) {
     if (isRetired(metadata.id())) {
       return;
     }
     absences.remove(name);
-    FollowedTopic known = topics.get(name);
-    FollowedTopic old = known == null || known.id().equals(metadata.id()) ? null : known;
+    FollowedTopic cached = topics.get(name);
+    FollowedTopic old = cached == null || cached.id().equals(metadata.id()) ? null : cached;
     if (old != null) {
       old.status().invalidate(old.recreatedAs(metadata.id()), System.nanoTime());
       retire(old.id());
-    } else if (known != null && known.count() >= metadata.partitionCount()) {
-      known.status().confirm(metadata.asOfNanos());
+    } else if (cached != null && cached.count() >= metadata.partitionCount()) {
+      cached.status().confirm(metadata.asOfNanos());
     }
-    runAndRecordFailure(failed, name, metadata.id(), OPEN, () -> reconcile(name, metadata, closed));
+    runAndRecordFailure(topicFailures, name, metadata.id(), OPEN, () -> reconcile(name, metadata, isShuttingDown));
     if (old != null) {
-      if (failed.containsKey(name)) {
+      if (topicFailures.containsKey(name)) {
         publish(name, null);
       }
-      runAndRecordFailure(failed, name, old.id(), DELETE, () -> delete(old));
+      runAndRecordFailure(topicFailures, name, old.id(), DELETE, () -> delete(old));
     }
   }
 
   private void runAndRecordFailure(
-      Map<String, WhenceException> failed,
+      Map<String, WhenceException> topicFailures,
       String topic,
       TopicId id,
       String action,
@@ -315,10 +311,10 @@ final class KafkaTopicCache implements Indexer.Topics {
     try {
       step.run();
     } catch (WhenceException e) {
-      failed.putIfAbsent(topic, e);
+      topicFailures.putIfAbsent(topic, e);
     } catch (IOException | RuntimeException e) {
       Path path = directory.resolve(id.toString());
-      failed.putIfAbsent(topic, StorageFailures.of(e, action + " (topic '" + topic + "')", path));
+      topicFailures.putIfAbsent(topic, StorageFailures.of(e, action + " (topic '" + topic + "')", path));
     }
   }
 
@@ -348,41 +344,41 @@ final class KafkaTopicCache implements Indexer.Topics {
    * Publishes a topic with the replicas that this node should host. On failure, the previous
    * replicas stay published.
    */
-  private void reconcile(String name, KafkaMetadataClient.Topic metadata, BooleanSupplier closed)
+  private void reconcile(String name, KafkaMetadataClient.Topic metadata, BooleanSupplier isShuttingDown)
       throws IOException {
     FollowedTopic empty = new FollowedTopic(source, name, metadata.id(), 0, List.of());
     FollowedTopic previous = topics.getOrDefault(name, empty);
     boolean recreated = !previous.id().equals(metadata.id());
-    FollowedTopic known = recreated ? empty : previous;
+    FollowedTopic cached = recreated ? empty : previous;
     if (recreated) {
       released.closeTopic(previous.id());
     }
     // A lagging broker can report fewer partitions, but a topic never shrinks.
-    int count = Math.max(metadata.partitionCount(), known.count());
+    int count = Math.max(metadata.partitionCount(), cached.count());
     List<FollowedPartition> hosted = new ArrayList<>();
     List<FollowedPartition> dropped = new ArrayList<>();
     int indexedCount = Math.min(count, indexedPartitionCount.applyAsInt(name, metadata.id()));
-    known
+    cached
         .partitions()
         .forEach(
             replica -> (indexedCount > 0 && isNeeded(replica) ? hosted : dropped).add(replica));
     List<TopicPartition> missing = new ArrayList<>();
     IntStream.range(0, indexedCount)
-        .filter(number -> !known.hosts(number) && owns(metadata.id(), number))
+        .filter(number -> !cached.hosts(number) && owns(metadata.id(), number))
         .mapToObj(number -> new TopicPartition(name, number))
         .forEach(
             added -> released.find(added).ifPresentOrElse(hosted::add, () -> missing.add(added)));
     hosted.addAll(
         openAndFollow(
-            missing, metadata.id(), recreated ? previous.partitions() : List.of(), closed));
+            missing, metadata.id(), recreated ? previous.partitions() : List.of(), isShuttingDown));
     hosted.forEach(released::remove);
     dropped.forEach(released::add);
-    boolean unchanged = count == known.count() && hosted.equals(known.partitions());
+    boolean unchanged = count == cached.count() && hosted.equals(cached.partitions());
     TopicStatus status =
-        count == known.count() ? known.status() : new TopicStatus(metadata.asOfNanos());
+        count == cached.count() ? cached.status() : new TopicStatus(metadata.asOfNanos());
     publish(
         name,
-        unchanged ? known : new FollowedTopic(source, name, metadata.id(), count, hosted, status));
+        unchanged ? cached : new FollowedTopic(source, name, metadata.id(), count, hosted, status));
     dropped.forEach(replica -> replica.log().notifyWatchers());
   }
 
@@ -391,22 +387,23 @@ final class KafkaTopicCache implements Indexer.Topics {
     return role == Role.OWNER || (role == Role.STANDBY && replica.isCaughtUp());
   }
 
-  /** Opens and starts fetching all of the partitions, or none. */
+  /** Opens a replica for each partition and starts fetching. If any replica fails to open, the replicas opened so far are closed again. */
   private List<FollowedPartition> openAndFollow(
       List<TopicPartition> partitions,
       TopicId id,
       List<FollowedPartition> replaced,
-      BooleanSupplier closed)
+      BooleanSupplier isShuttingDown)
       throws IOException {
     List<FollowedPartition> added = new ArrayList<>();
     try {
       for (TopicPartition partition : partitions) {
-        if (closed.getAsBoolean()) {
+        if (isShuttingDown.getAsBoolean()) {
           throw WhenceException.of(ErrorReason.DRAINING, "the server is shutting down");
         }
         added.add(open(partition, id));
       }
-      replaced.forEach(follower::unfollow); // A fetcher cannot hold two partitions with one name.
+      // Stop the old topic's replicas first, because a fetcher cannot have two partitions with the same topic name and partition number.
+      replaced.forEach(follower::unfollow);
       added.forEach(follower::follow);
       return added;
     } catch (IOException | RuntimeException e) {
@@ -454,7 +451,7 @@ final class KafkaTopicCache implements Indexer.Topics {
     closer.close(partition.log());
   }
 
-  /** Closes or abandons a log. */
+  /** Closes a log, with or without flushing it. */
   @FunctionalInterface
   private interface LogCloser {
     void close(FollowedLog log) throws IOException;
@@ -477,7 +474,8 @@ final class KafkaTopicCache implements Indexer.Topics {
     closers.forEach(BackgroundTask::start);
     Deadline deadline = Deadline.in(CLOSE_TIMEOUT);
     boolean isClosed = closers.stream().allMatch(closer -> closer.awaitStop(deadline));
-    if (isClosed) { // Otherwise more failures may follow.
+    // After a timeout, the threads are still running and may record more failures.
+    if (isClosed) {
       failures.throwIfAny();
     }
     return isClosed;

@@ -34,9 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the metadata of queried topics current between the periodic listings of {@link
- * TopicRefresh}. One thread sends DescribeTopics for all topics that requests have queued, so
- * concurrent requests share a round trip. A client request never reuses a DescribeTopics request
- * that is already in flight, because the response could be older than the client request.
+ * TopicRefresh}. A <em>check</em> compares a cached topic with the result of DescribeTopics. Client requests queue checks, and one thread sends a single DescribeTopics request for all queued topics, so concurrent clients share a round trip. A client request never reuses a DescribeTopics request
+ * that is already in flight, because the response could miss changes made just before the client request arrived.
  *
  * <p>A second thread applies changes, because opening a large topic's replicas must not delay the
  * checks of other topics.
@@ -56,11 +55,11 @@ final class MetadataChecks implements AutoCloseable {
   private static final long FAULT_SCAN_MS = 1_000;
   private static final long IDLE = Long.MIN_VALUE;
 
-  /** How long a request waits for a check that is not required. */
+  /** The maximum time that a client request waits for an optional check. */
   private static final Duration OPTIONAL_WAIT = Duration.ofSeconds(1);
 
   /**
-   * Requests can name any number of missing topics, so at most this many are checked per second.
+   * The maximum number of topics per second that are checked although they are not in the cache. The limit is needed because clients can request any number of nonexistent topics.
    */
   private static final int MAX_UNKNOWN_TOPICS = 256;
 
@@ -75,13 +74,14 @@ final class MetadataChecks implements AutoCloseable {
   private final Map<String, CompletableFuture<Void>> queued = new ConcurrentHashMap<>();
   private final Set<String> recentlyUnknown = ConcurrentHashMap.newKeySet();
 
+  /** Released when a client request starts waiting for a check, so that the next DescribeTopics request is sent without delay. */
   private final Semaphore waiters = new Semaphore(0);
 
   /** When the in-flight DescribeTopics request was sent, or {@link #IDLE}. */
   private volatile long sentNanos = IDLE;
 
   /**
-   * A topic that differs from the cache, and the checks that complete once the cache is updated.
+   * Topic metadata that differs from the cached topic, together with the checks to complete after the cache has been updated.
    */
   private record Change(KafkaMetadataClient.Topic topic, List<CompletableFuture<Void>> checks) {
     Change merge(Change newer) {
@@ -98,8 +98,8 @@ final class MetadataChecks implements AutoCloseable {
   }
 
   /**
-   * @param discoverable whether a name that is not in the cache is worth checking
-   * @param onChange runs after replicas may have been opened
+   * @param discoverable whether a topic that is not in the cache should be looked up in Kafka
+   * @param onChange called after a change has been applied to the cache, which may have opened new replicas
    */
   MetadataChecks(
       KafkaTopicCache topics,
@@ -122,14 +122,14 @@ final class MetadataChecks implements AutoCloseable {
     updater.start();
   }
 
-  /** Queues a check if a queried topic is due for one. */
+  /** Called when a client queries a topic. Queues a check if the cached metadata is old or has been invalidated. */
   void queried(FollowedTopic topic) {
     if (topic.invalidation() != null || topic.status().ageMs(System.nanoTime()) >= INTERVAL_MS) {
       checkSoon(topic.name());
     }
   }
 
-  /** Queues a check that no request waits for. */
+  /** Queues a check that runs in the background, without waiting for the result. */
   void checkSoon(String name) {
     if (!queued.containsKey(name) && (topics.find(name).isPresent() || admitUnknown(name))) {
       var unused = queue(name);
@@ -143,22 +143,21 @@ final class MetadataChecks implements AutoCloseable {
   }
 
   /**
-   * Handles the topic metadata in any response from Kafka. A recreated topic immediately stops
-   * being served.
+   * Called with the topic metadata that any Kafka response contained. If the topic ID shows that the topic was recreated, the old topic immediately stops being served.
    */
   void observed(String name, TopicId id, int partitionCount) {
-    FollowedTopic known = topics.find(name).orElse(null);
-    if (invalidateIfRecreated(known, id)
-        || (known != null && known.id().equals(id) && partitionCount > known.count())) {
+    FollowedTopic cached = topics.find(name).orElse(null);
+    if (invalidateIfRecreated(cached, id)
+        || (cached != null && cached.id().equals(id) && partitionCount > cached.count())) {
       checkSoon(name);
     }
   }
 
-  private boolean invalidateIfRecreated(@Nullable FollowedTopic known, TopicId id) {
-    if (known == null || id.equals(known.id()) || id.isPlaceholder() || topics.isRetired(id)) {
+  private boolean invalidateIfRecreated(@Nullable FollowedTopic cached, TopicId id) {
+    if (cached == null || id.equals(cached.id()) || id.isPlaceholder() || topics.isRetired(id)) {
       return false;
     }
-    known.status().invalidate(known.recreatedAs(id), System.nanoTime());
+    cached.status().invalidate(cached.recreatedAs(id), System.nanoTime());
     return true;
   }
 
@@ -177,21 +176,21 @@ final class MetadataChecks implements AutoCloseable {
         .recoverWithItem(overload -> Maps.toMap(due, name -> (WhenceException) overload));
   }
 
-  /** Returns whether Kafka is responding too slowly for an optional check to be worth a wait. */
+  /** Returns whether Kafka is responding too slowly for a client request to wait for an optional check. */
   private boolean isStalled() {
     long sent = sentNanos;
     return sent != IDLE && System.nanoTime() - sent > OPTIONAL_WAIT.toNanos();
   }
 
   private boolean isDue(String name, MetadataCheck check) {
-    FollowedTopic known = topics.find(name).orElse(null);
-    if (known == null) {
+    FollowedTopic cached = topics.find(name).orElse(null);
+    if (cached == null) {
       return (check.maxAgeMs() == 0 || check.required())
           ? discoverable.test(name)
           : admitUnknown(name);
     }
-    long ageMs = known.status().ageMs(System.nanoTime());
-    if (check.maxAgeMs() == 0 || ageMs > check.maxAgeMs() || known.invalidation() != null) {
+    long ageMs = cached.status().ageMs(System.nanoTime());
+    if (check.maxAgeMs() == 0 || ageMs > check.maxAgeMs() || cached.invalidation() != null) {
       return true;
     }
     if (check.required() && ageMs > check.maxAgeMs() / 2) {
@@ -237,8 +236,8 @@ final class MetadataChecks implements AutoCloseable {
   }
 
   private static WhenceException failure(String name, Throwable cause) {
-    if (cause instanceof WhenceException known) {
-      return known;
+    if (cause instanceof WhenceException whenceException) {
+      return whenceException;
     }
     KafkaFault fault = KafkaFault.of(cause);
     return WhenceException.of(
@@ -334,28 +333,27 @@ final class MetadataChecks implements AutoCloseable {
   }
 
   /**
-   * Invalidates a topic that does not exist. Its replicas are kept until the periodic listing also
-   * omits it.
+   * Invalidates a cached topic that Kafka reported as nonexistent. The replicas are kept until the topic is also missing from the periodic topic listing.
    */
   private void handleMissing(String name, CompletableFuture<Void> check) {
     long now = System.nanoTime();
     topics
         .find(name)
-        .filter(known -> !known.status().isNew(now))
-        .ifPresent(known -> known.status().invalidate(known.deleted(), now));
+        .filter(cached -> !cached.status().isNew(now))
+        .ifPresent(cached -> cached.status().invalidate(cached.deleted(), now));
     check.complete(null);
   }
 
   private void handleFound(
       String name, KafkaMetadataClient.Topic metadata, CompletableFuture<Void> check) {
-    FollowedTopic known = topics.find(name).orElse(null);
-    if (known != null
-        && known.id().equals(metadata.id())
-        && known.count() >= metadata.partitionCount()) {
-      known.status().confirm(metadata.asOfNanos());
+    FollowedTopic cached = topics.find(name).orElse(null);
+    if (cached != null
+        && cached.id().equals(metadata.id())
+        && cached.count() >= metadata.partitionCount()) {
+      cached.status().confirm(metadata.asOfNanos());
       check.complete(null);
     } else {
-      invalidateIfRecreated(known, metadata.id());
+      invalidateIfRecreated(cached, metadata.id());
       changes.merge(name, new Change(metadata, List.of(check)), Change::merge);
       updater.wakeUp();
     }
@@ -368,8 +366,7 @@ final class MetadataChecks implements AutoCloseable {
   }
 
   /**
-   * Applies a change. If a newer change replaces it meanwhile, the newer one stays queued for the
-   * next iteration.
+   * Applies a change to the cache. If a newer change to the same topic arrives in the meantime, the newer change stays queued and is applied next.
    */
   private void apply(String name, Change change) {
     RuntimeException failure;
@@ -386,7 +383,7 @@ final class MetadataChecks implements AutoCloseable {
     }
   }
 
-  /** Returns whether the threads have ended, so that they open no more logs. */
+  /** Returns whether both threads have ended, which guarantees that no more logs will be opened. */
   boolean hasEnded() {
     return task.hasEnded() && updater.hasEnded();
   }

@@ -122,7 +122,7 @@ final class PartitionAdminQueries {
       try {
         get(response.getValue())
             .values()
-            .forEach(disk -> addSizes(response.getKey(), disk, leaders, sizes));
+            .forEach(logDir -> addSizes(response.getKey(), logDir, leaders, sizes));
       } catch (ExecutionException | TimeoutException e) {
         failure = KafkaFailureText.of(e);
       }
@@ -132,10 +132,10 @@ final class PartitionAdminQueries {
 
   private static void addSizes(
       int brokerId,
-      LogDirDescription disk,
+      LogDirDescription logDir,
       Map<TopicPartition, Integer> leaders,
       Map<TopicPartition, LeaderSize> sizes) {
-    disk.replicaInfos()
+    logDir.replicaInfos()
         .forEach(
             (name, replica) -> {
               TopicPartition partition = new TopicPartition(name.topic(), name.partition());
@@ -226,6 +226,7 @@ final class PartitionAdminQueries {
 
   private <T> T get(KafkaFuture<T> future)
       throws InterruptedException, ExecutionException, TimeoutException {
-    return future.get(2L * timeoutMs, TimeUnit.MILLISECONDS); // The admin client times out first.
+    // Wait longer than the admin client's own timeout, so that the client's error is reported.
+    return future.get(2L * timeoutMs, TimeUnit.MILLISECONDS);
   }
 }

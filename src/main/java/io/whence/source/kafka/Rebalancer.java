@@ -30,9 +30,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a source's membership in a Whence cluster, and opens and releases replicas whenever the
- * placement (the assignment of partitions to nodes) changes. These two tasks have separate threads,
- * because opening logs can outlast the group's rebalance timeout. Thread-safe.
+ * Maintains this node's membership in a Whence cluster, and opens and releases replicas whenever the placement (the assignment of partitions to nodes) changes. The nodes coordinate through a Kafka group. Membership and placement run on separate threads, because opening logs can take longer than the group's rebalance timeout. Thread-safe.
  *
  * <p>The roster is the member list from the last rebalance. A node is warm once all its replicas
  * have caught up.
@@ -59,7 +57,7 @@ final class Rebalancer {
   /** When to next delete unassigned replicas and store the roster; null if neither is needed. */
   private @Nullable Deadline nextCleanup;
 
-  /** The parts of the source that a placement affects. */
+  /** The components of the source that are involved in applying a placement. */
   record Parts(KafkaTopicCache topics, TopicRefresh refresh, Indexer indexer, IndexDemand demand) {}
 
   Rebalancer(
@@ -67,13 +65,12 @@ final class Rebalancer {
       KafkaOptions options,
       ClientFactory clients,
       ClusterOptions membership,
-      Parts parts) {
+      Parts components) {
     this.source = source;
     this.options = options;
-    // With the default settings, this is long enough for running requests and pinned snapshots to
-    // expire.
+    // Released replicas stay open for this long. With the default settings, running requests and the log snapshots that they use have expired by then.
     this.drainTime = membership.sessionTimeout().multipliedBy(3);
-    this.parts = parts;
+    this.parts = components;
     KafkaOptions.Resources resources = options.resources();
     this.cluster =
         new ClusterMembership(
@@ -81,7 +78,7 @@ final class Rebalancer {
             membership,
             clients::settings,
             resources.clock(),
-            () -> parts.demand().export(parts.topics().all().values()),
+            () -> components.demand().export(components.topics().all().values()),
             resources.events());
     this.file =
         options.start() instanceof StartPoint.Never
@@ -92,8 +89,7 @@ final class Rebalancer {
   }
 
   /**
-   * Starts both threads. Call it before the first topic refresh, which would otherwise open every
-   * partition.
+   * Starts both threads. Must be called before the first topic refresh. Otherwise, the refresh would open replicas for all partitions, including those assigned to other nodes.
    */
   void start() {
     file.ifPresent(stored -> cluster.restore(stored.read()));
@@ -122,8 +118,7 @@ final class Rebalancer {
   }
 
   /**
-   * Returns the source's health. Once the source has served requests, replicas that are warming up
-   * no longer affect its health.
+   * Returns the source's health. Once the source has served requests, replicas that are still catching up no longer affect its health.
    */
   SourceHealth health(FollowingHealth health) {
     TopicRefresh refresh = parts.refresh();
@@ -188,8 +183,8 @@ final class Rebalancer {
     }
     if (file.isPresent() && isPlaced() && nextCleanup != null && nextCleanup.isExpired()) {
       nextCleanup = Deadline.in(RETRY_DELAY);
-      topics.deleteUnassigned(
-          placementTask::isStopped); // Delete before writing, in case the disk is full.
+      // Delete replicas before writing the roster file, in case the disk is full.
+      topics.deleteUnassigned(placementTask::isStopped);
       file.get().write(placement.nodes());
       nextCleanup = null;
     }
@@ -199,7 +194,7 @@ final class Rebalancer {
   }
 
   /**
-   * Adds the on-demand indexes that other nodes reported in the roster. Each roster is merged only
+   * Starts the on-demand indexes (indexes that were created for queried topics) that other nodes reported in the roster. Each roster is merged only
    * once, because merging it again could restore an index that has since been dropped.
    */
   @SuppressWarnings("ReferenceEquality")
@@ -213,19 +208,18 @@ final class Rebalancer {
 
   private boolean isCaughtUp() {
     List<FollowedPartition> replicas = parts.topics().supportedPartitions();
-    List<FollowedPartition> readable =
+    List<FollowedPartition> fetchable =
         replicas.stream().filter(replica -> !isUnreadable(replica)).toList();
     return parts.topics().failures().isEmpty()
-        && (replicas.isEmpty() || !readable.isEmpty())
-        && readable.stream()
+        && (replicas.isEmpty() || !fetchable.isEmpty())
+        && fetchable.stream()
             .allMatch(
                 replica ->
                     parts.indexer().progress(replica).state() == IndexProgress.State.FOLLOWING);
   }
 
   /**
-   * Returns whether the partition has a fault that affects every node. Its previous owner cannot
-   * fetch it either, so the partition must not block the handover.
+   * Returns whether the partition has a fault that affects every node. The partition's previous owner cannot fetch it either, so this node does not wait for the partition to catch up before taking over its assigned partitions.
    */
   private static boolean isUnreadable(FollowedPartition replica) {
     return replica
@@ -237,7 +231,7 @@ final class Rebalancer {
         .isPresent();
   }
 
-  /** Begins to leave the group without waiting. */
+  /** Signals both threads to stop, which makes this node leave the group. Does not wait for the threads. */
   void stop() {
     placementTask.stop();
     membershipTask.stop();

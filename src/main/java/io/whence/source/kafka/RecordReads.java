@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
- * Serves a Kafka source's reads and scans from the brokers. A consumer addresses topics by name, so
+ * Reads records from the brokers for the read and scan requests of a Kafka source. A consumer addresses topics by name, so
  * this class checks that a topic was not recreated during the read. Thread-safe.
  */
 final class RecordReads {

@@ -13,8 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * Holds the replicas that moved to other Whence nodes, or whose index was dropped. They keep
- * fetching for a while, so that requests holding their snapshots can finish. One thread at a time
+ * Holds released replicas, which this node no longer needs because the partition moved to another Whence node or the topic's index was dropped. A released replica stays open and keeps fetching for a while, so that requests that are still using it can finish. One thread at a time
  * may write; any thread may read.
  */
 final class ReleasedReplicas {

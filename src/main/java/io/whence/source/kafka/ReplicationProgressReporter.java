@@ -19,7 +19,7 @@ final class ReplicationProgressReporter {
     this.events = events;
   }
 
-  /** {@code firstFault} describes the fault of one partition, or is empty. */
+  /** The progress of replication. {@code firstFault} describes the error of the first failing partition, and is empty if no partition is failing. */
   private record State(int partitionCount, int caughtUpCount, String firstFault) {}
 
   void report() {

@@ -235,7 +235,7 @@ class IndexCoverageIT {
   }
 
   @Test
-  void histogramWithOnDemandIndex_isExactFromTheIndexStartTime() throws IOException {
+  void histogramWithOnDemandIndex_hasExactCountsForBucketsInTheIndexedTimeRange() throws IOException {
     create("delete");
     restart(new StartPoint.OnDemand(), IndexLimits.DEFAULT);
     TimeBuckets buckets = new TimeBuckets(timeOf(0), nowMs, 100 * HOUR_MS);
@@ -284,7 +284,7 @@ class IndexCoverageIT {
   }
 
   @Test
-  void watch_startsTheIndexAndIsNotifiedOfTheBackfill() throws IOException {
+  void watchOnUnindexedPartition_startsIndexingAndIsNotifiedWhenOlderRecordsAreIndexed() throws IOException {
     create("delete");
     restart(new StartPoint.OnDemand(), IndexLimits.DEFAULT);
     AtomicLong firstSeen = new AtomicLong(-1);
@@ -382,7 +382,7 @@ class IndexCoverageIT {
   }
 
   @Test
-  void largeBackfill_addsTheNewestChunkFirstAndReportsTheWholeRange() throws IOException {
+  void largeBackfill_indexesNewestOffsetsFirstAndReportsOverallProgress() throws IOException {
     create("delete");
     IntStream.range(RECORDS, 10_000).forEach(offset -> send(0, nowMs + offset, 1));
     producer.flush();
@@ -403,7 +403,7 @@ class IndexCoverageIT {
   }
 
   @Test
-  void expiredSegmentWithAFutureTimestamp_isBackfilledAgainOnlyWithALongerRetention()
+  void segmentDeletedByIndexRetention_isRefetchedOnlyAfterRetentionIsIncreased()
       throws IOException {
     create("delete");
     send(0, nowMs + HOUR_MS / 2, 1);

@@ -77,7 +77,7 @@ class KafkaClusterIT {
   }
 
   @Test
-  void brokerFaultsAndTopicChanges_everyResultEqualsBruteForce() throws Exception {
+  void duringBrokerFailuresAndTopicChanges_lookupsMatchBruteForceScan() throws Exception {
     do {
       injectDuringTraffic(() -> {});
       injectDuringTraffic(this::trimAndMoveLeaders);

@@ -112,7 +112,7 @@ class KafkaRecordReaderIT {
   }
 
   @Test
-  void interruptedRead_failsWithDraining() {
+  void readOnInterruptedThread_failsWithDrainingErrorAndKeepsInterruptFlag() {
     Thread.currentThread().interrupt();
     assertReason(ErrorReason.DRAINING, () -> read("admin", from("any", 0), 10));
     assertThat(Thread.interrupted()).as("the interrupt flag is preserved").isTrue();

@@ -82,7 +82,7 @@ class KafkaSourceIT {
   }
 
   @Test
-  void topicsWithOngoingTransactions_resultsEqualBruteForce() throws Exception {
+  void topicsWithOngoingTransactions_lookupsMatchBruteForceScan() throws Exception {
     try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       for (int round = 0; round < 8; round++) {
         traffic.burst();
@@ -97,7 +97,7 @@ class KafkaSourceIT {
   }
 
   @Test
-  void trimsRestartsAndAddedPartitions_resultsEqualBruteForce() throws Exception {
+  void afterDeleteRecordsRestartsAndAddedPartitions_lookupsMatchBruteForceScan() throws Exception {
     try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       for (int round = 0; round < 6; round++) {
         traffic.burst();
@@ -126,7 +126,7 @@ class KafkaSourceIT {
   }
 
   @Test
-  void recreatedTopic_neverMixesWithItsPredecessor() throws Exception {
+  void recreatedTopic_lookupsReturnOnlyRecordsOfTheNewTopic() throws Exception {
     try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       traffic.burst();
       checkAll();
@@ -170,7 +170,7 @@ class KafkaSourceIT {
    * worker pool slot.
    */
   @Test
-  void readBelowLogStart_releasesWorkerSlotWhileVerifyingTopicId() throws Exception {
+  void readBelowLogStart_failsWithOutOfRangeAndHoldsNoWorkerSlotWhileWaitingForKafka() throws Exception {
     TopicPartition partition = new TopicPartition("orders", 0);
     try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       traffic.burst();

@@ -169,7 +169,7 @@ class KafkaStartIT {
   }
 
   @Test
-  void startAtLatest_findsExactTimestampBoundOfUnindexedRecordsBeforeAndAfterRestart()
+  void startAtLatest_determinesMaxTimestampOfSkippedRecordsBeforeAndAfterRestart()
       throws Exception {
     burst("orders", nowMs - 60 * MINUTE_MS, 0, 1, 2, 3);
     burst("orders", nowMs - 50 * MINUTE_MS, 0, 1, 2);
@@ -202,7 +202,7 @@ class KafkaStartIT {
   }
 
   @Test
-  void partitionsCreatedAfterStartupWithStartLatest_areReplicatedFromOffsetZero() throws Exception {
+  void startAtLatest_partitionsCreatedAfterStartup_areReplicatedFromOffsetZero() throws Exception {
     burst("orders", nowMs - 60 * MINUTE_MS, 0);
     open(new StartPoint.Latest());
     awaitFollowed(orders(0));
@@ -222,7 +222,7 @@ class KafkaStartIT {
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void startOneHourAgo_indexesFromThatTimeAndNeverUnderestimatesSkippedTimestamps()
+  void startOneHourAgo_skipsOlderRecordsAndFindsAnUpperBoundForTheirTimestamps()
       throws Exception {
     burst("orders", nowMs - 120 * MINUTE_MS, 0, 1, 2, 3);
     burst("orders", nowMs - 50 * MINUTE_MS, 0, 1, 3);

@@ -97,7 +97,7 @@ class KafkaTopicCacheTest {
   }
 
   @Test
-  void recreatedTopic_isPublishedBeforeOldWatchesAreNotified() throws IOException {
+  void recreatedTopic_isVisibleInCacheBeforeWatchersOfTheOldTopicAreNotified() throws IOException {
     KafkaTopicCache topics = topics();
     topics.update(Map.of("orders", new KafkaMetadataClient.Topic(ORDERS, 3)), () -> false);
     List<Optional<TopicId>> idsAtNotification = new ArrayList<>();
@@ -137,7 +137,7 @@ class KafkaTopicCacheTest {
   }
 
   @Test
-  void partitionsAddedAfterStartup_areNotReportedAsPartOfTheFirstListing() throws IOException {
+  void wasInFirstListing_partitionCreatedAfterStartup_returnsFalse() throws IOException {
     KafkaTopicCache topics = topics();
     topics.update(Map.of("orders", new KafkaMetadataClient.Topic(ORDERS, 2)), () -> false);
     topics.update(
@@ -155,7 +155,7 @@ class KafkaTopicCacheTest {
   }
 
   @Test
-  void lockedDirectory_cannotBeOpened() throws IOException {
+  void openSource_dataDirectoryAlreadyLocked_throwsIOException() throws IOException {
     try (DirectoryLock taken = DirectoryLock.acquire(directory)) {
       assertThatThrownBy(() -> KafkaSourceRig.open(directory, "127.0.0.1:1"))
           .isInstanceOf(IOException.class)

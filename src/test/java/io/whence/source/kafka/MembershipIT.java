@@ -238,7 +238,7 @@ class MembershipIT {
   }
 
   @Test
-  void topicChangesAndNodeLossWithThreeNodes_keepReplicasAndGroupsAssignedConsistently()
+  void threeNodeCluster_reassignsPartitionsAfterTopicChangesAndNodeShutdown()
       throws Exception {
     createTopic();
     reassignDelay = Duration.ofMillis(300);
@@ -274,7 +274,7 @@ class MembershipIT {
   }
 
   @Test
-  void handover_waitsForTheNewOwnerAndNeedsNoDownloadAfterAFullRestart() throws Exception {
+  void movedPartition_staysOnOldNodeUntilNewNodeCatchesUpAndIsNotRefetchedAfterRestart() throws Exception {
     createTopic();
     replicationFactor = 1;
     KafkaSource first = join("a");
@@ -353,7 +353,7 @@ class MembershipIT {
   }
 
   @Test
-  void duplicateNodeIdOrConflictingSettings_isRejectedWithOneErrorUntilTheConflictEnds()
+  void nodeWithDuplicateIdOrConflictingSettings_cannotJoinUntilTheConflictIsResolved()
       throws Exception {
     start = new StartPoint.Never();
     join("a");
@@ -383,7 +383,7 @@ class MembershipIT {
   }
 
   @Test
-  void invalidSessionTimeoutOrMissingGroupAcl_reportsTheRemedyInTheHealthReason() throws Exception {
+  void invalidSessionTimeoutOrMissingGroupAcl_healthStatusNamesTheSettingOrAclToFix() throws Exception {
     session = Duration.ofSeconds(1);
     join("a");
     eventually(
@@ -401,7 +401,7 @@ class MembershipIT {
   }
 
   @Test
-  void allReplicasStale_makesTheNodeUnready() throws Exception {
+  void allReplicasStale_nodeReportsNotReady() throws Exception {
     KafkaTopics.create(admin, topic, 2);
     join("a");
     awaitPlaced(2);

@@ -174,7 +174,7 @@ class MetadataChecksTest {
   }
 
   @Test
-  void recentMetadataAndExcludedTopics_needNoRequest() {
+  void checkOfRecentlyCheckedOrExcludedTopic_completesWithoutAKafkaRequest() {
     topic().status().confirm(System.nanoTime());
 
     assertThat(check(new MetadataCheck(LIMIT.toMillis() * 10, true), "t"))

@@ -49,7 +49,7 @@ class RackIT {
       };
 
   @Test
-  void clientRackMatchesAFollower_fetchesRecordsFromItAndConfirmsFreshnessWithTheLeader()
+  void clientRackMatchesAFollower_fetchesFromFollowerButGetsLogEndFromLeader()
       throws Exception {
     try (KafkaCluster cluster = KafkaCluster.start(SETTINGS);
         Admin admin = cluster.admin();

@@ -22,13 +22,13 @@ class RereadBackoffTest {
   }
 
   @Test
-  void unchangedPartitionOfUnknownSize_isRereadNineTimesOnFirstDayThenFiveTimesDaily() {
+  void logSizeUnknownAndNothingCompacted_rereadsBackOffFromNineToFivePerDay() {
     assertThat(rereadsInOneDay(RereadBackoff::intervals)).isEqualTo(9);
     assertThat(rereadsInOneDay(RereadBackoff::intervals)).isEqualTo(5);
   }
 
   @Test
-  void busyPartitionWithoutRemovals_isRereadSevenTimesOnTheFirstDay() {
+  void ongoingWritesAndNothingCompacted_partitionIsRereadSevenTimesOnTheFirstDay() {
     assertThat(rereadsInOneDay(RereadBackoff::busyIntervals)).isEqualTo(7);
   }
 

@@ -53,7 +53,7 @@ class SizeMeasurementTest {
   }
 
   @Test
-  void concurrentWrites_deferCompactionRereadUnlessLogSizeShowsRemovedRecords() {
+  void writesDuringMeasurement_compactionIsSuspectedOnlyIfLogGrewLessThanExpected() {
     assertThat(measure(1, 1_250, 14, 800, 17).suggestsNothingRemovedSince(BEFORE, 50)).isTrue();
     assertThat(measure(1, 1_249, 14, 800, 17).suggestsNothingRemovedSince(BEFORE, 50)).isFalse();
     assertThat(measure(2, 1_250, 14, 800, 17).suggestsNothingRemovedSince(BEFORE, 50)).isFalse();

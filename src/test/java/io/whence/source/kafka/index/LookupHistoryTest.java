@@ -13,7 +13,7 @@ class LookupHistoryTest {
   private final LookupHistory history = new LookupHistory(3);
 
   @Test
-  void lookupCountReachesTheThreshold_returnsTheTopicsEarliestQueriedTimeAndResets() {
+  void lookupCountReachesThreshold_returnsEarliestQueriedTimestampAndResetsCount() {
     assertThat(history.count(TOPIC, 50, 0)).isEmpty();
     assertThat(history.count(RECREATED, 1, 0)).isEmpty();
     assertThat(history.count(TOPIC, 20, 1)).isEmpty();
@@ -22,7 +22,7 @@ class LookupHistoryTest {
   }
 
   @Test
-  void rareLookups_neverReachTheThreshold() {
+  void infrequentLookups_neverReachTheThresholdForIndexingTheTopic() {
     for (int i = 0; i < 100; i++) {
       assertThat(history.count(TOPIC, 5, i * LookupHistory.PERIOD.toMillis() / 2)).isEmpty();
     }

@@ -107,7 +107,7 @@ class OnDemandTopicsTest {
   }
 
   @Test
-  void requestsForThousandsOfPartitions_opensALimitedNumberStartingWithTheNewestRequest() {
+  void indexRequestsForThousandsOfPartitions_areThrottledAndNewestIsServedFirst() {
     for (int i = 0; i < 60; i++) {
       onDemand.queries().request(topics.add("t" + i, 1_000), FROM_MS);
     }
@@ -121,7 +121,7 @@ class OnDemandTopicsTest {
   }
 
   @Test
-  void indexThatExpiredDuringDowntime_isDeletedAndRestartedByALocalOnlyLookup() throws IOException {
+  void indexExpiredWhileServerWasDown_isDeletedThenRebuiltOnNextLocalOnlyQuery() throws IOException {
     FollowedTopic topic = topics.add("orders", 3);
     demand.files().write(topic.id(), new Stored(FROM_MS, false, nowMs - DAY_MS, 0));
 
@@ -150,7 +150,7 @@ class OnDemandTopicsTest {
   }
 
   @Test
-  void topicAtItsBackfillLimit_isStillCappedAfterARestart() throws IOException {
+  void topicThatReachedItsBackfillByteLimit_remainsAtTheLimitAfterRestart() throws IOException {
     FollowedTopic topic = topics.add("orders", 3);
     demand.files().write(topic.id(), new Stored(FROM_MS, false, nowMs, 4L << 30));
     restart();
@@ -158,7 +158,7 @@ class OnDemandTopicsTest {
   }
 
   @Test
-  void regularQueries_postponeIndexExpiryAndAreReportedToPeersWithSameStartTime() {
+  void repeatedQueries_postponeIndexExpiryAndAreReportedToOtherNodes() {
     FollowedTopic topic = topics.add("orders", 3);
     onDemand.queries().request(topic, FROM_MS);
     for (int i = 0; i < 3; i++) {
@@ -178,7 +178,7 @@ class OnDemandTopicsTest {
   }
 
   @Test
-  void peerUsageNoticeAfterIndexIsDropped_doesNotRestartTheIndex() throws IOException {
+  void droppedIndex_isNotRebuiltWhenAnotherNodeReportsUsingIt() throws IOException {
     FollowedTopic topic = topics.add("orders", 3);
     Notice notice = new Notice("orders", FROM_MS, true);
     onDemand.queries().receive(topic, notice);
@@ -192,7 +192,7 @@ class OnDemandTopicsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void pinnedTopicIsRecreated_newTopicIsPinnedUntilItsIndexIsDropped(boolean duringDowntime)
+  void manuallyIndexedTopicIsRecreated_newTopicIsIndexedUntilTheIndexIsDropped(boolean duringDowntime)
       throws IOException {
     onDemand.start(topics.add("orders", 3), FROM_MS);
 
@@ -216,7 +216,7 @@ class OnDemandTopicsTest {
   }
 
   @Test
-  void indexStateReceivedFromPeer_keepsPinnedIndexesPinned(@TempDir Path other) throws IOException {
+  void indexStateReceivedFromAnotherNode_preservesThePinnedFlag(@TempDir Path other) throws IOException {
     FollowedTopic pinned = topics.add("pinned", 1);
     FollowedTopic queried = topics.add("queried", 1);
     onDemand.start(pinned, 0);

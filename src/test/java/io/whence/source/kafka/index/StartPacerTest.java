@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class StartPacerTest {
   @Test
-  void thousandsOfPartitions_startAsOneBurstAndThenAtAFixedRate() {
+  void indexingThousandsOfPartitions_startsAnInitialBurstThenContinuesAtAFixedRate() {
     StartPacer pacer = new StartPacer(0);
     assertThat(pacer.take(6_000, 0)).isEqualTo(256);
     assertThat(pacer.take(6_000, 0)).isZero();

@@ -34,7 +34,7 @@ class RosterTest {
   }
 
   @Test
-  void restoredNodeMissingFromRoster_expiresAfterReassignDelay() {
+  void nodeRestoredFromDiskThatNeverRejoins_isRemovedAfterReassignDelay() {
     Node self = candidate("a", "h:1", true, 1).node();
     KnownNodes known = new KnownNodes(Duration.ofNanos(10));
     known.restore(candidate("b", "h:2", true, 1).node().member());
@@ -50,7 +50,7 @@ class RosterTest {
   }
 
   @Test
-  void corruptRosterFile_neverYieldsMembersThatWereNotStored(@TempDir Path directory)
+  void readOfCorruptMemberListFile_neverReturnsMembersThatWereNotWritten(@TempDir Path directory)
       throws IOException {
     Node node = candidate("a", "h:1", true, 1).node();
     RosterFile file = new RosterFile(directory, "c");

@@ -109,7 +109,7 @@ class CatchUpTest {
   }
 
   @Test
-  void replicaWithATransientFetchFault_failsWithNotReady() {
+  void catchUp_replicaHasTransientFetchError_failsWithNotReady() {
     partition.failed(new KafkaFault(ErrorReason.NOT_READY, "the leader is moving"));
     assertThat(failure()).contains(ErrorReason.NOT_READY);
   }
@@ -132,7 +132,7 @@ class CatchUpTest {
   }
 
   @Test
-  void catchUpOfWholeTopic_failsOnlyLaggingAndUnindexedPartitions() {
+  void catchUpOfWholeTopic_failsOnlyForLaggingOrUnreplicatedPartitions() {
     TopicPartition lagging = new TopicPartition("t", 2);
     FollowedPartition replica = replicas.make(lagging);
     TestPartitions.catchUp(replica, leaders.log(lagging), FakeLeaders.EPOCH);
