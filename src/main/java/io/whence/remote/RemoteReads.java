@@ -15,11 +15,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the broker reads of one request in <i>rounds</i> (sets of broker requests that are sent
- * together), and limits the bytes that the request may fetch to its <i>scan budget</i>.
+ * Schedules the ListOffsets and Fetch requests that one client request needs. They are sent to the brokers in <i>rounds</i>, which are sets of requests that are sent together. The total number of bytes that the client request may fetch is its <i>scan budget</i>.
  *
- * <p><i>Probes</i>, the short scans that locate a single record, run first because they determine
- * the resulting offsets. Scans that count records come next, and searches for late (out-of-order)
+ * <p><i>Probes</i>, the short scans that locate a single record, run first because they determine the offsets in the response. Scans that count records come next, and searches for late (out-of-order)
  * records come last. Counts and searches continue only while their estimated size fits the
  * remaining budget. Not thread-safe.
  */
@@ -32,14 +30,12 @@ public final class RemoteReads {
   private static final long SLOW_ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * A counting scan may use 1/16 of the budget unconditionally. Beyond that, it stops if its
-   * estimated size exceeds the budget.
+   * Scans that count records may always use the first 1/16 of the budget. After that, a scan stops if its estimated size is too large for the remaining budget.
    */
   private static final int SAMPLE_DIVISOR = 16;
 
   /**
-   * A search for late records may use 1/32 of the budget even if it cannot finish, because most
-   * late records have offsets just past the window's offset range.
+   * A search for late records may use 1/32 of the budget even if it cannot finish, because most late records of a time window are stored shortly after the window's in-order records.
    */
   private static final int NEARBY_DIVISOR = 32;
 
@@ -79,8 +75,7 @@ public final class RemoteReads {
   }
 
   /**
-   * Adds a partition. {@code bounds} restricts reads to the unindexed beginning of the log, or is
-   * null for the whole log.
+   * Opens a partition for reading from its leader. {@code bounds} restricts reads to the oldest offsets of the log, which the local index does not cover. If it is null, the whole log can be read.
    */
   public RemoteLog open(Brokers brokers, Brokers.Target target, @Nullable LogBounds bounds) {
     RemoteLog log = new RemoteLog(this, brokers, target, bounds);
@@ -102,7 +97,7 @@ public final class RemoteReads {
 
   /**
    * Plans the next round, which the caller must {@link #release}. Returns empty if the caller
-   * should back off first, because a leader is throttling or other requests hold the fetch memory.
+   * should back off first, because a leader is throttling or other requests are using all of the memory for fetch responses.
    */
   public Optional<Round> nextRound() {
     if (elapsedNanos() > availableNanos / 10 * 9) {
@@ -132,8 +127,8 @@ public final class RemoteReads {
               .map(PendingScan::purpose)
               .min(Comparator.naturalOrder())
               .orElseThrow();
-      long sampleBytes = sampleBytesLeft(purposeToRun);
-      long limit = Math.min(budget - spentBytes, sampleBytes > 0 ? sampleBytes : roundBytes);
+      long guaranteedBytes = sampleBytesLeft(purposeToRun);
+      long limit = Math.min(budget - spentBytes, guaranteedBytes > 0 ? guaranteedBytes : roundBytes);
       addFetches(round, admit(pendingScans, purposeToRun), (int) Math.min(roundBytes, limit));
     }
     roundStartNanos = System.nanoTime();
@@ -162,7 +157,7 @@ public final class RemoteReads {
   }
 
   /**
-   * Selects the probes for a round. During lag polling, probe bytes are capped, so the partitions
+   * Selects the probes for a round. A background poll of consumer lag may fetch only a limited number of bytes for probes, so the partitions
    * with the largest lag are probed first.
    */
   private List<PendingScan> probes(List<PendingScan> pendingScans) {
@@ -194,7 +189,7 @@ public final class RemoteReads {
     };
   }
 
-  /** Returns the budgeted scans to continue, in order, and stops those that cannot finish. */
+  /** Returns the scans that should continue, in the order in which to run them. Stops scans if the remaining budget or time is too small for them. */
   private List<PendingScan> admit(List<PendingScan> pendingScans, Scan.Purpose purposeToRun) {
     if (spentBytes >= budget) {
       return stop(pendingScans, overBudget());
@@ -215,13 +210,13 @@ public final class RemoteReads {
     double tolerance = purposeToRun == Scan.Purpose.COUNT ? 2 : 1;
     boolean allMayFit =
         candidates.stream().mapToDouble(PendingScan::estimate).sum() <= tolerance * remainingBytes;
-    List<PendingScan> affordable =
+    List<PendingScan> withinBudget =
         candidates.stream()
             .filter(
                 pending -> allMayFit || pending.estimate() <= remainingBytes / candidates.size())
             .sorted(Comparator.comparingDouble(PendingScan::estimate))
             .toList();
-    return affordable.isEmpty() ? stop(candidates, overBudget()) : affordable;
+    return withinBudget.isEmpty() ? stop(candidates, overBudget()) : withinBudget;
   }
 
   private String overBudget() {
@@ -262,8 +257,7 @@ public final class RemoteReads {
           stalled |= !log.processFetchResponse(scan, fetched);
         },
         failure -> {
-          // If the leader is slow or throttled, stop only this scan, so that the lookup can return
-          // a result without its optional parts.
+          // If the leader is slow or throttled, stop only this scan, so that the lookup can still return a result, without optional values such as record counts.
           if (!scan.isProbe() && failure.reason() == ErrorReason.LEADER_UNAVAILABLE) {
             scan.stop(failure.getMessage());
           } else {

@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches the visible records of a {@link RemoteLog}. ListOffsets is used only to find where a
+ * Searches a partition's log on its leader, through a {@link RemoteLog}. Only records that a consumer would receive are considered. ListOffsets is used only to find where a
  * scan can start, and every returned record is verified by a fetch. A <i>late</i> record has an
  * older timestamp than a record before it. Methods throw {@link ResponsePending} if they need a
  * broker response. Not thread-safe.
@@ -34,7 +34,7 @@ public final class RemoteSearch {
   /**
    * Creates a search.
    *
-   * @param unindexedReason the reason to fail with if a required scan stops early
+   * @param unindexedReason the error reason to report if a required scan stops early
    * @param maxTimestampMs a known upper bound of the timestamps in the log
    */
   public RemoteSearch(RemoteLog log, ErrorReason unindexedReason, long maxTimestampMs) {
@@ -48,14 +48,13 @@ public final class RemoteSearch {
   }
 
   /**
-   * Returns whether a failure allows the caller to omit an optional part of its result instead of
-   * failing.
+   * Returns whether the failure is an incomplete scan or an unavailable leader. After such a failure, the caller may still return a result without optional values such as record counts.
    */
   public static boolean isUnavailable(WhenceException failure) {
     return isIncomplete(failure) || failure.reason() == ErrorReason.LEADER_UNAVAILABLE;
   }
 
-  /** Returns whether a lookup failed for lack of the Read ACL, although the bounds are known. */
+  /** Returns whether a lookup failed because Whence lacks the Read ACL on the topic. The log's start and end offsets are still known in that case. */
   public static boolean isReadDenied(WhenceException failure) {
     return failure.metadata().containsKey(RemoteLog.MISSING_ACL);
   }
@@ -84,8 +83,8 @@ public final class RemoteSearch {
     return bounds().endOffset();
   }
 
-  public Resolution resolve(Position.Tiered boundary) {
-    long offset = log.listOffset(boundary.sentinel()).offset();
+  public Resolution resolve(Position.Tiered tieredPosition) {
+    long offset = log.listOffset(tieredPosition.sentinel()).offset();
     return new Resolution(
         offset < 0 ? Outcome.EMPTY : Outcome.FOUND,
         offset,
@@ -128,10 +127,10 @@ public final class RemoteSearch {
     // Start with two offsets, which is enough for a record and its commit marker.
     for (long width = 2; to > start; width = Math.max(width, width * PROBE_GROWTH)) {
       long from = Math.max(start, to - width);
-      Optional<RecordStamp> hit =
+      Optional<RecordStamp> match =
           requireComplete(log.scan(Scan.Purpose.PROBE, from, to, filter)).lastMatch();
-      if (hit.isPresent()) {
-        return hit;
+      if (match.isPresent()) {
+        return match;
       }
       to = from;
     }
@@ -147,8 +146,8 @@ public final class RemoteSearch {
     if (timestampMs > maxTimestampMs) {
       return end();
     }
-    long hit = log.listOffset(timestampMs).offset();
-    return Math.min(end(), Math.max(start, hit >= 0 ? hit : fallbackLowerBound(timestampMs)));
+    long listedOffset = log.listOffset(timestampMs).offset();
+    return Math.min(end(), Math.max(start, listedOffset >= 0 ? listedOffset : fallbackLowerBound(timestampMs)));
   }
 
   /**
@@ -161,8 +160,8 @@ public final class RemoteSearch {
       return end();
     }
     // Old brokers do not report the maximum timestamp, and neither does a leader whose newest
-    // record is not yet replicated. The ListOffsets result for any earlier timestamp is also a
-    // valid lower bound.
+    // record is not yet replicated. Instead, call ListOffsets with the last record's timestamp if
+    // that is earlier than the target, because the result is also a valid lower bound.
     return lastBefore(end(), TimeFilter.TIMED)
         .map(
             last ->
@@ -175,22 +174,22 @@ public final class RemoteSearch {
     return timestampMs == Long.MAX_VALUE ? end() : lowerBound(timestampMs + 1);
   }
 
-  /** Returns the largest timestamp, or {@code floorMs} if none is larger. */
+  /** Returns the largest timestamp in the log, or {@code floorMs} if no timestamp exceeds it. */
   public long largestTimestampMs(long floorMs) {
-    long knownMs =
+    long largestSoFarMs =
         Math.max(
             floorMs, lastBefore(end(), TimeFilter.TIMED).map(RecordStamp::timestampMs).orElse(-1L));
-    if (knownMs < 0) {
+    if (largestSoFarMs < 0) {
       return floorMs;
     }
     // The broker's maximum may belong to a transaction marker or an aborted record, so verify it
     // with a fetch.
-    Brokers.Listed hint = log.listOffset(Brokers.MAX_TIMESTAMP);
-    long offset = hint.timestampMs() > knownMs ? log.listOffset(hint.timestampMs()).offset() : -1;
+    Brokers.Listed brokerMaximum = log.listOffset(Brokers.MAX_TIMESTAMP);
+    long offset = brokerMaximum.timestampMs() > largestSoFarMs ? log.listOffset(brokerMaximum.timestampMs()).offset() : -1;
     if (offset >= 0) {
-      knownMs = Math.max(knownMs, firstFrom(offset).map(RecordStamp::timestampMs).orElse(-1L));
+      largestSoFarMs = Math.max(largestSoFarMs, firstFrom(offset).map(RecordStamp::timestampMs).orElse(-1L));
     }
-    return Math.max(knownMs, summarize(boundAfter(knownMs), end()).maxMs());
+    return Math.max(largestSoFarMs, summarize(boundAfter(largestSoFarMs), end()).maxMs());
   }
 
   /** Summarizes {@code [from, to)}, or fails if the scan stops early. */
@@ -203,49 +202,50 @@ public final class RemoteSearch {
       return new Bounded<>(Optional.empty(), null);
     }
     TimeFilter filter = new TimeFilter(0, timestampMs);
-    long split = timestampMs == Long.MAX_VALUE ? end() : offsetAtOrAfter(timestampMs + 1);
-    Optional<RecordStamp> inOrder = lastBefore(split, filter);
-    Scan lateSearch = searchLateRecords(split, filter, Scan.Horizon.NONE);
+    long splitOffset = timestampMs == Long.MAX_VALUE ? end() : offsetAtOrAfter(timestampMs + 1);
+    Optional<RecordStamp> inOrder = lastBefore(splitOffset, filter);
+    Scan lateSearch = searchLateRecords(splitOffset, filter, Scan.Horizon.NONE);
     return new Bounded<>(
         lateSearch.summary().lastMatch().or(() -> inOrder),
         remainder(List.of(lateSearch), lateSearch, false));
   }
 
   /**
-   * Scans for the records of a window with non-negative bounds.
+   * Scans for the records of a time window, whose start and end times must not be negative.
    *
    * @param continuesAfterEnd whether the window also has records after this log's end
    */
   public Bounded<RemoteWindow> window(TimeWindow window, boolean continuesAfterEnd) {
     TimeFilter filter = new TimeFilter(window.fromMs(), window.toMs() - 1);
     boolean resumed = log.limits().resumed() != null;
-    // Call ListOffsets before scanning. Fetched batches are kept only until the next round, so a
-    // ListOffsets call between two scans would make the second scan fetch them again.
-    long expectedSplit = log.limits().allowBounded() ? lowerBound(window.toMs()) : 0;
+    // Call ListOffsets before scanning. Fetched batches are discarded when the next set of broker
+    // requests is sent, so a ListOffsets call between two scans would force the second scan to
+    // fetch the same batches again.
+    long expectedSplitOffset = log.limits().allowBounded() ? lowerBound(window.toMs()) : 0;
     Scan.Horizon horizon = horizon(window);
     Optional<RecordStamp> first = firstAtOrAfter(0, window.fromMs());
     long start = first.map(RecordStamp::offset).orElse(end());
-    if (!resumed && start < expectedSplit) {
-      log.anticipateCount(start, expectedSplit, filter);
+    if (!resumed && start < expectedSplitOffset) {
+      log.anticipateCount(start, expectedSplitOffset, filter);
     }
     // If the client accepts an inexact result, split the scan at the first record after the window.
     // The offsets before the split are needed only for the record counts.
-    long split = log.limits().allowBounded() ? offsetAtOrAfter(window.toMs()) : start;
-    Optional<RecordStamp> last = lastIn(start, split, filter);
+    long splitOffset = log.limits().allowBounded() ? offsetAtOrAfter(window.toMs()) : start;
+    Optional<RecordStamp> last = lastIn(start, splitOffset, filter);
     Scan inOrder =
-        log.scan(resumed ? Scan.Purpose.SEARCH : Scan.Purpose.COUNT, start, split, filter);
-    Scan lateSearch = searchLateRecords(split, filter, horizon);
-    RecordSummary before = inOrder.summary();
-    RecordSummary after = lateSearch.summary();
+        log.scan(resumed ? Scan.Purpose.SEARCH : Scan.Purpose.COUNT, start, splitOffset, filter);
+    Scan lateSearch = searchLateRecords(splitOffset, filter, horizon);
+    RecordSummary beforeSplit = inOrder.summary();
+    RecordSummary afterSplit = lateSearch.summary();
     RemoteWindow found =
         new RemoteWindow(
-            start < split ? first : after.firstMatch(),
-            after.lastMatch().or(() -> last),
-            before.count(true, !continuesAfterEnd && after.matchCount() == 0)
-                + after.count(start == split, !continuesAfterEnd),
-            before.matchCount() + after.matchCount(),
+            start < splitOffset ? first : afterSplit.firstMatch(),
+            afterSplit.lastMatch().or(() -> last),
+            beforeSplit.count(true, !continuesAfterEnd && afterSplit.matchCount() == 0)
+                + afterSplit.count(start == splitOffset, !continuesAfterEnd),
+            beforeSplit.matchCount() + afterSplit.matchCount(),
             start,
-            after.times());
+            afterSplit.times());
     boolean countsUnknown =
         !inOrder.isComplete()
             || (continuesAfterEnd && found.first().isPresent() && !lateSearch.isComplete());
@@ -253,7 +253,7 @@ public final class RemoteSearch {
   }
 
   /**
-   * Returns where the search for late records ends: at the first record whose timestamp is at least
+   * Returns the <i>horizon</i>, the point at which the search for late records ends. It is the first record whose timestamp is at least
    * the window's end plus the request's maximum lateness.
    */
   private Scan.Horizon horizon(TimeWindow window) {

@@ -3,7 +3,7 @@ package io.whence.remote;
 import java.util.function.BooleanSupplier;
 
 /**
- * Suspends a lookup that needs a response from a broker or a peer node. Once {@link #isReady} is
+ * Thrown to suspend a lookup that needs a response from a broker or another Whence node. Once {@link #isReady} is
  * true, the lookup is run again from the beginning, and finds the response in its {@link
  * RemoteLog}. This allows searches to be written as sequential code while their requests are
  * batched across partitions.

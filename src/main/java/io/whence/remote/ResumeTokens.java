@@ -10,8 +10,7 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * Encodes the progress of scans in tokens that the client sends with its next request, so that the
- * server keeps no state. Not thread-safe.
+ * Encodes and decodes resume tokens. A token records how far the scans of a partition's log have progressed. The client sends it with its next request to continue those scans, so the server does not have to keep any state. Not thread-safe.
  */
 public final class ResumeTokens {
   private static final byte VERSION = 1;
@@ -34,7 +33,7 @@ public final class ResumeTokens {
 
   private record Progress(long position, RecordSummary summary) {}
 
-  /** Adds a token, or returns false if it is malformed. */
+  /** Decodes a token and saves the scan progress in it. Returns false if the token is malformed. */
   public boolean add(ByteBuffer token) {
     int end = token.remaining() - Integer.BYTES;
     ByteBuffer in = token.slice();

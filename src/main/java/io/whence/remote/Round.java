@@ -40,8 +40,8 @@ public final class Round {
   }
 
   void listOffset(RemoteLog log, long timestampMs, Consumer<Brokers.Listed> onResponse) {
-    // Search by timestamp as read uncommitted. The result only determines where a scan starts, and
-    // read committed would more often find no offset.
+    // Use READ_UNCOMMITTED when searching by timestamp. The result only determines where a scan
+    // starts, and with READ_COMMITTED the broker would return no offset more often.
     Brokers.Target target =
         timestampMs == Brokers.LATEST
             ? log.target()
@@ -88,6 +88,7 @@ public final class Round {
     exchanges.forEach(exchange -> exchange.response.cancel(false));
   }
 
+  /** One request, its pending response, and the callbacks that handle the response. */
   private static final class Exchange<T> {
     private final Supplier<CompletableFuture<T>> request;
     private final Consumer<T> onResponse;

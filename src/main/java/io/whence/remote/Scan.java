@@ -4,13 +4,12 @@ import io.whence.model.RecordStamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A forward pass over an offset range that can span many fetches. A <i>probe</i> is a short scan
+ * Tracks the progress of reading an offset range from a broker, which can take many fetches. A <i>probe</i> is a short scan
  * that locates a single record. Not thread-safe.
  */
 final class Scan {
   /**
-   * How many fetches a probe may send before they count against the request's byte budget. A probe
-   * usually needs one, and needs more only to skip a long run of aborted records or markers.
+   * How many fetches a probe may send before they count against the request's byte budget. A probe usually needs a single fetch. It needs more only to skip a long run of aborted records or transaction markers.
    */
   private static final int BUDGET_EXEMPT_FETCHES = 3;
 
@@ -21,11 +20,11 @@ final class Scan {
   private boolean reachedHorizon;
   private @Nullable String stopReason;
 
-  /** What a scan is for, in order of scheduling priority. */
+  /** The purpose of a scan. The constants are ordered from highest to lowest scheduling priority. */
   enum Purpose {
     /** A probe that ends at the first match. */
     FIRST,
-    /** A probe of a short range. */
+    /** A probe that reads all of a short offset range, to find the last match in it. */
     PROBE,
     /** A count of records, whose result is usable only if the scan completes. */
     COUNT,
@@ -71,8 +70,8 @@ final class Scan {
 
   /** Returns how many offsets probably remain before the scan completes or reaches its horizon. */
   long expectedOffsets() {
-    long beforeHorizon = spec.horizon().minOffset() - position;
-    return beforeHorizon < 0 ? remainingOffsets() : Math.min(remainingOffsets(), beforeHorizon);
+    long offsetsToHorizon = spec.horizon().minOffset() - position;
+    return offsetsToHorizon < 0 ? remainingOffsets() : Math.min(remainingOffsets(), offsetsToHorizon);
   }
 
   boolean reachedHorizon() {
@@ -120,7 +119,7 @@ final class Scan {
     }
   }
 
-  /** Records that a fetch has supplied every visible record below an offset. */
+  /** Records that a fetch has completed, and that all records below {@code offset} have been read. */
   void advanceTo(long offset) {
     fetches++;
     if (!reachedHorizon) {

@@ -1,10 +1,11 @@
 package io.whence.remote;
 
-/** The timestamps that a scan looks for. Both bounds are inclusive. */
+/** The range of record timestamps that a log scan matches. Both bounds are inclusive. */
 public record TimeFilter(long minMs, long maxMs) {
-  /** Also matches records without a timestamp. */
+  /** Matches every record, including records without a timestamp. */
   public static final TimeFilter ANY = new TimeFilter(Long.MIN_VALUE, Long.MAX_VALUE);
 
+  /** Matches every record that has a timestamp. */
   public static final TimeFilter TIMED = new TimeFilter(0, Long.MAX_VALUE);
 
   boolean matches(long timestampMs) {

@@ -10,8 +10,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the timestamps of recently fetched batches, so that a lag lookup needs no fetch if a
- * group's committed offset advances within them. The oldest blocks are evicted first. Thread-safe.
+ * Caches the record timestamps of recently fetched batches, in blocks that each cover an offset range. If a consumer group's committed offset advances to an offset in a cached block, its lag can be computed without another fetch. The oldest blocks are evicted first. Thread-safe.
  */
 final class TimestampBlocks {
   private final long maxBytes;
@@ -27,8 +26,7 @@ final class TimestampBlocks {
   private long bytes;
 
   /**
-   * Identifies a partition and a leader epoch. Visible records cannot be truncated within one
-   * epoch.
+   * Identifies a partition and a leader epoch. Records that consumers can read are never truncated while the leader epoch stays the same.
    */
   record Log(Brokers.Target target, int leaderEpoch) {}
 
@@ -61,7 +59,7 @@ final class TimestampBlocks {
     }
   }
 
-  /** Removes the blocks of a log. Called when compaction may be enabled for its topic. */
+  /** Removes the blocks of a log. Called when its topic may be compacted, because compaction could delete the cached records. */
   synchronized void remove(Log log) {
     logs.remove(log);
   }

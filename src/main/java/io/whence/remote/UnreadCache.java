@@ -7,8 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Caches a summary of the unread records at each committed offset, so that lag lookups need not
- * fetch them again. One cache serves all groups of a source. {@link UnreadSearch} validates an
+ * Caches, for each committed offset, a summary of the records that the consumer group has not read yet, so that lag lookups do not have to fetch those records again. One cache serves all groups of a source. {@link UnreadSearch} validates an
  * entry before it uses it. When the cache is full, it evicts the least recently used entry.
  * Thread-safe.
  */
@@ -17,7 +16,7 @@ public final class UnreadCache {
   public static final int ENTRY_BYTES = 200;
 
   /**
-   * An unused entry survives this many polls, in case its group's coordinator is briefly
+   * The number of consumer lag polls for which an unused entry is kept, in case its group's coordinator is briefly
    * unavailable.
    */
   private static final int UNUSED_POLLS = 4;
@@ -39,7 +38,7 @@ public final class UnreadCache {
    */
   public record View(UnreadCache cache, boolean mayCompact) {}
 
-  /** A cached summary, with the leader epoch and the cleanup policy at the time of its fetch. */
+  /** A cached summary, with the leader epoch and cleanup policy that applied when its records were fetched. */
   record Entry(UnreadPrefix prefix, int leaderEpoch, boolean mayCompact) {}
 
   private record Key(Brokers.Target target, long offset) {}
@@ -58,7 +57,7 @@ public final class UnreadCache {
    * Creates a cache.
    *
    * @param capacity the maximum number of committed offsets to cache
-   * @param blockBytes the memory for the timestamps of the other records in the fetched batches
+   * @param blockBytes the memory limit of the {@link TimestampBlocks} cache, which stores the timestamps of individual fetched records
    */
   public UnreadCache(int capacity, long blockBytes) {
     this.capacity = capacity;
@@ -86,8 +85,7 @@ public final class UnreadCache {
   }
 
   /**
-   * Evicts the entries that recent polls did not use, because their groups have advanced. Call it
-   * after each lag poll.
+   * Evicts the entries that recent polls did not use, because their groups have committed newer offsets. Must be called after each lag poll.
    */
   public synchronized void endPoll() {
     polls++;

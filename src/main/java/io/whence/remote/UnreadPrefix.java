@@ -4,10 +4,10 @@ import io.whence.model.RecordStamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Summarizes the visible records from a committed offset up to {@code endOffset}. Immutable.
+ * Summarizes the beginning of the records that a consumer group has not read yet: the records from its committed offset up to {@code endOffset}. Only records that a consumer would receive are included. Immutable.
  *
- * @param first null if the range has no visible record
- * @param maxTimestampMs negative if no record has a timestamp
+ * @param first the first record in the range, or null if there is none
+ * @param maxTimestampMs the largest timestamp in the range, or a negative value if no record has a timestamp
  */
 record UnreadPrefix(
     @Nullable RecordStamp first, long endOffset, long recordCount, long maxTimestampMs) {
@@ -20,7 +20,7 @@ record UnreadPrefix(
     return new UnreadPrefix(first, first.offset() + 1, 1, first.timestampMs());
   }
 
-  /** Appends the progress of a scan that started at {@link #endOffset}. */
+  /** Returns this summary extended by the records of a scan that started at {@link #endOffset}. */
   UnreadPrefix with(Scan scan) {
     return new UnreadPrefix(
         first,

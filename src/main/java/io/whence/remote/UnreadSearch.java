@@ -10,17 +10,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Summarizes the unread records of one partition on its leader, continuing from the summaries that
- * earlier requests stored in the {@link UnreadCache}. A cached record is still in the log if:
+ * Summarizes the records of one partition that a consumer group has not read yet, by fetching them from the leader. It continues from the summaries that earlier requests stored in the {@link UnreadCache}. A cached record is known to be still in the log if all of the following are true:
  *
  * <ul>
  *   <li>the topic ID is the same, which the cache key ensures;
- *   <li>it is not below the log start, which holds because lookups never start below it;
- *   <li>the leader epoch is the same, because only an election can truncate visible records;
+ *   <li>the record is not below the log start offset, which is always true because lookups never start below that offset;
+ *   <li>the leader epoch is the same, because only a leader election can truncate records that consumers can read;
  *   <li>the topic is not compacted, or ListOffsets still finds the record by its timestamp.
  * </ul>
  *
- * <p>If the brokers report no topic ID or leader epoch, ListOffsets must always confirm the record.
+ * <p>If the brokers report no topic ID or leader epoch, a cached record is always verified with ListOffsets.
  * Methods throw {@link ResponsePending} if they need a broker response. Not thread-safe.
  */
 public final class UnreadSearch {
@@ -28,7 +27,7 @@ public final class UnreadSearch {
   private final RemoteLog log;
 
   /**
-   * The cached summary at each offset when this request first read it. A lookup that resumes after
+   * For each start offset, the summary that this request first read from the cache. A lookup that resumes after
    * a broker response must repeat the same scans, even if the cache has changed meanwhile.
    */
   private final Map<Long, UnreadPrefix> initialSummaries = new HashMap<>();
@@ -39,8 +38,7 @@ public final class UnreadSearch {
   }
 
   /**
-   * Summarizes the records from an offset to the end of the remote log. The record count is omitted
-   * if it would exceed the scan budget.
+   * Summarizes the records from an offset to the end of the remote log. The record count is omitted if counting would exceed the scan budget, the number of bytes that the request may fetch.
    *
    * @throws WhenceException if fetching the first record would exceed the budget
    */
@@ -69,7 +67,8 @@ public final class UnreadSearch {
         cacheFetchedBlock(prefix.endOffset() - 1, cache.cache().blocks());
       }
     }
-    // Even without a budget, the fetch of the first record may have reached the log end.
+    // Try to count even if the scan budget is zero, because the fetch that returned the first
+    // record may already contain all records up to the log end.
     if (prefix.endOffset() < end && (needsFirstRecord || search.mayScan())) {
       prefix = prefix.with(log.scan(Scan.Purpose.COUNT, prefix.endOffset(), end, TimeFilter.ANY));
       store(from, prefix, cache);
@@ -80,18 +79,18 @@ public final class UnreadSearch {
             prefix.recordCount(), prefix.first(), Math.max(-1, prefix.maxTimestampMs()));
   }
 
-  /** Builds the longest summary that the cached entry and the timestamp blocks provide. */
+  /** Returns the cached summary that starts at {@code from}, extended as far as possible with the record timestamps in the {@link TimestampBlocks} cache. */
   private UnreadPrefix start(long from, UnreadCache.View view) {
     UnreadPrefix cached = cached(from, view);
     TimestampBlocks blocks = view.cache().blocks();
-    var blockLog = new TimestampBlocks.Log(log.target(), leaderEpoch());
+    var logKey = new TimestampBlocks.Log(log.target(), leaderEpoch());
     if (view.mayCompact()) {
-      blocks.remove(blockLog);
+      blocks.remove(logKey);
       return cached;
     }
     UnreadPrefix prefix = cached;
     while (prefix.endOffset() < log.bounds().endOffset()) {
-      TimestampBlock block = blocks.find(blockLog, prefix.endOffset());
+      TimestampBlock block = blocks.find(logKey, prefix.endOffset());
       if (block == null) {
         break;
       }
@@ -104,10 +103,10 @@ public final class UnreadSearch {
   }
 
   private void cacheFetchedBlock(long offset, TimestampBlocks blocks) {
-    var blockLog = new TimestampBlocks.Log(log.target(), leaderEpoch());
-    if (blocks.find(blockLog, offset) == null) {
+    var logKey = new TimestampBlocks.Log(log.target(), leaderEpoch());
+    if (blocks.find(logKey, offset) == null) {
       try {
-        log.copyFetched(offset).ifPresent(block -> blocks.add(blockLog, block));
+        log.copyFetched(offset).ifPresent(block -> blocks.add(logKey, block));
       } catch (WhenceException e) {
         // A corrupt batch nearby must fail only the lookups that need its records.
         if (e.reason() != ErrorReason.DAMAGED_LOG) {
@@ -132,18 +131,20 @@ public final class UnreadSearch {
           ? UnreadPrefix.of(first)
           : UnreadPrefix.empty(from);
     }
-    // Compaction never adds a record to an empty range.
+    // The summary is still valid if the topic is not compacted. An empty summary is always valid,
+    // because compaction only removes records.
     if (first == null || !(view.mayCompact() || entry.get().mayCompact())) {
       return prefix;
     }
-    // A request that counts the records fetches the first batch anyway.
+    // Compaction may have removed records, so at most the first record can be reused. A request
+    // that counts the records does not reuse it, because it has to fetch the first batch anyway.
     if (search.mayScan() || !view.mayCompact() || !isFoundByListOffsets(first)) {
       return UnreadPrefix.empty(from);
     }
-    UnreadPrefix confirmed = UnreadPrefix.of(first);
+    UnreadPrefix verified = UnreadPrefix.of(first);
     // Record the current cleanup policy, in case compaction was enabled after the fetch.
-    store(from, confirmed, view);
-    return confirmed;
+    store(from, verified, view);
+    return verified;
   }
 
   /**
@@ -163,8 +164,8 @@ public final class UnreadSearch {
       return false;
     }
     try {
-      Brokers.Listed listed = log.listOffset(record.timestampMs());
-      return listed.offset() == record.offset() && listed.timestampMs() == record.timestampMs();
+      Brokers.Listed result = log.listOffset(record.timestampMs());
+      return result.offset() == record.offset() && result.timestampMs() == record.timestampMs();
     } catch (WhenceException e) {
       if (e.reason() != ErrorReason.LIMIT_EXCEEDED) {
         throw e;

@@ -158,7 +158,7 @@ public final class Operations {
       PartitionResolver resolver,
       Watches watches,
       ResetPlans plans,
-      LagMonitors lag,
+      LagMonitors lagMonitors,
       InstantSource clock) {
     Workspaces workspaces = new Workspaces();
     peerRoutes =
@@ -180,7 +180,7 @@ public final class Operations {
     resolveOffset = lookup("ResolveOffset", LOOKUP, new OffsetHandler(resolver)::handle);
     fetchOffset = lookup("FetchOffset", LOOKUP, FetchHandler::fetch);
     listGroups = lookup("ListGroups", LOOKUP, GroupListing::list);
-    getGroupLag = lookup("GetGroupLag", LOOKUP, new LagHandler(lag)::handle);
+    getGroupLag = lookup("GetGroupLag", LOOKUP, new LagHandler(lagMonitors)::handle);
     planReset =
         lookup("PlanReset", RESET, new PlanResetHandler(new ResetPlanner(clock), plans)::handle);
     listTopics = lookup("ListTopics", LOOKUP, TopicHandlers::list);
@@ -221,8 +221,9 @@ public final class Operations {
 
   private static <Q, R> Operation<Q, R> lookup(
       String name, Permission permission, BiFunction<Q, CallScope, Uni<R>> handler) {
-    // The dispatcher moves responses with many results to a worker for serialization. A lookup
-    // already completes on a worker, so report a result count of 0 to avoid that handoff.
+    // The dispatcher hands a response with many results to a worker thread for serialization. A
+    // lookup already completes on a worker thread, so it reports a result count of 0 to skip that
+    // handoff.
     return new Operation.Pooled<>(name, permission, WorkerPool.LOOKUPS, handler, response -> 0);
   }
 
@@ -262,8 +263,7 @@ public final class Operations {
   }
 
   /**
-   * Registers a topic change notification as a lookup rather than a write, because read-only nodes
-   * must accept it too.
+   * Creates the route on which another node notifies this node of a topic change. The operation is declared as a lookup rather than a write, because read-only nodes must accept it too.
    */
   private static <Q extends Message> PeerRoute route(ChangeBarrier<Q> barrier) {
     return route(barrier.method(), sync(barrier::receive));

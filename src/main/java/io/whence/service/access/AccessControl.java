@@ -28,8 +28,7 @@ public final class AccessControl {
   private final LongSupplier nanoClock;
 
   /**
-   * Creates an access control. {@code policy} supplies the authenticator of the current policy, or
-   * is null if the server has no policy.
+   * Creates an instance. {@code policy} supplies the authenticator for the current access policy. It is null if the server has no access policy.
    */
   public AccessControl(
       @Nullable Supplier<Authenticator> policy,
@@ -59,7 +58,7 @@ public final class AccessControl {
     return authenticate(request).thenApply(access -> new CallerRights(access, readOnly));
   }
 
-  /** Returns the OAuth client that the current policy defines for the console. */
+  /** Returns the OAuth client that the current policy defines for the web console. */
   public Optional<ConsoleClient> consoleClient() {
     return policy == null ? Optional.empty() : policy.get().policy().consoleClient();
   }
@@ -82,8 +81,7 @@ public final class AccessControl {
   }
 
   /**
-   * Authenticates a caller of the peer service, with or without a policy. A failure is audited, and
-   * does not reveal whether the source exists.
+   * Authenticates a call from a peer (another node of the Whence cluster), even if the server has no access policy. A failure is audited, and the error does not reveal whether the source exists.
    */
   public PeerIdentity authenticatePeer(
       AccessRequest request, SourceCatalog catalog, String source, String token) {

@@ -5,9 +5,9 @@ import io.whence.auth.Permission;
 import java.util.function.Supplier;
 
 /**
- * A call to authorize.
+ * The details of an RPC call that are needed to authenticate and authorize it.
  *
- * @param address supplies the remote address as text; it is lazy because only audit events need it
+ * @param address supplies the remote address as text; it is computed lazily because only audit events need it
  * @param requestId the {@code x-request-id} header, or empty
  */
 public record AccessRequest(
@@ -17,7 +17,7 @@ public record AccessRequest(
     Credentials credentials,
     Supplier<String> address,
     String requestId) {
-  /** A read-only server rejects mutations. Streams are authorized again while they run. */
+  /** The kind of call. A read-only server rejects mutations, and a stream is reauthorized periodically while it is open. */
   public enum Kind {
     QUERY,
     MUTATION,

@@ -15,8 +15,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Writes each audit event as one line of JSON. Because any client can cause denials, they are
- * rate-limited per principal and written asynchronously. All other events are written synchronously
+ * Writes each audit event as one line of JSON. Any client can cause access denials, so denial events are rate-limited per principal and written asynchronously. All other events are written synchronously
  * and are never dropped. Thread-safe.
  */
 public final class AuditLog {
@@ -33,7 +32,7 @@ public final class AuditLog {
       CacheBuilder.newBuilder().maximumSize(MAX_PRINCIPALS).build();
   private final AtomicLong suppressed = new AtomicLong();
 
-  /** Denials occur on event loops, so {@code denialWriter} must reject a task rather than block. */
+  /** Creates an audit log. Denial events are submitted from event loop threads, so {@code denialWriter} must reject a task rather than block when its queue is full. */
   public AuditLog(Consumer<String> sink, Executor denialWriter, LongSupplier nanoClock) {
     this.sink = sink;
     this.denialWriter = denialWriter;

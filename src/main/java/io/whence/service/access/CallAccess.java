@@ -25,11 +25,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks and audits the permissions of one call. Checks use only names, so a denial is the same
- * whether or not the resource exists. Thread-safe.
+ * Checks and audits the permissions of one call. A check uses only the name of a resource, so a denial does not reveal whether the resource exists. Thread-safe.
  */
 public final class CallAccess {
-  /** Bounds client-supplied text in errors and audit events. */
+  /** The maximum length of client-supplied text in errors and audit events. */
   private static final int MAX_TEXT = 255;
 
   private record Check(Permission permission, Resource resource) {}
@@ -45,9 +44,10 @@ public final class CallAccess {
   /** The checks that a streaming call has passed. They are repeated after a policy change. */
   private final Set<Check> passedChecks;
 
+  /** The groups read by this call that have offsets for topics that the caller may not see. */
   private final Set<Resource> partlyHiddenGroups;
 
-  /** {@code principal} and {@code entitlements} are null if the server has no policy. */
+  /** Creates an instance. {@code principal} and {@code entitlements} (the principal's permissions and rate limit) are null if the server has no access policy. */
   CallAccess(
       AccessRequest request,
       @Nullable Principal principal,
@@ -117,7 +117,7 @@ public final class CallAccess {
 
   /**
    * Rejects an operation on a whole group if the group has offsets for topics that the caller may
-   * not see. The call must have read the group first.
+   * not see. The call must already have read the group's offsets, because hidden topics are detected during that read.
    */
   public void requireNoHiddenOffsets(String source, String group) {
     if (partlyHiddenGroups.contains(Resource.group(source, group))) {
@@ -126,12 +126,11 @@ public final class CallAccess {
   }
 
   /**
-   * Repeats every check that a running stream has passed so far. The checks use this instance's
-   * grants, which reflect the current policy and credential.
+   * Repeats every check that a running stream has passed so far. The checks use this instance's permissions, which reflect the current policy and credentials.
    */
-  public void requireAllOf(CallAccess stream) {
-    if (!Objects.equals(entitlements, stream.entitlements)) {
-      stream.passedChecks.forEach(check -> require(check.permission(), check.resource()));
+  public void requireAllOf(CallAccess streamAccess) {
+    if (!Objects.equals(entitlements, streamAccess.entitlements)) {
+      streamAccess.passedChecks.forEach(check -> require(check.permission(), check.resource()));
     }
   }
 

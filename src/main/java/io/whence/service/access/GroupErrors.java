@@ -19,8 +19,7 @@ import java.util.concurrent.CompletionStage;
  */
 record GroupErrors(String source, CallAccess access) {
   /**
-   * Redacts two kinds of error: a failed group listing can name any group, and {@code GROUP_ACTIVE}
-   * names the topics that the group's members consume.
+   * Redacts two kinds of error. An error from listing groups can name any group, and a {@code GROUP_ACTIVE} error names the topics that the group's members consume.
    */
   WhenceException redact(WhenceException failure) {
     String group = failure.metadata().get("group");

@@ -64,7 +64,7 @@ final class GroupOffsetsView implements GroupOffsets {
   }
 
   /**
-   * Needs no check: only peers call this method, and the sending node has already authorized and
+   * No permission check is needed, because only other Whence nodes call this method, and the sending node has already authorized and
    * audited the commit.
    */
   @Override
@@ -73,8 +73,7 @@ final class GroupOffsetsView implements GroupOffsets {
   }
 
   /**
-   * Needs no check here, because handlers authorize each entry that they read from the state that
-   * Whence nodes share.
+   * Returns the state that is shared between Whence nodes. No permission check is needed here, because the RPC handlers authorize each entry that they read from it.
    */
   @Override
   public Optional<SharedState> sharedState() {
@@ -139,8 +138,8 @@ final class GroupOffsetsView implements GroupOffsets {
   }
 
   @Override
-  public GroupsRead groups(Predicate<String> wanted) {
-    GroupsRead read = offsets.groups(wanted.and(this::isGroupVisible));
+  public GroupsRead groups(Predicate<String> groupFilter) {
+    GroupsRead read = offsets.groups(groupFilter.and(this::isGroupVisible));
     return new GroupsRead(
         visible(read.groups()), read.failures().stream().map(errors::redact).toList());
   }
@@ -169,8 +168,7 @@ final class GroupOffsetsView implements GroupOffsets {
   }
 
   /**
-   * Checks permissions before the request ID is looked up, so that a retried commit is authorized
-   * again.
+   * Commits the entries that the caller is permitted to commit. Permissions are checked before retries are detected by their request ID, so a retried commit is authorized again.
    */
   @Override
   public CommitReply commit(CommitRequest request, Cancellation cancellation) {
@@ -197,10 +195,10 @@ final class GroupOffsetsView implements GroupOffsets {
     Map<TopicPartition, WhenceException> denied = new LinkedHashMap<>();
     Resource group = Resource.group(source, request.group());
     for (CommitEntry entry : request.entries()) {
-      Permission needed = entry.mayReset() ? Permission.RESET : Permission.COMMIT;
+      Permission requiredPermission = entry.mayReset() ? Permission.RESET : Permission.COMMIT;
       try {
-        access.require(needed, group);
-        access.require(needed, Resource.topic(source, entry.partition().topic()));
+        access.require(requiredPermission, group);
+        access.require(requiredPermission, Resource.topic(source, entry.partition().topic()));
       } catch (WhenceException e) {
         denied.put(entry.partition(), e);
       }
@@ -211,12 +209,12 @@ final class GroupOffsetsView implements GroupOffsets {
   private static List<CommitResult> merge(
       CommitRequest request,
       Map<TopicPartition, WhenceException> denied,
-      Iterator<CommitResult> allowed) {
+      Iterator<CommitResult> allowedResults) {
     List<CommitResult> results = new ArrayList<>();
     for (CommitEntry entry : request.entries()) {
       WhenceException denial = denied.get(entry.partition());
       results.add(
-          denial == null ? allowed.next() : new CommitResult(CommitOutcome.FAILED, -1, -1, denial));
+          denial == null ? allowedResults.next() : new CommitResult(CommitOutcome.FAILED, -1, -1, denial));
     }
     return results;
   }
@@ -251,9 +249,7 @@ final class GroupOffsetsView implements GroupOffsets {
   }
 
   /**
-   * Returns whether to attempt the deletion although reading the group failed. Without a policy,
-   * the read is needed only for the audit event, and the deletion will report a permanent error
-   * itself.
+   * Returns whether to attempt the deletion although reading the group failed. Without an access policy, the read is needed only for the audit event. A non-retriable read error can then be ignored, because the deletion reports its own error if it fails too.
    */
   private boolean mayDeleteAfterFailedRead(Throwable failure) {
     return !access.isRestricted()

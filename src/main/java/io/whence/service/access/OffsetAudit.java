@@ -23,8 +23,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes audit events for offset resets, rewinds, deletions, and commits that skip the offset range
- * check. An event is written when the change completes, which is before the response is sent. It is
+ * Writes audit events for offset resets, rewinds (commits that move an offset backward), deletions, and commits that skip the check that the offset is within the log. An event is written when the change completes, which is before the response is sent. It is
  * written even if the call was cancelled. Thread-safe.
  */
 record OffsetAudit(String source, CallAccess access) {
@@ -78,8 +77,8 @@ record OffsetAudit(String source, CallAccess access) {
       }
     }
     if (!after.isEmpty()) {
-      // Audit a retried request too: on a Kafka source it resends the entries that failed before,
-      // so it can be the attempt that changes the offsets.
+      // Audit a retried request too. For a Kafka cluster, a retry resends the entries that failed
+      // earlier, so the retry may be the attempt that actually changes the offsets.
       event(request, rewound)
           .with("before", before)
           .with("after", after)
@@ -92,8 +91,7 @@ record OffsetAudit(String source, CallAccess access) {
   }
 
   /**
-   * Audits a commit that may or may not have been applied. The expected offsets are logged as
-   * {@code before}, because a conditional commit succeeds only if they were current.
+   * Audits a commit that may or may not have been applied. The offsets that the client expected are logged as {@code before}, because a conditional commit succeeds only if they match the committed offsets.
    */
   private void auditUnknownOutcome(CommitRequest request, List<CommitEntry> entries) {
     Map<TopicPartition, Long> before = new LinkedHashMap<>();
@@ -160,8 +158,8 @@ record OffsetAudit(String source, CallAccess access) {
   }
 
   private AuditLog.Event event(CommitRequest request, boolean rewind) {
-    String commit = rewind ? "rewind" : "unchecked-commit";
-    String name = request.cause() == ChangeCause.RESET ? "reset" : commit;
+    String commitEventName = rewind ? "rewind" : "unchecked-commit";
+    String name = request.cause() == ChangeCause.RESET ? "reset" : commitEventName;
     AuditLog.Event event = access.audit(name, Resource.group(source, request.group()));
     return request.requestId().isEmpty() ? event : event.with("request_id", request.requestId());
   }

@@ -4,7 +4,6 @@ import io.whence.cluster.Cluster;
 import io.whence.cluster.Member;
 
 /**
- * An authenticated node of the Whence cluster that serves a source. It has access to that source
- * only.
+ * The identity of another Whence node that has authenticated to this node. The other node is a member of the Whence cluster that serves {@code source}, and may access only that source.
  */
 public record PeerIdentity(String source, Cluster cluster, Member member) {}

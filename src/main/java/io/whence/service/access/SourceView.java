@@ -106,7 +106,7 @@ final class SourceView implements LogSource {
     return source.writer().map(writer -> new WriterView(source, writer, access));
   }
 
-  /** Needs no check, because the write that caused the change was already authorized. */
+  /** No permission check is needed, because the write that caused the change was already authorized. */
   @Override
   public void awaitChange(TopicChange change, Duration timeout) {
     source.awaitChange(change, timeout);
@@ -125,7 +125,7 @@ final class SourceView implements LogSource {
     return source.topic(topic);
   }
 
-  /** A topic that the caller may not see is skipped, because reading it fails anyway. */
+  /** Checks the metadata of the given topics. Topics that the caller may not see are skipped, because any later attempt to read them is denied. */
   @Override
   public Uni<Map<String, WhenceException>> checkTopics(
       Collection<String> topics, MetadataCheck check, BrokerWait wait) {
@@ -194,13 +194,13 @@ final class SourceView implements LogSource {
     PartitionsByTopic allowed = new PartitionsByTopic();
     PartitionsByTopic.of(partitions)
         .forEachTopic(
-            (topic, numbers) -> {
+            (topic, partitionIds) -> {
               WhenceException denial = access.check(Permission.LOOKUP, resource(topic));
               if (denial == null) {
-                allowed.put(topic, numbers);
+                allowed.put(topic, partitionIds);
               } else {
-                for (int number : numbers) {
-                  failures.put(new TopicPartition(topic, number), denial);
+                for (int partitionId : partitionIds) {
+                  failures.put(new TopicPartition(topic, partitionId), denial);
                 }
               }
             });
@@ -208,7 +208,7 @@ final class SourceView implements LogSource {
   }
 
   /**
-   * Needs no check: every broker request requires a topic ID, which callers obtain from {@link
+   * No permission check is needed, because every broker request requires a topic ID, which callers obtain from {@link
    * #topic} after its permission check.
    */
   @Override
@@ -291,7 +291,7 @@ final class SourceView implements LogSource {
   }
 
   /**
-   * Requires {@code lookup} on a topic. An operation that returns records requires {@code
+   * Requires the {@code lookup} permission on a topic. An operation that returns records requires {@code
    * read-records} instead, because a log snapshot gives direct access to the records.
    */
   private void require(String topic) {

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Authorizes writes, and audits topic changes that were or may have been applied. Thread-safe. */
+/** Wraps a {@link SourceWriter} to authorize each write. It also audits topic creations, topic deletions and log trims that succeeded or whose outcome is unknown. Thread-safe. */
 final class WriterView implements SourceWriter {
   private final LogSource source;
   private final SourceWriter writer;
@@ -85,7 +85,7 @@ final class WriterView implements SourceWriter {
         denials.put(trim, e);
       }
     }
-    Iterator<CompletableFuture<Long>> applied =
+    Iterator<CompletableFuture<Long>> writerResults =
         writer
             .trim(trims.stream().filter(trim -> !denials.containsKey(trim)).toList(), cancellation)
             .iterator();
@@ -94,7 +94,7 @@ final class WriterView implements SourceWriter {
       WhenceException denial = denials.get(trim);
       results.add(
           denial == null
-              ? audited(trim, applied.next(), logStarts)
+              ? audited(trim, writerResults.next(), logStarts)
               : CompletableFuture.failedFuture(denial));
     }
     return results;

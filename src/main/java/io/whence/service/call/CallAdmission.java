@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Limits calls in flight per server, worker pool and connection. Neither the lookup pool nor the
+ * Limits the number of in-flight calls per server, per worker pool and per connection. Neither the lookup pool nor the
  * write pool may use the whole server limit, so that one cannot starve the other. Thread-safe.
  */
 final class CallAdmission {
@@ -18,7 +18,7 @@ final class CallAdmission {
   }
 
   /**
-   * Counts a call and returns the rejection reason, if any. The caller must call {@link #leave}
+   * Counts a call as in flight. Returns the reason to reject the call if it exceeds a limit. The caller must call {@link #leave}
    * even after a rejection.
    */
   Optional<String> enter(WorkerPool pool, Connection connection) {

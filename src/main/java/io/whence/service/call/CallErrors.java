@@ -50,13 +50,13 @@ public final class CallErrors {
     return internal();
   }
 
-  /** Returns the protobuf value of the same name. */
+  /** Converts an error reason to the protobuf enum value with the same name. */
   public static io.whence.v1.ErrorReason proto(ErrorReason reason) {
     return io.whence.v1.ErrorReason.valueOf("ERROR_REASON_" + reason.name());
   }
 
   /**
-   * Converts the failure of one partition, query or entry. Text is truncated, because a response
+   * Converts the failure of one partition, query or request entry to its protobuf message. The error text is truncated, because a response
    * can contain many such errors.
    */
   public static PartitionError partitionError(WhenceException failure) {
@@ -71,29 +71,29 @@ public final class CallErrors {
     return error.build();
   }
 
-  /** Truncates text to a number of UTF-8 bytes. */
-  public static String truncate(String text, int length) {
+  /** Truncates text to {@code maxBytes} UTF-8 bytes, and appends an ellipsis if it was longer. */
+  public static String truncate(String text, int maxBytes) {
     int bytes = 0;
     int end = 0;
     while (end < text.length()) {
-      int character = text.codePointAt(end);
-      bytes += utf8Length(character);
-      if (bytes > length) {
+      int codePoint = text.codePointAt(end);
+      bytes += utf8Length(codePoint);
+      if (bytes > maxBytes) {
         return text.substring(0, end) + "…";
       }
-      end += Character.charCount(character);
+      end += Character.charCount(codePoint);
     }
     return text;
   }
 
-  private static int utf8Length(int character) {
-    if (character < 0x80) {
+  private static int utf8Length(int codePoint) {
+    if (codePoint < 0x80) {
       return 1;
     }
-    if (character < 0x800) {
+    if (codePoint < 0x800) {
       return 2;
     }
-    return character < 0x10000 ? 3 : 4;
+    return codePoint < 0x10000 ? 3 : 4;
   }
 
   /**

@@ -33,7 +33,7 @@ final class CallGate {
     this.listener = listener;
   }
 
-  /** Authorizes a request, charges its rate limit and continues on the calling event loop. */
+  /** Authorizes a request and counts it against the principal's rate limit. Then runs {@code work} on the calling event loop. */
   <R> Uni<R> call(
       AccessRequest request, RequestContext context, Function<CallAccess, Uni<R>> work) {
     CompletableFuture<CallAccess> decision = control.authorize(request);
@@ -61,7 +61,7 @@ final class CallGate {
   }
 
   /**
-   * Adds periodic access checks to a stream. Unlike Mutiny's merge, this does not prefetch, so the
+   * Adds periodic access checks to a stream. Unlike Mutiny's merge operator, this method does not prefetch items, so the
    * client's flow control still applies.
    */
   private <R> Multi<R> withAccessChecks(AccessRequest request, CallAccess access, Multi<R> events) {
@@ -69,11 +69,11 @@ final class CallGate {
       @Override
       public void subscribe(MultiSubscriber<? super R> subscriber) {
         Interruptible<R> stream = new Interruptible<>(subscriber);
-        Lease lease =
+        Lease periodicCheck =
             new Lease(
                 request, currentAccess -> currentAccess.requireAllOf(access), stream::interrupt);
-        events.onTermination().invoke(lease::close).subscribe().withSubscriber(stream);
-        lease.schedule();
+        events.onTermination().invoke(periodicCheck::close).subscribe().withSubscriber(stream);
+        periodicCheck.schedule();
       }
     };
   }
@@ -85,7 +85,7 @@ final class CallGate {
       return () -> {};
     }
     AtomicBoolean started = new AtomicBoolean();
-    Lease lease =
+    Lease periodicCheck =
         new Lease(
             request,
             currentAccess -> {
@@ -94,8 +94,8 @@ final class CallGate {
               }
             },
             onDenied);
-    lease.renew();
-    return lease::close;
+    periodicCheck.renew();
+    return periodicCheck::close;
   }
 
   private CallAccess enforceRateLimit(AccessRequest request, CallAccess access) {
@@ -119,9 +119,9 @@ final class CallGate {
     private volatile boolean closed;
     private volatile Runnable cancelTimer = () -> {};
 
-    Lease(AccessRequest request, Consumer<CallAccess> onRenewed, Consumer<Throwable> onDenied) {
+    Lease(AccessRequest request, Consumer<CallAccess> onAuthorized, Consumer<Throwable> onDenied) {
       this.request = request;
-      this.onRenewed = onRenewed;
+      this.onRenewed = onAuthorized;
       this.onDenied = onDenied;
     }
 

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  *
  * @param rpc the method name
  * @param serverTimeMs the server's clock when the request arrived, in epoch milliseconds
- * @param currentLoop see {@link CallThreads}
+ * @param currentLoop returns the calling thread's event loop, or any event loop if the thread has none
  */
 public record CallScope(
     String rpc,
@@ -60,7 +60,7 @@ public record CallScope(
     return access.view(sources.catalog());
   }
 
-  /** Like {@link #catalog()}, but first requires access to the source, if one is named. */
+  /** Like {@link #catalog()}, but first checks that the caller may access {@code source}, unless the name is empty. */
   public SourceCatalog catalog(String source) {
     if (!source.isEmpty()) {
       access.require(Permission.LOOKUP, Resource.source(source));
@@ -68,7 +68,7 @@ public record CallScope(
     return catalog();
   }
 
-  /** Returns a source, or throws {@code NOT_READY} while it loads. */
+  /** Returns the named source, or throws {@code NOT_READY} if it is still loading. */
   public LogSource source(String name) {
     return requireReady(catalog(name).source(name));
   }

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
  * The threads that run calls. Immutable.
  *
  * @param currentLoop returns the calling thread's event loop, or any loop if it has none
- * @param nanoClock a monotonic clock that measures time slices
+ * @param nanoClock a monotonic clock, used to limit how long a task runs on an event loop at a time
  */
 public record CallThreads(
     CallWorkers workers, Supplier<EventLoop> currentLoop, LongSupplier nanoClock) {
@@ -25,7 +25,7 @@ public record CallThreads(
   }
 
   /**
-   * Queues the next step of a call that has already started. The step is rejected only if the queue
+   * Queues a task that continues a call that has already started. The task is rejected only if the queue
    * is full.
    */
   void resume(WorkerPool pool, RequestContext context, Runnable task) {

@@ -7,7 +7,7 @@ public interface CallTrace {
   /** Records the source that the call uses. */
   default void source(String name) {}
 
-  /** Returns a listener that traces events and forwards them. */
+  /** Returns a listener that adds events to this trace and then passes them to {@code listener}. */
   default CallListener decorate(CallListener listener) {
     return listener;
   }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * The client of a call. Immutable.
  *
  * @param address the remote address, or null if unknown
- * @param connection holds the client's quotas
+ * @param connection the client's connection, which tracks its quota usage
  * @param requestId the {@code x-request-id} header for the audit log, or empty
- * @param peer set only by {@link Dispatcher#authenticatePeer}
+ * @param peer the identity of the calling Whence node, or null for an ordinary client; set only by {@link Dispatcher#authenticatePeer}
  */
 public record Caller(
     @Nullable SocketAddress address,
@@ -43,7 +43,7 @@ public record Caller(
   }
 
   /**
-   * Marks the caller as another Whence node. A connection from another node carries the calls of
+   * Returns a copy of this caller that is identified as another Whence node. A connection from another node carries the calls of
    * many clients, so each call gets its own quotas.
    */
   Caller asPeer(PeerIdentity identity) {

@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Tracks one client connection's quota usage: memory, calls in flight and watch streams.
+ * Tracks one client connection's quota usage: the memory for pending requests and for responses that the client has not read yet, the calls in flight, and the open WatchTimestamp streams.
  * Thread-safe.
  */
 public final class Connection {
@@ -23,11 +23,11 @@ public final class Connection {
   }
 
   /** Creates a connection whose memory use is also added to the given server-wide counters. */
-  public Connection(AtomicLong serverUnreadBytes, AtomicLong serverHeldBytes) {
-    this.serverUnreadBytes = serverUnreadBytes;
-    this.serverHeldBytes = serverHeldBytes;
-    unread = new UnreadResponses(serverUnreadBytes);
-    requestMemory = new RequestMemoryQuota(serverHeldBytes);
+  public Connection(AtomicLong serverUnreadResponseBytes, AtomicLong serverRequestBytes) {
+    this.serverUnreadBytes = serverUnreadResponseBytes;
+    this.serverHeldBytes = serverRequestBytes;
+    unread = new UnreadResponses(serverUnreadResponseBytes);
+    requestMemory = new RequestMemoryQuota(serverRequestBytes);
   }
 
   /** Returns a new connection that shares this connection's server-wide counters. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The entry point of the service layer for every unary call, client stream message and server
- * stream. It admits and authorizes a request, applies the default deadline, runs the operation on
+ * stream. It checks a request against the in-flight limits, authorizes it, applies the default deadline, runs the operation on
  * the right thread, and turns every failure into a {@link WhenceException}. Its methods never
  * block.
  *
@@ -46,8 +46,7 @@ public final class Dispatcher {
   private final SliceScheduler slices;
 
   /**
-   * Schedules requests from other Whence nodes. With a shared scheduler, two nodes could deadlock
-   * by filling their worker slots with requests that wait for each other.
+   * Schedules requests from other Whence nodes. If these requests shared a scheduler with client requests, two nodes could deadlock: each node could fill all of its worker slots with client requests that wait for the other node.
    */
   private final SliceScheduler peerSlices;
 
@@ -120,13 +119,13 @@ public final class Dispatcher {
     return caller.isPeer() ? peerGate : gate;
   }
 
-  /** Runs a unary call on subscription. */
+  /** Returns a {@code Uni} that runs a unary call when it is subscribed to. */
   public <Q, R> Uni<R> call(Operation<Q, R> operation, Q request, RequestContext context) {
     return Uni.createFrom()
         .deferred(() -> admit(operation, context.caller()).run(request, context));
   }
 
-  /** Starts a server stream on subscription. Cancelling the subscription ends it. */
+  /** Returns a {@code Multi} that starts a server stream when it is subscribed to. Cancelling the subscription ends the stream. */
   public <Q, R> Multi<R> stream(
       Operation.Streaming<Q, R> operation, Q request, RequestContext context) {
     String rpc = operation.name();
@@ -144,8 +143,7 @@ public final class Dispatcher {
   }
 
   /**
-   * Counts a request as in flight. A client stream admits each message on arrival and runs it
-   * later.
+   * Counts a request as in flight, and returns a ticket with which to run it. For a client stream, the transport calls this method when each message arrives, and runs the message later.
    */
   public <Q, R> Ticket<Q, R> admit(Operation<Q, R> operation, Caller caller) {
     return new Ticket<>(operation, caller);
@@ -162,8 +160,7 @@ public final class Dispatcher {
   }
 
   /**
-   * Authorizes a client stream now and while it is open; its messages are also authorized
-   * individually. Each callback runs at most once, on the calling event loop.
+   * Authorizes a client stream immediately, and then periodically while it is open. Its messages are also authorized individually. Each callback runs at most once, on the calling event loop.
    *
    * @return an action that stops the checks
    */
@@ -256,11 +253,11 @@ public final class Dispatcher {
     if (result.isDone()) {
       return Uni.createFrom().completionStage(result);
     }
-    // Apply the timeout to a copy of the future, so that a started write still completes and is
-    // counted.
-    long remaining = scope.context().remainingNanos();
+    // Apply the timeout to a copy of the future, so that a write that has started still completes
+    // and is counted in the metrics.
+    long remainingNanos = scope.context().remainingNanos();
     return Uni.createFrom()
-        .completionStage(result.copy().orTimeout(remaining, TimeUnit.NANOSECONDS))
+        .completionStage(result.copy().orTimeout(remainingNanos, TimeUnit.NANOSECONDS))
         .call(
             response ->
                 operation.resultCount().applyAsInt(response) > MAX_INLINE_RESULTS
@@ -269,7 +266,7 @@ public final class Dispatcher {
   }
 
   /**
-   * Continues on a worker. If the pool is full, continues on the current thread instead, because a
+   * Moves the rest of the call to a worker thread. If the pool is full, the call continues on the current thread instead, because a
    * completed write must be acknowledged.
    */
   private static Uni<Void> moveToWorker(CallScope scope) {
@@ -312,12 +309,12 @@ public final class Dispatcher {
     }
 
     public Uni<R> run(Q request, RequestContext context) {
-      RequestContext bounded =
+      RequestContext contextWithDeadline =
           context.deadlineNanos().isPresent() ? context : context.within(limits.defaultDeadline());
       Uni<R> response =
           rejection != null
               ? Uni.createFrom().failure(rejection)
-              : Uni.createFrom().deferred(() -> authorizeAndExecute(request, bounded));
+              : Uni.createFrom().deferred(() -> authorizeAndExecute(request, contextWithDeadline));
       return response
           .onFailure()
           .transform(this::clientError)

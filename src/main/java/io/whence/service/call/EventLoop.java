@@ -5,7 +5,7 @@ import java.util.concurrent.Executor;
 
 /** An event loop. Tasks must not block. Implementations are thread-safe. */
 public interface EventLoop extends Executor {
-  /** Returns whether the current thread is this loop's. */
+  /** Returns whether the current thread is this event loop's thread. */
   boolean isCurrent();
 
   /** Always queues the task, even when called on this loop. */

@@ -8,8 +8,7 @@ import java.util.Queue;
 import java.util.function.Predicate;
 
 /**
- * A queue that is round-robin across connections and FIFO within each. It skips tasks that have
- * ended. Not thread-safe.
+ * A task queue that serves client connections in round-robin order, and the tasks of each connection in FIFO order. It skips tasks that have already ended, for example by cancellation. Not thread-safe.
  */
 final class FairQueue {
   /**
@@ -18,20 +17,21 @@ final class FairQueue {
    */
   private final Map<Connection, Queue<PendingTask>> waiting = new LinkedHashMap<>();
 
-  void add(PendingTask work) {
-    waiting.computeIfAbsent(work.owner(), key -> new ArrayDeque<>()).add(work);
+  void add(PendingTask task) {
+    waiting.computeIfAbsent(task.owner(), key -> new ArrayDeque<>()).add(task);
   }
 
-  /** Claims the first eligible connection's next task, and moves that connection to the back. */
+  /** Removes the next task of the first eligible connection, and claims it for the calling thread. That connection then moves to the back of the queue. */
   Optional<PendingTask> take(Predicate<Connection> isEligible) {
-    Optional<Connection> owner = first(isEligible);
-    while (owner.isPresent()) {
-      PendingTask work = removeFirst(owner.get());
-      // claim() fails a cancelled task, whose subscriber may call add() reentrantly.
-      if (work.claim()) {
-        return Optional.of(work);
+    Optional<Connection> connection = first(isEligible);
+    while (connection.isPresent()) {
+      PendingTask task = removeFirst(connection.get());
+      // If the task was cancelled, claim() completes it with an error. The task's subscriber may
+      // then call add() on this queue before claim() returns.
+      if (task.claim()) {
+        return Optional.of(task);
       }
-      owner = first(isEligible);
+      connection = first(isEligible);
     }
     return Optional.empty();
   }
@@ -40,14 +40,14 @@ final class FairQueue {
     return waiting.keySet().stream().filter(isEligible).findFirst();
   }
 
-  private PendingTask removeFirst(Connection owner) {
-    Queue<PendingTask> queue = waiting.remove(owner);
+  private PendingTask removeFirst(Connection connection) {
+    Queue<PendingTask> queue = waiting.remove(connection);
     if (queue == null) {
       throw new IllegalStateException("a scheduled connection has no task");
     }
     PendingTask first = queue.remove();
     if (!queue.isEmpty()) {
-      waiting.put(owner, queue);
+      waiting.put(connection, queue);
     }
     return first;
   }

@@ -5,12 +5,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Schedules the tasks of one event loop that need more than one time slice. They run one at a time,
+ * Schedules the long-running tasks of one event loop. Such a task runs in several short time slices so that it does not block the loop. The tasks run one at a time,
  * round-robin by connection, and the event loop does other work between slices.
  *
  * <p>A task that waits for a broker keeps its buffers, up to a total of {@link #MAX_WAITING_BYTES},
  * and is queued again when the broker responds. A task that needs other I/O moves to a worker
- * thread. Workers run at most {@value #MAX_AT_WORKERS} tasks in total and {@value
+ * thread. Workers run at most {@link #MAX_AT_WORKERS} tasks in total and {@link
  * #MAX_AT_WORKERS_PER_CONNECTION} per connection. Beyond those limits, a task releases its buffers
  * and is queued to restart on a worker.
  *
@@ -24,8 +24,7 @@ public final class LoopQueue {
   static final int MAX_AT_WORKERS_PER_CONNECTION = 2;
 
   /**
-   * The limit on the buffers of tasks that wait for a broker, enough for about 32 lookups of 1,000
-   * partitions. The last admitted task may exceed it. One connection may use half of it.
+   * The maximum total buffer size of the tasks that are waiting for a broker. It is enough for about 32 lookups of 1,000 partitions. The limit is checked before a task runs, so the last task that starts waiting may exceed it. A single connection may use up to half of the limit.
    */
   private static final long MAX_WAITING_BYTES = 8 << 20;
 
@@ -46,52 +45,52 @@ public final class LoopQueue {
     this.loop = loop;
   }
 
-  void add(PendingTask work) {
+  void add(PendingTask pending) {
     loop.runOrExecute(
         () -> {
-          work.expireAtDeadline(loop);
-          loopTasks.add(work);
+          pending.expireAtDeadline(loop);
+          loopTasks.add(pending);
           beginNext();
         });
   }
 
   private void beginNext() {
     if (!taskRunning) {
-      // Set the flag first: take() may fail cancelled tasks, whose subscribers may call add()
-      // reentrantly.
+      // Set the flag before calling take(). That method completes cancelled tasks with an error,
+      // and their subscribers may call add() on this queue before it returns.
       taskRunning = true;
-      Optional<PendingTask> next = loopTasks.take(owner -> true);
+      Optional<PendingTask> next = loopTasks.take(connection -> true);
       taskRunning = next.isPresent();
       // Run the task on the event loop. Handing it to a worker was slower in measurements, and the
       // workers are meant for tasks that need I/O.
-      next.ifPresent(work -> loop.execute(() -> advance(work)));
+      next.ifPresent(pending -> loop.execute(() -> advance(pending)));
     }
   }
 
-  private void advance(PendingTask work) {
+  private void advance(PendingTask pending) {
     SlicedTask.Step step;
-    work.release();
-    boolean allowsWait =
+    pending.release();
+    boolean mayWaitForBroker =
         totalWaitingBytes < MAX_WAITING_BYTES
-            && waitingBytes.getOrDefault(work.owner(), 0L) < MAX_WAITING_BYTES / 2;
+            && waitingBytes.getOrDefault(pending.owner(), 0L) < MAX_WAITING_BYTES / 2;
     try {
-      step = work.task().advance(new TimeSlice(threads.nanoClock(), allowsWait));
+      step = pending.task().advance(new TimeSlice(threads.nanoClock(), mayWaitForBroker));
     } catch (RuntimeException | Error e) {
-      leaveLoop(() -> work.end(e));
+      leaveLoop(() -> pending.end(e));
       return;
     }
     switch (step) {
-      case DONE -> leaveLoop(() -> work.end(null));
-      case YIELD -> loop.execute(() -> advance(work));
-      case NEEDS_IO -> leaveLoop(() -> needsIo(work));
-      case WAITING -> leaveLoop(() -> await(work));
+      case DONE -> leaveLoop(() -> pending.end(null));
+      case YIELD -> loop.execute(() -> advance(pending));
+      case NEEDS_IO -> leaveLoop(() -> needsIo(pending));
+      case WAITING -> leaveLoop(() -> await(pending));
     }
   }
 
-  /** Runs {@code end} and then starts the next task, even if {@code end} throws. */
-  private void leaveLoop(Runnable end) {
+  /** Runs {@code action}, which completes, suspends or hands off the current task. Then starts the next task, even if {@code action} throws. */
+  private void leaveLoop(Runnable action) {
     try {
-      end.run();
+      action.run();
     } finally {
       taskRunning = false;
       beginNext();
@@ -102,55 +101,55 @@ public final class LoopQueue {
    * Suspends a task until the broker responds. Its buffers count against {@link #MAX_WAITING_BYTES}
    * until it runs again.
    */
-  private void await(PendingTask work) {
-    Connection owner = work.owner();
-    long bytes = work.task().bufferBytes();
-    countWaiting(owner, bytes);
-    work.onRelease(() -> loop.runOrExecute(() -> countWaiting(owner, -bytes)));
-    work.park(
+  private void await(PendingTask pending) {
+    Connection connection = pending.owner();
+    long bytes = pending.task().bufferBytes();
+    countWaiting(connection, bytes);
+    pending.onRelease(() -> loop.runOrExecute(() -> countWaiting(connection, -bytes)));
+    pending.park(
         loop,
         () -> {
-          loopTasks.add(work);
+          loopTasks.add(pending);
           beginNext();
         });
   }
 
-  private void countWaiting(Connection owner, long bytes) {
+  private void countWaiting(Connection connection, long bytes) {
     totalWaitingBytes += bytes;
     waitingBytes.merge(
-        owner, bytes, (before, change) -> before + change == 0 ? null : before + change);
+        connection, bytes, (before, change) -> before + change == 0 ? null : before + change);
   }
 
-  private void needsIo(PendingTask work) {
-    if (hasCapacity(work.owner())) {
-      moveToWorker(work);
+  private void needsIo(PendingTask pending) {
+    if (hasCapacity(pending.owner())) {
+      moveToWorker(pending);
     } else {
-      work.task().reset();
-      if (work.unclaim()) {
-        workerBacklog.add(work);
+      pending.task().reset();
+      if (pending.unclaim()) {
+        workerBacklog.add(pending);
       }
     }
   }
 
-  private boolean hasCapacity(Connection owner) {
+  private boolean hasCapacity(Connection connection) {
     return totalWorkerTasks < MAX_AT_WORKERS
-        && workerTasksByConnection.getOrDefault(owner, 0) < MAX_AT_WORKERS_PER_CONNECTION;
+        && workerTasksByConnection.getOrDefault(connection, 0) < MAX_AT_WORKERS_PER_CONNECTION;
   }
 
-  private void moveToWorker(PendingTask work) {
-    if (!work.unclaim()) {
+  private void moveToWorker(PendingTask pending) {
+    if (!pending.unclaim()) {
       return;
     }
-    Connection owner = work.owner();
+    Connection connection = pending.owner();
     totalWorkerTasks++;
-    workerTasksByConnection.merge(owner, 1, Integer::sum);
-    if (!work.finishOnWorker(threads, () -> loop.runOrExecute(() -> onWorkerFinished(owner)))) {
-      releaseSlot(owner);
+    workerTasksByConnection.merge(connection, 1, Integer::sum);
+    if (!pending.finishOnWorker(threads, () -> loop.runOrExecute(() -> onWorkerFinished(connection)))) {
+      releaseSlot(connection);
     }
   }
 
-  private void onWorkerFinished(Connection owner) {
-    releaseSlot(owner);
+  private void onWorkerFinished(Connection connection) {
+    releaseSlot(connection);
     Optional<PendingTask> next = workerBacklog.take(this::hasCapacity);
     while (next.isPresent()) {
       moveToWorker(next.get());
@@ -158,8 +157,8 @@ public final class LoopQueue {
     }
   }
 
-  private void releaseSlot(Connection owner) {
+  private void releaseSlot(Connection connection) {
     totalWorkerTasks--;
-    workerTasksByConnection.computeIfPresent(owner, (key, count) -> count == 1 ? null : count - 1);
+    workerTasksByConnection.computeIfPresent(connection, (key, count) -> count == 1 ? null : count - 1);
   }
 }

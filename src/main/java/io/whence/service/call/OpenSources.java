@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The server's open sources. Immutable.
+ * The data sources, such as Kafka clusters, that the server has opened. Immutable.
  *
- * @param groupOffsets by source name, for sources that store group offsets
- * @param decoders by source name, for sources that have a Schema Registry
+ * @param groupOffsets the consumer group offsets of each source that stores them, keyed by source name
+ * @param decoders the record decoder of each source that has a Schema Registry, keyed by source name
  */
 public record OpenSources(
     SourceCatalog catalog,

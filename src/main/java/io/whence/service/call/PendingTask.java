@@ -11,10 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A task that did not finish in its first time slice on the event loop. It is either queued or
- * claimed by one thread, and its request counts against the connection's memory quota until it
- * ends. When a queued task is cancelled, it ends immediately. It also drops its payload, so that a
- * queue that still references this object does not retain that memory. Thread-safe.
+ * A task that did not finish in its first time slice on the event loop. Until it ends, the task is either queued or <i>claimed</i>, which means that one thread has exclusive ownership of it. Its request counts against the connection's memory quota during that time. When a queued task is cancelled, it ends immediately. It also drops its references to the request and its buffers, so that their memory can be freed even if a queue still references this object. Thread-safe.
  */
 final class PendingTask {
   private enum State {
@@ -86,15 +83,15 @@ final class PendingTask {
     return state.get() != State.ENDED;
   }
 
-  /** Returns the claimed task. */
+  /** Returns the underlying task. The calling thread must have claimed it. */
   SlicedTask<?> task() {
     return Objects.requireNonNull(payload, "the task has ended").task();
   }
 
   /**
-   * Hands a queued task to a worker, or fails it and returns false.
+   * Submits this queued task to a worker. If the worker pool rejects it, completes the task with an error and returns false.
    *
-   * @param onFinished runs when an accepted task has ended
+   * @param onFinished runs after the task has ended, but only if the worker pool accepted it
    */
   boolean finishOnWorker(CallThreads threads, Runnable onFinished) {
     try {
@@ -117,7 +114,7 @@ final class PendingTask {
     }
   }
 
-  /** Sets an action that runs once, when {@link #release} is called or the task ends. */
+  /** Sets a cleanup action that runs once, when {@link #release} is called or the task ends. */
   void onRelease(Runnable action) {
     release.set(action);
   }
@@ -153,9 +150,9 @@ final class PendingTask {
     }
   }
 
-  /** Ends a claimed task, successfully if {@code failure} is null. */
+  /** Ends a claimed task. It completes with its result if {@code failure} is null, and fails otherwise. */
   void end(@Nullable Throwable failure) {
-    Payload<?> ended = Objects.requireNonNull(payload, "the task has ended");
+    Payload<?> finalPayload = Objects.requireNonNull(payload, "the task has ended");
     payload = null;
     state.set(State.ENDED);
     stopListening.run();
@@ -163,10 +160,10 @@ final class PendingTask {
     release();
     owner().requestMemory().leave(bytes);
     if (failure == null) {
-      ended.complete();
+      finalPayload.complete();
     } else {
-      ended.task().reset();
-      ended.emitter().fail(failure);
+      finalPayload.task().reset();
+      finalPayload.emitter().fail(failure);
     }
   }
 }

@@ -72,7 +72,7 @@ class LagProgressTest {
   }
 
   @Test
-  void secondLagCall_reportsCatchUpTimeOfSlowestPartition() {
+  void getGroupLag_calledTwice_estimatesCatchUpTimeFromSlowestPartition() {
     commit("g", 0, 100);
     commit("g", 1, 100);
     GroupLag first = call();
@@ -91,7 +91,7 @@ class LagProgressTest {
   }
 
   @Test
-  void firstLagCallAfterManyPolls_hasTrendAndOneHourOfHistory() {
+  void getGroupLag_afterManyBackgroundPolls_returnsTrendAndOneHourOfHistory() {
     commit("g", 0, 400);
     for (int i = 0; i < 200; i++) {
       var unused = poll();
@@ -114,7 +114,7 @@ class LagProgressTest {
   }
 
   @Test
-  void lagCallForSubsetOfPartitions_addsNoHistorySample() {
+  void getGroupLag_forSubsetOfPartitions_addsNoSampleToLagHistory() {
     commit("g", 0, 400);
     commit("g", 1, 400);
     var unused = call();
@@ -132,7 +132,7 @@ class LagProgressTest {
   }
 
   @Test
-  void smallScanBudget_successivePollsResolveAllPartitionsThenStopFetching() {
+  void smallFetchByteLimit_repeatedPollsFindTimeLagOfAllPartitionsThenStopFetching() {
     for (int i = 0; i < 9; i++) {
       commit("g" + i, 0, 100 * i);
       commit("same-as-g" + i, 0, 100 * i);

@@ -37,7 +37,7 @@ class MembershipReportsTest {
   }
 
   @Test
-  void groupWithActiveMembers_planListsThemAndWarns() {
+  void resetPlan_groupHasActiveMembers_listsTheMembersAndWarns() {
     DescribedGroups active = described(GroupKind.CLASSIC, State.STABLE, MEMBER);
     var plan = ResetRisks.findings(GROUP, active);
 
@@ -61,7 +61,7 @@ class MembershipReportsTest {
     "SIMPLE, EMPTY, false, false",
     "CONSUMER, EMPTY, false, false"
   })
-  void inactiveGroup_planWarnsOfGroupCreationOrEarlyExpiry(
+  void resetPlan_inactiveGroup_warnsIfGroupWillBeCreatedOrOffsetsMayExpireEarly(
       GroupKind kind, State state, boolean creates, boolean expires) {
     var plan = ResetRisks.findings(GROUP, described(kind, state));
 
@@ -72,7 +72,7 @@ class MembershipReportsTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNKNOWN")
-  void groupMembership_reportsEveryStateAndListsUnsubscribedTopicsOnlyIfStable(
+  void anyGroupState_isReported_andOnlyStableGroupsListUnsubscribedTopics(
       org.apache.kafka.common.GroupState kafka) {
     Membership membership =
         new Membership(GroupKind.CLASSIC, State.valueOf(kafka.name()), List.of(MEMBER));

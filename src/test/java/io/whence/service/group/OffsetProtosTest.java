@@ -74,7 +74,7 @@ class OffsetProtosTest {
   }
 
   @Test
-  void offsetBeyondATruncation_isReportedWithTheSafeOffset() {
+  void committedOffsetBeyondTruncationPoint_reportsTruncatedStatusAndTruncationOffset() {
     OffsetResult result = status(100, 3);
 
     assertThat(result.getStatus()).isEqualTo(OffsetStatus.OFFSET_STATUS_TRUNCATED);
@@ -95,7 +95,7 @@ class OffsetProtosTest {
   }
 
   @Test
-  void partitionWithoutAReplica_stillReportsItsOffset() {
+  void partitionWithoutLocalReplica_committedOffsetIsStillReported() {
     ready = false;
 
     OffsetResult result = status(100, 3);

@@ -108,7 +108,7 @@ class ResetCallsTest {
   }
 
   @Test
-  void commitAfterThePlan_rejectsTheWholeReset() {
+  void applyReset_groupCommittedAfterPlanning_failsAndChangesNoOffsets() {
     calls.commit("g", 0, 4);
     calls.commit("g", 1, 2);
     PlanResetResponse plan = calls.plan(atMs(FIRST_MS));
@@ -131,7 +131,7 @@ class ResetCallsTest {
   }
 
   @Test
-  void fallbackOffsetNotAccepted_applyIsRejected() {
+  void applyReset_clientHasNotAcceptedProposedFallbackOffsets_isRejected() {
     PlanResetResponse plan = calls.plan(atMs(FIRST_MS + 1_000), topic("orders"));
 
     assertThat(plan.getReady()).isFalse();
@@ -193,7 +193,7 @@ class ResetCallsTest {
   }
 
   @Test
-  void recreatedTopic_shiftResetSkipsItAndEarlierResetPlansAreRejected() {
+  void recreatedTopic_isSkippedByShiftByReset_andInvalidatesEarlierPlans() {
     calls.commit("g", 0, 4);
     PlanResetResponse old = calls.plan(atMs(FIRST_MS));
     calls.source.deleteTopic("orders", java.util.Optional.empty());
@@ -215,7 +215,7 @@ class ResetCallsTest {
   }
 
   @Test
-  void resetToAnotherGroup_plansThatGroupsOffsets() {
+  void planReset_targetIsAnotherGroup_copiesItsCommittedOffsets() {
     calls.commit("other", 0, 3);
     calls.commit("g", 1, 1);
     ResetTarget target = ResetTarget.newBuilder().setGroup("other").build();
@@ -232,7 +232,7 @@ class ResetCallsTest {
   }
 
   @Test
-  void resetToOffsetList_plansTheListedPartitions() {
+  void planReset_withExplicitOffsets_includesTheListedPartitions() {
     PlanResetResponse plan = calls.plan(offsets(offset(1, 2), offset(0, 9)));
 
     assertThat(plan.getPartitionsList())

@@ -49,7 +49,7 @@ class ResetScopeTest {
         "g-KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION-0000000006-topic",
         "g-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-0000000014-topic"
       })
-  void streamsInternalTopic_isSkippedUnlessNamed(String internal) {
+  void kafkaStreamsInternalTopic_isResetOnlyIfExplicitlyRequested(String internal) {
     consume(internal);
     calls.commit("g", 0, 0);
 
@@ -72,7 +72,7 @@ class ResetScopeTest {
         "g-orders-changelog",
         "g-repartition-input"
       })
-  void topicNamedLikeStreamsInternalTopic_isReset(String input) {
+  void ordinaryTopicWithNameSimilarToStreamsInternalTopic_isReset(String input) {
     consume(input);
 
     PlanResetResponse plan = calls.plan(LATEST);

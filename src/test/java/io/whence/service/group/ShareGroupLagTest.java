@@ -32,7 +32,7 @@ class ShareGroupLagTest {
   @TempDir Path directory;
 
   @Test
-  void brokerReportsNoLag_partitionFailsInsteadOfShowingZero() throws IOException {
+  void brokerOmitsLagValue_partitionReportsErrorInsteadOfZeroLag() throws IOException {
     groups.share("jobs", offset(0, OptionalLong.empty()));
     request.addQueriesBuilder().setGroup("jobs");
 
@@ -46,7 +46,7 @@ class ShareGroupLagTest {
   }
 
   @Test
-  void requestedPartitions_keepRequestOrderAndCountOnceInSum() throws IOException {
+  void duplicatePartitionsInRequest_areReturnedInOrderButCountedOnceInTotalLag() throws IOException {
     groups.share("jobs", offset(0, OptionalLong.of(5)), offset(1, OptionalLong.of(7)));
     request.addQueriesBuilder().setGroup("jobs").addTopics(ResetCalls.topic("orders", 2, 1, 1));
     for (int partition : List.of(2, 1, 1)) {
@@ -69,7 +69,7 @@ class ShareGroupLagTest {
   }
 
   @Test
-  void consumerGroupWithoutOffsets_resultIsUnchanged() throws IOException {
+  void groupIsNotAShareGroup_returnsTheConsumerGroupLagUnchanged() throws IOException {
     request.addQueriesBuilder().setGroup("jobs");
 
     assertThat(result()).isEqualTo(withoutOffsets.build());

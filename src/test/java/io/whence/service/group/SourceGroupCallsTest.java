@@ -82,7 +82,7 @@ class SourceGroupCallsTest {
   }
 
   @Test
-  void sameGroupInOriginSource_offsetsAreTranslatedByTimestamp() {
+  void resetFromSameGroupInAnotherCluster_translatesOffsetsByTimestamp() {
     origin.commit("g", 0, 2);
     origin.commit("g", 1, 2);
 
@@ -102,7 +102,7 @@ class SourceGroupCallsTest {
   }
 
   @Test
-  void differentlyNamedOriginGroup_itsOffsetsAreTranslated() {
+  void resetFromDifferentlyNamedGroupInAnotherCluster_translatesItsOffsets() {
     origin.commit("h", 0, 3);
 
     assertThat(plan("old", "h").getPartitions(0).getPlannedOffset()).isEqualTo(3);
@@ -110,7 +110,7 @@ class SourceGroupCallsTest {
   }
 
   @Test
-  void invalidOriginSource_isRejected() {
+  void resetFromAnotherCluster_clusterNameEmptyUnknownOrSameAsTarget_isRejected() {
     assertThat(rejection("", "").reason()).isEqualTo(ErrorReason.INVALID_ARGUMENT);
     assertThat(rejection("now", "").reason()).isEqualTo(ErrorReason.INVALID_ARGUMENT);
     assertThat(rejection("now", "")).hasMessageContaining("target.source_group.source");

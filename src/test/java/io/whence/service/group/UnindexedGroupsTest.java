@@ -93,7 +93,7 @@ class UnindexedGroupsTest {
   }
 
   @Test
-  void lagWithinScanBudget_countsRecordsWithoutStartingAnIndex() {
+  void lagQueryWithinScanBudget_countsRecordsWithoutIndexingTheTopic() {
     var sum = lag(ScanOptions.newBuilder()).getSum();
 
     assertThat(sum.getRecordLag()).isEqualTo(600);
@@ -102,7 +102,7 @@ class UnindexedGroupsTest {
   }
 
   @Test
-  void lagQueryExceedsScanBudget_countsAsFailedUnlessPartialResultsAreAllowed() {
+  void lagQueryExceedsScanBudget_partitionFailsUnlessPartialResultsAreAllowed() {
     for (boolean optIn : List.of(false, true)) {
       GroupLag lag = lag(ScanOptions.newBuilder().setMaxBytes(1).setAllowBounded(optIn));
 
@@ -116,7 +116,7 @@ class UnindexedGroupsTest {
   }
 
   @Test
-  void lagPoll_reportsTimeLagWithoutCountingOrIndexing() {
+  void lagPoll_reportsTimeLagWithoutCountingRecordsOrIndexingTheTopic() {
     LagSurvey survey =
         new LagSurvey(
             source, () -> new GroupsRead(List.of(GROUP), List.of()), new LagMonitor(CLOCK));
@@ -153,7 +153,7 @@ class UnindexedGroupsTest {
   }
 
   @Test
-  void resetToLatestWithOldRecordsUnavailable_isPlannedWithAWarning() {
+  void resetToLatest_fetchOfSkippedRecordsTimesOut_returnsPlanWithWarning() {
     broker.unreadableBelow = 900;
     var plan = plan(new ResetTarget.Latest(), ScanLimits.DEFAULT);
 
@@ -163,7 +163,7 @@ class UnindexedGroupsTest {
   }
 
   @Test
-  void resetFromUnindexedSource_succeedsOnlyWithinScanBudget() {
+  void resetFromGroupInUnindexedCluster_succeedsOnlyWithinScanBudget() {
     UnindexedSource origin = new UnindexedSource(FakeBrokers.ordered(T - 150, 100), 1, null);
     ResetTarget target = new ResetTarget.OfSourceGroup(origin, GROUP);
 

@@ -91,7 +91,7 @@ class BatchFreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void localOnlyWithOneReplicaBeyondMaxStaleness_failsOnlyThatPartition() {
+  void localOnlyLookup_oneReplicaExceedsMaxStaleness_failsOnlyThatPartition() {
     stalenessMs(499, true);
 
     assertThat(reasons(response(), 0)).containsExactly("", "ERROR_REASON_LEADER_UNAVAILABLE", "");

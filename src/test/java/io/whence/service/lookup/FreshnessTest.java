@@ -65,7 +65,7 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void noRecordFoundInTheReplica_confirmsTheLogEndAndReturnsTheLeadersNewRecord() {
+  void noRecordFoundInReplica_catchesUpWithLeaderAndReturnsTheNewRecord() {
     send(false, 1, 0, 0);
     loop.runWork();
 
@@ -92,7 +92,7 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void partitionGrowsDuringLogEndCheck_allItsQueriesUseTheNewSnapshot() {
+  void recordAppendedDuringLogEndCheck_allQueriesForThePartitionSeeTheNewEndOffset() {
     leader.append("real", 0, 1_690_000_000_001L);
     TimestampQuery latest =
         query("followed", 0).toBuilder()
@@ -119,7 +119,7 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void atOrAfterFindsARecord_skipsTheLogEndConfirmation() {
+  void atOrAfterLookup_recordFoundInReplica_doesNotQueryTheLeader() {
     leader.append("real", 0, 1_690_000_000_001L);
 
     send(false, 0);
@@ -130,7 +130,7 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void atOrBefore_confirmsWithLeaderAndFindsItsLaterRecord() {
+  void atOrBeforeLookup_catchesUpWithLeaderAndReturnsTheNewerMatch() {
     leader.append("real", 0, 1_689_000_000_000L);
     logs.follow(
         partitions -> {
@@ -175,7 +175,7 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void localOnlyBeyondMaxStaleness_failsWithLeaderUnavailable() {
+  void localOnlyLookup_replicaExceedsMaxStaleness_failsWithLeaderUnavailable() {
     leader.append("real", 0, 1_690_000_000_001L);
     logs.stalenessMs(500);
 
@@ -191,7 +191,7 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void oneReplicaCatchingUp_usesTheBrokerForItAndMemoryForTheOthers() {
+  void oneReplicaCatchingUp_itsPartitionIsServedByTheBrokerAndOthersFromMemory() {
     FakeBrokers broker = addTopicThatIsCatchingUp();
 
     send(request(query("loading"), query("loading", 1, 1)));
@@ -211,14 +211,14 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void scanBeyondTheBudgetDuringCatchUp_failsWithNotReady() {
+  void replicaCatchingUpAndBrokerScanExceedsByteBudget_failsWithNotReady() {
     sendWithoutBudget(false);
 
     assertThat(reasons(response(), 0)).containsExactly("", "ERROR_REASON_NOT_READY");
   }
 
   @Test
-  void scanExceedsBudgetWithAllowBounded_returnsAPartialResult() {
+  void brokerScanExceedsByteBudget_partialResultsAllowed_returnsAPartialResult() {
     sendWithoutBudget(true);
 
     assertThat(results().get(0).hasBounded()).isFalse();

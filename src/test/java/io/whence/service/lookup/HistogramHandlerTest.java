@@ -75,7 +75,7 @@ class HistogramHandlerTest {
   }
 
   @Test
-  void topicWithoutAnIndex_marksAllBucketsAsUnindexedAndRequestsTheIndexWithoutFetching() {
+  void unindexedTopic_reportsAllBucketsAsIncompleteAndRequestsIndexing() {
     UnindexedSource source = new UnindexedSource(brokers, 2, null);
     GetHistogramResponse response = call(source);
     assertThat(response.getIncompleteBuckets()).isEqualTo(100);
@@ -98,7 +98,7 @@ class HistogramHandlerTest {
   }
 
   @Test
-  void laggingReplicas_areCountedAfterCatchUpOrFailIfTheyHaveNoLeader(@TempDir Path directory)
+  void laggingReplica_recordsAreCountedAfterCatchUp_leaderlessPartitionReportsError(@TempDir Path directory)
       throws IOException {
     try (ProbedSource logs = new ProbedSource(directory, NOW)) {
       logs.createTopic("t", 2);
@@ -111,7 +111,7 @@ class HistogramHandlerTest {
   }
 
   @Test
-  void replicaAboveMaxStaleness_isCountedOnlyWithAllowStale_andReportsItsStaleness(
+  void staleReplica_isIncludedWithItsStalenessOnlyIfRequestAllowsStaleResults(
       @TempDir Path directory) throws IOException {
     try (ProbedSource logs = new ProbedSource(directory, NOW)) {
       logs.createTopic("t", 1);
@@ -127,7 +127,7 @@ class HistogramHandlerTest {
   }
 
   @Test
-  void manyPartitions_lowerTheMaximumBucketCount() {
+  void topicWithManyPartitions_hasALowerMaximumBucketCount() {
     LogSnapshot empty = LogSnapshot.unindexed("cluster", 0, 0, 0);
     assertThat(call(new UnindexedSource(brokers, 10_000, empty)).getTotalsCount()).isEqualTo(50);
     assertRejected(10_001, "10001 partitions exceed");
@@ -137,7 +137,7 @@ class HistogramHandlerTest {
   }
 
   @Test
-  void invalidBucketPeriodPartitionOrTopic_isRejectedBeforeContactingBrokers() {
+  void invalidRequestFields_areRejectedBeforeContactingBrokers() {
     request.setBucketMs(-1);
     assertRejected(1, "bucket_ms: -1 is not positive");
     request.setAllowUnusualTime(true).setFrom(at(-1)).setTo(at(Long.MAX_VALUE));

@@ -139,7 +139,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void lookupAfterLogEndCheck_reportsTheReplicasStaleness() {
+  void lookupAfterLogEndCheck_reportsReplicaStaleness() {
     logs.stalenessMs(7);
     send(answers, atOrBefore("followed"));
 
@@ -167,7 +167,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void callsBeyondTheEventLoopsWaitLimit_runOnWorkersAndReturnTheSameResponse() {
+  void tooManyCallsWaitingForLeader_excessCallsRunOnWorkersAndReturnTheSameResponse() {
     Context connection =
         Context.current().withValue(GrpcCalls.CALLER, new Caller(null, new Connection()));
     List<RecordedResponses> clients = Stream.generate(RecordedResponses::new).limit(40).toList();
@@ -243,7 +243,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void logEndCheckOfVeryManyPartitions_startsOnAWorker() {
+  void lookupOf5000Partitions_checksLogEndsOnAWorkerInsteadOfTheEventLoop() {
     logs.put("huge", 5_000, partition -> replicas[0]);
     send(answers, atOrBefore("huge"));
     assertThat(logs.confirmations).isZero();

@@ -80,7 +80,7 @@ class TimestampEncoderTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3, 100, 101, 5_000, 70_000})
-  void resultsOfEveryLengthPrefixSize_encodeToTheSameBytesAsGeneratedProtobufCode(int count)
+  void resultsOfVaryingSize_encodeToTheSameBytesAsGeneratedProtobufCode(int count)
       throws IOException {
     Target target =
         new Target(PositionKind.POSITION_KIND_AT_OR_AFTER, new Position.AtOrAfter(5), 5, true);
@@ -151,7 +151,7 @@ class TimestampEncoderTest {
   }
 
   @Test
-  void columnarEncoding_containsTheSameValuesAsPerPartitionAnswers() throws IOException {
+  void columnarEncoding_containsTheSameValuesAsRowEncoding() throws IOException {
     long seed = System.nanoTime();
     System.out.println("TimestampEncoderTest seed " + seed);
     Random random = new Random(seed);

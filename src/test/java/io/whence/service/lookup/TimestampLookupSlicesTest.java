@@ -36,7 +36,7 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
   }
 
   @Test
-  void manyQueries_areValidatedInTimeSlices() {
+  void requestWithManyQueries_yieldsTheEventLoopDuringValidation() {
     ResolveTimestampRequest.Builder request = ResolveTimestampRequest.newBuilder();
     TimestampQuery query =
         TimestampQuery.newBuilder()
@@ -86,7 +86,7 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
   }
 
   @Test
-  void unknownTopicOrCorruptPartition_failsOnlyItsOwnQueryOrPartition() {
+  void unknownTopicOrCorruptPartition_doesNotFailTheRestOfTheRequest() {
     logs.put(
         "faulty",
         3,
@@ -157,7 +157,7 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
   }
 
   @Test
-  void reusedWorkspace_producesTheSameResponse() {
+  void repeatedLookupWithReusedBuffers_producesTheSameResponse() {
     send(query("memory"), query("unknown", 1), query("mixed", 1, 2));
     loop.runLoop();
     byte[] first = answers.messages.get(0);
@@ -173,7 +173,7 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
   }
 
   @Test
-  void latestQuery_returnsNoTargetTimestampOrDistance() {
+  void latestPositionQuery_omitsTargetTimestampAndTimeDifferenceFromResponse() {
     send(
         TimestampQuery.newBuilder()
             .setTopic("memory")
