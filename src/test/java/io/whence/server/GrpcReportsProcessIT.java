@@ -131,7 +131,7 @@ class GrpcReportsProcessIT {
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void cancelledWatches_areReleased() throws Exception {
+  void watchCallsCancelledByClient_activeWatchCountReturnsToZero() throws Exception {
     try (ServerProcess server = ServerProcess.start(data);
         Client client = server.client()) {
       client.topic("orders", 1, T);
@@ -238,7 +238,7 @@ class GrpcReportsProcessIT {
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void startup_logsPortAndMode() throws Exception {
+  void startup_logsGrpcAddressAndServerMode() throws Exception {
     try (ServerProcess server = ServerProcess.start(data);
         Client client = server.client()) {
       assertThat(client.log.listTopics(ListTopicsRequest.getDefaultInstance())).isNotNull();

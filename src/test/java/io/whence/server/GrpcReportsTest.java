@@ -111,7 +111,7 @@ class GrpcReportsTest {
   }
 
   @Test
-  void lookupFailure_isReportedBeforeTheDeadline() {
+  void describeTopicThrows_callFailsWithoutWaitingForDeadline() {
     assertFailsPromptly(
         () ->
             client.log.describeTopic(
@@ -130,7 +130,7 @@ class GrpcReportsTest {
   }
 
   @Test
-  void appendFailure_isReportedBeforeTheDeadline() {
+  void appendFails_errorIsReturnedWithoutWaitingForDeadline() {
     AppendRequest append = append(new byte[1], FakeSource.BROKEN);
     long fastestNanos = Long.MAX_VALUE;
     for (int i = 0; i < ATTEMPTS; i++) {

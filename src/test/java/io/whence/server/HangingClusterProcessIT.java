@@ -62,7 +62,7 @@ class HangingClusterProcessIT {
   }
 
   @Test
-  void unresponsiveBroker_doesNotBlockTheEmbeddedSource() throws Exception {
+  void unresponsiveKafkaBroker_doesNotBlockLookupsOnLocallyHostedTopics() throws Exception {
     try (KafkaBroker broker = KafkaBroker.start(Map.of());
         Admin admin = broker.admin()) {
       KafkaTopics.create(admin, "orders", 1);

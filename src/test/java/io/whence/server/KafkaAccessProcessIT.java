@@ -167,7 +167,7 @@ class KafkaAccessProcessIT {
   }
 
   @Test
-  void partialAcls_failOnlyTheDeniedTopic() throws Exception {
+  void aclsDenyOneTopic_otherTopicIsStillServed() throws Exception {
     Path file = DATA.resolve("reader.properties");
     security.writeClientFile(file, broker, "reader");
     try (ServerProcess server = server(file);
@@ -205,7 +205,7 @@ class KafkaAccessProcessIT {
   }
 
   @Test
-  void clientPropertiesCopiedFromApplication_doNotBreakCommitsResetsOrReads() throws Exception {
+  void clientPropertiesCopiedFromAnApplication_commitsResetsAndReadsStillWork() throws Exception {
     Path file = DATA.resolve("application.properties");
     security.writeClientFile(file, broker, "reader");
     Files.write(
@@ -336,7 +336,7 @@ class KafkaAccessProcessIT {
   }
 
   @Test
-  void wrongPassword_isReportedWithoutLoggingItAndRestartWithCorrectOneWorks() throws Exception {
+  void wrongPassword_failsAuthenticationUntilCorrectedAndIsNeverLogged() throws Exception {
     Path file = DATA.resolve("corrected.properties");
     security.writeClientFile(file, broker, "stranger");
     try (ServerProcess server = ServerProcess.startUnready(DATA.resolve("own"), settings(file));

@@ -148,7 +148,7 @@ class KafkaFiltersProcessIT {
 
   @ParameterizedTest
   @CsvSource({"prod, all", "all, prod"})
-  void topicExcludedByEitherSource_failsResetAcrossSources(String from, String to)
+  void resetFromGroupInAnotherSource_topicExcludedInEitherSource_isRejected(String from, String to)
       throws Exception {
     commit("origin", "hidden", 0);
     PlanResetRequest.Builder move = PlanResetRequest.newBuilder().setSource(to).setGroup("moved");

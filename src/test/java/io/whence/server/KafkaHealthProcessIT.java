@@ -41,7 +41,7 @@ class KafkaHealthProcessIT {
   }
 
   @Test
-  void kafkaBecomesReachableThenFails_grpcHealthMatchesHttpReadiness() throws Exception {
+  void kafkaAvailabilityChanges_grpcHealthStatusMatchesHttpReadiness() throws Exception {
     Files.writeString(hosts, "127.0.0.1 localhost\n");
     try (KafkaBroker broker = KafkaBroker.start(Map.of());
         Admin admin = broker.admin()) {

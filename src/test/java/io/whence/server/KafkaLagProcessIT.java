@@ -214,7 +214,7 @@ class KafkaLagProcessIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"full", "lean"})
-  void describeAclOnly_reportsOffsetLagAndNamesTheMissingAcl(String source) {
+  void describeAclWithoutReadAcl_reportsOffsetLagAndMissingAclError(String source) {
     eventually(() -> assertThat(gauge("offsets", source, "auditor")).isEqualTo(3));
     GroupLag lag = lag(source, "auditor");
 
@@ -236,7 +236,7 @@ class KafkaLagProcessIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"full", "lean"})
-  void describeAclOnly_resolvesEarliestAndLatestButNotMaxTimestamp(String source) {
+  void describeAclWithoutReadAcl_resolvesEarliestAndLatestButNotMaxTimestamp(String source) {
     var latest = Position.newBuilder().setLatest(LatestPosition.getDefaultInstance());
     var earliest = Position.newBuilder().setEarliest(EarliestPosition.getDefaultInstance());
     var newest = Position.newBuilder().setMaxTimestamp(MaxTimestampPosition.getDefaultInstance());
@@ -248,7 +248,7 @@ class KafkaLagProcessIT {
   }
 
   @Test
-  void consumerWithoutACommit_isReportedWithItsBacklogUntilItCommits() throws Exception {
+  void consumerHasNotCommittedYet_assignedPartitionsAreReportedAsUncommitted() throws Exception {
     KafkaTopics.create(admin, "poison", 2);
     produce("poison", 3, 2, 1);
     Map<String, Object> settings =
@@ -290,7 +290,7 @@ class KafkaLagProcessIT {
   }
 
   @Test
-  void lagOfStoppedGroup_isCachedUntilItsNextRecordIsDeletedOrTopicRecreated() throws Exception {
+  void idleGroupLag_isCachedUntilNextUnreadRecordIsDeletedOrTopicIsRecreated() throws Exception {
     Map<String, String> config = Map.of("retention.ms", Long.toString(24 * HOUR_MS));
     KafkaTopics.create(admin, new NewTopic("orders", 1, (short) 1).configs(config));
     produce("orders", 9, 8, 7, 6);

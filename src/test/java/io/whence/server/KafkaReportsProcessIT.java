@@ -235,7 +235,7 @@ class KafkaReportsProcessIT {
    * An offset copied from another cluster needs allow_out_of_range, and never yields negative lag.
    */
   @Test
-  void commitBeyondLogEnd_isRejectedOrReportedAsAheadOfLogEnd() throws Exception {
+  void commitBeyondLogEnd_isRejectedUnlessOutOfRangeOffsetsAreAllowed() throws Exception {
     create("mirrored");
     assertThat(commit("mirrored", entry("mirrored", 0, 100)).getError().getReason())
         .isEqualTo(ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE);
@@ -252,7 +252,7 @@ class KafkaReportsProcessIT {
    * could show a group as ahead of the log end.
    */
   @Test
-  void groupCommittingLogEndUnderLoad_isNeverReportedAsAheadOfLogEnd() throws Exception {
+  void groupCommitsLatestOffsetDuringWrites_lagIsNeverNegative() throws Exception {
     create("busy");
     TopicPartition partition = new TopicPartition("busy", 0);
     AtomicBoolean ended = new AtomicBoolean();

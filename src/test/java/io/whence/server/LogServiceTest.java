@@ -144,7 +144,7 @@ class LogServiceTest {
   }
 
   @Test
-  void describeTopic_reportsUnusualTimestampsOnRequest() {
+  void describeTopicWithTimestampReport_countsFutureAndOutOfOrderTimestamps() {
     long now = ServerTestProfile.NOW_MS;
     String name = "unusual-" + System.nanoTime();
     client.topic(name, 2, now - 10, now - 20, now + 1_000, now - 5);
@@ -173,7 +173,7 @@ class LogServiceTest {
   }
 
   @Test
-  void describeUnknownTopic_failsCall() {
+  void describeUnknownTopic_failsTheRpc() {
     StatusRuntimeException failure =
         Client.failure(
             () ->
@@ -185,7 +185,7 @@ class LogServiceTest {
   }
 
   @Test
-  void append_keepsEntryOrderAndIsolatesErrors() {
+  void appendWithOneFailingEntry_appendsOtherEntriesInRequestOrder() {
     AppendResponse response =
         client.log.append(
             AppendRequest.newBuilder()
@@ -202,7 +202,7 @@ class LogServiceTest {
   }
 
   @Test
-  void appendFailure_isReportedWithoutDetails() {
+  void internalErrorDuringAppend_doesNotExposeExceptionMessage() {
     createOnce(FakeSource.BROKEN);
     AppendResponse response =
         client.log.append(

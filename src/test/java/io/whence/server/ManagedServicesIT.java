@@ -86,7 +86,7 @@ class ManagedServicesIT {
 
   @ParameterizedTest
   @FieldSource("SERVICES")
-  void simulatedManagedService_supportsTheFeaturesListedInTheManual(ServiceProfile service)
+  void simulatedManagedKafkaService_supportedFeaturesMatchTheDocumentation(ServiceProfile service)
       throws Exception {
     String source = source(service);
     List<String> observed =
@@ -107,7 +107,7 @@ class ManagedServicesIT {
   }
 
   @Test
-  void lookupOfCustomNamedStateTopic_returnsUnknownTopic() {
+  void lookupInInternalStateTopicWithCustomName_returnsUnknownTopic() {
     TextCalls calls = new TextCalls(node.channel, "");
     String lookup =
         "source: '%s' queries {topic: '%s' position {earliest {}}}"

@@ -76,7 +76,7 @@ class PoolIsolationTest {
   }
 
   @Test
-  void fullLookupPool_stillServesWrites() {
+  void lookupThreadPoolFull_writesAreStillServed() {
     List<ListenableFuture<?>> calls = new ArrayList<>();
     for (int i = 0; i < CAPACITY; i++) {
       calls.add(
@@ -108,7 +108,7 @@ class PoolIsolationTest {
   }
 
   @Test
-  void fullWritePool_stillServesLookups() {
+  void writeThreadPoolFull_lookupsAreStillServed() {
     List<ListenableFuture<?>> calls = new ArrayList<>();
     for (int i = 0; i < CAPACITY; i++) {
       calls.add(LogServiceGrpc.newFutureStub(busyClientFor(i).channel).trimLog(trim()));
@@ -133,7 +133,7 @@ class PoolIsolationTest {
   }
 
   @Test
-  void connectionAtItsLimit_isRejectedWhileOthersAreServed() throws Exception {
+  void connectionAtConcurrentCallLimit_newCallsAreRejectedOnlyOnThatConnection() throws Exception {
     for (int i = 0; i < ServerTestProfile.CALLS_PER_CONNECTION; i++) {
       ListenableFuture<?> unused =
           ResolverServiceGrpc.newFutureStub(busyClient.channel).resolveTimestamp(gated());

@@ -123,7 +123,7 @@ class ProxyProcessIT {
 
   @ParameterizedTest
   @EnumSource
-  void cancelsAndDeadlines_doNotAffectOtherCalls(HttpProxy.Kind kind) throws Exception {
+  void cancelledAndTimedOutCallsThroughProxy_doNotAffectOtherCalls(HttpProxy.Kind kind) throws Exception {
     try (Client client = client(kind)) {
       String topic = topic(client);
       ResolverServiceGrpc.ResolverServiceStub stub = ResolverServiceGrpc.newStub(client.channel);
@@ -158,7 +158,7 @@ class ProxyProcessIT {
    */
   @ParameterizedTest
   @EnumSource
-  void manyShortDeadlines_doNotAffectOtherCalls(HttpProxy.Kind kind) throws Exception {
+  void manyCallsWithShortDeadlinesThroughProxy_doNotAffectOtherCalls(HttpProxy.Kind kind) throws Exception {
     try (Client client = client(kind)) {
       String topic = topic(client);
       ResolverServiceGrpc.ResolverServiceStub stub = ResolverServiceGrpc.newStub(client.channel);

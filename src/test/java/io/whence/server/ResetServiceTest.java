@@ -94,7 +94,7 @@ class ResetServiceTest {
   }
 
   @Test
-  void resetToFutureTime_plansFallbackOffsetThatMustBeAccepted() {
+  void resetToFutureTime_isRejectedUnlessCallerAcceptsFallbackOffset() {
     group.commit(entry(topic, 0, 2).setAllowRewind(true));
     PlanResetResponse plan = plan(T + 100);
 

@@ -87,14 +87,14 @@ class ResolverServiceTest {
   }
 
   @Test
-  void allAfterLookup_returnsMatchingOffsetAndBoundaryOffset() {
+  void allAfterLookup_returnsOffsetFromWhichAllRecordsAreAtOrAfterTarget() {
     TimestampAnswer answer = answer(Position.newBuilder().setAllAfter(epochMs(T + 6)).build());
     assertThat(answer.getOffset()).isEqualTo(3);
     assertThat(answer.getBoundaryOffset()).isEqualTo(3);
   }
 
   @Test
-  void allAfterLookup_targetNewerThanAllRecords_returnsOnlyBoundaryOffset() {
+  void allAfterLookup_targetNewerThanAllRecords_returnsLogEndOffsetAndNoMatch() {
     TimestampAnswer answer = answer(Position.newBuilder().setAllAfter(epochMs(T + 60_001)).build());
     assertThat(answer.getOutcome()).isEqualTo(Outcome.OUTCOME_AFTER_END);
     assertThat(answer.hasOffset()).isFalse();
@@ -102,7 +102,7 @@ class ResolverServiceTest {
   }
 
   @Test
-  void earliestAndLatestLookups_returnOffsetsWithoutDistanceToTargetTime() {
+  void earliestAndLatestLookups_returnLogStartAndLogEndOffsets() {
     TimestampAnswer earliest =
         answer(Position.newBuilder().setEarliest(EarliestPosition.getDefaultInstance()).build());
     TimestampAnswer latest =
@@ -125,7 +125,7 @@ class ResolverServiceTest {
   }
 
   @Test
-  void timestampAfterLastRecord_returnsAfterEndWithoutOffset() {
+  void timestampAfterLastRecord_returnsAfterEndOutcomeAndNoOffset() {
     TimestampAnswer answer = answer(atOrAfter(T + 60_001));
     assertThat(answer.getOutcome()).isEqualTo(Outcome.OUTCOME_AFTER_END);
     assertThat(answer.hasOffset()).isFalse();
@@ -148,7 +148,7 @@ class ResolverServiceTest {
   }
 
   @Test
-  void duplicateQueries_keepRequestOrder() {
+  void duplicateQueries_eachGetsAResultInRequestOrder() {
     ResolveTimestampResponse response =
         resolve(
             query(topic, atOrAfter(T + 15), 0, 0),
@@ -166,7 +166,7 @@ class ResolverServiceTest {
   }
 
   @Test
-  void unknownPartitionOrTopic_failsOnlyItsOwnResults() {
+  void unknownPartitionOrTopic_doesNotFailOtherLookupsInTheRequest() {
     ResolveTimestampResponse response =
         resolve(query(topic, atOrAfter(T), 7, 0), query("nowhere", atOrAfter(T), 0, 1));
     TimestampAnswer unknown = response.getResults(0).getAnswers(0);
@@ -184,7 +184,7 @@ class ResolverServiceTest {
   }
 
   @Test
-  void unknownTopicWithoutPartitions_failsQuery() {
+  void queryForAllPartitionsOfUnknownTopic_returnsUnknownTopicError() {
     ResolveTimestampResponse response =
         resolve(query("nowhere", atOrAfter(T)), query(topic, atOrAfter(T), 0));
     assertThat(response.getResults(0).getError().getReason())
@@ -194,7 +194,7 @@ class ResolverServiceTest {
   }
 
   @Test
-  void unexpectedPartitionCount_failsQuery() {
+  void partitionCountDiffersFromExpected_returnsPartitionCountChangedError() {
     ResolveTimestampResponse response =
         resolve(query(topic, atOrAfter(T)).toBuilder().setExpectPartitionCount(2).build());
     assertThat(response.getResults(0).getError().getReason())
@@ -244,7 +244,7 @@ class ResolverServiceTest {
   }
 
   @Test
-  void timeWithoutZone_isRejectedWithFieldAndRemedy() {
+  void timestampWithoutTimeZone_isRejectedWithFieldNameAndSuggestedFix() {
     Position position =
         Position.newBuilder()
             .setAtOrAfter(TimePoint.newBuilder().setRfc3339("2024-03-09T14:00:00"))
@@ -291,7 +291,7 @@ class ResolverServiceTest {
   }
 
   @Test
-  void hugeValue_isTruncatedInTheError() {
+  void veryLongInvalidTimestamp_isTruncatedInErrorMessage() {
     Position position =
         Position.newBuilder()
             .setAtOrAfter(TimePoint.newBuilder().setRfc3339("x".repeat(1_000_000)))
@@ -302,7 +302,7 @@ class ResolverServiceTest {
   }
 
   @Test
-  void unknownSource_failsCall() {
+  void unknownSourceName_failsTheRpc() {
     StatusRuntimeException failure =
         Client.failure(
             () ->

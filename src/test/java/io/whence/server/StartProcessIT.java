@@ -49,7 +49,7 @@ class StartProcessIT {
   }
 
   @Test
-  void missingArchive_failsStartup() {
+  void missingArchiveDirectory_failsStartup() {
     assertStartupFails(
         "whence.archive.old.dirs: archive directory /no/such/dir: does not exist; expected a log"
             + " directory (log.dirs) of a stopped broker, or a copy",
@@ -88,7 +88,7 @@ class StartProcessIT {
   }
 
   @Test
-  void noSource_failsStartup() {
+  void noDataSourceConfigured_failsStartup() {
     assertStartupFails(
         "whence.embedded.enabled: is false and no other source is configured; set"
             + " whence.archive.NAME.dirs or whence.kafka.NAME.bootstrap",

@@ -22,10 +22,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments of a {@link FollowedLog} and its corrupt (unreadable) offset ranges.
+ * The segments and corrupt (unreadable) offset ranges of a {@link FollowedLog}, which is the local replica of a Kafka partition.
  *
- * <p>Invariant: the log ends after the last segment, or after the corrupt ranges that directly
- * follow it. Not thread-safe; callers hold the log's lock.
+ * <p>Invariant: the log end offset is the end of the last segment or, if corrupt ranges come directly after that segment, the end of those ranges. Not thread-safe; callers hold the log's lock.
  *
  * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
@@ -36,7 +35,7 @@ final class FollowedSegments extends LogSegments {
 
   private long endOffset;
 
-  /** The cached corrupt ranges for snapshots. Cleared whenever the ranges change. */
+  /** The {@link Damage} (description of the corruption) of each corrupt range, cached for use in snapshots. Cleared whenever the ranges change. */
   private Optional<List<Damage>> damages = Optional.empty();
 
   /**
@@ -93,13 +92,12 @@ final class FollowedSegments extends LogSegments {
   }
 
   /**
-   * Returns a snapshot of all written data. {@code head} describes the leader's records before this
-   * replica, and is null if there are none.
+   * Returns a snapshot of all written data. {@code prefix} describes the leader's records that precede this replica's first offset, and is null if there are none.
    */
   LogSnapshot snapshot(
       AbortedTransactions transactions,
       @Nullable TimelineSearch committedTimelines,
-      @Nullable UnreplicatedPrefix head,
+      @Nullable UnreplicatedPrefix prefix,
       LeaderEpochs epochs) {
 
     List<Damage> currentDamages =
@@ -108,7 +106,7 @@ final class FollowedSegments extends LogSegments {
     return new LogSnapshot(
         sealedTable(),
         active().view(),
-        new LogExtent(head == null ? logStartOffset : head.startOffset(), endOffset, head, epochs),
+        new LogExtent(prefix == null ? logStartOffset : prefix.startOffset(), endOffset, prefix, epochs),
         transactions,
         currentDamages,
         committedTimelines);
@@ -126,7 +124,7 @@ final class FollowedSegments extends LogSegments {
     endOffset = unreadable.damage().range().endOffset();
   }
 
-  /** Starts a new segment and seals the previous one, or deletes it if it is empty. */
+  /** Starts a new segment. The previous segment is sealed, or deleted if it is empty. */
   void roll(long baseOffset) throws IOException {
     LogSegment previous = active();
     LogSegment next = LogSegment.create(context, baseOffset);
@@ -143,8 +141,8 @@ final class FollowedSegments extends LogSegments {
   }
 
   @Override
-  public void replace(List<LogSegment> run, LogSegment replacement) {
-    super.replace(run, replacement);
+  public void replace(List<LogSegment> oldSegments, LogSegment replacement) {
+    super.replace(oldSegments, replacement);
     trimToLogStart();
   }
 
@@ -157,7 +155,7 @@ final class FollowedSegments extends LogSegments {
     return removedSegments;
   }
 
-  /** Trims the first timeline to the log start if it is loaded; returns whether it changed. */
+  /** Removes the records below the log start offset from the first segment's timeline, if that timeline is in memory. Returns whether the timeline changed. */
   boolean trimToLogStart() {
     LogSegment first = segments.get(0);
     if (logStartOffset <= first.baseOffset() || first.view().slot().isUntrimmable(logStartOffset)) {
@@ -174,7 +172,7 @@ final class FollowedSegments extends LogSegments {
     return true;
   }
 
-  /** Checkpoints the active index if due, to shorten recovery; returns whether it was due. */
+  /** Writes the active segment's index to disk if a checkpoint is due, so that recovery has less data to scan. Returns whether a checkpoint was due. */
   boolean maybeCheckpoint() {
     boolean isDue = active().isCheckpointDue(context.environment().checkpointBytes());
     if (isDue) {

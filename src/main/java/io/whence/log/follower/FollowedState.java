@@ -15,23 +15,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state of a replica that cannot be derived from its segments. Immutable.
+ * The persistent state of a replica (a "followed" log) that cannot be derived from its segments. Immutable.
+ *
+ * <p>The state is stored in a text file with three kinds of lines:
  *
  * <pre>
- *   start 40 12 90 1 -                      the first four record components, in order
- *   poison 57 60 4 CRC-32C+0x1 CRC-32C+0x2  offsets [57, 60) are unreadable; then the leader epoch (- for none)
- *   unknown 61 70 - the+end none            offsets [61, 70) have an unknown transaction outcome
+ *   start LOG_START_OFFSET FOLLOWED_FROM END_OFFSET EARLIER_TRANSACTIONS_COMPLETE -
+ *   poison START_OFFSET END_OFFSET LEADER_EPOCH EXPECTED FOUND
+ *   unknown START_OFFSET END_OFFSET - EXPECTED FOUND
  * </pre>
  *
- * <p>The example shows the file format. The last two fields of a {@code poison} (corrupt range) or
- * {@code unknown} line are URL-encoded descriptions of what was expected and what was found.
+ * <p>A {@code poison} line describes a corrupt (unreadable) offset range, and an {@code unknown} line describes a range whose transaction outcome is unknown. End offsets are exclusive, and a dash marks an empty field. EXPECTED and FOUND are URL-encoded descriptions of the expected and the actual data. In memory, a {@link Damage} holds the range and both descriptions.
  *
  * @param logStartOffset the earliest offset that a client may read, inclusive
  * @param followedFrom the first offset that was ever fetched
  * @param endOffset the log end offset when this state was written
  * @param earlierTransactionsComplete whether all transactions that began below {@code followedFrom}
- *     are known to be complete; valid only if the log still reaches {@code endOffset}
- * @param corruptRanges the unreadable ranges, by offset
+ *     are known to be complete; valid only if the current log end offset is at least {@code endOffset}
+ * @param corruptRanges the unreadable ranges, ordered by offset
  * @param unknownOutcomes the ranges whose transaction outcome is unknown
  */
 record FollowedState(
@@ -45,7 +46,7 @@ record FollowedState(
 
   private static final int FIELDS = 6;
   private static final String START = "start";
-  private static final String POISON = "poison"; // The stored keyword for a corrupt range.
+  private static final String POISON = "poison";
   private static final String UNKNOWN = "unknown";
   private static final String EMPTY_FIELD = "-";
 
@@ -54,7 +55,7 @@ record FollowedState(
     unknownOutcomes = List.copyOf(unknownOutcomes);
   }
 
-  /** An unreadable batch. Its leader epoch comes from the header, and is negative for none. */
+  /** The offsets of an unreadable batch. The leader epoch is taken from the batch header, and is negative if the header has none. */
   record CorruptRange(Damage damage, int leaderEpoch) {}
 
   /** Returns the state of a new, empty replica. */
@@ -105,16 +106,15 @@ record FollowedState(
   }
 
   /**
-   * Returns the state to use after part of the log was lost. The lost part may have held a
-   * transaction's marker, so a transaction that was complete may be open again.
+   * Returns the state to use after part of the log was lost. The lost part may have contained a commit or abort marker, so earlier transactions can no longer be assumed to be complete.
    *
-   * @param firstBase the first segment's base offset; recovery cannot detect transactions that
+   * @param firstBaseOffset the first segment's base offset; recovery cannot detect transactions that
    *     began below it
    */
-  FollowedState withEarlierTransactionsUnresolved(long firstBase) {
+  FollowedState withEarlierTransactionsUnresolved(long firstBaseOffset) {
     return new FollowedState(
         logStartOffset,
-        Math.max(followedFrom, firstBase),
+        Math.max(followedFrom, firstBaseOffset),
         endOffset,
         false,
         corruptRanges,
@@ -137,7 +137,7 @@ record FollowedState(
         : (int) line.number(3, Integer.MAX_VALUE);
   }
 
-  /** Replaces the file durably. */
+  /** Writes this state to the file, durably replacing the previous contents. */
   void write(Path directory) throws IOException {
     List<String> lines = new ArrayList<>();
     lines.add(

@@ -3,7 +3,7 @@ package io.whence.log.follower;
 /**
  * A partition's log offsets as reported by its leader in a Fetch response. Immutable.
  *
- * @param lastStableOffset may be outdated compared with the high watermark
+ * @param lastStableOffset the last stable offset, which may be less up to date than the high watermark
  */
 public record LeaderOffsets(long logStartOffset, long highWatermark, long lastStableOffset) {
   /** Rejects negative offsets, which mean that the leader reported none. */
@@ -21,10 +21,9 @@ public record LeaderOffsets(long logStartOffset, long highWatermark, long lastSt
   }
 
   /**
-   * Returns whether a last stable offset proves that all transactions that began below it have
-   * completed. An offset at or below the log start does not: when DeleteRecords removes the
-   * beginning of an open transaction, Kafka moves the last stable offset up to the log start, or to
-   * the start of the batch that contains the log start.
+   * Returns whether all transactions that began below the given last stable offset are guaranteed to have completed.
+   *
+   * <p>There is no such guarantee if records were deleted and the offset is at or below the log start offset. When DeleteRecords removes the beginning of an open transaction, Kafka advances the last stable offset to the log start offset (or to the start of the batch that contains it), even though the transaction is still open.
    */
   boolean provesCompletedBelow(long stableOffset) {
     return logStartOffset == 0 || stableOffset > logStartOffset;

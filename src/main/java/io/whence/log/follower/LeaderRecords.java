@@ -3,8 +3,7 @@ package io.whence.log.follower;
 import java.io.IOException;
 
 /**
- * Reports which of a replica's records the leader still has. An exception from either method ends
- * the compaction pass. Not thread-safe.
+ * Checks which of a replica's records still exist on the partition leader. Compaction of the replica uses this interface to remove the records that Kafka has already compacted away. An exception from either method aborts the compaction. Not thread-safe.
  */
 public interface LeaderRecords {
   /**
@@ -14,8 +13,7 @@ public interface LeaderRecords {
   boolean has(long offset, long timestampMs);
 
   /**
-   * Returns whether the results so far came from the log that was replicated, and not from a log
-   * that replaced it, such as that of a recreated topic. Called before any record is removed.
+   * Returns whether the earlier calls to {@link #has} checked the same log that the replica was fetched from. Returns false if that log has been replaced, for example because the topic was recreated. Called before any record is removed.
    *
    * @throws IOException if the identity of the log cannot be determined
    */

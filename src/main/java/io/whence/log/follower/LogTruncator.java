@@ -21,8 +21,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
- * Truncates a {@link FollowedLog}. The shortened segment is copied to a new file, so existing
- * snapshots are unaffected.
+ * Truncates a {@link FollowedLog}, the local replica of a Kafka partition. The retained part of the truncated segment is copied to a new file, so readers of existing log snapshots are unaffected.
  *
  * <p>Invariant: after a crash, the files hold a prefix of the old log. Not thread-safe; callers
  * hold the log's lock.
@@ -39,8 +38,7 @@ final class LogTruncator {
   /**
    * Removes every batch with an offset at or above {@code endOffset}.
    *
-   * @param segments the segments in base offset order; after this call, only their {@link
-   *     LogSegment#file} may be used
+   * @param segments the segments in base offset order; these objects are out of date after this call, and the caller may only call {@link LogSegment#file} on them
    */
   void truncate(List<LogSegment> segments, long endOffset) throws IOException {
     for (int i = segments.size() - 1; i >= 0; i--) {
@@ -96,6 +94,7 @@ final class LogTruncator {
     return epoch;
   }
 
+  /** Reads batch headers from a segment file into a reused buffer. */
   private record BatchHeaders(SegmentFile file, ByteBuffer header, RecordBatch batch) {
     BatchHeaders(SegmentFile file) {
       this(file, ByteBuffer.allocate(BatchFormat.RECORDS), new RecordBatch());

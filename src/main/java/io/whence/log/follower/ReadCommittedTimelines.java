@@ -21,16 +21,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains the READ_COMMITTED timelines (time indexes) of a replica with transactions. They are
- * extended as the last stable offset advances, so only newly stable records are read. A segment
- * without aborted or unstable records uses its ordinary timeline. Not thread-safe; callers hold the
+ * Maintains the READ_COMMITTED timelines of a replica that contains transactions. A <i>timeline</i> is a segment's exact timestamp-to-offset index. A READ_COMMITTED timeline omits aborted records, and covers only <i>stable</i> records, which are those below the last stable offset.
+ *
+ * <p>The timelines are extended as the last stable offset advances, so only newly stable records are read. A fully stable segment without aborted records uses its ordinary, unfiltered timeline. Not thread-safe; callers hold the
  * log's lock.
  */
 final class ReadCommittedTimelines {
   /** The views of stable segments that contain aborted records, by base offset. */
   private final Map<Long, SegmentView> viewsWithAborts = new HashMap<>();
 
-  /** The segment that contains the last stable offset. */
+  /** The segment that contains the last stable offset. Its timeline is still being built. */
   private @Nullable GrowingSegment growing;
 
   /** The offset up to which the timelines are built. */
@@ -72,8 +72,7 @@ final class ReadCommittedTimelines {
   }
 
   /**
-   * Adds the records that became stable since the last call, and returns a search over all
-   * READ_COMMITTED timelines. Returns null if a read fails.
+   * Adds the records that became stable since the last call, and returns a {@link TimelineSearch} for looking up timestamps in all READ_COMMITTED timelines. Returns null if reading the log fails.
    */
   @Nullable TimelineSearch advance(LogSnapshot log) {
     try {
@@ -84,7 +83,7 @@ final class ReadCommittedTimelines {
       // The timeline may be partly updated, so the next call rebuilds the whole segment.
       growing = null;
       builtEndOffset = 0;
-      return null; // Lookups then read the log and report the failure.
+      return null; // Lookups fall back to reading the log and report the error.
     }
   }
 
@@ -129,13 +128,12 @@ final class ReadCommittedTimelines {
   }
 
   /**
-   * Replaces segments with their compacted replacement. If {@code committedView} is empty but the
-   * segment needs one, the next {@link #advance} builds it.
+   * Replaces segments with their compacted replacement. If {@code committedView} is empty but the replacement contains aborted records, the next call to {@link #advance} builds the view.
    */
-  void replace(List<Long> oldBases, SegmentView replacement, Optional<SegmentView> committedView) {
-    oldBases.forEach(viewsWithAborts::remove);
+  void replace(List<Long> replacedBaseOffsets, SegmentView replacement, Optional<SegmentView> committedView) {
+    replacedBaseOffsets.forEach(viewsWithAborts::remove);
     SegmentIndex index = replacement.index();
-    boolean wasGrowing = growing != null && oldBases.contains(growing.baseOffset);
+    boolean wasGrowing = growing != null && replacedBaseOffsets.contains(growing.baseOffset);
     if (committedView.isPresent() && !wasGrowing) {
       viewsWithAborts.put(index.baseOffset(), committedView.get());
     } else if (builtEndOffset > index.baseOffset()) {
@@ -145,8 +143,7 @@ final class ReadCommittedTimelines {
   }
 
   /**
-   * Called when a segment's block index has been written to disk. Switches the segment's
-   * READ_COMMITTED view to that index, and stores its timeline.
+   * Called when a segment's block index (its sparse index of file positions) has been written to disk. Switches the segment's READ_COMMITTED view to that index, and writes the READ_COMMITTED timeline to disk.
    */
   void onIndexWritten(LogSnapshot log, SegmentView uncommittedView) {
     long base = uncommittedView.index().baseOffset();
@@ -182,8 +179,7 @@ final class ReadCommittedTimelines {
   }
 
   /**
-   * Returns whether a stable segment needs no scan, because it has no aborted records or its
-   * READ_COMMITTED timeline already exists. Loads a stored timeline if there is one.
+   * Returns whether a fully stable segment can be used without scanning its records. This is the case if it has no aborted records or its READ_COMMITTED timeline already exists. As a side effect, loads that timeline if it is stored on disk.
    */
   private boolean needsNoScan(LogSnapshot log, SegmentView view) {
     SegmentIndex index = view.index();
@@ -292,8 +288,8 @@ final class ReadCommittedTimelines {
   /** Trims the first segment's timeline to the log start. */
   private void trimToLogStart(LogSnapshot log) {
     long start = log.logStartOffset();
-    long firstBase = log.segment(0).index().baseOffset();
-    viewsWithAborts.keySet().removeIf(base -> base < firstBase);
+    long firstBaseOffset = log.segment(0).index().baseOffset();
+    viewsWithAborts.keySet().removeIf(base -> base < firstBaseOffset);
     for (SegmentView view : log.views()) {
       if (view.index().nextOffset() > start) {
         trimToLogStart(log, view.index().baseOffset());
@@ -332,9 +328,9 @@ final class ReadCommittedTimelines {
     if (!timeline.first(first) || first.offset() >= start) {
       return Optional.empty();
     }
-    long knownFrom = timeline.firstExactOffset(start);
-    SegmentTimeline head =
-        TimelineScan.of(log, IsolationLevel.READ_COMMITTED, start, knownFrom).timeline();
-    return Optional.of(timeline.startingAt(start, knownFrom, head));
+    long exactFromOffset = timeline.firstExactOffset(start);
+    SegmentTimeline rereadRecords =
+        TimelineScan.of(log, IsolationLevel.READ_COMMITTED, start, exactFromOffset).timeline();
+    return Optional.of(timeline.startingAt(start, exactFromOffset, rereadRecords));
   }
 }

@@ -30,14 +30,13 @@ import java.util.Optional;
  * Strips the keys and values from fetched batches, and appends the batches to a replica's segments
  * in large writes.
  *
- * <p>Invariant: after a failure, the log holds exactly the batches written before the failure, with
- * their transactions and epochs. Not thread-safe; callers hold the log's lock.
+ * <p>Invariant: after a failure, the log holds exactly the batches written before the failure, and the transaction state and leader epochs match those batches. Not thread-safe; callers hold the log's lock.
  */
 final class ReplicaAppender {
   /** The approximate size of one write. */
   private static final int WRITE_BYTES = 1 << 20;
 
-  /** Caps preallocation, because the record count in a batch header may be corrupt. */
+  /** The maximum number of records to preallocate memory for. A limit is needed because the record count in a batch header may be corrupt. */
   private static final int MAX_PREALLOCATED_RECORDS = 1 << 16;
 
   private final LogContext context;
@@ -46,7 +45,7 @@ final class ReplicaAppender {
   private final FollowedEpochs epochs;
   private int lastEpoch;
 
-  /** The position in the stripper's buffer of the first batch that is not yet written. */
+  /** The position of the first pending (not yet written) batch in the {@link BatchStripper}'s buffer. */
   private int pendingStart;
 
   private final List<BatchStats> pending = new ArrayList<>();
@@ -66,7 +65,7 @@ final class ReplicaAppender {
     }
   }
 
-  /** {@code lastEpoch} is the leader epoch of the last stored batch, or negative for none. */
+  /** Creates an appender. {@code lastEpoch} is the leader epoch of the last stored batch, or negative if there is none. */
   ReplicaAppender(
       LogContext context,
       FollowedSegments segments,
@@ -80,7 +79,7 @@ final class ReplicaAppender {
     this.lastEpoch = lastEpoch;
   }
 
-  /** Returns the leader epoch of the last batch; negative for none. */
+  /** Returns the leader epoch of the last batch, or a negative value if there is none. */
   int lastEpoch() {
     return lastEpoch;
   }
@@ -89,8 +88,7 @@ final class ReplicaAppender {
    * Appends batches, ignoring a partial batch at the end.
    *
    * @return whether any batch was unreadable
-   * @throws WhenceException {@code UNSUPPORTED_FORMAT} or {@code DAMAGED_LOG} if the next batch
-   *     cannot be located
+   * @throws WhenceException {@code UNSUPPORTED_FORMAT} or {@code DAMAGED_LOG} if a batch has an invalid length or magic, so that the start of the next batch is unknown
    */
   boolean append(ByteBuffer batches, long highWatermark) throws IOException {
     Buffers buffers = Buffers.PER_THREAD.get();
@@ -108,11 +106,11 @@ final class ReplicaAppender {
           break;
         }
         position += (int) batch.sizeInBytes();
-        long nextBase = baseOffset(in, position);
-        Optional<BatchFault> fault = append(batch, nextBase, buffers);
+        long nextBaseOffset = baseOffset(in, position);
+        Optional<BatchFault> fault = append(batch, nextBaseOffset, buffers);
         if (fault.isPresent()) {
           write(buffers, buffers.stripper().sizeInBytes());
-          foundCorruption |= addCorruptRange(batch, fault.get(), Math.min(nextBase, highWatermark));
+          foundCorruption |= addCorruptRange(batch, fault.get(), Math.min(nextBaseOffset, highWatermark));
         }
       }
       write(buffers, buffers.stripper().sizeInBytes());
@@ -123,15 +121,15 @@ final class ReplicaAppender {
   }
 
   /** Adds a batch to the pending writes, or returns the fault that makes it unreadable. */
-  private Optional<BatchFault> append(RecordBatch batch, long nextBase, Buffers buffers)
+  private Optional<BatchFault> append(RecordBatch batch, long nextBaseOffset, Buffers buffers)
       throws IOException {
     Optional<BatchFault> fault =
         BatchValidator.fault(batch, batch.sizeInBytes(), FollowPosition.NO_EPOCH);
-    if (fault.isEmpty() && batch.lastOffset() >= nextBase && batch.baseOffset() > endOffset()) {
+    if (fault.isEmpty() && batch.lastOffset() >= nextBaseOffset && batch.baseOffset() > endOffset()) {
       // The CRC does not cover the base offset. If this batch both follows an offset gap and
       // overlaps the next batch, its base offset is corrupt.
       return Optional.of(
-          new BatchFault("offsets below " + nextBase, "offsets up to " + batch.lastOffset()));
+          new BatchFault("offsets below " + nextBaseOffset, "offsets up to " + batch.lastOffset()));
     }
     // A batch that ends below the log end is a duplicate.
     if (fault.isEmpty() && batch.lastOffset() >= endOffset()) {
@@ -208,7 +206,7 @@ final class ReplicaAppender {
         event);
   }
 
-  /** Writes the pending batches, which end at a position in the stripper's buffer. */
+  /** Writes the pending batches. {@code endPosition} is where they end in the stripper's buffer. */
   private void write(Buffers buffers, int endPosition) throws IOException {
     if (pending.isEmpty()) {
       return;

@@ -14,7 +14,7 @@ import java.nio.file.Files;
 final class ReplicaRetention {
   private ReplicaRetention() {}
 
-  /** Rolls the active segment if its oldest timestamp has expired or it has no timestamps. */
+  /** Rolls the active segment if its oldest timestamp is before {@code cutoffMs} or it has no timestamps. */
   static void roll(FollowedContents contents, long cutoffMs) throws IOException {
     TimestampHealth timestamps = contents.segments().active().view().index().timestamps();
     if (timestamps.minTimestampMs().orElse(Long.MIN_VALUE) < cutoffMs) {
@@ -23,12 +23,12 @@ final class ReplicaRetention {
   }
 
   /**
-   * Deletes the leading expired segments below the last stable offset, and returns whether there
-   * were any. The last non-empty segment is always kept, because after a restart one record is
-   * needed to verify the upper bound on the timestamps of the deleted records.
+   * Deletes expired segments from the start of the log, up to the last stable offset, and returns whether any were deleted. Also records an upper bound on the timestamps of the deleted records, so that lookups of later timestamps need only the replica.
+   *
+   * <p>The last non-empty segment is always kept. After a restart, the replica needs at least one record in order to establish that upper bound again.
    */
   static boolean drop(
-      FollowedContents contents, UnreplicatedPrefixTracker head, LogSnapshot log, long cutoffMs)
+      FollowedContents contents, UnreplicatedPrefixTracker prefixTracker, LogSnapshot log, long cutoffMs)
       throws IOException {
     UnreplicatedPrefix unreplicated = log.unreplicatedPrefix();
     long timestampBoundMs = unreplicated == null ? 0 : unreplicated.timestampBoundMs();
@@ -38,27 +38,26 @@ final class ReplicaRetention {
       lastNonEmpty--;
     }
     for (int i = 0; i < lastNonEmpty; i++) {
-      long nextBase = log.segment(i + 1).index().baseOffset();
-      if (nextBase > log.lastStableOffset() || !isExpired(log.segment(i), cutoffMs)) {
+      long nextBaseOffset = log.segment(i + 1).index().baseOffset();
+      if (nextBaseOffset > log.lastStableOffset() || !isExpired(log.segment(i), cutoffMs)) {
         break;
       }
       long maxMs = log.segment(i).index().timestamps().maxMs();
       timestampBoundMs = Math.max(timestampBoundMs, Math.min(maxMs, Long.MAX_VALUE - 1) + 1);
-      newFirstOffset = nextBase;
+      newFirstOffset = nextBaseOffset;
     }
     if (newFirstOffset <= log.firstOffset()) {
       return false;
     }
     contents.raiseStart(newFirstOffset);
     if (log.damages().isEmpty()) { // Unreadable batches could have any timestamp.
-      head.updateTimestampBound(newFirstOffset, timestampBoundMs);
+      prefixTracker.updateTimestampBound(newFirstOffset, timestampBoundMs);
     }
     return true;
   }
 
   /**
-   * Returns whether a segment has expired. The file's modification time also counts, so that a
-   * future timestamp cannot block retention.
+   * Returns whether a segment has expired. A segment expires when either its largest timestamp or its file's modification time is before the cutoff, so a record with a future timestamp cannot block retention.
    */
   private static boolean isExpired(SegmentView segment, long cutoffMs) throws IOException {
     return segment.index().timestamps().maxMs() < cutoffMs

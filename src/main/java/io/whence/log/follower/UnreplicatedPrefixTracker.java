@@ -4,9 +4,7 @@ import io.whence.log.UnreplicatedPrefix;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the unreplicated prefix of the leader's log: the offsets before the start of a partial
- * replica. It also holds a verified upper bound on their timestamps, so that lookups of later
- * timestamps need only the replica. Not thread-safe; callers hold the log's lock.
+ * Tracks the unreplicated prefix of the leader's log: the records that the leader has but that precede the local replica's first offset. Also tracks an upper bound on the timestamps of those records, so that a lookup of a later timestamp needs only the replica. Not thread-safe; callers hold the log's lock.
  */
 final class UnreplicatedPrefixTracker {
   private static final long UNKNOWN = -1;
@@ -25,7 +23,7 @@ final class UnreplicatedPrefixTracker {
     this.source = source;
   }
 
-  /** Sets the leader's log start offset; returns whether it changed. */
+  /** Sets the leader's log start offset, and returns whether it changed. */
   boolean setStart(long offset) {
     boolean changed = offset != startOffset;
     startOffset = offset;
@@ -34,8 +32,7 @@ final class UnreplicatedPrefixTracker {
 
   /**
    * Sets {@code upperBoundMs} as an exclusive upper bound on the timestamps of all records below
-   * {@code endOffset}. This replaces the current bound if it covers more offsets, or the same
-   * offsets with a lower timestamp.
+   * {@code endOffset}. The new bound replaces the current one only if it covers more offsets, or if it covers the same offsets and has a lower timestamp.
    *
    * @return whether the bound changed
    */
@@ -51,8 +48,7 @@ final class UnreplicatedPrefixTracker {
   }
 
   /**
-   * Limits the bound to the offsets that are still not replicated after a backfill, so that a lower
-   * timestamp bound can replace it.
+   * Restricts the timestamp bound to the offsets below {@code endOffset}. Called after older records have been added to the replica (a backfill), which shortens the prefix. {@link #updateTimestampBound} can then accept a lower bound for the shorter prefix.
    */
   void shrinkTo(long endOffset) {
     boundEndOffset = Math.min(boundEndOffset, endOffset);
@@ -75,8 +71,7 @@ final class UnreplicatedPrefixTracker {
     if (startOffset == UNKNOWN || startOffset >= firstOffset) {
       return null;
     }
-    // The bound stays valid until the replica restarts, because earlier records can only be
-    // removed.
+    // The bound stays valid until replication restarts from a new offset, because the leader can remove records from the prefix but cannot add any.
     long upperBoundMs = firstOffset <= boundEndOffset ? timestampBoundMs : Long.MAX_VALUE;
     return new UnreplicatedPrefix(source, startOffset, firstOffset, upperBoundMs);
   }

@@ -16,8 +16,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * The embedded source's log directory, including Kafka's checkpoint files. Kafka's lock file
- * restricts it to one process at a time. Thread-safe.
+ * The directory that stores the embedded source, which consists of the topics that this server hosts itself. The directory has Kafka-format checkpoint files and a lock file, which ensures that only one process uses it at a time. Thread-safe.
  */
 public final class DataDirectory implements PartitionLog.LogStartStore, AutoCloseable {
   private static final String KAFKA_META = "meta.properties";
@@ -109,8 +108,7 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
   }
 
   /**
-   * Durably replaces the topic list after a topic deletion. Uses the reserved disk space if the
-   * disk is full.
+   * Durably replaces the topic list after a topic deletion. If the disk is full, the write uses the space that {@link Reserve} has set aside.
    */
   public void writeTopicsAfterDeletion(Iterable<TopicsFile.Entry> entries) throws IOException {
     reserve.write(() -> topics.write(entries));

@@ -36,26 +36,26 @@ final class EncodedBatch {
    * @throws WhenceException {@code INVALID_TIMESTAMP} or {@code RECORD_TOO_LARGE}
    */
   static EncodedBatch of(AppendBatch batch, LogConfig config, long nowMs) {
-    boolean createTime = config.timestampType() == TimestampType.CREATE_TIME;
+    boolean usesCreateTime = config.timestampType() == TimestampType.CREATE_TIME;
     BatchStats.Timestamps timestamps =
         new BatchStats.Timestamps(config.timestampType(), PartitionLog.LEADER_EPOCH);
     long beforeMaxMs = config.number(LogSetting.MESSAGE_TIMESTAMP_BEFORE_MAX_MS);
     long afterMaxMs = config.number(LogSetting.MESSAGE_TIMESTAMP_AFTER_MAX_MS);
     long maxMs = -1;
     for (int i = 0; i < batch.records().size(); i++) {
-      long timestampMs = createTime ? batch.records().get(i).timestamp().orElse(nowMs) : nowMs;
+      long timestampMs = usesCreateTime ? batch.records().get(i).timestamp().orElse(nowMs) : nowMs;
       requireTimestampInRange(i, timestampMs, beforeMaxMs, afterMaxMs, nowMs);
       timestamps.add(i, timestampMs);
       maxMs = Math.max(maxMs, timestampMs);
     }
-    ByteBuffer bytes = encode(batch, createTime, nowMs);
+    ByteBuffer bytes = encode(batch, usesCreateTime, nowMs);
     requireSize(bytes.limit(), config);
     return new EncodedBatch(bytes, batch.records().size(), maxMs, timestamps);
   }
 
-  private static ByteBuffer encode(AppendBatch batch, boolean createTime, long nowMs) {
+  private static ByteBuffer encode(AppendBatch batch, boolean usesCreateTime, long nowMs) {
     List<SourceRecord> records = batch.records();
-    return createTime
+    return usesCreateTime
         ? RecordBatchBuilder.createTime(records, batch.codec(), nowMs)
         : RecordBatchBuilder.logAppendTime(records, batch.codec(), nowMs);
   }
@@ -85,7 +85,7 @@ final class EncodedBatch {
   }
 
   private static WhenceException invalidTimestamp(
-      int index, long timestampMs, long limitMs, String side, LogSetting setting) {
+      int index, long timestampMs, long limitMs, String direction, LogSetting setting) {
     return WhenceException.of(
         ErrorReason.INVALID_TIMESTAMP,
         "records["
@@ -95,7 +95,7 @@ final class EncodedBatch {
             + " is more than "
             + limitMs
             + " ms "
-            + side
+            + direction
             + " the server time; correct the timestamp or raise the topic's "
             + setting.key(),
         "record_index",

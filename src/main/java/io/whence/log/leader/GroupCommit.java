@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Tracks appends that have been written but not yet fsynced, so that they can share the next flush.
+ * Tracks appends that have been written but not yet fsynced, so that a single flush (fsync) can make all of them durable.
  * An append succeeds only if a flush began after its write and no disk failure has occurred since
  * that write. Guarded by the log's lock. The callbacks from {@link #takeCompletions} must run
  * outside that lock.
@@ -32,7 +32,7 @@ final class GroupCommit {
    */
   record Flush(SegmentView view, int failures) {}
 
-  /** Adds a written append. Returns whether the caller must start a flush. */
+  /** Registers an append whose batch has been written but not yet flushed. Returns whether the caller must start a flush. */
   boolean add(OffsetRange range, CompletableFuture<OffsetRange> future) {
     pending.add(new PendingAppend(range, future));
     boolean mustStartFlush = !running;
@@ -44,7 +44,7 @@ final class GroupCommit {
     return running;
   }
 
-  /** Returns whether another flush is needed; if not, marks flushing as stopped. */
+  /** Returns whether any appends are still waiting for a flush. If there are none, also records that no flush task is running, so that the next append starts one. */
   boolean needsFlush() {
     running = !pending.isEmpty();
     return running;
@@ -60,7 +60,7 @@ final class GroupCommit {
     return Optional.of(new Flush(view, failures));
   }
 
-  /** Returns whether no flush has failed since this one began. */
+  /** Returns true if no flush has failed since the given flush began. */
   boolean isValid(Flush flush) {
     return flush.failures() == failures;
   }
@@ -93,7 +93,7 @@ final class GroupCommit {
   }
 
   /**
-   * Removes and returns the callbacks that complete the futures of succeeded and failed appends.
+   * Removes and returns the callbacks that complete the futures of finished appends, whether successful or failed.
    */
   List<Runnable> takeCompletions() {
     List<Runnable> callbacks = List.copyOf(completions);

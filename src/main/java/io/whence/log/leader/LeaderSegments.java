@@ -19,12 +19,11 @@ import java.util.Optional;
  * watermark cover only fsynced data, so published records are never truncated. Not thread-safe;
  * callers hold the log's lock.
  *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. <i>Trimming</i> a timeline removes the records below the log start offset, and can require rereading some records from the log.
  */
 final class LeaderSegments extends LogSegments {
   /**
-   * The maximum number of offsets to reread when trimming the active segment's timeline under the
-   * log's lock, which blocks appends.
+   * The maximum number of offsets to reread from the log when trimming the active segment's timeline. The number is limited because the reread holds the log's lock and therefore blocks appends.
    */
   private static final long MAX_ACTIVE_TRIM_OFFSETS = 4096;
 
@@ -36,15 +35,14 @@ final class LeaderSegments extends LogSegments {
   private boolean flushFailed;
 
   /**
-   * Creates the list from segments that are already durable. {@code damages} must be ordered by
-   * offset.
+   * Creates an instance from segments that are already durable. {@code damages} lists the corrupt offset ranges, and must be ordered by offset.
    */
   LeaderSegments(List<LogSegment> segments, List<Damage> damages, long logStartOffset) {
     super(segments, logStartOffset);
     this.damages = new ArrayList<>(damages);
     sealed().forEach(LogSegment::closeForAppends);
     this.durable = active().view();
-    trimToLogStart(Long.MAX_VALUE); // No limit is needed, because no append can be blocked yet.
+    trimToLogStart(Long.MAX_VALUE); // No limit, because appends have not started yet.
   }
 
   long highWatermark() {
@@ -62,7 +60,6 @@ final class LeaderSegments extends LogSegments {
   }
 
   LogSnapshot snapshot() {
-
     return new LogSnapshot(
         sealedTable(),
         durable,
@@ -72,7 +69,7 @@ final class LeaderSegments extends LogSegments {
         null);
   }
 
-  /** Records that a view has been fsynced. */
+  /** Records that the data in the given view of the active segment has been fsynced. */
   void setDurable(SegmentView view) {
     // A concurrent roll may already have made more data durable.
     if (view.index().nextOffset() > highWatermark()) {
@@ -137,23 +134,22 @@ final class LeaderSegments extends LogSegments {
    * Trims the active segment's timeline to the log start offset.
    *
    * @param snapshotLogStartOffset the log start offset at the time when the records were reread
-   * @param knownFrom the offset from which the existing timeline can be reused
-   * @param rereadRecords the records between the log start offset and {@code knownFrom}
-   * @return false if the log start offset or the timeline changed concurrently; a later call
-   *     retries
+   * @param exactFromOffset the offset from which the existing timeline can be reused
+   * @param rereadRecords the records between the log start offset and {@code exactFromOffset}
+   * @return false if the log start offset or the timeline changed concurrently, in which case nothing is trimmed and the caller can try again later
    */
   boolean trimActiveTimeline(
-      long snapshotLogStartOffset, long knownFrom, SegmentTimeline rereadRecords) {
+      long snapshotLogStartOffset, long exactFromOffset, SegmentTimeline rereadRecords) {
     LogSegment firstSegment = segments.get(0);
     SegmentTimeline currentTimeline = firstSegment.view().timeline().orElse(SegmentTimeline.EMPTY);
     boolean isUnchanged =
         firstSegment == active()
             && logStartOffset == snapshotLogStartOffset
-            && currentTimeline.firstExactOffset(snapshotLogStartOffset) == knownFrom;
+            && currentTimeline.firstExactOffset(snapshotLogStartOffset) == exactFromOffset;
     if (isUnchanged) {
       setFirstTimeline(
           firstSegment,
-          currentTimeline.startingAt(snapshotLogStartOffset, knownFrom, rereadRecords));
+          currentTimeline.startingAt(snapshotLogStartOffset, exactFromOffset, rereadRecords));
     }
     return isUnchanged;
   }
@@ -172,7 +168,8 @@ final class LeaderSegments extends LogSegments {
         firstSegment != active()
             && logStartOffset == snapshotLogStartOffset
             && firstSegment.view().slot() == snapshotView.slot()
-            && snapshotView.timeline().isPresent(); // An absent timeline was evicted meanwhile.
+            // If the timeline is absent, it has been evicted from memory in the meantime.
+            && snapshotView.timeline().isPresent();
     if (isUnchanged) {
       setFirstTimeline(firstSegment, trimmedTimeline);
     }

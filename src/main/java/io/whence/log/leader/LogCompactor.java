@@ -42,14 +42,14 @@ final class LogCompactor {
   }
 
   /** Implements {@link PartitionLog#compact}. */
-  long compact(RecordKeeper keeper) throws IOException {
+  long compact(RecordKeeper recordKeeper) throws IOException {
     synchronized (compactionLock) {
       requireNotStopped();
       cleaner.requireNoUnfinishedSwap();
       return SegmentCleaner.compact(
           intactSealed(),
           context.config(),
-          keeper,
+          recordKeeper,
           this::requireNotStopped,
           this::isInLog,
           this::rewrite);
@@ -60,8 +60,7 @@ final class LogCompactor {
   void stop() {
     stopped = true;
     synchronized (compactionLock) {
-      // Acquiring the lock waits for the compaction to delete or install its files. The directory
-      // can then be reopened safely.
+      // Intentionally empty. Acquiring the lock blocks until the running compaction has either deleted its output files or swapped them in. The directory can then be reopened safely.
     }
   }
 

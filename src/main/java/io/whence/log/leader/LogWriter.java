@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends batches under the log's lock and fsyncs outside it, once for all pending appends.
+ * Appends batches to a partition log. Batches are written while holding the log's lock. The fsync runs outside the lock, and one fsync covers all pending appends.
  * Maintains the invariants of {@link PartitionLog}. Thread-safe.
  */
 final class LogWriter {
@@ -121,11 +121,11 @@ final class LogWriter {
     try {
       context.environment().flusher().execute(this::flushOnce);
     } catch (RejectedExecutionException e) {
-      flushOnce(); // Written batches must complete even during shutdown.
+      flushOnce(); // Flush in this thread so that appends complete during shutdown.
     }
   }
 
-  /** Flushes once and requeues if needed, so that a busy log cannot monopolize a thread. */
+  /** Runs one flush. If more appends are pending, submits a new task to the executor instead of looping, so that a busy log cannot monopolize a thread. */
   private void flushOnce() {
     nextFlush().ifPresent(this::flush);
     notifyCompleted();
@@ -221,11 +221,11 @@ final class LogWriter {
   /** Fsyncs the active segment and starts a new one. */
   void roll() throws IOException {
     synchronized (lock) {
-      LogSegment full = segments.active();
+      LogSegment previous = segments.active();
       forceActive();
-      LogSegment next = LogSegment.create(context, full.nextOffset());
-      full.closeForAppends();
-      context.seal(full);
+      LogSegment next = LogSegment.create(context, previous.nextOffset());
+      previous.closeForAppends();
+      context.seal(previous);
       segments.add(next);
       context.events().rolled(context.partition(), next.baseOffset());
     }
@@ -276,7 +276,7 @@ final class LogWriter {
     }
   }
 
-  /** Publishes a new snapshot. */
+  /** Makes the current state of the log visible to readers by publishing a new snapshot. */
   void publish() {
     synchronized (lock) {
       snapshot = segments.snapshot();
@@ -284,8 +284,7 @@ final class LogWriter {
   }
 
   /**
-   * Completes append futures and notifies watchers. Must be called outside the lock, because both
-   * run arbitrary code.
+   * Completes append futures and notifies watchers. Must be called outside the lock, because the futures' callbacks and the watchers can run arbitrary code.
    */
   void notifyCompleted() {
     List<Runnable> completions;

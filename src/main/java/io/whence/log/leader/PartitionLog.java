@@ -81,9 +81,8 @@ public final class PartitionLog {
   /**
    * Appends a batch only if its first record would get the expected offset.
    *
-   * @param expectedBaseOffset the log end offset, including appends that are not yet durable
-   * @return completes with the records' offsets once they are durable; fails with a {@link
-   *     WhenceException} if the batch was not appended, with {@code CONFLICT} if the offset differs
+   * @param expectedBaseOffset the expected log end offset, including appends that are not yet durable
+   * @return completes with the records' offsets once they are durable; fails with a {@link WhenceException} if the batch was not appended. The error reason is {@code CONFLICT} if the log end offset is not the expected one.
    */
   public CompletionStage<OffsetRange> append(AppendBatch batch, long expectedBaseOffset) {
     return append(batch, OptionalLong.of(expectedBaseOffset));
@@ -96,8 +95,7 @@ public final class PartitionLog {
   }
 
   /**
-   * Registers a listener that runs when newly published records may be at or after {@code
-   * targetMs}, and when the log is {@linkplain #abandon abandoned}. Take the {@link #snapshot}
+   * Registers a listener that runs when newly published records may have a timestamp at or after {@code targetMs}, and when the log is {@linkplain #abandon closed for deletion}. Take the {@link #snapshot}
    * after registering, to avoid missing records.
    *
    * @param onRecords runs on a log thread, outside the lock; must not block
@@ -144,7 +142,7 @@ public final class PartitionLog {
         segments.highWatermark());
   }
 
-  /** Applies time and size retention; passes the new log start to {@code store} first. */
+  /** Applies time-based and size-based retention. The new log start offset is passed to {@code store} before any segment is deleted. */
   public void applyRetention(LogStartStore store) throws IOException {
     try {
       synchronized (lock) {
@@ -153,7 +151,7 @@ public final class PartitionLog {
         }
         segments.truncateFailedTail();
         Retention retention = new Retention(context);
-        // Include unflushed data: a roll makes it durable, and it may be too new to delete.
+        // Consider unflushed records too. Rolling the active segment would make them durable, and they may be too recent to delete.
         List<SegmentView> views = segments.writtenViews();
         int count = retention.deletableSegments(views);
         if (count == 0) {
@@ -173,14 +171,13 @@ public final class PartitionLog {
   }
 
   /**
-   * Stores the log start offset and only warns on failure. Deleted segments may then reappear after
-   * a crash, and retention deletes them again.
+   * Stores the log start offset, and logs a warning instead of throwing if that fails. If the offset is not stored, deleted segments may reappear after a crash, and retention then deletes them again.
    */
   private void storeIfPossible(long offset, LogStartStore store) {
     try {
       store.store(context.partition(), offset);
     } catch (IOException e) {
-      // The disk may be full, so retention must still free space.
+      // Continue anyway: if the disk is full, retention must still be able to free space.
       context.warn("could not store the log start offset: " + e);
     }
   }
@@ -209,21 +206,19 @@ public final class PartitionLog {
    * Compacts and merges the sealed segments before the first corrupt one, preserving offsets.
    * Appends and reads continue; a second compaction waits for the first.
    *
-   * @param keeper called once per record in offset order; may only drop a record superseded by a
-   *     durable one
+   * @param recordKeeper decides which records to keep, and is called once per record in offset order. It may drop a record only if a newer, durable record supersedes it.
    * @return the number of removed records
    * @throws IOException if compaction fails; segments not yet replaced are unchanged
-   * @throws WhenceException {@code DAMAGED_LOG} for newly found corruption, with the same
-   *     guarantee; {@code DRAINING} when the log is closed
+   * @throws WhenceException {@code DAMAGED_LOG} if compaction finds new corruption, in which case segments not yet replaced are also unchanged; {@code DRAINING} if the log is closed
    */
-  public long compact(RecordKeeper keeper) throws IOException {
-    long removed = compactor.compact(keeper);
+  public long compact(RecordKeeper recordKeeper) throws IOException {
+    long removed = compactor.compact(recordKeeper);
     trimLoadedTimeline();
     return removed;
   }
 
   /**
-   * Trims the first segment's timeline to the log start offset, if that timeline is loaded. Reads
+   * Removes the records below the log start offset from the first segment's timeline, if that timeline is in memory. Reads
    * the log outside the lock, and does nothing if the log start offset changes concurrently.
    */
   public void trimLoadedTimeline() {
@@ -244,14 +239,14 @@ public final class PartitionLog {
   }
 
   private void trimActiveTimeline(SegmentView firstSegment, long logStartOffset) {
-    long knownFrom =
+    long exactFromOffset =
         firstSegment.timeline().orElse(SegmentTimeline.EMPTY).firstExactOffset(logStartOffset);
-    LogStartTrim.rereadRecords(firstSegment, logStartOffset, knownFrom)
+    LogStartTrim.rereadRecords(firstSegment, logStartOffset, exactFromOffset)
         .ifPresent(
             rereadRecords -> {
               synchronized (lock) {
                 if (!writer.isStopped()
-                    && segments.trimActiveTimeline(logStartOffset, knownFrom, rereadRecords)) {
+                    && segments.trimActiveTimeline(logStartOffset, exactFromOffset, rereadRecords)) {
                   writer.publish();
                 }
               }

@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Recovers a log for which this server is the leader, scanning only bytes after the last index
- * checkpoint. Truncates an unacknowledged torn tail. Corruption in acknowledged data is preserved,
- * reported and skipped. Not thread-safe; use one loader per partition.
+ * checkpoint. An incomplete, unacknowledged write at the end of the log is truncated. Corrupt data that was already acknowledged is left on disk, and its offsets are reported as a {@link Damage} (an unreadable range) and skipped. Not thread-safe; use one loader per partition.
  */
 public final class PartitionLogLoader {
   /** Suffixes of files that recovery deletes. */
@@ -42,12 +41,11 @@ public final class PartitionLogLoader {
   private final List<LogSegment> segments = new ArrayList<>();
   private final List<Damage> damages = new ArrayList<>();
 
-  /** The most recently loaded segment, which is active unless another follows. */
+  /** The most recently loaded segment. It becomes the active segment if no later segment exists. */
   private Optional<UncheckedSegment> lastLoaded = Optional.empty();
 
   /**
-   * A loaded segment whose tail has not been checked yet. If another segment follows, this one must
-   * extend to {@code acknowledgedEnd} (exclusive).
+   * A loaded segment whose end has not yet been checked for incomplete or missing batches. Unless it is the last segment, it must contain all offsets up to {@code acknowledgedEnd} (exclusive).
    */
   private record UncheckedSegment(LoadedSegment loaded, long acknowledgedEnd) {}
 
@@ -98,25 +96,25 @@ public final class PartitionLogLoader {
 
   private void loadSegment(long baseOffset, NavigableMap<Long, Path> logs, long logStartOffset)
       throws IOException {
-    Path path = Objects.requireNonNull(logs.get(baseOffset), "a listed file");
+    Path path = Objects.requireNonNull(logs.get(baseOffset), "segment file");
     long end = segments.isEmpty() ? 0 : segments.get(segments.size() - 1).nextOffset();
     if (baseOffset < end) {
       removeOverlap(path, baseOffset, end);
       return;
     }
-    Long nextBase = nextBase(baseOffset, logs);
+    Long nextBaseOffset = nextBase(baseOffset, logs);
     LoadedSegment loaded =
         LoadedSegment.load(
             path,
             baseOffset,
-            nextBase == null ? Long.MAX_VALUE : nextBase,
+            nextBaseOffset == null ? Long.MAX_VALUE : nextBaseOffset,
             new LoadedSegment.StoredOffsets(recoveryPoint, logStartOffset),
             context);
     if (lastLoaded.isPresent()) {
       recoverSealed(lastLoaded.get(), logStartOffset);
     }
     lastLoaded =
-        Optional.of(new UncheckedSegment(loaded, nextBase == null ? recoveryPoint : nextBase));
+        Optional.of(new UncheckedSegment(loaded, nextBaseOffset == null ? recoveryPoint : nextBaseOffset));
     segments.add(loaded.segment());
     loaded.warnings().forEach(context::warn);
   }
@@ -140,14 +138,14 @@ public final class PartitionLogLoader {
     Long next = logs.higherKey(baseOffset);
     while (next != null
         && logs.higherKey(next) != null
-        && Files.size(Objects.requireNonNull(logs.get(next), "a listed file")) == 0) {
+        && Files.size(Objects.requireNonNull(logs.get(next), "segment file")) == 0) {
       next = logs.higherKey(next);
     }
     return next;
   }
 
   /**
-   * Deletes an empty segment that overlaps the previous one, which a failed roll can leave behind.
+   * Deletes an empty segment that overlaps the previous segment. A failed roll can leave such a segment behind.
    * Fails if the overlapping segment has data.
    */
   private void removeOverlap(Path path, long baseOffset, long end) throws IOException {
@@ -163,7 +161,7 @@ public final class PartitionLogLoader {
     context.warn("deleted an empty segment that overlaps the previous one: " + path);
   }
 
-  /** Truncates a torn tail, or reports corruption if it is below {@code acknowledgedEnd}. */
+  /** Truncates an incomplete write at the end of a segment. If the valid batches end before {@code acknowledgedEnd}, acknowledged data is missing, and corruption is reported instead. */
   private void recoverTail(LoadedSegment loaded, long acknowledgedEnd, long logStartOffset)
       throws IOException {
     LogSegment segment = loaded.segment();
@@ -199,7 +197,7 @@ public final class PartitionLogLoader {
   private void repairIndexes(LogSegment segment) {
     try {
       if (segment.nextOffset() > recoveryPoint || segment.bytesSinceCheckpoint() > 0) {
-        // Segments below the recovery point were sealed before any crash.
+        // Fully checkpointed segments below the recovery point skip this repair, because their indexes were written before any crash.
         for (Path invalidIndex :
             KafkaIndexFiles.repair(context.directory(), segment.view().index())) {
           context.warn("rebuilt an invalid index from the log: " + invalidIndex);
@@ -214,7 +212,7 @@ public final class PartitionLogLoader {
     }
   }
 
-  /** Ensures that the active segment continues after all acknowledged offsets. */
+  /** Adds a new active segment if needed, so that appends never reuse an acknowledged offset. */
   private void addAppendableSegment(long logStartOffset) throws IOException {
     long end = segments.isEmpty() ? 0 : segments.get(segments.size() - 1).nextOffset();
     TreeSet<Long> ends = new TreeSet<>(List.of(end, logStartOffset));
@@ -232,7 +230,7 @@ public final class PartitionLogLoader {
     }
   }
 
-  /** As in Kafka, an empty log has no leader epoch. */
+  /** Writes the leader epoch checkpoint if it is missing or corrupt. As in Kafka, nothing is written for an empty log. */
   private void writeEpochs() {
     if (segments.stream().allMatch(LogSegment::isEmpty)) {
       return;

@@ -57,11 +57,11 @@ final class Retention {
   }
 
   private boolean isExpired(SegmentView segment, long limit) {
-    TimestampHealth times = segment.index().timestamps();
-    if (times.maxTimestampMs().isEmpty()) {
+    TimestampHealth timestamps = segment.index().timestamps();
+    if (timestamps.maxTimestampMs().isEmpty()) {
       return false; // The age of a segment without timestamps is unknown.
     }
-    long newestMs = times.maxMs();
+    long newestMs = timestamps.maxMs();
     if (newestMs > nowMs) {
       if (!context.config().ignoresFutureTimestamps()) {
         context

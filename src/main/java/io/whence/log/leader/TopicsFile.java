@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Lists the topics of a data directory in Kafka's checkpoint format. Each line has a name, ID,
+ * The file that lists the topics of a data directory, in Kafka's checkpoint format. Each line has a name, ID,
  * partition count and settings. A topic with 0 partitions is being deleted. Not thread-safe.
  */
 public final class TopicsFile {
@@ -48,13 +48,13 @@ public final class TopicsFile {
     }
   }
 
-  /** Creates a handle without accessing the file. */
+  /** Creates an instance for the given directory without accessing the file. */
   public TopicsFile(Path directory) {
     file = new AtomicFile(directory.resolve(FILE_NAME));
   }
 
   /**
-   * Reads the topics; empty if the file is missing.
+   * Reads the topics. Returns an empty list if the file is missing.
    *
    * @throws CorruptFileException if the file is malformed
    */
@@ -72,7 +72,7 @@ public final class TopicsFile {
     return entries;
   }
 
-  /** Durably replaces the topics. */
+  /** Durably replaces the contents of the file with the given topics. */
   public void write(Iterable<Entry> entries) throws IOException {
     List<String> lines = new ArrayList<>();
     for (Entry entry : entries) {

@@ -23,11 +23,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Keeps the newest timelines of all sources in memory, as a {@link PreloadPlan} directs. Periodic
- * passes evict and load timelines; appends and lookups never wait for them. Invariant: after each
- * pass, the timelines fit into the budget unless the active segments alone exceed it. Thread-safe.
+ * Keeps the timelines of the newest segments of all sources in memory, within a memory budget. A periodic background run, called a <i>pass</i>, computes a {@link PreloadPlan} and then evicts and loads timelines accordingly. Appends and lookups never wait for a pass. Invariant: after each pass, the timelines fit into the budget, unless the timelines of the active segments alone exceed it. Thread-safe.
  *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. A <i>complete</i> timeline describes every record. A <i>lookup-only</i> timeline is smaller, and supports only timestamp lookups.
  */
 public final class Preload implements TimelineBudget {
   /** The maximum number of progress reports during startup. */
@@ -52,8 +50,7 @@ public final class Preload implements TimelineBudget {
   private final AtomicLong readAtStartBytes = new AtomicLong();
 
   /**
-   * The total size of the timelines that are kept outside any segment, such as the read committed
-   * timelines of archives.
+   * The total size of the timelines that are kept outside any segment, such as the READ_COMMITTED timelines of archives (broker log directories that are opened read-only).
    */
   private final AtomicLong reservedBytes = new AtomicLong();
 
@@ -100,8 +97,7 @@ public final class Preload implements TimelineBudget {
   }
 
   /**
-   * Admits timelines in the order in which their segments are opened. The next pass evicts and
-   * loads timelines so that the newest ones are in memory.
+   * Reserves memory for timelines in the order in which their segments are opened, regardless of their age. The next pass then evicts and loads timelines so that the newest ones are in memory.
    */
   @Override
   public boolean tryReserveAtStartup(long memoryBytes) {
@@ -117,11 +113,11 @@ public final class Preload implements TimelineBudget {
 
   @Override
   public boolean reserve(long memoryBytes) {
-    boolean admitted = tryReserveAtStartup(memoryBytes);
-    if (admitted) {
+    boolean isReserved = tryReserveAtStartup(memoryBytes);
+    if (isReserved) {
       reservedBytes.addAndGet(memoryBytes);
     }
-    return admitted;
+    return isReserved;
   }
 
   /** Adds a source after all its logs have opened. */
@@ -129,7 +125,7 @@ public final class Preload implements TimelineBudget {
     sources.add(source);
   }
 
-  /** Loads the timelines that startup waits for, newest first. {@link #loadNext} loads the rest. */
+  /** Loads the timelines that must be in memory before startup completes, newest first. {@link #loadNext} loads the rest. */
   public void start(Executor loader, int threads, long nowMs) throws InterruptedException {
     synchronized (passLock) {
       PreloadPlan plan = plan(nowMs);
@@ -143,7 +139,7 @@ public final class Preload implements TimelineBudget {
     return PreloadPlan.of(sources, options, reservedBytes.get(), nowMs);
   }
 
-  /** Loads the timelines that startup waits for, on several threads, and reports progress. */
+  /** Loads the timelines that are required at startup on several threads, and reports progress. */
   private final class StartupLoad {
     private final List<Candidate> awaited;
     private final AtomicInteger nextIndex = new AtomicInteger();
@@ -152,9 +148,9 @@ public final class Preload implements TimelineBudget {
     private final Map<String, AtomicInteger> finishedBySource = new ConcurrentHashMap<>();
     private final Map<String, Integer> awaitedBySource = new HashMap<>();
 
-    StartupLoad(List<Candidate> awaited) {
-      this.awaited = awaited;
-      for (Candidate candidate : awaited) {
+    StartupLoad(List<Candidate> candidates) {
+      this.awaited = candidates;
+      for (Candidate candidate : candidates) {
         awaitedBySource.merge(candidate.source(), 1, Integer::sum);
         finishedBySource.putIfAbsent(candidate.source(), new AtomicInteger());
       }
@@ -168,8 +164,8 @@ public final class Preload implements TimelineBudget {
       try {
         CompletableFuture.allOf(loaders.toArray(CompletableFuture<?>[]::new)).get();
       } catch (ExecutionException e) {
-        throw e.getCause() instanceof RuntimeException fault
-            ? fault
+        throw e.getCause() instanceof RuntimeException runtimeFailure
+            ? runtimeFailure
             : new IllegalStateException(e.getCause());
       } finally {
         nextIndex.set(awaited.size()); // Prevent further loads from starting after an interrupt.
@@ -189,15 +185,15 @@ public final class Preload implements TimelineBudget {
     }
 
     private void report(Candidate candidate) {
-      long allBytes = bytes.addAndGet(candidate.view().slot().sizeInBytes());
+      long totalBytes = bytes.addAndGet(candidate.view().slot().sizeInBytes());
       int step = Math.max(1, awaited.size() / PROGRESS_STEPS);
       String source = candidate.source();
       int sourceTotal = awaitedBySource.getOrDefault(source, 0);
       AtomicInteger counter =
-          Objects.requireNonNull(finishedBySource.get(source), "a source of a candidate");
+          Objects.requireNonNull(finishedBySource.get(source), "progress counter of the source");
       int sourceFinished = counter.incrementAndGet();
       if (finishedCount.incrementAndGet() % step == 0 || sourceFinished == sourceTotal) {
-        events.progressed(source, sourceFinished, sourceTotal, allBytes);
+        events.progressed(source, sourceFinished, sourceTotal, totalBytes);
       }
     }
   }
@@ -270,8 +266,8 @@ public final class Preload implements TimelineBudget {
   private long load(Candidate candidate, long freeBytes) {
     try {
       SegmentTimeline stored = candidate.files().readTimeline();
-      boolean reduced = candidate.lookupOnly() || stored.sizeInBytes() > freeBytes;
-      return install(candidate, reduced ? stored.forLookups() : stored, freeBytes);
+      boolean useLookupOnly = candidate.lookupOnly() || stored.sizeInBytes() > freeBytes;
+      return install(candidate, useLookupOnly ? stored.forLookups() : stored, freeBytes);
     } catch (WhenceException e) {
       reportFailure(candidate, e, candidate.files()::setTimelineUnreadable);
       return 0;
@@ -313,7 +309,7 @@ public final class Preload implements TimelineBudget {
   }
 
   @GuardedBy("passLock")
-  private void publishStatus(PreloadPlan plan, boolean settled) {
+  private void publishStatus(PreloadPlan plan, boolean initialLoadFinished) {
     int loaded = plan.fixedCount();
     int lookupOnly = 0;
     int unloaded = 0;
@@ -333,7 +329,7 @@ public final class Preload implements TimelineBudget {
     }
     status =
         new PreloadStatus(
-            settled, loaded, lookupOnly, unloaded, failed, bytes, options.memoryBytes());
+            initialLoadFinished, loaded, lookupOnly, unloaded, failed, bytes, options.memoryBytes());
   }
 
   /** Prevents further loads. */

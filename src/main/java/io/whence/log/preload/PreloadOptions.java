@@ -7,8 +7,7 @@ package io.whence.log.preload;
  *
  * @param memoryBytes the memory limit for all timelines, including those of active segments, which
  *     are always loaded
- * @param recentMs in mode {@code RECENT}, startup waits for segments whose largest timestamp is
- *     within this many milliseconds of the largest timestamp of any segment
+ * @param recentMs defines which segments are recent in mode {@code RECENT}. A segment is recent if its largest timestamp is at most this many milliseconds older than the largest timestamp across all segments.
  */
 public record PreloadOptions(long memoryBytes, Mode mode, long recentMs) {
 

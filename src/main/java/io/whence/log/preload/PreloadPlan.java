@@ -10,15 +10,13 @@ import java.util.List;
 
 /**
  * Decides which timelines to keep in memory. The budget is assigned in three steps. First, the
- * timelines that cannot be evicted are counted. Second, the other segments get their smaller
- * lookup-only timelines ({@link SegmentTimeline#forLookups}), ordered by largest timestamp with the
- * newest first, until one does not fit. Third, the remaining budget is used to replace lookup-only
+ * timelines that cannot be evicted are counted. Second, the other segments are sorted by their largest timestamp, newest first, and each is assigned memory for its smaller lookup-only timeline ({@link SegmentTimeline#forLookups}) until the next one does not fit. Third, the remaining budget is used to replace lookup-only
  * timelines with complete ones, again newest first. Immutable.
  *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. A <i>complete</i> timeline describes every record, whereas a <i>lookup-only</i> timeline supports only timestamp lookups.
  *
  * @param fixedBytes the size of the timelines that cannot be evicted: those of active and corrupt
- *     segments, and the read committed timelines of archives
+ *     segments, and the READ_COMMITTED timelines of archives (broker log directories that are opened read-only)
  * @param fixedCount the number of segments with such a timeline
  * @param toKeep the segments to keep in memory, newest first
  * @param toEvict the remaining segments, newest first
@@ -41,7 +39,7 @@ record PreloadPlan(
       return view.timeline().isPresent();
     }
 
-    /** Returns whether the loaded timeline is incomplete although the complete one fits. */
+    /** Returns whether the loaded timeline is incomplete and should be upgraded, because the complete timeline fits into the budget. */
     boolean needsCompletion() {
       SegmentTimeline loaded = view.slot().timeline();
       return loaded != null && !loaded.isComplete() && !lookupOnly && !files.hasUpgradeFailed();
@@ -89,6 +87,7 @@ record PreloadPlan(
     return allocateBudget(inventory, options);
   }
 
+  /** Collects the segments of all logs, separating evictable timelines from the others. */
   private static final class Inventory {
     private final List<Candidate> candidates = new ArrayList<>();
     private long fixedBytes;
@@ -116,15 +115,14 @@ record PreloadPlan(
     long free = capacity;
     List<Candidate> toKeep = new ArrayList<>();
     List<Candidate> toEvict = new ArrayList<>();
-    boolean full = false;
+    boolean budgetExhausted = false;
     for (Candidate candidate : inventory.candidates) {
       boolean requested = options.mode() != PreloadOptions.Mode.LAZY || candidate.isRequested();
-      if (!requested || full || candidate.files().isTimelineUnreadable()) {
+      if (!requested || budgetExhausted || candidate.files().isTimelineUnreadable()) {
         toEvict.add(candidate);
       } else if (candidate.lookupBytes() > free) {
-        // Skip a timeline that exceeds the whole budget, so that it does not exclude all older
-        // segments.
-        full = candidate.lookupBytes() <= capacity;
+        // The first timeline that does not fit ends the allocation. The exception is a timeline that is larger than the whole budget, which is skipped so that older segments can still be loaded.
+        budgetExhausted = candidate.lookupBytes() <= capacity;
         toEvict.add(candidate);
       } else {
         free -= candidate.lookupBytes();
@@ -155,7 +153,7 @@ record PreloadPlan(
     return planned;
   }
 
-  /** Returns the segments that startup waits for. */
+  /** Returns the segments whose timelines must be loaded before startup completes. */
   List<Candidate> awaited(PreloadOptions options, long nowMs) {
     if (options.mode() == PreloadOptions.Mode.LAZY || toKeep.isEmpty()) {
       return List.of();
@@ -165,7 +163,7 @@ record PreloadPlan(
         options.mode() == PreloadOptions.Mode.ALL ? Long.MIN_VALUE : newestMs - options.recentMs();
     return toKeep.stream()
         .filter(candidate -> candidate.newestMs(nowMs) >= fromMs)
-        // Rebuilding a timeline can take a scan of many GiB, so startup does not wait for it.
+        // A timeline without a file must be rebuilt, which can require scanning many GiB, so startup does not wait for it.
         .filter(candidate -> candidate.isLoaded() || candidate.files().hasTimelineFile())
         .toList();
   }

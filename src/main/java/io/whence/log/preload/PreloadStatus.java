@@ -6,12 +6,11 @@ package io.whence.log.preload;
  * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  *
  * @param initialLoadFinished whether the initial preload has finished
- * @param loadedCount the segments with a timeline in memory, including active ones
- * @param lookupOnlyCount the loaded segments whose timeline is reduced to the data for timestamp
- *     lookups, because the complete one exceeds the memory budget
- * @param unloadedCount the segments whose timeline is not in memory because it does not fit, was
+ * @param loadedCount the number of segments with a timeline in memory, including active ones
+ * @param lookupOnlyCount the number of loaded segments for which only the data needed for timestamp lookups is in memory, because the complete timeline does not fit into the memory budget
+ * @param unloadedCount the number of segments whose timeline is not in memory because it does not fit, was
  *     not requested, is waiting to be loaded or failed to load
- * @param failedCount the unloaded segments that are unreadable
+ * @param failedCount the number of unloaded segments whose timeline could not be read
  */
 public record PreloadStatus(
     boolean initialLoadFinished,

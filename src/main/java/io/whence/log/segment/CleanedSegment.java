@@ -15,9 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The output of compaction: one segment that replaces a group of consecutive segments. Recovery
- * discards it while its name ends in {@code .cleaned}; after {@link #commit} it supersedes the
- * group, even across a crash. Not thread-safe.
+ * The output of compaction: one segment that replaces a group of consecutive segments. Until {@link #commit} is called, the file name ends in {@code .cleaned}, and recovery after a crash discards the file. After the commit, the new segment replaces the group even if the server crashes. Not thread-safe.
  */
 public final class CleanedSegment {
   private static final int WRITE_BYTES = 1 << 20;
@@ -53,8 +51,8 @@ public final class CleanedSegment {
   /**
    * Appends the retained records of a segment.
    *
-   * @param isLast whether the segment is the last of its group. Its last batch is then kept, even
-   *     if empty, so that recovery sees no offset gap before the next segment.
+   * @param survey the source segment and the records that compaction removes from it
+   * @param isLast whether the segment is the last of its group. If so, its last batch is kept even if all of its records are removed, so that recovery sees no offset gap before the next segment.
    */
   void appendRetainedRecords(SegmentSurvey survey, boolean isLast, Cancellation cancellation)
       throws IOException {
@@ -62,13 +60,13 @@ public final class CleanedSegment {
     int firstRecordIndex = 0;
     while (batches.next()) {
       RecordBatch batch = batches.batch();
-      boolean unchanged = SegmentSurvey.isTransactionMetadata(batch);
-      int count = unchanged ? 0 : batch.recordCount();
-      if (unchanged || (count > 0 && survey.keepsAll(firstRecordIndex, count))) {
+      boolean copyUnchanged = SegmentSurvey.isTransactionMetadata(batch);
+      int count = copyUnchanged ? 0 : batch.recordCount();
+      if (copyUnchanged || (count > 0 && survey.keepsAll(firstRecordIndex, count))) {
         add(batch.bytes());
       } else if (!survey.keepsNone(firstRecordIndex, count)) {
-        int firstOfBatch = firstRecordIndex;
-        add(filter.filter(batch, i -> !survey.dropped().get(firstOfBatch + i)));
+        int batchStartIndex = firstRecordIndex;
+        add(filter.filter(batch, i -> !survey.dropped().get(batchStartIndex + i)));
       } else if (isLast && batches.isLast()) {
         add(BatchFilter.emptyCopy(batch));
       }

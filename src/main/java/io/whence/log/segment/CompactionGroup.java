@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Consecutive segments that compaction merges into one. Their retained records fit within the size
- * and offset limits of a single segment. Not thread-safe.
+ * and offset limits of a single segment. Each segment is represented by a {@link SegmentSurvey}, which identifies the records to remove from it. Not thread-safe.
  */
 public final class CompactionGroup {
   private final LogConfig config;
@@ -33,20 +33,20 @@ public final class CompactionGroup {
    */
   public boolean tryAdd(SegmentSurvey survey) {
     SegmentIndex index = survey.segment().view().index();
-    long moreIndexBytes = (index.blocks().blockCount() + 1L) * KafkaIndexFiles.TIME_ENTRY_BYTES;
-    if (!surveys.isEmpty() && !fits(survey, moreIndexBytes)) {
+    long additionalIndexBytes = (index.blocks().blockCount() + 1L) * KafkaIndexFiles.TIME_ENTRY_BYTES;
+    if (!surveys.isEmpty() && !fits(survey, additionalIndexBytes)) {
       return false;
     }
     surveys.add(survey);
     keptBytes += survey.keptBytes();
-    indexBytes += moreIndexBytes;
+    indexBytes += additionalIndexBytes;
     droppedCount += survey.dropped().cardinality();
     return true;
   }
 
-  private boolean fits(SegmentSurvey survey, long moreIndexBytes) {
+  private boolean fits(SegmentSurvey survey, long additionalIndexBytes) {
     return keptBytes + survey.keptBytes() <= config.number(LogSetting.SEGMENT_BYTES)
-        && indexBytes + moreIndexBytes <= config.number(LogSetting.SEGMENT_INDEX_BYTES)
+        && indexBytes + additionalIndexBytes <= config.number(LogSetting.SEGMENT_INDEX_BYTES)
         && survey.segment().nextOffset() - 1 - baseOffset() <= Integer.MAX_VALUE;
   }
 

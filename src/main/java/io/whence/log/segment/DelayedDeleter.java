@@ -18,8 +18,8 @@ public final class DelayedDeleter implements LogEnvironment.FileDeleter {
   /**
    * Creates a deleter.
    *
-   * @param scheduler runs the deletions; after its shutdown they wait for {@link #deletePending}
-   * @param delay how long readers have to finish; not negative
+   * @param scheduler runs the deletions. Once it has been shut down, deletions stay pending until {@link #deletePending} is called.
+   * @param delay the time that readers are given to finish; must not be negative
    */
   public DelayedDeleter(ScheduledExecutorService scheduler, Duration delay) {
     this.scheduler = scheduler;
@@ -47,7 +47,7 @@ public final class DelayedDeleter implements LogEnvironment.FileDeleter {
       try {
         deletion.run();
       } catch (IOException e) {
-        // The file is already marked as deleted, so the next startup retries.
+        // The file is already marked as deleted, so the next startup will delete it.
       }
     }
   }

@@ -14,10 +14,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A segment recovered from disk by scanning from its index checkpoint.
+ * A segment loaded from disk at startup. Only the batches that were written after the last checkpoint of its index are scanned.
  *
  * @param segment the segment up to its last complete batch
- * @param damages unreadable ranges between valid batches
+ * @param damages the corrupt (unreadable) offset ranges between valid batches
  * @param tail the invalid bytes after the last complete batch, if any
  * @param warnings messages for the operator
  */
@@ -27,7 +27,7 @@ public record LoadedSegment(
   /**
    * The checkpointed offsets of a log.
    *
-   * @param recoveryPoint data from this offset onward may have been torn by a crash
+   * @param recoveryPoint data from this offset onward may be only partly written because of a crash
    * @param logStartOffset the earliest offset that a client may read, inclusive
    */
   public record StoredOffsets(long recoveryPoint, long logStartOffset) {}
@@ -73,8 +73,7 @@ public record LoadedSegment(
     SegmentScanner.Result result =
         scan(file, checkpoint, resumed.builder(), SegmentScanner.OnFault.SKIP, endOffset);
     if (resumed.builder().nextOffset() > endOffset) {
-      // The batches found after the corruption do not belong to this log. They were embedded in a
-      // record's payload, so scan again and stop at the corruption.
+      // The scan skipped corrupt data and then found batches whose offsets overlap the next segment. Such batches are not part of this log; they are bytes inside a record's payload that look like batches. Scan again, this time stopping at the corruption.
       resumed = checkpoint.fromStart();
       result = scan(file, checkpoint, resumed.builder(), SegmentScanner.OnFault.STOP, endOffset);
     }

@@ -14,9 +14,9 @@ public final class LogConfig {
   private final EnumMap<LogSetting, String> values = new EnumMap<>(LogSetting.class);
   private final boolean largeBatches;
 
-  private LogConfig(Map<String, String> overrides, boolean largeBatches) {
+  private LogConfig(Map<String, String> overrides, boolean allowLargeBatches) {
     this.overrides = Map.copyOf(overrides);
-    this.largeBatches = largeBatches;
+    this.largeBatches = allowLargeBatches;
     for (LogSetting setting : LogSetting.values()) {
       values.put(setting, overrides.getOrDefault(setting.key(), setting.defaultValue()));
     }
@@ -48,10 +48,10 @@ public final class LogConfig {
     }
   }
 
-  private static WhenceException invalid(String key, String value, String fault) {
+  private static WhenceException invalid(String key, String value, String problem) {
     return WhenceException.of(
         ErrorReason.INVALID_ARGUMENT,
-        "config: '" + key + "' " + fault,
+        "config: '" + key + "' " + problem,
         "field",
         "config." + key,
         "value",
@@ -59,8 +59,7 @@ public final class LogConfig {
   }
 
   /**
-   * Returns a copy that allows batches larger than {@code segment.bytes}, each in its own segment.
-   * Kafka rejects such batches, but only on append.
+   * Returns a copy that allows batches larger than {@code segment.bytes}. Each such batch is stored in its own segment. Kafka rejects these batches when they are appended, but can read a log that contains them.
    */
   public LogConfig withLargeBatches() {
     return new LogConfig(overrides, true);

@@ -27,13 +27,13 @@ public record LogContext(
     return new SegmentFile(path, true, environment.disk(), events());
   }
 
-  /** Renames a segment now and deletes it once readers of older snapshots have finished. */
+  /** Marks a segment as deleted by renaming its file, and deletes the file later, once readers of older snapshots have finished. */
   public void deleteLater(LogSegment segment) throws IOException {
     environment.deleter().deleteLater(segment.markDeleted());
   }
 
   /**
-   * Seals a segment and releases its block index from memory. Failure only causes a warning,
+   * Seals a segment (fsyncs it and writes its index files) and releases its block index, the sparse index of file positions, from memory. A failure is only logged as a warning,
    * because indexes can be rebuilt from the log.
    *
    * @return whether the block index was released

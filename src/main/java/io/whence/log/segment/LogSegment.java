@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  * A segment of a log that this server writes. Only the last segment of a log is appended to. Only
  * one thread may write at a time; readers use the immutable {@link #view}.
  *
- * <p>Each segment has two Whence indexes: the <i>block index</i>, with the position and timestamp
- * range of each run of batches, and the <i>timeline</i>, an exact timestamp-to-offset index.
+ * <p>Each segment has two Whence indexes: the block index and the timeline. The <i>block index</i> stores the file position and timestamp range of each block (a group of consecutive batches). The <i>timeline</i> is an exact timestamp-to-offset index. An <i>index checkpoint</i> writes both to disk.
  */
 public final class LogSegment {
   /** The suffixes of the index files that are derived from the .log file. */
@@ -51,7 +50,7 @@ public final class LogSegment {
   private final int indexIntervalBytes;
   private final long createdMs;
 
-  /** Null after {@link #releaseBlocks}. In that case, {@link #view} is never null. */
+  /** Builds the indexes as batches are appended. {@link #releaseBlocks} sets this field to null, after which {@link #view} is always non-null. */
   private @Nullable SegmentIndexBuilder builder;
 
   private @Nullable SegmentView view;
@@ -137,8 +136,8 @@ public final class LogSegment {
       file.closePermanently();
       Files.deleteIfExists(file.path());
     } catch (IOException e) {
-      cause.addSuppressed(
-          e); // The next startup deletes an empty file that overlaps the previous segment.
+      // If the empty file remains and overlaps the previous segment, the next startup deletes it.
+      cause.addSuppressed(e);
     }
   }
 
@@ -236,7 +235,7 @@ public final class LogSegment {
   }
 
   /**
-   * Returns whether Kafka would roll a new segment before appending a batch. An empty segment is
+   * Returns whether a new segment must be rolled before appending a batch, using the same rules as Kafka. An empty segment is
    * never rolled, because the new segment would have the same base offset. A batch that exceeds the
    * segment size therefore gets its own segment.
    */
@@ -382,7 +381,7 @@ public final class LogSegment {
   }
 
   /**
-   * Evicts the timeline during startup if it has a file and does not fit into the memory budget.
+   * Evicts the timeline from memory if it is stored on disk and does not fit into the memory budget. Called during startup.
    */
   public void releaseTimeline(LogMemory memory) {
     TimelineSlot slot = view().slot();

@@ -7,8 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments and start offset of a writable log. The last segment is active and all others are
- * sealed. Not thread-safe; callers hold the log's lock.
+ * The segments and start offset of a writable log. The last segment is active and all others are sealed (closed for appends). Not thread-safe; callers hold the log's lock.
  */
 public abstract class LogSegments {
   /** Ordered by base offset and never empty. */
@@ -16,7 +15,7 @@ public abstract class LogSegments {
 
   protected long logStartOffset;
 
-  /** Shared between snapshots; null after the sealed segments have changed. */
+  /** A cached search table of the sealed segments, which log snapshots share. Reset to null whenever the sealed segments change. */
   private @Nullable SegmentTable sealedTable;
 
   protected LogSegments(List<LogSegment> segments, long logStartOffset) {
@@ -51,23 +50,23 @@ public abstract class LogSegments {
     sealedTable = null;
   }
 
-  /** Returns whether a non-empty run of consecutive segments is still in the log and sealed. */
-  public final boolean contains(List<LogSegment> run) {
-    int from = segments.indexOf(run.get(0));
-    int to = from + run.size();
-    return from >= 0 && to < segments.size() && segments.subList(from, to).equals(run);
+  /** Returns whether the given consecutive segments are all still in the log and sealed. The list must not be empty. */
+  public final boolean contains(List<LogSegment> group) {
+    int from = segments.indexOf(group.get(0));
+    int to = from + group.size();
+    return from >= 0 && to < segments.size() && segments.subList(from, to).equals(group);
   }
 
-  /** Replaces a run of consecutive segments with the result of compacting them. */
-  public void replace(List<LogSegment> run, LogSegment replacement) {
-    int from = segments.indexOf(run.get(0));
-    segments.subList(from, from + run.size()).clear();
+  /** Replaces consecutive segments with the result of compacting them. */
+  public void replace(List<LogSegment> group, LogSegment replacement) {
+    int from = segments.indexOf(group.get(0));
+    segments.subList(from, from + group.size()).clear();
     replacement.closeForAppends();
     segments.add(from, replacement);
     invalidateTable();
   }
 
-  /** Raises the log start offset, at most to the log end, and returns the removed segments. */
+  /** Raises the log start offset and returns the segments that were removed as a result. The new offset must not exceed the log end offset. */
   public List<LogSegment> raiseStart(long newLogStartOffset) {
     logStartOffset = newLogStartOffset;
     List<LogSegment> below = segments.subList(0, countBelow(newLogStartOffset));

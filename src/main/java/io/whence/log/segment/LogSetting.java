@@ -4,8 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A topic setting, with Kafka's name and default where Kafka has the setting. Declared in
- * documentation order.
+ * A topic setting. Settings that also exist in Kafka have the same name and default value as in Kafka. The constants are declared in the order in which the documentation lists them.
  */
 public enum LogSetting {
   SEGMENT_BYTES(

@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Notifies listeners when a log may have new records at or after their target timestamps. Without
- * listeners, publishing a new log end costs one volatile read. With listeners, it also checks the
- * newest segments. Thread-safe.
+ * Notifies listeners when a log may have new records at or after their target timestamps. If there are no listeners, checking for notifications costs only one volatile read. Otherwise, the check also reads the largest timestamp of the newest segments. Thread-safe.
  *
  * <p>No notification is lost. The writer publishes the log end before it reads {@link
  * #lowestTargetMs}, and a listener registers its target before it reads the log end, so at least
@@ -17,14 +15,13 @@ import java.util.TreeMap;
  */
 public final class LogWatchers {
   /**
-   * The value of {@link #lowestTargetMs} when there are no listeners. Targets are capped below this
-   * value, which can only cause a harmless spurious notification.
+   * The value of {@link #lowestTargetMs} when there are no listeners. A listener's target timestamp is capped just below this value. At worst, the cap causes a harmless extra notification.
    */
   private static final long NO_TARGET = Long.MAX_VALUE;
 
   private final Object lock = new Object();
 
-  /** The publishing thread takes the lock, so hold it only for brief in-memory work. */
+  /** The listeners, ordered by target timestamp. The log's writer thread also acquires {@code lock}, so it must be held only for brief in-memory work. */
   @GuardedBy("lock")
   private final TreeMap<Target, Runnable> byTarget = new TreeMap<>();
 
@@ -34,15 +31,14 @@ public final class LogWatchers {
   private volatile long lowestTargetMs = NO_TARGET;
 
   /**
-   * The offset up to which listeners have been notified. A race can lower it, which only repeats
-   * notifications.
+   * The offset up to which listeners have been notified. Concurrent updates can move it backward, which is harmless because it only causes duplicate notifications.
    */
   private volatile long notifiedOffset;
 
   /**
    * Registers a listener for records at or after {@code targetMs}.
    *
-   * @param onRecords runs on the publishing thread; must not block
+   * @param onRecords runs on the thread that publishes the new records; must not block
    */
   public LogWatch add(long targetMs, Runnable onRecords) {
     synchronized (lock) {
@@ -60,7 +56,7 @@ public final class LogWatchers {
     }
   }
 
-  /** Notifies listeners whose target may have been reached. Do not hold the log's lock. */
+  /** Notifies each listener for which a new record may have a timestamp at or after the listener's target. The caller must not hold the log's lock. */
   public void notifyReached(LogSnapshot log) {
     long lowest = lowestTargetMs;
     if (lowest == NO_TARGET) {

@@ -75,7 +75,7 @@ public final class PartitionFiles {
   }
 
   /**
-   * Finishes an interrupted trim: deletes the segments below the log start, but never the last one.
+   * Deletes the segments that are entirely below the log start offset, except for the last segment. Such segments remain if the server stopped while it was trimming (deleting the oldest records of) the log.
    *
    * @param logs the segment files by base offset; deleted files are removed from the map
    */
@@ -88,7 +88,7 @@ public final class PartitionFiles {
     }
   }
 
-  /** Deletes all files derived from a segment, including its read-committed timeline. */
+  /** Deletes all files derived from a segment, including its READ_COMMITTED timestamp index. */
   public static void deleteIndexes(Path directory, long baseOffset) throws IOException {
     LogSegment.deleteIndexes(directory, baseOffset);
     Files.deleteIfExists(SegmentNames.path(directory, baseOffset, SegmentNames.COMMITTED));
